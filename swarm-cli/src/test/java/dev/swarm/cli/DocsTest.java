@@ -48,7 +48,6 @@ class DocsTest {
 
   private static final Pattern JSON_FIELD = Pattern.compile("\"([A-Z]\\w*)\"");
 
-  /** A file that declares a name. */
   private record Source(String directory, String text) {
     /** Returns whether the file's package ends with {@code qualifier}, such as {@code model.}. */
     boolean isIn(String qualifier) {

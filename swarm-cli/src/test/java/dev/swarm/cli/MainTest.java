@@ -8,7 +8,6 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 
-/** Tests the client's error output. */
 class MainTest {
   @Test
   void anUnexpectedExceptionIsReportedOnOneLineWithItsOrigin() {

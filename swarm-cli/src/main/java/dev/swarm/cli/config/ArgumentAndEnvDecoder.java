@@ -29,8 +29,8 @@ public final class ArgumentAndEnvDecoder {
   public static final ArgumentAndEnvDecoder SELF = new ArgumentAndEnvDecoder(Path.of("/proc/self"));
 
   /**
-   * The name prefix under which the launcher script saves the original value of a variable that it
-   * changes. The saved text is {@code =value}, or empty if the variable was unset.
+   * The prefix of the environment variables in which the launcher script saves original values.
+   * Each holds {@code =value}, or is empty if the original was unset.
    */
   private static final String SAVED = "SWARM_CALLER_";
 

@@ -8,8 +8,7 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * The daemon's options. The name of an option's flag is also its key in configuration files and
- * determines its environment variable.
+ * The daemon's options. Each can be set by a flag, a configuration file or an environment variable.
  */
 public enum DaemonOption {
   DATA_DIR(
@@ -156,8 +155,7 @@ public enum DaemonOption {
       "info");
 
   /**
-   * Reserved for clients, so the daemon's {@code host} option reads {@code SWARM_DAEMON_HOST}
-   * instead.
+   * Clients use this variable, so the daemon's {@code host} option reads {@code SWARM_DAEMON_HOST}.
    */
   private static final String CLIENTS_VARIABLE = "SWARM_HOST";
 
@@ -187,9 +185,7 @@ public enum DaemonOption {
     return flag.name();
   }
 
-  /**
-   * Returns the name of the environment variable, in which spaces separate the values of a list.
-   */
+  /** Returns the name of the option's environment variable. Spaces separate list values. */
   public String variable() {
     String plain = "SWARM_" + flag.name().toUpperCase(Locale.ROOT).replace('-', '_');
     return plain.equals(CLIENTS_VARIABLE) ? "SWARM_DAEMON_HOST" : plain;

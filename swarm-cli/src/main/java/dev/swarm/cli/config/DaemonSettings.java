@@ -141,8 +141,8 @@ public final class DaemonSettings {
   }
 
   /**
-   * Finds the first flag that an error message mentions. If a file or an environment variable set
-   * that option, prefixes the message with that source.
+   * Prefixes an error message with the file or environment variable that set the first flag it
+   * mentions.
    */
   public String withOrigin(String sentence) {
     Matcher flag = FIRST_FLAG.matcher(sentence);

@@ -127,7 +127,10 @@ public final class YamlDocuments {
     }
   }
 
-  /** Leaves merge keys to the caller: the library's merge has no limit on recursion or size. */
+  /**
+   * A YAML schema that does not resolve merge keys, because SnakeYAML's merging has no recursion or
+   * size limit.
+   */
   private static final class NoMergeKeySchema extends CoreSchema {
     @Override
     public ScalarResolver getScalarResolver() {

@@ -10,8 +10,8 @@ import org.snakeyaml.engine.v2.tokens.ScalarToken;
 import org.snakeyaml.engine.v2.tokens.Token;
 
 /**
- * Replaces the tabs between YAML tokens with spaces: YAML and Docker allow them, but SnakeYAML does
- * not. Tabs in values are preserved. Tabs that indent a block also stay, and remain an error.
+ * Replaces tabs between YAML tokens with spaces, because SnakeYAML rejects them although they are
+ * valid. Tabs in values and in indentation are left unchanged.
  */
 final class YamlTabNormalizer {
   private static final Pattern BLOCK_SCALAR_HEADER =

@@ -136,7 +136,8 @@ public final class HostDoctor {
   }
 
   /**
-   * Returns the daemon's own warnings, such as a blocked data path. They include their remedies.
+   * Converts the daemon's warnings, which include their remedies, to findings. Skips those from the
+   * container engine.
    */
   private static List<Finding> warnings(DaemonReport daemon, Optional<EngineReport> engine) {
     List<String> ofEngine = engine.map(EngineReport::warnings).orElse(List.of());

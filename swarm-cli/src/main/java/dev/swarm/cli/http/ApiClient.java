@@ -21,7 +21,7 @@ public final class ApiClient implements Closeable {
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
 
   /**
-   * Long, because the daemon may answer a join request only after trying an unreachable manager.
+   * The response timeout. It is long because a join request may wait for an unreachable manager.
    */
   private static final Duration REPLY_TIMEOUT = Duration.ofMinutes(2);
 

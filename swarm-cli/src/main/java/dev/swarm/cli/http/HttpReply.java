@@ -100,7 +100,6 @@ public final class HttpReply {
     return body;
   }
 
-  /** Returns whether the connection can be reused after the body has been read. */
   boolean reusable() {
     return reusable;
   }

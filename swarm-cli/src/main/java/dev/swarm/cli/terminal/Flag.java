@@ -44,7 +44,6 @@ public record Flag(
     return new Flag(name, letter, kind, label, help, choices, rejectsEmpty);
   }
 
-  /** Returns a copy that rejects an empty value. */
   public Flag notEmpty() {
     return new Flag(name, letter, kind, label, help, choices, true);
   }

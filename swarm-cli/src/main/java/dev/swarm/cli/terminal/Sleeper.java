@@ -9,7 +9,6 @@ public interface Sleeper {
 
   void sleep(Duration duration) throws InterruptedException;
 
-  /** Returns the implementation that uses the system clock. */
   static Sleeper real() {
     return new Sleeper() {
       @Override

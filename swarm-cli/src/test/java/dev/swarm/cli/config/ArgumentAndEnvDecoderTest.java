@@ -14,7 +14,6 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests the UTF-8 decoding of arguments and environment variables. */
 class ArgumentAndEnvDecoderTest {
   private static final String LOST = "\uFFFD";
 

@@ -17,10 +17,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/**
- * Tests how daemon options from files, the environment and the command line are merged and
- * validated.
- */
 class ConfigSourcesTest {
   @TempDir Path folder;
 

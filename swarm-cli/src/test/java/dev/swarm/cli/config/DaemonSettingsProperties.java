@@ -12,7 +12,6 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 
-/** Property tests for merging, printing and reloading the daemon's configuration. */
 class DaemonSettingsProperties {
   @Provide
   Arbitrary<List<Map<DaemonOption, OptionValue>>> layers() {

@@ -4,7 +4,6 @@ import java.util.Optional;
 
 /** A client's create, update or read of a versioned object, together with its result. */
 sealed interface ClientCall {
-  /** The outcome of a write. */
   enum Answer {
     DONE,
     REFUSED,

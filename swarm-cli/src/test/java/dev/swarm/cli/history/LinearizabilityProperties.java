@@ -11,10 +11,6 @@ import java.util.Random;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 
-/**
- * Tests that the linearizability checker accepts valid histories and agrees with a brute-force
- * search.
- */
 class LinearizabilityProperties {
   private static final VersionedObjectModel NOTHING = new VersionedObjectModel.Absent();
   private static final int LONGEST = 12;

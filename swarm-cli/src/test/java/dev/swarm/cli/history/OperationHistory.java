@@ -62,7 +62,6 @@ public final class OperationHistory {
     of(name).add(new TimedOperation<>(called, returned, new ClientCall.Read(seen)));
   }
 
-  /** Records a request that listed all objects. */
   public synchronized void listed(long called, long returned, Map<String, VersionedValue> seen) {
     lists.add(new TimedOperation<>(called, returned, Map.copyOf(seen)));
   }
@@ -71,7 +70,6 @@ public final class OperationHistory {
     return calls.computeIfAbsent(name, any -> new ArrayList<>());
   }
 
-  /** Returns the number of acknowledged writes. */
   public synchronized long acknowledged() {
     return acknowledged;
   }

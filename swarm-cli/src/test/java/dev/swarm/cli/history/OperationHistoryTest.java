@@ -8,7 +8,6 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Tests that the linearizability checker detects anomalies such as lost writes and stale reads. */
 class OperationHistoryTest {
   private static final Optional<Boolean> DONE = Optional.of(true);
   private static final Optional<Boolean> REFUSED = Optional.of(false);

@@ -10,8 +10,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * A test program that floods a manager's port with one kind of abusive traffic for a limited time:
- * {@code Flood KIND ADDRESS SECONDS}. Each of its threads opens one connection at a time.
+ * A test program that floods a manager's port with abusive traffic. Its arguments are {@code KIND
+ * ADDRESS SECONDS}. Each thread opens one connection at a time.
  */
 public final class Flood {
   private static final String ROOT = "/docker.swarmkit.v1.CA/GetRootCACertificate";
@@ -22,7 +22,6 @@ public final class Flood {
   /** Each thread's pause between connections, because the flood shares the manager's CPUs. */
   private static final Duration PAUSE = Duration.ofMillis(10);
 
-  /** The kinds of abusive traffic. */
   enum Kind {
     /** TCP connections that close without sending data. */
     CONNECTIONS {

@@ -36,7 +36,6 @@ final class RawHttp2Client implements AutoCloseable {
   private final OutputStream out;
   private final DataInputStream in;
 
-  /** An HTTP/2 frame received from the server. */
   record Frame(int type, int flags, int stream, byte[] payload) {}
 
   private RawHttp2Client(SSLSocket socket) throws IOException {
@@ -74,7 +73,6 @@ final class RawHttp2Client implements AutoCloseable {
     return connect(port, new byte[0]);
   }
 
-  /** Opens a TCP connection without starting a TLS handshake. */
   static Socket connectWithoutTls(int port) throws IOException {
     Socket socket = new Socket(InetAddress.getLoopbackAddress(), port);
     socket.setSoTimeout(READ_MILLIS_MAX);
@@ -86,7 +84,6 @@ final class RawHttp2Client implements AutoCloseable {
     out.write(payload);
   }
 
-  /** Writes only a frame header. */
   void header(int length, int type, int flags, int stream) throws IOException {
     out.write(
         ByteBuffer.allocate(9).putInt(length << 8 | type).put((byte) flags).putInt(stream).array());

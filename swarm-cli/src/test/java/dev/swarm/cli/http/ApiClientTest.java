@@ -15,7 +15,6 @@ import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests the HTTP client against a fake daemon. */
 class ApiClientTest {
   @TempDir Path folder = Path.of("");
 

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests the rewriting of {@code docker} commands in the daemon's messages. */
 class DockerCommandRewriterTest {
   @ParameterizedTest
   @CsvSource(

@@ -17,7 +17,6 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 
-/** Tests the client's JSON parser and writer. */
 class JsonProperties {
   @Provide
   Arbitrary<JsonNode> json() {

@@ -79,7 +79,6 @@ final class FakeManagerServer implements AutoCloseable {
     server = start(ManagerPort.sslContext(manager));
   }
 
-  /** Starts a server for this cluster with the given TLS context. */
   Server start(SslContext sslContext) throws IOException {
     Authority rights = new Authority(CLUSTER, this::standing, Map.of());
     OpenCalls calls = new OpenCalls(rights, Runnable::run);

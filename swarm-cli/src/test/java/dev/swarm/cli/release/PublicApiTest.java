@@ -9,7 +9,6 @@ import dev.swarm.node.SwarmNode;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Checks the boundary between the supported Java API and the internal types. */
 class PublicApiTest {
   @Test
   void publicApiSignaturesUseOnlyTypesMarkedPublicApi() {

@@ -26,7 +26,6 @@ record AtMostOneTaskInvariant(Simulation world) {
     return asked.build();
   }
 
-  /** Checks a task whose container has just started. */
   void started(Task task, SimWorkerHost host) {
     if (!hasOnDisconnect(task) || task.getSlot() == 0) {
       return;

@@ -87,7 +87,6 @@ final class ExceptionInjector {
     };
   }
 
-  /** Returns the given rules with the exception injected. */
   Rules in(Rules sound) {
     return new DelegatingRules(sound) {
       @Override

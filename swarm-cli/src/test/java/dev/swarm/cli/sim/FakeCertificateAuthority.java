@@ -44,7 +44,6 @@ final class FakeCertificateAuthority implements ClusterSecrets {
     }
   }
 
-  /** Returns the cluster's initial root CA. */
   static RootCA first() {
     return RootCA.newBuilder().setCaCert(pem(ALL.getFirst())).build();
   }

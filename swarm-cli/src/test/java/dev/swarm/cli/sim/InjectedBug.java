@@ -96,7 +96,6 @@ enum InjectedBug {
     return this == HASTY_SUCCESSOR || this == UNCONFIRMED_READ;
   }
 
-  /** Returns the given rules with this bug injected. */
   Rules injectInto(Rules sound) {
     return switch (this) {
       case DOUBLE_RUN ->

@@ -63,14 +63,12 @@ final class InvariantChecker {
     return overlaps;
   }
 
-  /** Checks an additional invariant during {@code action}. */
   void whileChecking(Invariant invariant, Runnable action) {
     invariants.add(invariant);
     action.run();
     invariants.removeLast();
   }
 
-  /** Returns the newest state that any manager has reached. */
   Snapshot newest() {
     return newest;
   }
@@ -116,7 +114,6 @@ final class InvariantChecker {
     }
   }
 
-  /** Checks that every Raft voter has the manager role. */
   private void votersAreManagers() {
     for (SimManager manager : simulation.managers()) {
       Node node = newest.nodes().get(manager.nodeId());

@@ -53,7 +53,6 @@ final class LinearizabilityClients {
     }
   }
 
-  /** Records the outcome of a write in the history. */
   @FunctionalInterface
   private interface OutcomeRecorder {
     void write(long called, long returned, Optional<Boolean> answer);

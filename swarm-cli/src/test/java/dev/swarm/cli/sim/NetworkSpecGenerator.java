@@ -24,7 +24,6 @@ final class NetworkSpecGenerator {
     this.simRandom = simRandom;
   }
 
-  /** Returns the changes that create the initial networks. */
   static List<Change> networks(Snapshot snapshot) {
     return List.of(
         createNetwork("ingress", NetworkPlan.ingress().toBuilder(), 0, snapshot),

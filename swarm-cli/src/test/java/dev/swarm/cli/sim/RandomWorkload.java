@@ -205,7 +205,6 @@ final class RandomWorkload {
         NodeRole.MANAGER);
   }
 
-  /** Requests a role change, like {@code node promote} and {@code node demote}. */
   void requestRole(NodeId id, NodeRole role) {
     Optional<SimManager.Process> leader = leader();
     Optional<Node> node = leader.flatMap(one -> one.control().snapshot().nodes().find(id));
@@ -258,7 +257,6 @@ final class RandomWorkload {
     simulation.time().after(simRandom.millis(100, 3000), () -> replace(lost, joining));
   }
 
-  /** Requests a root CA rotation, like {@code ca --rotate}. */
   void rotateRoot() {
     Optional<SimManager.Process> leader = leader();
     Optional<Cluster> cluster = leader.flatMap(one -> one.control().snapshot().cluster());
@@ -271,7 +269,6 @@ final class RandomWorkload {
     update(leader.get(), cluster.get(), spec);
   }
 
-  /** Sets the heartbeat period, like {@code update --dispatcher-heartbeat}. */
   void setHeartbeatPeriod(Duration period) {
     Optional<SimManager.Process> leader = leader();
     Optional<Cluster> cluster = leader.flatMap(one -> one.control().snapshot().cluster());

@@ -18,8 +18,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Checks that a task on a Down node is shut down only after its reschedule delay, after the hold
- * that follows a mass failure, and if a replacement has a node (unless it uses on-disconnect).
+ * Checks that a task on a Down node is not shut down too early. The reschedule delay and any hold
+ * after a mass failure must have passed. A replacement must have a node, unless the service uses
+ * {@code --on-disconnect}.
  */
 final class RescheduleInvariant implements InvariantChecker.Invariant {
   static final String TOO_EARLY = "before its reschedule delay";

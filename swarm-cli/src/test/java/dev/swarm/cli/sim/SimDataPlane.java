@@ -76,7 +76,6 @@ final class SimDataPlane implements DataPlane {
             });
   }
 
-  /** Simulates a power loss. */
   void crash() {
     generation++;
     busy = false;

@@ -103,12 +103,11 @@ final class SimEngine implements Engine {
     return resources;
   }
 
-  /** Whether managers treat the node as a native one and not as a Docker Engine. */
+  /** Whether managers treat the node as a Swarm daemon rather than a Docker Engine. */
   boolean isNative() {
     return namesRuntime;
   }
 
-  /** Returns the IDs of the tasks whose containers are running. */
   Set<String> running() {
     Set<String> ids = new java.util.TreeSet<>();
     containers.forEach(
@@ -130,7 +129,6 @@ final class SimEngine implements Engine {
         .findFirst();
   }
 
-  /** Simulates a power loss. */
   void crash() {
     for (Container container : containers.values()) {
       container.operation++;

@@ -74,7 +74,6 @@ final class SimEventLoop implements EventLoop {
     }
   }
 
-  /** Returns the number of pending timers. */
   int timers() {
     return dead ? 0 : timers;
   }

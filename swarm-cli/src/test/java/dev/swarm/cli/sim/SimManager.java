@@ -162,7 +162,6 @@ final class SimManager {
         });
   }
 
-  /** Sets the wall clock's offset from the true time. */
   void setClock(Duration aheadOfTrueTime) {
     ahead = aheadOfTrueTime;
   }
@@ -300,7 +299,6 @@ final class SimManager {
       port.execute(request);
     }
 
-    /** Runs {@code task} when the process dies. */
     void atDeath(Runnable task) {
       deathListeners.add(task);
     }

@@ -24,7 +24,6 @@ final class SimNetwork {
     }
   }
 
-  /** One direction of the link between two managers. */
   record DirectedLink(int from, int to) {}
 
   SimNetwork(Simulation simulation, SimRandom simRandom) {

@@ -125,7 +125,6 @@ final class SimRaftGroup {
     return count * 2 > of;
   }
 
-  /** Returns whether the leader can exchange messages with a majority. */
   private boolean hasLeaderWithQuorum() {
     if (leader < 0 || !votes(leader)) {
       return false;
@@ -140,7 +139,6 @@ final class SimRaftGroup {
     return leader == manager && term == asked && hasLeaderWithQuorum();
   }
 
-  /** Schedules an election unless there is a leader with a quorum. */
   void electIfNeeded() {
     if (hasLeaderWithQuorum()) {
       return;
@@ -183,7 +181,6 @@ final class SimRaftGroup {
     return isMajority(votes, voters.size());
   }
 
-  /** Schedules replication from the leader to all followers. */
   void replicateToAll() {
     members.forEach(SimReplicatedLog::follow);
   }

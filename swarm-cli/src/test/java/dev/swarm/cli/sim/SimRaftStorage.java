@@ -54,7 +54,6 @@ final class SimRaftStorage {
     return entries.get(index);
   }
 
-  /** Returns the number of entries that are synced to disk. */
   int synced() {
     return synced;
   }
@@ -126,7 +125,6 @@ final class SimRaftStorage {
             });
   }
 
-  /** Returns a random duration for one disk operation. */
   Duration diskLatency() {
     if (!simulation.faults().slowDisks() || !simulation.faultsAreOn()) {
       return simRandom.millis(0, 4);

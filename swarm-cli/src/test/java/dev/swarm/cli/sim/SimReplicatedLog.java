@@ -215,7 +215,6 @@ final class SimReplicatedLog implements ReplicatedLog {
     applied = imageAt;
   }
 
-  /** Fails the proposals whose entries a new leader has overwritten. */
   private void failOverwrittenProposals() {
     awaited
         .entrySet()

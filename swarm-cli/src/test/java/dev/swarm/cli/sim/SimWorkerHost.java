@@ -71,7 +71,6 @@ final class SimWorkerHost {
     return disk;
   }
 
-  /** Returns the agent, if it is running. */
   Optional<Worker> agent() {
     return agent;
   }

@@ -139,12 +139,10 @@ final class Simulation {
     statefulSpecs = drill.map(_ -> new StatefulSpecGenerator(simRandom.split()));
   }
 
-  /** Returns the generator of stateful services, if this run has them. */
   Optional<StatefulSpecGenerator> statefulSpecs() {
     return statefulSpecs;
   }
 
-  /** Returns the generator of overlay network settings, if this run has networks. */
   Optional<NetworkSpecGenerator> networks() {
     return networks;
   }
@@ -281,7 +279,6 @@ final class Simulation {
     return exceptionInjector.isPresent();
   }
 
-  /** Counts that a manager has become the leader. */
   void countLeaderChange() {
     timesLed++;
   }
@@ -302,14 +299,12 @@ final class Simulation {
     return simulationTrace;
   }
 
-  /** Fails the run because of an unexpected exception. */
   void reportException(Throwable fault) {
     if (failure == null) {
       failure = new AssertionError("a fault: " + fault, fault);
     }
   }
 
-  /** Fails the run because an invariant is violated. */
   void reportViolation(String what) {
     if (failure == null) {
       failure = new AssertionError(what);
@@ -471,7 +466,6 @@ final class Simulation {
         missing.isEmpty() ? "the loop is not quiet" : "it does not come to rest: " + missing);
   }
 
-  /** Runs the simulation for {@code length}. */
   void runFor(Duration length) {
     run(time.nanoTime() + length.toNanos());
   }

@@ -16,7 +16,6 @@ final class SimulationTrace {
 
   private record Note(long atNanos, Supplier<String> text) {}
 
-  /** Adds {@code value} to the hash. */
   void mix(long value) {
     hash = (hash ^ value) * PRIME;
   }

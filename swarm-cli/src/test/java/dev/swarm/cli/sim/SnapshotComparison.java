@@ -33,7 +33,6 @@ final class SnapshotComparison {
     return value;
   }
 
-  /** Describes the differences between two converted values. */
   static String difference(Object a, Object b) {
     if (a instanceof Map<?, ?> left && b instanceof Map<?, ?> right) {
       List<String> found = new ArrayList<>();

@@ -56,7 +56,6 @@ final class SpecGenerator {
     return spec.build();
   }
 
-  /** Returns {@code old} with a random change. */
   ServiceSpec changed(ServiceSpec old) {
     ServiceSpec.Builder spec = old.toBuilder();
     switch (simRandom.below(8)) {

@@ -228,7 +228,7 @@ final class CommandCatalog {
     return pair ? 2 : 1;
   }
 
-  /** Returns the last word of each subcommand of {@code path}. */
+  /** Returns the subcommand names of a command group, such as {@code ls} for {@code node}. */
   static List<String> subcommands(String path) {
     return PATHS.stream()
         .filter(known -> known.startsWith(path + " "))

@@ -54,7 +54,7 @@ public final class CommandDispatcher {
     }
   }
 
-  /** Prints the error with the hint "Run '{@code helper} --help'", and returns exit code 1. */
+  /** Prints the error with a hint to run {@code --help}, and returns exit code 1. */
   private int printUsageError(String message, String helper) {
     clientEnvironment
         .err()
@@ -198,7 +198,10 @@ public final class CommandDispatcher {
     }
   }
 
-  /** Returns the command's flags plus the global {@code --host}, unless the command has its own. */
+  /**
+   * Returns the command's flags, and adds the global {@code --host} unless the command defines that
+   * flag.
+   */
   private static List<Flag> flags(Command command) {
     List<Flag> flags = new ArrayList<>(command.flags());
     for (Flag flag : flags) {

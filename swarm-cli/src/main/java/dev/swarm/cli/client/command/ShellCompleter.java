@@ -29,7 +29,7 @@ final class ShellCompleter {
     }
   }
 
-  /** Sends a GET request that lists objects. */
+  /** Fetches a list of swarm objects from the daemon. */
   interface ObjectFetcher {
     JsonNode get(RequestTarget requestTarget) throws IOException;
   }

@@ -4,8 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Aligns lines of tab-separated cells in columns, like Go's {@code tabwriter}. A tab-terminated
- * cell is padded to the widest such cell in the adjacent rows. The last cell of a line is not
+ * Aligns tab-separated text in columns, like Go's {@code tabwriter}. The last cell of a line is not
  * padded.
  */
 public final class ColumnAligner {

@@ -22,7 +22,7 @@ import java.util.TreeMap;
 public record ConvergenceProgress(
     List<Line> lines, boolean converged, int failures, Optional<FinalOutcome> ending) {
   /**
-   * The result of a service's tasks that have exited and that the restart policy does not replace.
+   * The outcome of tasks that have exited and will not be restarted.
    *
    * @param all whether this applies to every slot
    * @param reason the error message; empty if none of these tasks failed
@@ -302,7 +302,6 @@ public record ConvergenceProgress(
     return isRunning(slotHistory.current());
   }
 
-  /** Returns whether the task's state is failed or rejected. */
   public static boolean isFailed(JsonNode task) {
     return state(task) >= FAILED;
   }

@@ -61,7 +61,7 @@ public final class HealthReportFormatter {
         : spare + " more can fail without losing quorum";
   }
 
-  /** Adds a blank line and the header row, unless there are no rows. */
+  /** Starts a table with a blank line and its header, unless {@code rows} is empty. */
   private static void table(TextBuilder textBuilder, JsonNode rows, String heads) {
     if (!rows.isEmpty()) {
       textBuilder.line("").line(heads);

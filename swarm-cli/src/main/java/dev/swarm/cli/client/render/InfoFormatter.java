@@ -12,8 +12,7 @@ public final class InfoFormatter {
   private static final long DEFAULT_SUBNET_SIZE = 24;
 
   /**
-   * Docker's default heartbeat period. With this setting, the actual period depends on the swarm's
-   * size.
+   * Docker's default heartbeat period. Managers treat this value as "adapt to the swarm's size".
    */
   private static final long ADAPTIVE_HEARTBEAT_NANOS = 5_000_000_000L;
 

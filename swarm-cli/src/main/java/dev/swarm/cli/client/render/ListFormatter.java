@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Formats rows as a table, as JSON lines or through the user's template. */
+/**
+ * Formats the output of list commands as a table, as JSON lines or with a {@code --format}
+ * template.
+ */
 public final class ListFormatter {
   /** The format that selects a command's default table. */
   public static final String TABLE = "table";

@@ -107,8 +107,8 @@ public final class TaskTable {
   }
 
   /**
-   * Returns the task's error. If there is none, the default table with {@code --no-trunc} shows the
-   * reason for a shutdown or for a missing volume instead.
+   * Returns the text of the ERROR column. With {@code --no-trunc}, a task without an error shows
+   * why it was shut down or lacks its volume.
    */
   private String errorOf(JsonNode task) {
     String error = task.path("Status").path("Err").asText();

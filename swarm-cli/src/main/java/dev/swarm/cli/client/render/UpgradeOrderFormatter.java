@@ -112,7 +112,7 @@ public final class UpgradeOrderFormatter {
         && nodes.stream().anyMatch(other -> BY_PROGRAM.compare(other, nodeVersion) < 0);
   }
 
-  /** Returns whether the nodes run different versions. */
+  /** Returns whether an upgrade is in progress: the nodes run different versions. */
   private boolean isUnderWay() {
     return nodes.stream().anyMatch(this::isDone);
   }

@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** Formats values that several tables show: IDs, times, labels and image names. */
+/** Formats IDs, times, labels and image names for the client's tables. */
 final class ValueFormatter {
   static final int SHORT_ID = 12;
 

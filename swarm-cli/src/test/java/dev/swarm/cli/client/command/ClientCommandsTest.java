@@ -25,7 +25,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests complete client command lines against a fake daemon. */
 class ClientCommandsTest {
   private static final Instant NOW = Instant.parse("2026-03-01T12:00:00Z");
   private static final String NODE =

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Tests the top-level help page. */
 class HelpTextTest {
   @Test
   void everyCommandIsInExactlyOneHelpSection() {

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Tests the generated man pages. */
 class ManPagesTest {
   private final Map<String, String> pages = Manual.pages();
 

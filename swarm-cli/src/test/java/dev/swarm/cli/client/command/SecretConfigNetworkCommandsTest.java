@@ -15,7 +15,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests the secret, config and network commands against a fake daemon. */
 class SecretConfigNetworkCommandsTest {
   private static final String TIMES =
       "'CreatedAt':'2026-03-01T11:00:00.5Z','UpdatedAt':'2026-03-01T11:59:28Z'";

@@ -16,7 +16,6 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests shell completion. */
 class ShellCompleterTest {
   private static final Map<String, String> LISTS =
       Map.of(

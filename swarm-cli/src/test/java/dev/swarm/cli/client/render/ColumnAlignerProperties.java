@@ -11,7 +11,6 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 
-/** Tests the column alignment of tables. */
 class ColumnAlignerProperties {
   private static final int COLUMNS = 4;
 
@@ -27,7 +26,6 @@ class ColumnAlignerProperties {
         .ofMaxSize(8);
   }
 
-  /** For any cells, each column starts at the same offset in every row, after a gap. */
   @Property(tries = 300)
   void columnsStartAtTheSameOffsetInEveryRow(@ForAll("rows") List<List<String>> rows) {
     List<String> lines = new ArrayList<>();

@@ -22,7 +22,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 
-/** Tests the generated cloud-init and Ignition files, and runs their join script. */
 class JoinUserDataTest {
   private static final List<String> MANAGERS = List.of("10.0.0.1:2377", "10.0.0.2:2377");
   private static final String TOKEN = "SWMTKN-1-abc-def";

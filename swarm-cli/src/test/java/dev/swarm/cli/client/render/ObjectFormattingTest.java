@@ -14,7 +14,6 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Tests the tables, inspect pages and progress lines for nodes, services and tasks. */
 class ObjectFormattingTest {
   private static final Instant NOW = Instant.parse("2026-03-01T12:00:00Z");
 

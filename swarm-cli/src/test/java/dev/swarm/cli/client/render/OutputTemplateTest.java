@@ -14,7 +14,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Tests the Go templates of the {@code --format} flag. */
 class OutputTemplateTest {
   private static final String DATA =
       """
@@ -106,7 +105,6 @@ class OutputTemplateTest {
     assertEquals(prefix, actual.substring(0, Math.min(prefix.length(), actual.length())));
   }
 
-  /** Any input either renders or throws a {@link TemplateError}. */
   @Property(tries = 1000)
   void arbitraryTemplateRendersOrThrowsTemplateError(@ForAll("pieces") String template) {
     try {

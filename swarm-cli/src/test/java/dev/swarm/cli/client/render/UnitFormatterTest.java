@@ -9,7 +9,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests the formatting of durations and sizes, natural sorting and truncation. */
 class UnitFormatterTest {
   @ParameterizedTest
   @CsvSource({

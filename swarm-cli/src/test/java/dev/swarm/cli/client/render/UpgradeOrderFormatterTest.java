@@ -8,7 +8,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Tests the output of {@code swarm node upgrade-order}. */
 class UpgradeOrderFormatterTest {
   private static ObjectNode node(String name, String program, int level, String state) {
     ObjectNode node = JsonNodeFactory.instance.objectNode().put("ID", name + "id");

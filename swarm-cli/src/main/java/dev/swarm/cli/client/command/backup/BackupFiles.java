@@ -47,9 +47,7 @@ final class BackupFiles {
     }
   }
 
-  /**
-   * Throws unless {@code file} is missing, empty or an older backup, and differs from the key file.
-   */
+  /** Throws if {@code file} is the key file, or already holds something other than a backup. */
   static void requireOverwritable(Path file, Optional<Path> keyFile) throws IOException {
     if (keyFile.isPresent() && resolved(keyFile.get()).equals(resolved(file))) {
       throw new IOException(
@@ -165,7 +163,6 @@ final class BackupFiles {
     }
   }
 
-  /** An input stream that copies every byte that it reads to an output stream. */
   private static final class TeeInputStream extends FilterInputStream {
     private final OutputStream copy;
 

@@ -14,7 +14,7 @@ import java.util.Optional;
 
 /** Reads backup encryption keys from files or standard input, and saves new keys. */
 final class BackupKeys {
-  /** The HTTP header that carries a key to or from the daemon. */
+  /** The HTTP header that carries the backup encryption key. */
   static final String HEADER = "Swarm-Backup-Key";
 
   private static final int BYTES_MAX = 4096;

@@ -109,7 +109,6 @@ public final class JoinTokenCreateCommand {
     return request;
   }
 
-  /** Adds the {@code --label} values to the request. */
   public static void putLabels(ParsedFlags parsedFlags, ObjectNode request) {
     ObjectNode labels = request.putObject("Labels");
     TextSplitter.map(parsedFlags.all("label")).forEach(labels::put);

@@ -10,8 +10,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * The {@code --user-data} and {@code --package} options, which request a file that makes a machine
- * join at first boot.
+ * The options for generating user data: a boot-time script that joins a new machine to the swarm.
  *
  * @param format {@code cloud-init} or {@code ignition}
  * @param packageUrl the URL of the Swarm package; if empty, the machine's Docker Engine joins

@@ -120,7 +120,7 @@ final class BasicSchemas {
     DurationParser.parseNanos(text);
   }
 
-  /** Returns the schema of a string that {@code reader} accepts without throwing. */
+  /** Returns a string schema that validates with {@code reader}, which throws for invalid text. */
   static ComposeSchema checked(Consumer<String> reader) {
     return (yamlValue, composeWarnings) -> {
       Scalar scalar = text(yamlValue);

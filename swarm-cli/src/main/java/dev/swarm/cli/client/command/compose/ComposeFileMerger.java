@@ -18,7 +18,7 @@ final class ComposeFileMerger {
   private static final Map<String, String> KEYED =
       Map.of("ports", "published", "volumes", "target", "secrets", "source", "configs", "source");
 
-  /** Lists that a later file replaces entirely. */
+  /** The Compose lists that an override file replaces instead of extending. */
   private static final Set<String> WHOLE =
       Set.of("command", "entrypoint", "test", "aliases", "env_file");
 

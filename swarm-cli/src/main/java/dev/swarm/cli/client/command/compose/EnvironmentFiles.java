@@ -82,7 +82,9 @@ final class EnvironmentFiles {
     return result;
   }
 
-  /** Replaces a missing or empty value with the client's value of that variable, if it is set. */
+  /**
+   * Fills in a missing or empty value from the client's environment, if the variable is set there.
+   */
   private Scalar own(String name, Scalar value) {
     String own = variables.get(name);
     return value.text().isEmpty() && own != null

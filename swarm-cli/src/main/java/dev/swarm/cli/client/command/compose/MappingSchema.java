@@ -11,7 +11,6 @@ import java.util.TreeMap;
  * extension keys, which are preserved.
  */
 final class MappingSchema implements ComposeSchema {
-  /** Handles one key of the mapping. */
   private interface KeyHandler {
     void apply(
         YamlValue yamlValue,

@@ -16,7 +16,7 @@ import java.util.Set;
 
 /** Builds the Engine API's ServiceSpecs for the services of a stack. */
 public final class StackServiceSpecs {
-  /** The engine's predefined networks, which do not support aliases. */
+  /** Docker's predefined networks, which do not support aliases. */
   private static final Set<String> PREDEFINED = Set.of("default", "bridge", "host", "none");
 
   private final ComposeProject composeProject;

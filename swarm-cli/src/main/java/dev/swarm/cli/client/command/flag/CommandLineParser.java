@@ -16,11 +16,6 @@ import java.util.Map;
  * node ls} three times slower.
  */
 public final class CommandLineParser {
-  /**
-   * A parsed command line.
-   *
-   * @param help whether the user asked for the command's help
-   */
   public record ParsedArguments(ParsedFlags flags, List<String> operands, boolean help) {}
 
   private final Map<String, Flag> byName = new LinkedHashMap<>();

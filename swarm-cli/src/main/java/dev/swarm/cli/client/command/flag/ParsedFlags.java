@@ -51,7 +51,6 @@ public final class ParsedFlags {
     return last(name).orElse("");
   }
 
-  /** Returns all values of the flag, in order. */
   public List<String> all(String name) {
     return given.getOrDefault(flag(name).name(), List.of());
   }
@@ -64,7 +63,6 @@ public final class ParsedFlags {
     return last(name).map(text -> read(name, text, reader));
   }
 
-  /** Parses all values of the flag with {@code reader}. */
   public <T> List<T> values(String name, Function<String, T> reader) {
     return all(name).stream().map(text -> read(name, text, reader)).toList();
   }

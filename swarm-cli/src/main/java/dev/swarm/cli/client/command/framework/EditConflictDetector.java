@@ -50,7 +50,7 @@ final class EditConflictDetector {
     return Optional.empty();
   }
 
-  /** Returns whether the node is an object. A missing node counts as an empty object. */
+  /** Returns whether the JSON value is an object or missing. */
   private static boolean isMap(JsonNode node) {
     return node.isObject() || node instanceof MissingNode;
   }

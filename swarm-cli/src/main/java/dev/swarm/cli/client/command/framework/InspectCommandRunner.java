@@ -30,10 +30,7 @@ public final class InspectCommandRunner {
         Flag.toggle("pretty", "Print the information in a human friendly format"));
   }
 
-  /**
-   * Prints the objects that were found, then an error for each of the others. Returns the exit
-   * code.
-   */
+  /** Prints the referenced objects, then an error for each one not found. Returns the exit code. */
   public static int run(
       CommandContext commandContext,
       ParsedFlags parsedFlags,

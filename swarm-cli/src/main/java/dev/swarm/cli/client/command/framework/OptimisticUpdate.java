@@ -48,7 +48,7 @@ public record OptimisticUpdate(String what, Reader reader, Edit edit, Sender sen
    */
   public record UpdateResult(JsonNode object, JsonNode answer) {}
 
-  /** The attempt limit. It lets up to this many concurrent clients all succeed. */
+  /** The maximum number of attempts, enough for this many concurrent clients to succeed. */
   private static final int TRIES_MAX = 20;
 
   private static final Duration RETRY_DELAY = Duration.ofMillis(20);

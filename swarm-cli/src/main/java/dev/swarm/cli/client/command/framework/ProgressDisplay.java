@@ -28,7 +28,7 @@ public final class ProgressDisplay {
   private final String prefix;
   private final Map<String, Integer> countdowns = new HashMap<>();
 
-  /** The lines on the screen, shared by all displays derived from the same original. */
+  /** The lines on the screen, shared by the displays that write to one output. */
   private static final class DisplayedLines {
     private final Map<String, String> shown = new LinkedHashMap<>();
     private int drawn;

@@ -201,10 +201,7 @@ public final class NodeAddCommand {
         "Node " + name + " (" + id + ") is ready" + (manager ? " and is a manager." : "."));
   }
 
-  /**
-   * Promotes the node to manager. Runs last, because a manager cannot simply leave if a later step
-   * fails.
-   */
+  /** Promotes the node to manager. Runs last, because a manager's join is hard to undo. */
   private void promote() throws IOException {
     commandContext.line("Promoting the node to manager …");
     try {

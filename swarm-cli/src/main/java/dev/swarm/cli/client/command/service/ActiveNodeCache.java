@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Fetches the IDs of the nodes that are not down, and caches them so that several services share
+ * Caches the IDs of the nodes that are not down, so that progress checks for several services share
  * one request.
  */
 final class ActiveNodeCache {

@@ -67,10 +67,7 @@ public final class ConvergenceWaiter {
       this(id, name, Optional.empty());
     }
 
-    /**
-     * Creates the entry for a service that this command updated. A rollback then counts as a
-     * failure.
-     */
+    /** Describes a service that this command updated, so that a rollback counts as a failure. */
     public static WatchedService updated(JsonNode before, String name) {
       return new WatchedService(before.path("ID").asText(), name, Optional.of(before));
     }
@@ -170,7 +167,7 @@ public final class ConvergenceWaiter {
     return commandContext.clientEnvironment().sleeper().nanoTime();
   }
 
-  /** Handles the service's update status. Returns the exit code if that status ends the wait. */
+  /** Returns the exit code if the service's {@code UpdateStatus} ends the wait. */
   private OptionalInt update(JsonNode now) throws IOException {
     JsonNode status = now.path("UpdateStatus");
     String message = status.path("Message").asText();

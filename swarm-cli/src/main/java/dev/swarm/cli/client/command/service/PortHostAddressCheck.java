@@ -7,8 +7,8 @@ import dev.swarm.core.model.FeatureLevel;
 import java.io.IOException;
 
 /**
- * Rejects a spec that publishes a port on one host address if the managers do not support that.
- * Docker Engine managers and older Swarm managers would open the port on every address.
+ * Rejects a service that publishes a port on a specific host IP if the managers lack that feature.
+ * Such managers would open the port on every address.
  */
 public final class PortHostAddressCheck {
   private PortHostAddressCheck() {}

@@ -22,8 +22,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Formats service log lines with the name of the task that wrote them. The daemon prefixes each
- * line with an optional timestamp and with {@code details}, which include the task's ID.
+ * Prefixes each service log line with the name of the task that wrote it. The task's ID comes from
+ * the log details that the daemon sends with the line.
  */
 final class ServiceLogFormatter {
   private static final String NODE = "com.docker.swarm.node.id";

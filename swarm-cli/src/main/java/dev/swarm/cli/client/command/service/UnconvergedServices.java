@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * Tracks the services that a command still waits for. Thread-safe, because the Ctrl-C hook reads
- * it.
+ * Tracks the services that a command is waiting to converge. Thread-safe, because the Ctrl-C hook
+ * reads it.
  */
 final class UnconvergedServices {
   private final List<WatchedService> open;

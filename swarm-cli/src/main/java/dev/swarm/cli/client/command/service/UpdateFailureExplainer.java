@@ -16,8 +16,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Explains why a service update stopped, by looking up the failed task that the daemon's message
- * names only by ID.
+ * Explains why a service update stopped. The daemon reports only the failed task's ID, so this
+ * class looks up the task's name, node and error.
  */
 final class UpdateFailureExplainer {
   private static final Pattern TASK = Pattern.compile("\\btask ([a-z0-9]+)$");

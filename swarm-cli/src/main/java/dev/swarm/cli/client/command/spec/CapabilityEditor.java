@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.NavigableSet;
 
 /**
- * Edits a container's lists of added and dropped Linux capabilities. Adding a dropped capability,
- * or dropping an added one, removes it from both lists.
+ * Applies {@code --cap-add} and {@code --cap-drop} to a container spec. Adding a dropped capability
+ * cancels the drop, and vice versa.
  */
 final class CapabilityEditor {
   private static final String RESET = "RESET";

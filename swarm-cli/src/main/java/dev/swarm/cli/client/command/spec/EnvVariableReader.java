@@ -24,9 +24,7 @@ public final class EnvVariableReader {
     this.clientEnvironment = clientEnvironment;
   }
 
-  /**
-   * Returns the variables from {@code files} and then {@code words}. The last value of a name wins.
-   */
+  /** Merges the variables from env files, then from flag values. The last value of a name wins. */
   List<String> collect(List<String> files, List<String> words) throws IOException {
     List<String> all = new ArrayList<>();
     for (String file : files) {

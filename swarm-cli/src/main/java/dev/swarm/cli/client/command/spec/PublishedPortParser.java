@@ -170,8 +170,8 @@ public final class PublishedPortParser {
   }
 
   /**
-   * Sets the wildcard host address on ports that have none, if {@code currentSpec} binds any port
-   * to an address. Otherwise the daemon would keep the old address.
+   * Gives ports without a host IP the wildcard address, so that an update clears their old host IP.
+   * Does nothing if {@code currentSpec} has no port with a host IP.
    */
   public static void markAllAddresses(Iterable<? extends JsonNode> ports, JsonNode currentSpec) {
     if (currentSpec.at("/EndpointSpec/Ports").findValue(HOST_IP) == null) {
@@ -184,7 +184,10 @@ public final class PublishedPortParser {
     }
   }
 
-  /** Returns whether a service spec sets a host address, in a port or in a label. */
+  /**
+   * Returns whether a service spec binds a published port to a host IP, directly or through a
+   * label.
+   */
   public static boolean hasHostAddress(JsonNode spec) {
     return spec.path("Labels").has(HostAddresses.LABEL)
         || spec.at("/EndpointSpec/Ports").findValue(HOST_IP) != null;

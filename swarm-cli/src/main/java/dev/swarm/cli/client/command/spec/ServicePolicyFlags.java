@@ -12,10 +12,7 @@ import dev.swarm.core.spec.RescheduleDelay;
 import java.util.List;
 import java.util.Map;
 
-/**
- * Applies the flags that {@code service create} and {@code service update} share to a spec: update,
- * rollback and restart policies, health checks and resources.
- */
+/** Writes the update, rollback, restart, health check and resource flags into a service spec. */
 final class ServicePolicyFlags {
   private final ParsedFlags parsedFlags;
 

@@ -36,7 +36,7 @@ final class StackObjectQuery {
     return commandContext.api().get(target(kind, Json.object()));
   }
 
-  /** Returns the request target that lists the stack's objects that also match {@code filters}. */
+  /** Returns the URL path and query that lists the stack's objects matching {@code filters}. */
   RequestTarget target(String kind, ObjectNode filters) {
     CommandContext.filter(filters, "label", StackNamespace.LABEL + "=" + stackNamespace.name());
     return CommandContext.filtered(RequestTarget.of(kind), filters);

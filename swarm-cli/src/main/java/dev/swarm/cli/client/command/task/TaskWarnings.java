@@ -8,7 +8,7 @@ import dev.swarm.core.text.StatusWarnings;
 import java.util.HashSet;
 import java.util.Set;
 
-/** Prints the warnings that workers report for current tasks to standard error, each one once. */
+/** Prints each distinct warning in the statuses of current tasks to standard error. */
 public final class TaskWarnings {
   private static final int LINES_MAX = 50;
   private static final Set<String> RETIRED = Set.of("shutdown", "remove");

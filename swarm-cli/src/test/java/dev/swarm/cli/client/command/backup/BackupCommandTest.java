@@ -20,7 +20,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests the arguments and the file handling of {@code swarm backup} and {@code swarm restore}. */
 class BackupCommandTest {
   @TempDir private Path folder;
 

@@ -11,7 +11,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests the parsing of command lines and of flag values. */
 class FlagParsingTest {
   private static final List<Flag> FLAGS =
       List.of(

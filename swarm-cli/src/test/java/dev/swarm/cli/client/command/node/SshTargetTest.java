@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Tests the ssh command line for an {@code ssh://} address. */
 class SshTargetTest {
   private static List<String> words(String url, String identity) {
     List<String> all = SshTarget.parse(url).command(identity, "true");

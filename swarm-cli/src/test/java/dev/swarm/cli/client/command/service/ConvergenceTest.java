@@ -19,7 +19,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests the progress output and the exit code while the client waits for a service to converge. */
 @Timeout(30)
 class ConvergenceTest {
   private static final String ROLLBACK_COMPLETED =

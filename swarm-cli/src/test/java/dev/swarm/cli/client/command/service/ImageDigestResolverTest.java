@@ -13,7 +13,6 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests that creating or updating a service pins its image to a registry digest. */
 class ImageDigestResolverTest {
   private static final String DIGEST = "sha256:" + "ab".repeat(32);
   private static final String FOUND =

@@ -9,7 +9,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests host addresses in {@code --publish}. */
 class PublishedPortParserTest {
   @ParameterizedTest
   @CsvSource(

@@ -27,7 +27,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Tests how each flag of {@code service create} and {@code service update} changes the spec. */
 class ServiceFlagsTest {
   private static final Map<String, String> ENVIRONMENT = Map.of("HOME", "/root");
   private static final String C = "/TaskTemplate/ContainerSpec";
@@ -469,7 +468,6 @@ class ServiceFlagsTest {
     return words.toArray(new String[0]);
   }
 
-  /** Every flag needs a row in the tables above. */
   @Test
   void everySpecFlagHasATestCase() {
     assertEquals(

@@ -16,7 +16,6 @@ import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests the requests and the output of the stack commands against a fake daemon. */
 class StackCommandsTest {
   private static final String LABELS = "'Labels':{'com.docker.stack.namespace':'app'";
   private static final String WEB =

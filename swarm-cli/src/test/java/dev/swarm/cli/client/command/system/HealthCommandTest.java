@@ -13,7 +13,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests the output and exit codes of {@code swarm health}. */
 class HealthCommandTest {
   @TempDir private Path folder;
 

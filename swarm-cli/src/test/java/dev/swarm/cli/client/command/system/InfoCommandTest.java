@@ -14,7 +14,6 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests {@code swarm info}, the errors during a pending join, and empty arguments. */
 class InfoCommandTest {
   private static final String MANAGER =
       "{'Name':'one','Warnings':['See docker info'],'Swarm':{'NodeID':'n1','NodeAddr':'10.0.0.1',"

@@ -11,7 +11,6 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests that commands print the warnings in the statuses of current tasks. */
 class TaskWarningsTest {
   private static final String SERVICE =
       "{'ID':'s1','Spec':{'Name':'web','TaskTemplate':{'ContainerSpec':{'Image':'app'}},"
