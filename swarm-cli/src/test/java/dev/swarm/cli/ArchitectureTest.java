@@ -205,7 +205,7 @@ class ArchitectureTest {
   }
 
   @Test
-  void modulesDependOnlyOnLowerModules() {
+  void coreHostManagerAndWorkerNeverDependOnModulesAboveThem() {
     noClasses()
         .that()
         .resideInAPackage("dev.swarm.core..")
@@ -297,7 +297,7 @@ class ArchitectureTest {
   }
 
   @Test
-  void onlyTheNodePackageAndTheDaemonCombineManagerAndWorker() {
+  void onlyTheCliDependsOnTheNodePackage() {
     noClasses()
         .that()
         .resideOutsideOfPackages("dev.swarm.node..", "dev.swarm.cli..")
@@ -319,7 +319,7 @@ class ArchitectureTest {
   }
 
   @Test
-  void theDaemonUsesTheLifecycleOnlyThroughTheNodeApi() {
+  void cliAvoidsWorkerLifecycleAndEngineApiAvoidsDaemonPackage() {
     noClasses()
         .that()
         .resideInAPackage("dev.swarm.cli..")

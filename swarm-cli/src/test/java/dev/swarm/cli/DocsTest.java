@@ -185,7 +185,7 @@ class DocsTest {
   }
 
   @Test
-  void pagesInSubdirectoriesAreChecked() throws IOException {
+  void listOfDocPagesIncludesSubdirectories() throws IOException {
     assertTrue(pages().contains(ROOT.resolve("docs/design/architecture.md")));
   }
 
@@ -201,7 +201,7 @@ class DocsTest {
   }
 
   @Test
-  void misspelledNamesAreDetected() {
+  void misspelledIdentifiersAreNotFoundInTheSources() {
     assertTrue(exists("Manager") && exists("core.model") && exists("model.Task.isDispatched"));
     assertEquals(
         List.of("Manger", "core.modell", "store.Task", "model.Task.isDespatched", "lag.proto"),

@@ -35,7 +35,7 @@ class ConfigurationDocsTest {
   }
 
   @Test
-  void examplesOpenNoTcpAddressWithoutTls() throws IOException {
+  void documentedExamplesWithATcpAddressEnableTlsVerify() throws IOException {
     for (String block : Files.readString(Path.of("../docs/configuration.md")).split("\n\n", -1)) {
       if (block.startsWith("    ") && block.contains("tcp://")) {
         assertTrue(block.contains("tlsverify: true"), block);

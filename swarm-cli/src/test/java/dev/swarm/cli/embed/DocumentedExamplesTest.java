@@ -42,7 +42,7 @@ class DocumentedExamplesTest {
   }
 
   @Test
-  void firstExampleIsShortAndContainsAllReadmeJavaSnippets() throws IOException {
+  void twoNodesExampleHasAtMost25LinesAndContainsReadmeSnippets() throws IOException {
     String example = example("cluster", "TwoNodes");
 
     assertTrue(example.lines().count() <= 25, example);

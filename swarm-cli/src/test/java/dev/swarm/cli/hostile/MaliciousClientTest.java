@@ -88,7 +88,7 @@ class MaliciousClientTest {
   }
 
   @Test
-  void floodOfProvokedServerResetsClosesConnection() throws IOException {
+  void floodOfInvalidWindowUpdatesClosesConnection() throws IOException {
     try (RawHttp2Client peer = connect()) {
       repeatUntilDisconnected(
           peer,

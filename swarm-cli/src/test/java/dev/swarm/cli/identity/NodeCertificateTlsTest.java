@@ -136,7 +136,7 @@ class NodeCertificateTlsTest {
   }
 
   @Test
-  void eachJoinFailureReportsItsOwnErrorKind() throws Exception {
+  void joinErrorDistinguishesBadTokenWrongCaUnreachableAndTimeout() throws Exception {
     JoinToken otherSecret = JoinToken.generate(server.served, server.random);
     JoinException wrongSecret = failedJoin(server.port(), otherSecret);
     assertEquals(JoinException.Kind.TOKEN, wrongSecret.kind());

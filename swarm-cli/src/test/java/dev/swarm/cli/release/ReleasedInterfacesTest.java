@@ -80,12 +80,12 @@ class ReleasedInterfacesTest {
   }
 
   @Test
-  void compatibleAdditionsAreAccepted() {
+  void additionsToAReleasedApiAreNotReportedAsBreaking() {
     assertEquals(List.of(), breaks(signatures(Released.class), signatures(Extended.class)));
   }
 
   @Test
-  void incompatibleChangesOfReachableTypesAreReported() {
+  void removedMembersAndNewAbstractMethodsAreReportedAsBreaking() {
     assertEquals(
         List.of(
             "removed: Api$Mode static SLOW: Api$Mode",

@@ -270,7 +270,7 @@ class ClientCommandsTest {
   }
 
   @Test
-  void userDataRejectsDockerEngineManagersAndUnsafeUrls() throws IOException {
+  void userDataFlagFailsForManagerWithoutPackageOrWithUnsafeUrl() throws IOException {
     String[] ignition = {"join-token", "worker", "--user-data", "ignition"};
     assertTrue(run(cluster(), ignition).out().startsWith("{"));
     Outcome manager = run(cluster(), "join-token", "manager", "--user-data", "cloud-init");
@@ -300,7 +300,7 @@ class ClientCommandsTest {
   }
 
   @Test
-  void leaveUpdateCaAndUnlockSendExpectedRequests() throws IOException {
+  void leaveUpdateCaRotateAndUnlockPostToSwarmEndpoints() throws IOException {
     Outcome left = run(cluster(), "leave", "-f");
     assertEquals("Node left the swarm.\n", left.out());
     assertEquals("POST /swarm/leave?force=1", left.changes());
@@ -334,7 +334,7 @@ class ClientCommandsTest {
   }
 
   @Test
-  void nodeUpdateDemoteAndRmSendExpectedRequests() throws IOException {
+  void nodeUpdatePostsEditedSpecAndNodeRmDeletesEachNode() throws IOException {
     Outcome updated =
         run(
             cluster(),
@@ -387,7 +387,7 @@ class ClientCommandsTest {
   }
 
   @Test
-  void psAndTaskLsCommandsListTasks() throws IOException {
+  void psCommandsAndTaskLsPrintTheDaemonsTasks() throws IOException {
     Outcome outcome = run(cluster(), "service", "ps", "web");
     assertTrue(
         outcome
@@ -488,7 +488,7 @@ class ClientCommandsTest {
   }
 
   @Test
-  void serviceUpdateScaleRollbackAndRmSendExpectedRequests() throws IOException {
+  void serviceUpdateAndRollbackPostTheSpecWithItsVersion() throws IOException {
     Outcome updated = run(cluster(), "service", "update", "-d", "--replicas", "2", "web");
     assertEquals("web\n", updated.out());
     assertEquals(

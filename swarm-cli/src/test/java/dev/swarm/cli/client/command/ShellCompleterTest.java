@@ -105,7 +105,8 @@ class ShellCompleterTest {
   }
 
   @Test
-  void bashScriptOffersTheClientsCompletions() throws IOException, InterruptedException {
+  void bashScriptCompletesFlagValuesAfterSpaceOrEqualsSign()
+      throws IOException, InterruptedException {
     String script = script("bash");
     assertEquals("drain|", complete(script, "swarm node update --availability ", "", "drain"));
     assertEquals(

@@ -309,7 +309,7 @@ class ObjectFormattingTest {
   }
 
   @Test
-  void progressIsComputedForGlobalServicesAndJobs() {
+  void globalServiceConvergesWhenRunningButUnfinishedJobDoesNot() {
     JsonNode global = json("{'Spec':{'Mode':{'Global':{}}}}");
     assertEquals(
         "waiting for new tasks",

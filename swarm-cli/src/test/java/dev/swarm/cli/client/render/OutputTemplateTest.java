@@ -63,7 +63,7 @@ class OutputTemplateTest {
 
   @ParameterizedTest
   @MethodSource("good")
-  void validTemplateRendersExpectedText(String template, String expected) {
+  void validGoTemplateIsRenderedWithTheJsonData(String template, String expected) {
     if (expected.endsWith("error")) {
       assertThrows(TemplateError.class, () -> OutputTemplate.parse(template).render(data()));
     } else {

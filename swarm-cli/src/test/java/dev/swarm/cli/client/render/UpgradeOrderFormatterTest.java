@@ -48,7 +48,7 @@ class UpgradeOrderFormatterTest {
   }
 
   @Test
-  void noNodeIsNextWhileAManagerIsUnreachable() {
+  void noUpgradeIsSuggestedWhileAManagerIsUnreachable() {
     assertEquals(
         narrow(
             """

@@ -89,7 +89,7 @@ class BackupCommandTest {
   }
 
   @Test
-  void aFileInPlaceOfTheDirectoryIsReported() throws IOException {
+  void backupFailsIfItsDirectoryPathContainsARegularFile() throws IOException {
     Path file = Files.createFile(folder.resolve("backups"));
     Outcome outcome = backupTo(file.resolve("swarm"), FakeDaemon.ok("{}"));
     assertTrue(outcome.err().startsWith("cannot create the directory " + file), outcome.err());

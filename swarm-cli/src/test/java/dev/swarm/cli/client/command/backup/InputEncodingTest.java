@@ -126,7 +126,7 @@ class InputEncodingTest {
 
   @ParameterizedTest
   @MethodSource("equivalentFiles")
-  void separatorTabsAndEmptyDocumentsDoNotChangeTheResult(String saved, String plain)
+  void composeFileWithTabsOrEmptyDocumentsParsesLikePlainFile(String saved, String plain)
       throws IOException {
     Outcome outcome = config(saved);
 
@@ -135,7 +135,7 @@ class InputEncodingTest {
   }
 
   @Test
-  void emojiIsParsedAtAnyBufferOffset() throws IOException {
+  void longEmojiValueInComposeFileIsPreserved() throws IOException {
     for (int padding : List.of(0, 1)) {
       String value = "x".repeat(padding) + "🐳".repeat(1100);
 

@@ -393,7 +393,7 @@ class StackConversionTest {
 
   /** Replaces each word of each valid example with values of the wrong type or size. */
   @Test
-  void extremeValuesEitherConvertOrFailWithAFilePosition() {
+  void wrongTypeOrSizeValuesConvertOrFailWithAFilePosition() {
     List<String> values =
         List.of(
             "1e999999999",
@@ -433,7 +433,7 @@ class StackConversionTest {
   }
 
   @Test
-  void eachIgnoredOptionIsReportedOnce() throws IOException {
+  void unsupportedOptionInSeveralServicesYieldsOneWarning() throws IOException {
     ComposeProject composeProject =
         project(
             "services:\n  a: {image: x, build: ., links: [b], container_name: n}\n"

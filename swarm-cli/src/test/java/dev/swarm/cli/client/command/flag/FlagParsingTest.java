@@ -74,7 +74,7 @@ class FlagParsingTest {
   }
 
   @Test
-  void helpFlagIsRecognized() {
+  void helpFlagRequestsHelpUnlessItIsParsedAsAnOperand() {
     assertTrue(parse(false, "x", "--help").help());
     assertTrue(parse(false, "-h").help());
     assertFalse(parse(true, "x", "--help").help());

@@ -60,7 +60,7 @@ class ConcurrentChangesTest {
   }
 
   @Test
-  void scaleOverridesConcurrentReplicasAndKeepsOtherChanges() throws IOException {
+  void scaleAfterVersionConflictSetsReplicasAndKeepsOtherEdits() throws IOException {
     Outcome outcome =
         run(
             3,

@@ -108,7 +108,7 @@ class ConvergenceTest {
   }
 
   @Test
-  void waitEndsIfOneTaskHasExitedAndTheOthersRun() throws IOException {
+  void serviceCreateReturnsIfOneTaskEndedPermanentlyAndOthersRun() throws IOException {
     Outcome outcome =
         create(
             replicated(2),

@@ -89,7 +89,7 @@ class RegistryAuthTest {
   }
 
   @Test
-  void dockerHubUsesItsIndexUrlAsTheKey() throws IOException {
+  void dockerHubCredentialsAreLookedUpByTheIndexUrl() throws IOException {
     echoingHelper("own", "own");
     config("{'credHelpers':{'" + HUB + "':'own'}}");
     for (String image : List.of("nginx", "docker.io/team/app", "index.docker.io/team/app:1")) {
@@ -136,7 +136,7 @@ class RegistryAuthTest {
   }
 
   @Test
-  void errorsNameTheCauseWithoutLeakingSecrets() throws IOException {
+  void brokenHelperOrConfigErrorNamesTheCauseButNoPassword() throws IOException {
     config("{'credsStore':'store'}");
     assertTrue(error().endsWith("docker-credential-store was not found on the PATH"));
     helper("store", "echo hunter2; exit 2");

@@ -83,7 +83,7 @@ class StackCommandsTest {
   }
 
   @Test
-  void deploySupportsTheProcessRuntime() throws IOException {
+  void deployWithRuntimeProcessSendsAProcessSpec() throws IOException {
     Outcome outcome =
         deploy(
             """
@@ -356,7 +356,7 @@ class StackCommandsTest {
   }
 
   @Test
-  void stackConfigInterpolatesUnlessSkipped() throws IOException {
+  void stackConfigSubstitutesVariablesUnlessSkipInterpolationIsSet() throws IOException {
     Path file = Files.writeString(folder.resolve("c.yml"), "services: {a: {image: 'x:${TAG}'}}\n");
     CommandRunner run = new CommandRunner(folder, daemon()).withEnvironment(Map.of("TAG", "7"));
     assertEquals(

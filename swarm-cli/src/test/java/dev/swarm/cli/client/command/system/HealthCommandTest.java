@@ -56,7 +56,7 @@ class HealthCommandTest {
   }
 
   @Test
-  void measurementsArePrintedInTables() throws IOException {
+  void healthPrintsManagerNodeServiceAndNetworkTables() throws IOException {
     assertEquals(
         """
         Healthy: 3 of 3 managers answer, 1 more can fail without losing quorum

@@ -74,7 +74,7 @@ class InfoCommandTest {
   }
 
   @Test
-  void formatFlagReceivesTheFullInfoResponse() throws IOException {
+  void infoWithFormatFlagPrintsTemplateFieldsOrJson() throws IOException {
     assertEquals(
         "active 3\n",
         run(MANAGER, "info", "--format", "{{.Swarm.LocalNodeState}} {{.Swarm.Nodes}}").out());
