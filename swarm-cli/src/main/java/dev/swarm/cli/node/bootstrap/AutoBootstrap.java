@@ -70,6 +70,8 @@ public final class AutoBootstrap implements Closeable {
   }
 
   /**
+   * Starts the bootstrap in the background.
+   *
    * @param file stores the election state
    * @param fresh the machine ID to use if the file does not exist yet
    * @param blocking runs each call on its own thread; shut down by {@link #close}
@@ -257,7 +259,10 @@ public final class AutoBootstrap implements Closeable {
     }
   }
 
-  /** Returns this machine's own IP address from the peer list; empty if unknown or loopback. */
+  /**
+   * Returns this machine's IP address from the peer list; empty if it is unknown or a loopback
+   * address.
+   */
   private String advertise(PeerResponses peerResponses) throws UnknownHostException {
     for (Map.Entry<HostPort, BootstrapAnswer> each : peerResponses.answers().entrySet()) {
       if (each.getValue().getMachine().equals(memory.machine())) {

@@ -11,9 +11,8 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 
 /**
- * Sends one encrypted bootstrap request to a peer, on a new connection. To prevent replay, the
- * request is bound to a random challenge from the peer, and the response to the challenge and the
- * request.
+ * Sends one encrypted request to a peer that is forming a swarm, on a new connection. To prevent
+ * replay, the request is bound to the peer's random challenge, and the response is bound to both.
  */
 final class BootstrapClient {
   private static final int TIMEOUT_MILLIS = 3000;

@@ -40,9 +40,7 @@ final class BootstrapCodec {
     };
   }
 
-  /**
-   * @param swarm the join token and manager addresses, used only if {@code answer} reports a swarm
-   */
+  /** Encodes an election response. {@code swarm} is used only if the response reports a swarm. */
   static BootstrapAnswer of(String machine, Answer answer, BootstrapSwarm swarm) {
     BootstrapAnswer.Builder wire = BootstrapAnswer.newBuilder().setMachine(machine);
     return switch (answer) {

@@ -5,7 +5,6 @@ import java.util.Optional;
 
 /** The operations on the local node that the automatic bootstrap needs. Methods may block. */
 public interface BootstrapNodeOperations {
-  /** Whether the local node is in a swarm. */
   enum MembershipState {
     OUTSIDE,
     /** An init or join is in progress. */

@@ -50,8 +50,8 @@ final class BootstrapServer implements Closeable {
   }
 
   /**
-   * @param blocking runs each call on its own thread
-   * @param random must be cryptographically secure
+   * Starts listening. {@code blocking} must run each call on its own thread, and {@code random}
+   * must be cryptographically secure.
    */
   static BootstrapServer start(
       BootstrapOptions options,

@@ -28,9 +28,7 @@ final class ElectionStateFile {
     this.candidate = candidate;
   }
 
-  /**
-   * @param fresh the machine ID to use if the file does not exist yet
-   */
+  /** Loads the state file, or creates it with the machine ID {@code fresh}. */
   static ElectionStateFile open(Path file, String fresh) throws IOException {
     if (Files.exists(file)) {
       BootstrapMemory stored = BootstrapMemory.parseFrom(Files.readAllBytes(file));

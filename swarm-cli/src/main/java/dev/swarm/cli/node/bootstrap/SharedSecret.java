@@ -37,9 +37,7 @@ public final class SharedSecret {
 
   private final SecretKeySpec key;
 
-  /**
-   * @throws TooShortException if the text has fewer than 32 characters
-   */
+  /** Accepts a secret of at least 32 characters, or throws {@link TooShortException}. */
   public SharedSecret(String text) {
     if (text.length() < CHARACTERS_MIN) {
       throw new TooShortException(

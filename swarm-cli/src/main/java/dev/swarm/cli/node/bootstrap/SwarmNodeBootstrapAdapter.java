@@ -54,7 +54,7 @@ public record SwarmNodeBootstrapAdapter(SwarmNode node, String advertised)
     node.leave(true);
   }
 
-  /** Reads the local manager's state, so that a peer gets an answer even during an election. */
+  /** Reads the join token from the local manager, which works even during a Raft election. */
   @Override
   public BootstrapSwarm joinInfo() {
     return node.manager()

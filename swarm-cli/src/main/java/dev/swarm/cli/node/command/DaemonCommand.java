@@ -44,9 +44,6 @@ public final class DaemonCommand {
   private final Map<String, String> environment;
   private final Optional<EnginePlugin> inheritedPlugin;
 
-  /**
-   * @param inheritedPlugin the network plugin on a socket inherited from systemd, if any
-   */
   private DaemonCommand(Map<String, String> environment, Optional<EnginePlugin> inheritedPlugin) {
     this.environment = environment;
     this.inheritedPlugin = inheritedPlugin;

@@ -49,9 +49,7 @@ final class ServerCommandRunner {
     };
   }
 
-  /**
-   * @param command an object with picocli annotations, or a {@link CommandSpec}
-   */
+  /** Runs {@code command}: an object with picocli annotations, or a {@link CommandSpec}. */
   static int run(Object command, String[] arguments) {
     CommandLine line = new CommandLine(command);
     CommandSpec spec = line.getCommandSpec();

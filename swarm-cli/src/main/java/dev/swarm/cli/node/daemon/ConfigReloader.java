@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 public final class ConfigReloader {
   private static final Logger LOG = LoggerFactory.getLogger(ConfigReloader.class);
 
-  /** Applies reloaded options to a running daemon. */
+  /** The running daemon that receives reloaded options. */
   public interface Target {
     void reload(DaemonOptions options) throws IOException;
   }

@@ -108,7 +108,9 @@ public final class Daemon implements AutoCloseable {
     }
   }
 
-  /** Deletes the socket and only logs a failure, which must not hide the startup error. */
+  /**
+   * Deletes the task socket after a failed start. Never throws, which would hide the startup error.
+   */
   private static void discard(TaskSocket socket) {
     try {
       socket.delete();

@@ -15,7 +15,6 @@ final class DaemonShutdown {
   private final CountDownLatch finished = new CountDownLatch(1);
   private volatile int code = FAILED;
 
-  /** Requests the shutdown, waits for it and returns the exit code. */
   int requestAndAwait() {
     requested.countDown();
     try {

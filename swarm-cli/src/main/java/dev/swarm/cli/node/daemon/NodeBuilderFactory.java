@@ -18,9 +18,6 @@ import java.util.Optional;
 final class NodeBuilderFactory {
   private NodeBuilderFactory() {}
 
-  /**
-   * @param inherited the network plugin on a socket inherited from systemd, if any
-   */
   static SwarmNode.Builder builder(DaemonOptions options, Optional<EnginePlugin> inherited) {
     SwarmNode.Builder node =
         SwarmNode.builder(options.dataDir())

@@ -17,10 +17,8 @@ public final class OneTimeLinks implements AuthMethod {
   }
 
   /**
-   * Returns a new link and invalidates the previous one. The link uses 127.0.0.1, because another
+   * Returns a new sign-in link and invalidates the previous one. It uses 127.0.0.1, because another
    * local user could listen on a different address of {@code localhost}.
-   *
-   * @param port the dashboard's port
    */
   public synchronized String next(int port) {
     String key = ids.next();

@@ -26,7 +26,6 @@ public final class PasswordAuth implements AuthMethod {
   static final Duration WRONG_PERIOD = Duration.ofMinutes(1);
   private static final int ADDRESSES_MAX = 10_000;
 
-  /** The result of a sign-in attempt. */
   enum Outcome {
     RIGHT,
     WRONG,
@@ -79,9 +78,7 @@ public final class PasswordAuth implements AuthMethod {
     return new PasswordAuth(password, clock);
   }
 
-  /**
-   * @param address the client address, for rate limiting
-   */
+  /** Checks the password, unless the client at {@code address} has failed too often. */
   synchronized Outcome attempt(String password, String address) {
     long now = clock.nanoTime();
     FailedAttempts before = failures.getOrDefault(address, new FailedAttempts(0, now));

@@ -45,9 +45,7 @@ final class SecurityFilter extends Handler.Wrapper {
 
   private final Predicate<String> ownNames;
 
-  /**
-   * @param ownNames tests whether a host name, without a port, belongs to this server
-   */
+  /** Creates a filter that accepts the host names, without ports, that match {@code ownNames}. */
   SecurityFilter(Predicate<String> ownNames, Handler next) {
     super(next);
     this.ownNames = ownNames;

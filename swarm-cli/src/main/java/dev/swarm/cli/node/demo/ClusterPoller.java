@@ -32,7 +32,6 @@ final class ClusterPoller implements AutoCloseable {
   /** A task whose actual and desired states are both running. */
   record RunningTask(String id, String node) {}
 
-  /** A condition on the demo's cluster that is polled until it holds. */
   interface Condition {
     boolean holds() throws IOException, DemoFailure;
   }

@@ -51,9 +51,7 @@ final class ContainerDemoScenario {
   private final DemoPrinter demoPrinter;
   private final Sleeper sleeper;
 
-  /**
-   * @param nodes the manager, followed by the workers
-   */
+  /** Creates the scenario. The first of {@code nodes} is the manager. */
   ContainerDemoScenario(
       List<DemoNode> nodes,
       DemoCluster demoCluster,

@@ -264,9 +264,7 @@ public final class Demo {
     }
   }
 
-  /**
-   * @param failure the error message if the demo failed; the logs are then kept
-   */
+  /** Cleans up and returns the exit code. Keeps the daemon logs if the demo failed. */
   private int end(
       ClientCommandRunner clientCommandRunner, DemoDirectory directory, Optional<String> failure)
       throws InterruptedException {

@@ -21,9 +21,6 @@ final class DemoCluster {
   private final DemoPrinter demoPrinter;
   private final Sleeper sleeper;
 
-  /**
-   * @param managerAddress host:port where the manager listens
-   */
   DemoCluster(
       DemoNode manager,
       List<DemoNode> workers,

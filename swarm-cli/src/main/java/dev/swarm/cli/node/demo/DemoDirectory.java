@@ -25,9 +25,7 @@ final class DemoDirectory {
     this.forOtherUser = forOtherUser;
   }
 
-  /**
-   * @param forOtherUser whether an unprivileged user must be able to run programs from it
-   */
+  /** Creates the directory. If {@code forOtherUser}, other users can run programs from it. */
   static DemoDirectory create(boolean forOtherUser) throws IOException {
     Path path = fresh(Path.of(System.getProperty("java.io.tmpdir")).toRealPath());
     permit(path, forOtherUser ? "rwx--x--x" : "rwx------");

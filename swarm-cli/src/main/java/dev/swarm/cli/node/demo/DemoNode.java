@@ -111,9 +111,7 @@ final class DemoNode {
     return daemon().pid();
   }
 
-  /**
-   * @throws DemoFailure if the daemon has exited; the message includes its last log line
-   */
+  /** Throws if the daemon has exited, quoting its last log line. */
   void requireAlive() throws DemoFailure {
     Optional<String> death = exitMessage();
     if (death.isPresent()) {

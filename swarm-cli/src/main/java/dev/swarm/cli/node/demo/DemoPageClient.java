@@ -15,9 +15,7 @@ record DemoPageClient(int port) {
   private static final int TIMEOUT_MILLIS = 1_000;
   private static final int LENGTH_MAX = 4_096;
 
-  /**
-   * @param wanted the port to use; empty to choose a free one
-   */
+  /** Returns a client for the wanted port, which must be free, or else for any free port. */
   static DemoPageClient at(Optional<Integer> wanted) throws DemoFailure {
     if (wanted.isPresent()) {
       if (!isFree(wanted.get())) {
@@ -60,7 +58,6 @@ record DemoPageClient(int port) {
     }
   }
 
-  /** Returns whether the page can be fetched. */
   boolean answers() {
     try {
       return !fetch().isEmpty();

@@ -3,8 +3,8 @@ package dev.swarm.cli.node.demo;
 import java.io.PrintStream;
 
 /**
- * Prints the demo in the form of a shell session: explanations as comments, and each command after
- * a prompt with its node's name. The output is also understandable without colours. Thread-safe.
+ * Prints the demo like a shell session. Explanations appear as comments, and each command follows a
+ * prompt with its node's name. The output does not rely on colours. Thread-safe.
  */
 public final class DemoPrinter {
   private static final String NARRATION = "\u001b[1;36m";

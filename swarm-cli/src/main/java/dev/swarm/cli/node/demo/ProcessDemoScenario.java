@@ -30,9 +30,7 @@ final class ProcessDemoScenario {
   private final DemoPrinter demoPrinter;
   private final Sleeper sleeper;
 
-  /**
-   * @param program the executable that the service runs
-   */
+  /** Creates the scenario, whose service runs the executable {@code program}. */
   ProcessDemoScenario(
       DemoNode manager,
       List<DemoNode> workers,

@@ -68,9 +68,7 @@ final class SimulatedMachines {
         .toList();
   }
 
-  /**
-   * @param directory holds the machines' files; the caller deletes it
-   */
+  /** Keeps the machines' files in {@code directory}, which the caller must delete. */
   SimulatedMachines(Path directory) throws IOException, DemoFailure, InterruptedException {
     this.directory = directory;
     Files.writeString(directory.resolve("resolv.conf"), "nameserver 127.0.0.1\n");

@@ -8,10 +8,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Builds command lines that start the {@code swarm} binary again, with this JVM's options.
+ * Builds the command lines of {@code swarm} child processes, with this JVM's options.
  *
- * @param java this JVM's executable
- * @param options the JVM options
  * @param launcher the installed {@code bin/swarm} script, if any
  */
 record SwarmProcessCommandBuilder(

@@ -58,7 +58,7 @@ public final class EngineApiServer implements AutoCloseable {
   private static final int SELECTORS = 1;
 
   /**
-   * The input buffer size. Must fit all bytes that the engine proxy has read ahead and hands back.
+   * The input buffer size. Must fit the bytes of a client's next request that the proxy read ahead.
    */
   private static final int CONNECTION_BUFFER_BYTES = 32 << 10;
 
@@ -205,8 +205,7 @@ public final class EngineApiServer implements AutoCloseable {
   }
 
   /**
-   * Sets the log for completed requests. A request that matched a {@link Route} carries it as an
-   * attribute.
+   * Sets the log for completed requests. The matched {@link Route}, if any, is a request attribute.
    */
   public void logTo(RequestLog answered) {
     server.setRequestLog(answered);

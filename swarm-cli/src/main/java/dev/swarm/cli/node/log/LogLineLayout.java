@@ -14,7 +14,7 @@ import java.util.Locale;
  * inject terminal escape sequences or forge log lines.
  */
 final class LogLineLayout extends LayoutBase<ILoggingEvent> {
-  /** Longer messages are truncated to this many characters. */
+  /** Log messages are truncated to this many characters. */
   static final int LENGTH_MAX = 4096;
 
   private final DateTimeFormatter time =

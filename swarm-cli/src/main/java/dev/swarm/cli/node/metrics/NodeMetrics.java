@@ -61,9 +61,7 @@ public final class NodeMetrics implements AutoCloseable {
     this(false);
   }
 
-  /**
-   * @param serviceNames whether to add gauges that are labelled with service names
-   */
+  /** Creates metrics, with per-service gauges if {@code serviceNames} is true. */
   public NodeMetrics(boolean serviceNames) {
     registry.config().namingConvention(new DockerNamingConvention());
     services = serviceNames ? Optional.of(new ServiceGauges(registry)) : Optional.empty();

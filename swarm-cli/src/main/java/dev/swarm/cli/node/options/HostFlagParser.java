@@ -34,9 +34,7 @@ final class HostFlagParser {
   record TcpFlags(boolean tlsVerify, String ca, String cert, String key, boolean insecureTcp) {
     static final TcpFlags NONE = new TcpFlags(false, "", "", "", false);
 
-    /**
-     * @throws IllegalArgumentException if the TLS flags are incomplete
-     */
+    /** Returns the TLS files; empty if TLS is off. Throws if the TLS flags are incomplete. */
     Optional<TlsFiles> tls() {
       if (!tlsVerify) {
         if (!ca.isEmpty() || !cert.isEmpty() || !key.isEmpty()) {
@@ -81,9 +79,7 @@ final class HostFlagParser {
     return new ListenAddresses(sockets, tcp);
   }
 
-  /**
-   * @param option the flag to name in the error message
-   */
+  /** Parses an absolute socket path or {@code unix://} URL. Errors name the flag {@code option}. */
   static Path unixPath(String option, String url) {
     String path = url.startsWith("unix://") ? url.substring("unix://".length()) : url;
     if (!path.startsWith("/")) {

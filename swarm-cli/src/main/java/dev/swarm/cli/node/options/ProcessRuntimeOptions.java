@@ -32,8 +32,8 @@ public record ProcessRuntimeOptions(TaskUsers users, SystemPrograms programs) {
   }
 
   /**
-   * @param user the value of {@code --process-user}, or an empty string
-   * @param range the value of {@code --process-users}, or an empty string
+   * Parses {@code --process-user} and {@code --process-users}, which are empty strings if unset.
+   *
    * @throws IOException if this host cannot run the process runtime
    * @throws IllegalArgumentException if the flags are invalid
    */

@@ -21,7 +21,7 @@ public record TaskSocket(Path path, Path engine) {
   private static final Path DOCKER_SOCKET = RUN.resolve("docker.sock");
   private static final String PERMISSIONS = "unix:uid,gid,mode";
 
-  /** The socket of the daemon that uses {@code dataDir}. Restarts do not change its path. */
+  /** Returns the task socket for a data directory. Its path is stable across restarts. */
   public static TaskSocket of(Path dataDir, Path engine) {
     int daemon = dataDir.toAbsolutePath().normalize().hashCode();
     return new TaskSocket(

@@ -35,8 +35,8 @@ public final class TaskSocketRedirectingEngine extends ForwardingEngine {
   }
 
   /**
-   * Redirects the mounts again, because the engine resolves their sources when it starts the
-   * container.
+   * Starts the task with its Docker socket mounts redirected; the engine resolves mount sources at
+   * start.
    */
   @Override
   public CompletionStage<Unit> start(Task task) {

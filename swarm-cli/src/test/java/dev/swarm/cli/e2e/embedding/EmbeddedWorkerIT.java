@@ -15,7 +15,6 @@ import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A worker in this JVM joins a swarm that the daemon manages. */
 final class EmbeddedWorkerIT {
   private static final Duration LIMIT = Duration.ofMinutes(2);
 

@@ -78,7 +78,6 @@ final class ExampleProject {
     return new ExampleProject(project);
   }
 
-  /** The class path that Maven resolved for a module of the example project. */
   String classPath(String module) throws IOException {
     Path target = project.resolve(module).resolve("target");
     return target.resolve("classes") + ":" + Files.readString(target.resolve("classpath"));
@@ -132,7 +131,6 @@ final class ExampleProject {
     }
   }
 
-  /** The files in a tree whose relative paths match {@code regex}, as relative paths. */
   private static List<Path> files(Path tree, String regex) throws IOException {
     try (Stream<Path> all = Files.walk(tree)) {
       return all.filter(Files::isRegularFile)

@@ -46,12 +46,10 @@ public record CliTable(List<String> heads, List<Map<String, String>> rows) {
         : line.substring(start, Math.min(end, line.length())).strip();
   }
 
-  /** Cells of one column from top to bottom. */
   public List<String> column(String head) {
     return rows.stream().map(row -> row.getOrDefault(head, "")).toList();
   }
 
-  /** The first row whose cell under {@code head} is {@code cell}. */
   public Map<String, String> row(String head, String cell) {
     return rows.stream()
         .filter(row -> cell.equals(row.get(head)))

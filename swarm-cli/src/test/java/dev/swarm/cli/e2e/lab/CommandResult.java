@@ -3,12 +3,7 @@ package dev.swarm.cli.e2e.lab;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-/**
- * The exit code, standard output and standard error of a finished command.
- *
- * @param command the command line, for failure messages
- * @param code the exit code
- */
+/** The exit code, standard output and standard error of a finished command. */
 public record CommandResult(String command, int code, String out, String err) {
 
   /** Asserts that the command succeeded and returns its standard output. */
@@ -22,7 +17,6 @@ public record CommandResult(String command, int code, String out, String err) {
     return ok().strip();
   }
 
-  /** Like {@link #ok}, but parses the output as a table. */
   public CliTable table() {
     return CliTable.parse(ok());
   }

@@ -45,7 +45,6 @@ public final class ConfigWriter implements AutoCloseable {
     }
   }
 
-  /** Returns the names of the configs whose creation was acknowledged. */
   public Set<String> acknowledged() {
     return acknowledged;
   }

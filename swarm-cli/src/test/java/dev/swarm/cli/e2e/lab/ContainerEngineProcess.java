@@ -35,7 +35,6 @@ public final class ContainerEngineProcess {
     this.host = host;
   }
 
-  /** Returns the URL of the engine's socket. */
   public String url() {
     return "unix://" + host.disk().resolve("docker.sock");
   }
@@ -116,7 +115,6 @@ public final class ContainerEngineProcess {
     docker("import", "-c", "ENV PATH=/bin", tar.toString(), "busybox:latest").ok();
   }
 
-  /** Runs the {@code docker} CLI against this engine. */
   public CommandResult docker(String... arguments) {
     CommandResult commandResult = quietly(arguments);
     host.lab().journal().ran(commandResult);

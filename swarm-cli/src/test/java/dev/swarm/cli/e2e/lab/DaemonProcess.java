@@ -140,7 +140,6 @@ public final class DaemonProcess {
                 ExternalCommands.run(List.of("kill", signal, Long.toString(child.pid()))).ok());
   }
 
-  /** Runs the {@code swarm} CLI against this daemon. */
   CommandResult swarm(String... arguments) {
     CommandResult commandResult = quietly(arguments);
     host.lab().journal().ran(commandResult);
@@ -153,7 +152,6 @@ public final class DaemonProcess {
     return ExternalCommands.run(words, Map.of("SWARM_HOST", url()), ExternalCommands.LIMIT);
   }
 
-  /** Runs the {@code docker} CLI against this daemon. */
   public CommandResult docker(String... arguments) {
     List<String> words = new ArrayList<>(List.of(ContainerEngineProcess.CLIENT, "-H", url()));
     words.addAll(List.of(arguments));
@@ -162,7 +160,6 @@ public final class DaemonProcess {
     return commandResult;
   }
 
-  /** Runs the {@code swarm} CLI against this daemon, with {@code line} as standard input. */
   public CommandResult swarmWithInput(String line, String... arguments) {
     try {
       Path input = Files.createTempFile(host.disk(), "input", "");
@@ -179,7 +176,6 @@ public final class DaemonProcess {
     }
   }
 
-  /** Reads this node's certificate from disk. */
   public X509Certificate certificate() {
     return ContainerEngineProcess.certificate(data().resolve("swarm/certificates/swarm-node.crt"));
   }

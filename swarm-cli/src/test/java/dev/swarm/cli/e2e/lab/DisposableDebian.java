@@ -118,14 +118,12 @@ public final class DisposableDebian implements AutoCloseable {
     return new DisposableDebian(place, group, scenarioLog, power, first);
   }
 
-  /** Runs a command in the system and waits for it to exit. */
   public CommandResult run(String... command) {
     CommandResult commandResult = ExternalCommands.run(inside(List.of(command)), Map.of(), LIMIT);
     scenarioLog.ran(commandResult);
     return commandResult;
   }
 
-  /** Starts a command in the background, with all output appended to {@code log}. */
   public Process start(List<String> command, Map<String, String> environment, Path log) {
     return ExternalCommands.start(inside(command), environment, log);
   }

@@ -17,9 +17,6 @@ final class DockerApi implements AutoCloseable {
 
   private final DockerHttpClient http;
 
-  /**
-   * @param url the URL of the API socket
-   */
   DockerApi(String url) {
     http = new ZerodepDockerHttpClient.Builder().dockerHost(URI.create(url)).build();
   }

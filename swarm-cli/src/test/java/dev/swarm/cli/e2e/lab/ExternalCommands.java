@@ -26,7 +26,6 @@ public final class ExternalCommands {
     return run(command, environment, limit, new File("/dev/null"));
   }
 
-  /** Like {@link #run(List, Map, Duration)}, with {@code input} as standard input. */
   public static CommandResult run(
       List<String> command, Map<String, String> environment, Duration limit, File input) {
     Path out = null;

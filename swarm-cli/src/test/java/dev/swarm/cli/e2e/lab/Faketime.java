@@ -12,11 +12,6 @@ public final class Faketime {
 
   private Faketime() {}
 
-  /**
-   * Returns the daemon's environment.
-   *
-   * @param variable the libfaketime variable that sets the time
-   */
   public static Map<String, String> environment(String variable, String value) {
     return Map.of(
         variable,

@@ -72,7 +72,6 @@ public final class Host {
     return Path.of("/proc", Long.toString(firstProcess), "root").resolve(path.substring(1));
   }
 
-  /** Returns the log file for the named program on this host. */
   public Path log(String program) {
     return testEnvironment.logDirectory().resolve(name + "." + program + ".log");
   }
@@ -82,22 +81,18 @@ public final class Host {
     return testEnvironment.directory().getFileName() + "-" + number;
   }
 
-  /** Returns the host's container engine, which may not be running. */
   public ContainerEngineProcess engine() {
     return containerEngineProcess;
   }
 
-  /** Returns the host's Swarm daemon, which may not be running. */
   public DaemonProcess daemon() {
     return daemonProcess;
   }
 
-  /** Runs the {@code docker} CLI against this host's engine. */
   public CommandResult docker(String... arguments) {
     return containerEngineProcess.docker(arguments);
   }
 
-  /** Runs the {@code swarm} CLI against this host's daemon. */
   public CommandResult swarm(String... arguments) {
     return daemonProcess.swarm(arguments);
   }
@@ -181,7 +176,6 @@ public final class Host {
     testEnvironment.onSwitch("ip", "link", "delete", port());
   }
 
-  /** Partitions this host from the network. The host keeps running. */
   public void partition() {
     testEnvironment.unplug(port());
   }
@@ -198,22 +192,18 @@ public final class Host {
     testEnvironment.plugIn(port());
   }
 
-  /** Drops all incoming packets. Outgoing packets still pass. */
   public void dropIncoming() {
     run("iptables", "-I", "INPUT", "-i", "eth0", "-j", "DROP").ok();
   }
 
-  /** Drops all outgoing packets. Incoming packets still pass. */
   public void dropOutgoing() {
     run("iptables", "-I", "OUTPUT", "-o", "eth0", "-j", "DROP").ok();
   }
 
-  /** Ends {@link #dropIncoming} and {@link #dropOutgoing}. */
   public void stopDropping() {
     run("iptables", "-F").ok();
   }
 
-  /** Runs a command on this host and waits for it to exit. */
   public CommandResult run(String... command) {
     return ExternalCommands.run(inside(List.of(command)));
   }

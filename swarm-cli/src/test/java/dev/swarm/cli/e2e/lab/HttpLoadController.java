@@ -29,7 +29,7 @@ public final class HttpLoadController implements AutoCloseable {
   private int marks;
   private int forgiven;
 
-  /** The numbers of successful and failed requests. */
+  /** Counts of HTTP requests. */
   public record RequestTotals(int served, int failed) {}
 
   public HttpLoadController(Host clients) {

@@ -13,7 +13,6 @@ public final class LatencyRecorder {
 
   private final List<Duration> each = new ArrayList<>();
 
-  /** Runs the operation once and records its duration. */
   public void measure(TimedOperation timedOperation) throws Exception {
     long start = System.nanoTime();
     timedOperation.ask();
@@ -24,7 +23,6 @@ public final class LatencyRecorder {
     return at(0.5);
   }
 
-  /** Returns the 95th percentile. */
   public Duration p95() {
     return at(0.95);
   }

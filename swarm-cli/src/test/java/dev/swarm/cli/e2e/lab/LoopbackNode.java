@@ -89,12 +89,10 @@ public final class LoopbackNode implements AutoCloseable {
     process = start(environment);
   }
 
-  /** Returns the address of the daemon's Engine API. */
   public Endpoint endpoint() {
     return new Endpoint.Unix(directory.resolve(name + ".sock"));
   }
 
-  /** A loopback port that nothing listens on at the moment. */
   public static int freePort() {
     try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
       return socket.getLocalPort();
@@ -112,7 +110,6 @@ public final class LoopbackNode implements AutoCloseable {
     return "127.0.0.1:" + port;
   }
 
-  /** Runs the {@code swarm} CLI against this node. */
   public CommandResult swarm(String... arguments) {
     CommandResult commandResult = quietly(arguments);
     scenarioLog.ran(commandResult);
@@ -136,7 +133,6 @@ public final class LoopbackNode implements AutoCloseable {
     return ask("info").at("/Swarm/LocalNodeState").asText().equals("active");
   }
 
-  /** Returns the daemon's metrics in Prometheus text format. */
   public String scrape() throws IOException {
     HttpRequest request =
         HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + metricsPort + "/metrics"))

@@ -12,7 +12,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Retention(RetentionPolicy.RUNTIME)
 @ExtendWith(NeedsFaketime.Condition.class)
 public @interface NeedsFaketime {
-  /** A JUnit condition that requires {@code faketime}. */
   final class Condition extends HostsCondition {
     Condition() {
       super(List.of("faketime"));

@@ -12,7 +12,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Retention(RetentionPolicy.RUNTIME)
 @ExtendWith(NeedsQemu.Condition.class)
 public @interface NeedsQemu {
-  /** A JUnit condition that requires {@code qemu-x86_64}. */
   final class Condition extends HostsCondition {
     Condition() {
       super(List.of("qemu-x86_64"));

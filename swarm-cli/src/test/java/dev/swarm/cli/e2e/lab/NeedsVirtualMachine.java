@@ -14,7 +14,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @EnabledOnOs(architectures = "amd64")
 @ExtendWith(NeedsVirtualMachine.Condition.class)
 public @interface NeedsVirtualMachine {
-  /** A JUnit condition that requires QEMU and the tools for building the guest. */
   final class Condition extends HostsCondition {
     Condition() {
       super(

@@ -62,7 +62,6 @@ public final class NextVersion {
 
   private NextVersion() {}
 
-  /** A text replacement in one source file. */
   private record Edit(String file, String before, String after) {
     String apply(String source) {
       assertTrue(

@@ -36,7 +36,6 @@ public final class ScenarioLog {
     }
   }
 
-  /** Logs the start of a test step. */
   public void step(String what) {
     write("\n== " + seconds(since(start)) + "  " + what + "\n");
     say("[" + story + " " + seconds(since(start)) + "] " + what);
@@ -46,7 +45,6 @@ public final class ScenarioLog {
     write(seconds(since(start)) + " " + commandResult + "\n");
   }
 
-  /** Logs a measured duration and its target. */
   public void measurement(String what, Duration measured, Duration wanted) {
     String verdict = measured.compareTo(wanted) <= 0 ? "" : "  MISSED";
     String text =
@@ -56,12 +54,10 @@ public final class ScenarioLog {
     say(text);
   }
 
-  /** Logs a measured ratio and its target minimum. */
   public void atLeast(String what, double measured, double wanted) {
     ratio(what, measured, "at least " + wanted, measured >= wanted);
   }
 
-  /** Logs a measured ratio and its target maximum. */
   public void atMost(String what, double measured, double wanted) {
     ratio(what, measured, "at most " + wanted, measured <= wanted);
   }

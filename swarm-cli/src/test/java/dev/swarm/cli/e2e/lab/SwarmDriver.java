@@ -7,9 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
-/**
- * Drives a test cluster through its native manager: joins nodes, creates services, awaits states.
- */
+/** Drives a test cluster through a manager that runs the Swarm daemon. */
 public final class SwarmDriver {
   /** The timeout for everything except node loss. It is generous even on a busy machine. */
   public static final Duration LIMIT = Duration.ofSeconds(60);
@@ -28,7 +26,6 @@ public final class SwarmDriver {
     return new SwarmDriver(manager);
   }
 
-  /** Wraps the swarm that {@code manager} already manages. */
   public static SwarmDriver of(Host manager) {
     return new SwarmDriver(manager);
   }
@@ -41,7 +38,7 @@ public final class SwarmDriver {
     return manager.swarm("join-token", "-q", "worker").line();
   }
 
-  /** Starts the host's engine and daemon, and joins it as a native worker. */
+  /** Starts the host's engine and Swarm daemon, and joins the daemon as a worker. */
   public void join(Host worker) {
     worker.engine().start();
     worker.daemon().start();
@@ -50,7 +47,6 @@ public final class SwarmDriver {
     awaitReady(worker);
   }
 
-  /** Starts the host's Docker Engine and joins it as a worker. */
   public void joinDockerEngine(Host worker) {
     worker.engine().start();
     CommandResult joined = worker.docker("swarm", "join", "--token", workerToken(), endpoint());
@@ -138,7 +134,6 @@ public final class SwarmDriver {
         .toList();
   }
 
-  /** How many tasks of a service run on a node. */
   public long count(String service, Host node) {
     return placement(service).stream().filter(task -> task.endsWith(" " + node.name())).count();
   }

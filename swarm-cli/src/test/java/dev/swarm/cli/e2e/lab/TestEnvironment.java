@@ -84,7 +84,6 @@ public final class TestEnvironment implements AutoCloseable {
     return logDirectory;
   }
 
-  /** Runs a command in the switch's network namespace. */
   CommandResult onSwitch(String... command) {
     return ExternalCommands.run(onSwitch(List.of(command)));
   }

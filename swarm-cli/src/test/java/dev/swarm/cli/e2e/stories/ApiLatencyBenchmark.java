@@ -40,7 +40,6 @@ final class ApiLatencyBenchmark {
   private static final double PASSED_ON = 1.5;
   private static final double MEMBERSHIP = 1;
 
-  /** The API server being measured: the Swarm daemon or Docker Engine. */
   private interface MeasuredServer {
     String url(Host host);
 

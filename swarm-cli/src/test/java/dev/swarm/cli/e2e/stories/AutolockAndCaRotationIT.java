@@ -18,7 +18,6 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Tests manager autolock and root CA rotation. */
 @NeedsHosts
 final class AutolockAndCaRotationIT {
   private static final Duration LIMIT = Duration.ofSeconds(60);

@@ -16,9 +16,6 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests that hosts with the same bootstrap configuration form one swarm, and never a second one.
- */
 @NeedsHosts
 final class BootstrapIT {
   private static final Duration A_WHILE = Duration.ofSeconds(4);

@@ -40,7 +40,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** Tests a service's whole lifecycle on the Swarm daemon with docker-java and dockerode. */
 @NeedsHosts
 final class ClientLibrariesIT {
   private static final long SECOND = 1_000_000_000L;

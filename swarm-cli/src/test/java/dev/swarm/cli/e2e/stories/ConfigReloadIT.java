@@ -12,7 +12,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
-/** Tests that the daemon reads its configuration file at startup and reloads it on SIGHUP. */
 @NeedsHosts
 final class ConfigReloadIT {
   @Test

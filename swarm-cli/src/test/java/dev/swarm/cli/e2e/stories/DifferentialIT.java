@@ -96,7 +96,6 @@ final class DifferentialIT {
     }
   }
 
-  /** Compares a Docker manager with a native manager, each with a Docker Engine worker. */
   @Test
   void mixedSwarmOutputMatchesDockerExceptForListedDifferences() throws IOException {
     try (TestEnvironment testEnvironment = TestEnvironment.open("differential-mixed")) {

@@ -24,7 +24,6 @@ final class DnsLookupProgram {
 
   private DnsLookupProgram() {}
 
-  /** Returns the command line that runs this client. */
   static List<String> program() {
     return program(DnsLookupProgram.class);
   }

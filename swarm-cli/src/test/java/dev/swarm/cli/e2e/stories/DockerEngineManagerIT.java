@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Tests the Swarm daemon as a worker of a Docker Engine manager. */
 @NeedsHosts
 final class DockerEngineManagerIT {
   @Test

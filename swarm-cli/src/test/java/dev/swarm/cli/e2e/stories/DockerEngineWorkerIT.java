@@ -20,7 +20,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** Tests an unmodified Docker Engine as a worker of a native manager. */
 @NeedsHosts
 final class DockerEngineWorkerIT {
   private static final Duration RENEWAL_LIMIT = Duration.ofMinutes(3);

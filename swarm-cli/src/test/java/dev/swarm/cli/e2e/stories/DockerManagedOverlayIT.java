@@ -21,7 +21,6 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** Tests native workers on the overlay networks of a swarm that Docker Engine manages. */
 @NeedsHosts
 final class DockerManagedOverlayIT {
   private static final String NETWORK = "shared";

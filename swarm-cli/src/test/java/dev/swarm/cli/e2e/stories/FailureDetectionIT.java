@@ -15,10 +15,6 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests how quickly a failed worker is marked Down and its tasks are rescheduled, and that a brief
- * network partition moves no tasks.
- */
 @NeedsHosts
 @Tag("alone") // a 2 s partition is within half a second of the heartbeat timeout
 final class FailureDetectionIT {

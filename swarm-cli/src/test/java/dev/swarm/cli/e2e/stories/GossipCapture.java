@@ -41,7 +41,6 @@ final class GossipCapture {
   /** TCP segments, keyed by destination address and both ports, then by sequence number. */
   private final Map<Long, Map<Integer, ByteString>> streams = new HashMap<>();
 
-  /** Starts the capture. */
   GossipCapture(Host host) {
     file = host.disk().resolve("gossip.pcap");
     Path log = host.log("tcpdump");

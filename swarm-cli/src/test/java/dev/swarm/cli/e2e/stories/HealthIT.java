@@ -20,7 +20,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests {@code swarm health} and the metrics while a worker and two of three managers fail. */
 final class HealthIT {
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final int REPLICAS = 4;

@@ -18,9 +18,6 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests a multi-manager cluster: join, promotion, leader failover, demotion and quorum recovery.
- */
 @NeedsHosts
 final class ManagerFailoverIT {
   private static final Duration LIMIT = Duration.ofSeconds(60);

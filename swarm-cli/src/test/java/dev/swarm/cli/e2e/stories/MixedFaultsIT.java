@@ -21,8 +21,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests that an overlay network shared by Docker Engine nodes and native nodes recovers from
- * drains, crashes, partitions and the replacement of the manager.
+ * Tests that an overlay network shared by Docker Engine and the Swarm daemon recovers from drains,
+ * crashes, partitions and the replacement of the manager.
  */
 @NeedsHosts
 final class MixedFaultsIT {

@@ -31,7 +31,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Tests one overlay network shared by native nodes and two versions of Docker Engine. */
+/** Tests one overlay network shared by the Swarm daemon and two versions of Docker Engine. */
 @NeedsHosts
 final class MixedNetworkIT {
 

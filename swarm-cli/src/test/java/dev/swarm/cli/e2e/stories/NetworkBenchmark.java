@@ -419,7 +419,7 @@ final class NetworkBenchmark {
     }
   }
 
-  /** How long the engine takes to answer again. */
+  /** Returns the time until the engine responds again. */
   private static Duration loseAndRestorePower(Host node) {
     node.powerOff();
     node.powerOn();

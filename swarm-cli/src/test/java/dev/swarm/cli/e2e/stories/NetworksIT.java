@@ -403,13 +403,11 @@ final class NetworksIT {
     assertTrue(page(newer, "keeper").startsWith("store 10.0."));
   }
 
-  /** Counts the container veth pairs in the node's overlay namespaces. */
   private static long vethCount(Host node) {
     String list = "for n in /run/netns/*; do ip -n ${n##*/} -o link show type veth; done";
     return node.run("sh", "-c", list).ok().lines().filter(line -> line.contains(": swp")).count();
   }
 
-  /** Counts the network attachments of all running containers on the node. */
   private static int attachmentCount(Host node) {
     String format = "{{len .NetworkSettings.Networks}}";
     return node.docker("ps", "-q")
@@ -470,7 +468,6 @@ final class NetworksIT {
     return node.docker("inspect", "-f", "{{.State.Pid}}", container).line();
   }
 
-  /** Returns a service's VIP on the stack's network. */
   private String virtualIp(String service) {
     String network =
         manager.daemon().docker("network", "inspect", "-f", "{{.Id}}", "shop_default").line();

@@ -97,7 +97,6 @@ final class OverlayNode implements AutoCloseable {
     return inPlace.get() == index;
   }
 
-  /** Asserts that the state read from the kernel equals the desired state for the view. */
   void assertKernelMatches(NetworkView view) {
     try {
       assertEquals(

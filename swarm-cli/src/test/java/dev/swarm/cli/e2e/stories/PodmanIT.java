@@ -15,7 +15,6 @@ import dev.swarm.cli.e2e.lab.TestEnvironment;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Tests a service's lifecycle and Engine API forwarding with Podman as the container engine. */
 @NeedsHosts
 final class PodmanIT {
   @Test

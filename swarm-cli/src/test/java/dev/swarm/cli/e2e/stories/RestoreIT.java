@@ -24,7 +24,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests restoring a swarm from a backup after its only manager is lost together with its disk. */
 final class RestoreIT {
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final String ONLY_WORKERS = "node.role == worker";

@@ -14,7 +14,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** Tests the package's systemd units on a booted Debian system with Docker Engine. */
 @NeedsPackaging
 final class SystemdUnitsIT {
   private static final Duration LIMIT = Duration.ofSeconds(60);

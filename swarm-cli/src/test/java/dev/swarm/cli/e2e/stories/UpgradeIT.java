@@ -30,9 +30,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Tests a node-by-node upgrade to the next Swarm version, and a downgrade, while a client writes.
- */
 final class UpgradeIT {
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final Map<String, String> THIS_VERSION = Map.of();

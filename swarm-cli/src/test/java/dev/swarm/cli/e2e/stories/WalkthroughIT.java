@@ -126,7 +126,6 @@ final class WalkthroughIT {
     worker0.swarm("leave").assertRejected("not part of a swarm");
   }
 
-  /** Returns the token with the character at {@code index} changed. */
   private static String altered(String token, int index) {
     char other = token.charAt(index) == '1' ? '2' : '1';
     return token.substring(0, index) + other + token.substring(index + 1);

@@ -117,7 +117,6 @@ enum Fault {
 
   abstract void heal(FaultTestNode faultTestNode);
 
-  /** Returns whether this fault forces an election if it hits the leader. */
   boolean forcesElection() {
     return forcesElection;
   }

@@ -41,7 +41,6 @@ final class WorkloadClient implements Runnable {
   private int written;
   private volatile boolean over;
 
-  /** A write request. */
   @FunctionalInterface
   private interface WriteRequest {
     void ask() throws IOException;

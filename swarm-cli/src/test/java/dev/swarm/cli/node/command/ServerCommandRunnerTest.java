@@ -23,10 +23,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.OptionSpec;
 
-/**
- * Tests that the daemon, dashboard and demo commands print help and errors like the client
- * commands.
- */
 class ServerCommandRunnerTest {
   @Test
   void daemonHelpUsesTheClientHelpFormat() {

@@ -11,7 +11,6 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests that a reload applies a valid configuration file and ignores an invalid one. */
 class ConfigReloaderTest {
   private final List<String> taken = new ArrayList<>();
   @TempDir Path folder;

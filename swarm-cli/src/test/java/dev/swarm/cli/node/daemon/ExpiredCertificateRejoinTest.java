@@ -31,7 +31,6 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests the readmission of a node that restarts after its certificate has expired. */
 class ExpiredCertificateRejoinTest {
   private static final SecureRandom RANDOM = new SecureRandom();
 

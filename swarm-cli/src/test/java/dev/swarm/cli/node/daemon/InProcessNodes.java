@@ -60,7 +60,6 @@ public final class InProcessNodes implements AutoCloseable {
     return testNode;
   }
 
-  /** Starts a node and initializes a swarm on it. */
   TestNode initialized(String name) throws IOException {
     TestNode testNode = node(name);
     var _ = testNode.init();
@@ -136,7 +135,6 @@ public final class InProcessNodes implements AutoCloseable {
           "", address(), "", List.of(manager), token, NodeSpec.Availability.ACTIVE);
     }
 
-    /** Starts a background join to an unreachable manager. */
     void startJoinToUnreachableManager() throws IOException {
       startBackgroundJoin("127.0.0.1:1", TOKEN);
     }
@@ -233,7 +231,6 @@ public final class InProcessNodes implements AutoCloseable {
               == docker.swarmkit.v1.RaftMemberStatus.Reachability.REACHABLE;
     }
 
-    /** Simulates a restart of the daemon. */
     void restart() throws IOException {
       node.close();
       node = start();

@@ -10,7 +10,6 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests that the other nodes learn a manager's new address without rejoining. */
 class ManagerAddressChangeTest {
   @TempDir Path disk;
 

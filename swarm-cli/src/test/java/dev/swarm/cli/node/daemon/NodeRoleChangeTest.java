@@ -15,7 +15,6 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests promotion, demotion and manager startup on real nodes. */
 class NodeRoleChangeTest {
   @TempDir Path disk;
 

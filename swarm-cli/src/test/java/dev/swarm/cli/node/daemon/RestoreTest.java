@@ -28,7 +28,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests restoring a swarm from a backup after its managers are lost. */
 class RestoreTest {
   private final InProcessNodes nodes;
 

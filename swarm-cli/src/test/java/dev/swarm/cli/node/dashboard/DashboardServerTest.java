@@ -26,7 +26,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests the dashboard's authentication, security headers and API allowlist. */
 class DashboardServerTest {
   private static final String REFUSAL = "{\"message\":\"no such node\"}";
 

@@ -13,7 +13,6 @@ import java.util.TreeMap;
 record DashboardTestClient(int port, Map<String, String> headers) {
 
   record Reply(int status, String headers, String body) {
-    /** The value of the first header of that name. */
     Optional<String> header(String name) {
       String start = name.toLowerCase(Locale.ROOT) + ": ";
       return headers
@@ -24,19 +23,16 @@ record DashboardTestClient(int port, Map<String, String> headers) {
     }
   }
 
-  /** Returns a client that is not signed in. */
   static DashboardTestClient anonymous(int port) {
     return new DashboardTestClient(port, Map.of("Host", "127.0.0.1:" + port));
   }
 
-  /** Returns a copy with a header added or replaced. */
   DashboardTestClient with(String name, String value) {
     Map<String, String> all = new TreeMap<>(headers);
     all.put(name, value);
     return new DashboardTestClient(port, all);
   }
 
-  /** Returns a copy without a header. */
   DashboardTestClient without(String name) {
     Map<String, String> all = new TreeMap<>(headers);
     all.remove(name);

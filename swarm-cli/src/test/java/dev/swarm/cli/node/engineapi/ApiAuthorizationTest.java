@@ -36,7 +36,6 @@ import org.junit.jupiter.api.io.TempDir;
  * listed here.
  */
 class ApiAuthorizationTest {
-  /** Cluster operations, which require a manager. */
   private static final Set<String> MANAGER_ONLY =
       rows(
           """

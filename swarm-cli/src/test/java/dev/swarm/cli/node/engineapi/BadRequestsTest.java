@@ -26,10 +26,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/**
- * Sends an invalid request to every Engine API operation, and checks the error's status and
- * message.
- */
 class BadRequestsTest {
   /**
    * Columns: operation, path, body, expected status and part of the message. An operation without

@@ -19,10 +19,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Tests how standalone containers are attached to swarm networks, and that requests for other
- * networks are proxied unchanged.
- */
 class ContainerNetworkAttachmentTest {
   private static final String NOT_FOUND = "{\"message\":\"no such network\"}";
   private static final String STAND_IN =

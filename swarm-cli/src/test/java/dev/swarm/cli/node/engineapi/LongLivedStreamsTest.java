@@ -10,7 +10,6 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests long-lived streams and calls through the API server: idle, slow and many in parallel. */
 class LongLivedStreamsTest {
   @TempDir Path directory;
 

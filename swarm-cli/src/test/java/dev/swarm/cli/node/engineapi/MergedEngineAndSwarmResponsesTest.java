@@ -16,10 +16,6 @@ import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Tests the responses that combine container engine data with swarm data: versions, {@code /info}
- * and {@code /networks}.
- */
 class MergedEngineAndSwarmResponsesTest {
   @TempDir Path directory;
   private ApiServerFixture apiServerFixture;

@@ -14,7 +14,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests the IP address usage that network inspect reports. */
 class NetworkStatusTest {
   @TempDir Path directory;
   private InProcessLeader leader;

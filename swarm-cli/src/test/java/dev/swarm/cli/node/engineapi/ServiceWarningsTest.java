@@ -15,7 +15,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests that service create and update warn about node-local volumes. */
 class ServiceWarningsTest {
   @TempDir Path directory;
   private InProcessLeader leader;

@@ -17,7 +17,6 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.api.parallel.Resources;
 import org.slf4j.MDC;
 
-/** Tests the daemon's Logback configuration. */
 @ResourceLock(Resources.SYSTEM_ERR)
 class LogConfigurationTest {
   private final PrintStream before = System.err;

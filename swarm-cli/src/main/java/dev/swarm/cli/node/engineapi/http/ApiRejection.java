@@ -11,9 +11,7 @@ public final class ApiRejection extends RuntimeException {
 
   private final int status;
 
-  /**
-   * @param status an HTTP status of 400 or above
-   */
+  /** Creates an error with an HTTP status of 400 or above. */
   public ApiRejection(int status, String sentence) {
     super(sentence, null, false, false);
     this.status = status;

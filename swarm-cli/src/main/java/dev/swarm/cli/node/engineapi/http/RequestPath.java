@@ -29,10 +29,9 @@ public record RequestPath(Optional<String> version, List<String> parts) {
   }
 
   /**
-   * Returns the request's minor API version.
+   * Returns the request's minor API version, by default the newest of {@code served}.
    *
-   * @param served supplies the default for a path without a version
-   * @param identity supplies the accepted range; other versions cause a 400
+   * @throws ApiRejection 400 if the version is outside the range of {@code identity}
    */
   int apiMinor(ServerIdentity served, ServerIdentity identity) {
     if (version.isEmpty()) {

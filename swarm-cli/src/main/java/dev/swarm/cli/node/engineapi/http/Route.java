@@ -28,7 +28,7 @@ public record Route(
     return new Route(method, List.of(path.substring(1).split("/", -1)), 0, false, action);
   }
 
-  /** A route that is not part of Docker's API. */
+  /** Creates a route that Docker's API does not have. */
   public static Route extension(String method, String path, Action action) {
     return new Route(method, of(method, path, action).pattern, 0, true, action);
   }

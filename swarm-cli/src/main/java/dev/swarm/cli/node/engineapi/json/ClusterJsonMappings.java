@@ -121,7 +121,7 @@ public final class ClusterJsonMappings {
     out.put("RootRotationInProgress", root.hasRootRotation());
   }
 
-  /** Adds the issuer's subject and public key, unless the CA certificate cannot be parsed. */
+  /** Adds the root CA's subject and public key to {@code tls}, if {@code pem} can be parsed. */
   private static void issuer(ByteString pem, ObjectNode tls) {
     try (InputStream in = pem.newInput()) {
       var root = (X509Certificate) CertificateFactory.getInstance("X.509").generateCertificate(in);

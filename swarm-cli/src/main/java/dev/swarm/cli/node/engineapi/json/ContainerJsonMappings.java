@@ -229,7 +229,8 @@ final class ContainerJsonMappings {
   }
 
   /**
-   * Parses a stored JSON array. Invalid text, as another manager may write, yields an empty array.
+   * Parses a stored JSON array. Another manager may have stored invalid text, which yields {@code
+   * []}.
    */
   private static JsonNode parsed(String text) {
     try {

@@ -112,7 +112,7 @@ public record JsonInput(JsonNode node, String path, ParseContext reading) {
       object.fieldNames().forEachRemaining(name -> anyCase.put(name, name));
     }
 
-    /** The field, unless it is absent or null. */
+    /** Returns the named field; empty if it is absent or null. */
     public Optional<JsonInput> get(String name) {
       String actual = object.has(name) ? name : anyCase.getOrDefault(name, name);
       used.add(actual);

@@ -140,10 +140,7 @@ public final class ServiceJsonMappings {
     }
   }
 
-  /**
-   * Maps the deprecated top-level {@code Networks} field (before API 1.44, and in old services)
-   * into the task template.
-   */
+  /** Maps a service's {@code Networks} field, deprecated in API 1.44, into the task template. */
   private static final class LegacyNetworks implements JsonMapping.FieldRule {
     @Override
     public void read(JsonInput.Members in, Message.Builder into) {

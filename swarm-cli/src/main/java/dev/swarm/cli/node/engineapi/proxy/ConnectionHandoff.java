@@ -40,8 +40,7 @@ final class ConnectionHandoff {
   private ByteBuffer waiting = BufferUtil.EMPTY_BUFFER;
 
   /**
-   * @param inputMayComeFirst whether client bytes that arrive before any response belong to the
-   *     engine
+   * If {@code inputMayComeFirst}, client input before any response gives the engine the connection.
    */
   ConnectionHandoff(boolean inputMayComeFirst, Listener listener) {
     this.inputMayComeFirst = inputMayComeFirst;

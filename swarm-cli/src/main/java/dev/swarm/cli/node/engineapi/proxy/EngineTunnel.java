@@ -35,7 +35,7 @@ final class EngineTunnel extends AbstractConnection
 
   private static final Logger LOG = LoggerFactory.getLogger(EngineTunnel.class);
 
-  /** The client's idle timeout after the engine has closed its side. */
+  /** How long a client may stay idle after the engine has closed its connection. */
   private static final long LINGER_MILLIS = 30_000;
 
   /** The most client bytes to discard after the engine has stopped reading. */

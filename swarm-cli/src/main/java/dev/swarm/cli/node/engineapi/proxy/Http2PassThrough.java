@@ -23,12 +23,12 @@ import org.eclipse.jetty.util.HostPort;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives the engine each connection that starts with the HTTP/2 preface (h2c with prior knowledge).
- * Clients of Engine 29 reach BuildKit's gRPC services this way.
+ * Proxies cleartext HTTP/2 connections (h2c with prior knowledge) to the container engine. Clients
+ * of Docker Engine 29 reach BuildKit's gRPC services this way.
  */
 final class Http2PassThrough extends AbstractConnectionFactory
     implements ConnectionFactory.Upgrading {
-  /** The part of the preface that Jetty has consumed as the head of an HTTP/1 request. */
+  /** The start of the HTTP/2 preface, which Jetty has already parsed as an HTTP/1 request. */
   private static final String CONSUMED = "PRI * HTTP/2.0\r\n\r\n";
 
   private final Path socket;

@@ -102,7 +102,7 @@ final class HttpMessageEndDetector {
     @Override
     public void parsedHeader(HttpField field) {}
 
-    /** Jetty's parser also calls this for a malformed body. */
+    /** Marks a truncated or malformed message as lasting until the connection closes. */
     @Override
     public void earlyEOF() {
       state = State.ENDLESS;

@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Lists and inspects containers. Adds what the engine cannot know: the ids of swarm networks, and
- * the filter {@code is-task}. Requests that need neither go to the engine unchanged.
+ * Lists and inspects containers, adding swarm network IDs and the {@code is-task} filter, which the
+ * container engine lacks. Requests that need neither are proxied unchanged.
  */
 final class ContainerRoutes {
   private static final String IS_TASK = "is-task";

@@ -13,7 +13,7 @@ import java.util.Set;
  * must not see them as aliases, because its resolver would answer with local containers only.
  */
 final class EndpointAliases {
-  /** The option name's prefix; the alias's index follows it. */
+  /** The prefix of the driver options that hold aliases; an index follows it. */
   private static final String OPTION = "dev.swarm.alias.";
 
   private EndpointAliases() {}

@@ -14,8 +14,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Queries the local container engine's networks. A <i>local instance</i> is an engine network that
- * implements a swarm network on this node.
+ * Queries the local container engine's networks, and identifies those that implement swarm
+ * networks.
  */
 final class LocalNetworks {
   /** The shortest prefix accepted as a network ID; a shorter one could be a network's name. */

@@ -25,9 +25,7 @@ public interface LocalSwarmOperations {
     return status();
   }
 
-  /**
-   * @throws ApiRejection if this node cannot send requests to the leader
-   */
+  /** Throws a 503 {@link ApiRejection} unless this node is an available manager. */
   default void requireManager() {
     LocalNodeStatus status = managerStatus();
     if (!status.controlAvailable()) {
@@ -103,7 +101,7 @@ public interface LocalSwarmOperations {
   String unlockKey();
 
   /**
-   * Waits until this manager has stored the auto-lock settings of that cluster version or later.
+   * Waits until this manager has stored the auto-lock settings of {@code clusterVersion} or later.
    */
   default void awaitKeysStored(long clusterVersion) {}
 

@@ -256,7 +256,9 @@ final class NetworkRoutes {
     }
   }
 
-  /** Rejects the name of an existing swarm network and, if {@code ours}, of a local network. */
+  /**
+   * Fails if a swarm network has this name. If {@code ours} is true, also checks local networks.
+   */
   private void requireUnused(String name, boolean ours) throws ApiRejection {
     if (name.isEmpty() || PREDEFINED.contains(name)) {
       return;

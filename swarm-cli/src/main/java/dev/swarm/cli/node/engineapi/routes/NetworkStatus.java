@@ -13,8 +13,8 @@ final class NetworkStatus {
   private NetworkStatus() {}
 
   /**
-   * Adds the field, unless the client or leader is too old or the network has no subnets in the
-   * swarm.
+   * Adds {@code Status} to a network's JSON, if the API version has it and the leader reports
+   * subnets.
    */
   static void add(ObjectNode network, int apiMinor, SwarmClient swarm) {
     if (apiMinor < SINCE_API_MINOR) {

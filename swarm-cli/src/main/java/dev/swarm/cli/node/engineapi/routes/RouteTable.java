@@ -20,7 +20,9 @@ public final class RouteTable {
   private RouteTable() {}
 
   /**
-   * @param open non-loopback addresses without TLS, for warnings
+   * Returns all routes.
+   *
+   * @param open non-loopback listen addresses without TLS, for warnings
    * @param serving cancelled when the server stops
    */
   public static List<Route> of(

@@ -16,9 +16,7 @@ final class ServiceNameGenerator {
 
   private ServiceNameGenerator() {}
 
-  /**
-   * @param id a new random ID, which selects the words and supplies the suffix
-   */
+  /** Derives a service name from a new random ID. */
   static String generate(String id) {
     int choice = Math.floorMod(id.hashCode(), MOODS.size() * CREATURES.size());
     return MOODS.get(choice % MOODS.size())

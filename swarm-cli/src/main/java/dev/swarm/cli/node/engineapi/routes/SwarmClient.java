@@ -48,7 +48,8 @@ final class SwarmClient {
   }
 
   /**
-   * @throws ApiRejection 503 if this node is not an available manager
+   * Returns the leader's control API stub, or fails with 503 unless this node is an available
+   * manager.
    */
   ControlBlockingStub control() {
     node.requireManager();

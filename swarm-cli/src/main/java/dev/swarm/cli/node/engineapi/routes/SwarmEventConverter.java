@@ -19,9 +19,7 @@ import java.util.Optional;
 public final class SwarmEventConverter {
   private final Clock clock;
 
-  /**
-   * @param clock supplies the time of removals, which the watch stream lacks
-   */
+  /** Uses {@code clock} to time removals, because the watch stream has no time for them. */
   public SwarmEventConverter(Clock clock) {
     this.clock = clock;
   }

@@ -52,9 +52,7 @@ public final class SwarmEventWatcher {
   private boolean retrying;
   private boolean interrupted;
 
-  /**
-   * @param serving stops the watch and its retries when cancelled
-   */
+  /** Creates a watcher that stops when {@code serving} is cancelled. */
   public SwarmEventWatcher(
       LocalSwarmOperations node,
       Supplier<Channel> leader,

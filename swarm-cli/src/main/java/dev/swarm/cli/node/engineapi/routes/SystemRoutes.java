@@ -32,9 +32,7 @@ final class SystemRoutes {
   private final Optional<LocalEngineClient> engine;
   private final List<String> open;
 
-  /**
-   * @param open the host:port of each non-loopback address without TLS
-   */
+  /** Creates the routes. {@code open} lists the non-loopback listen addresses without TLS. */
   SystemRoutes(
       AdvertisedApiVersions advertisedApiVersions,
       LocalSwarmOperations node,

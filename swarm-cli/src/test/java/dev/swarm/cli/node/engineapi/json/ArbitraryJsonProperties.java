@@ -15,7 +15,6 @@ import java.util.Random;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 
-/** Tests that arbitrary JSON is either parsed or rejected with an "invalid request" error. */
 class ArbitraryJsonProperties {
   private static final ObjectMapper MAPPER = new ObjectMapper();
   private static final List<JsonMapping> SHAPES =
