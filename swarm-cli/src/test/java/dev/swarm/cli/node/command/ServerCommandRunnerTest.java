@@ -59,14 +59,15 @@ class ServerCommandRunnerTest {
   }
 
   @Test
-  void argumentsAreReadFromAnAtFile(@TempDir Path directory) throws IOException {
+  void argumentStartingWithAtSignIsReadAsAnArgumentFile(@TempDir Path directory)
+      throws IOException {
     Path file = Files.writeString(directory.resolve("arguments"), "--validate\n--hostname node1\n");
 
     assertEquals(0, DaemonCommand.run(new String[] {"@" + file}, Map.of()));
   }
 
   @Test
-  void serverCommandFlagsMatchTheClientsCopyOfThem() {
+  void cliClientKnowsEveryFlagOfDaemonDashboardAndDemo() {
     assertEquals(flags(DaemonCommand.spec(Map.of())), known("daemon"));
     assertEquals(flags(new DashboardCommand()), known("dashboard"));
     assertEquals(flags(new DemoCommand()), known("demo"));

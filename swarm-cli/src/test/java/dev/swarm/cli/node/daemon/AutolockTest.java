@@ -111,7 +111,7 @@ class AutolockTest {
   }
 
   @Test
-  void plainInitAfterLeavingALockedSwarmIsNotLocked() throws Exception {
+  void initWithoutAutolockAfterLeavingALockedSwarmStoresPlaintextKeys() throws Exception {
     TestNode node = lockedManager();
     node.node().leave(true);
     assertFalse(Files.exists(node.dataDir.resolve("swarm")));
@@ -204,7 +204,7 @@ class AutolockTest {
   }
 
   @Test
-  void lockChangeThatCannotBeStoredIsNotAcknowledged() throws Exception {
+  void enablingAutolockReturns500IfKeysCannotBeWritten() throws Exception {
     TestNode node = nodes.initialized("first");
     Path blocker = directory(node).manager().resolve("log-keys.next/blocker");
     Files.createDirectories(blocker);

@@ -59,7 +59,7 @@ class ManagerStatesTest {
   }
 
   @Test
-  void invalidRequestsAreRejectedAndChangeNothing() throws IOException {
+  void invalidSwarmRequestsAreRejectedAndLeaveTheClusterUnchanged() throws IOException {
     try (InProcessNodes nodes = new InProcessNodes(disk)) {
       TestNode testNode = nodes.initialized("manager");
       try (NodeApiFixture node = new NodeApiFixture(testNode)) {

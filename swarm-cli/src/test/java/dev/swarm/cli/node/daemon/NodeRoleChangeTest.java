@@ -53,7 +53,7 @@ class NodeRoleChangeTest {
   }
 
   @Test
-  void restartedManagerListsNodesOnceItReportsControlAvailable() throws Exception {
+  void restartedManagerCanListNodesAsSoonAsItReportsBeingAvailable() throws Exception {
     try (InProcessNodes nodes = new InProcessNodes(disk)) {
       TestNode first = nodes.initialized("first");
       TestNode second = nodes.joined("second", first, NodeRole.MANAGER);

@@ -187,7 +187,7 @@ class BadRequestsTest {
 
   @ParameterizedTest
   @MethodSource("ours")
-  void invalidRequestReturnsExpectedStatusAndMessage(Row row) throws IOException {
+  void invalidRequestReturnsOneLineJsonErrorThatNamesTheCause(Row row) throws IOException {
     String spec = "{\"Name\":\"taken\",\"TaskTemplate\":{\"ContainerSpec\":{\"Image\":\"b\"}}}";
     assertEquals(201, client.post("/services/create", spec).status());
     byte[] body = row.body().getBytes(StandardCharsets.UTF_8);

@@ -136,7 +136,7 @@ class ContainerNetworkAttachmentTest {
   }
 
   @Test
-  void secondConnectOfARunningContainerIsRejected() throws Exception {
+  void connectingARunningContainerTwiceToOneNetworkIsRejected() throws Exception {
     String body = "{\"Container\":\"c\",\"EndpointConfig\":{\"Aliases\":[\"x\"]}}";
     try (SocketChannel client = post("/v1.41/networks/attachable/connect", body)) {
       reply(200, STAND_IN);

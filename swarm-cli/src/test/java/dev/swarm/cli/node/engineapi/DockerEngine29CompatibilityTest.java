@@ -48,7 +48,7 @@ class DockerEngine29CompatibilityTest {
   }
 
   @Test
-  void http2WithPriorKnowledgePassesThroughOnEverySocket() throws Exception {
+  void cleartextHttp2IsProxiedToTheEngineOnClientAndTaskSockets() throws Exception {
     for (RawHttpClient socket : List.of(apiServerFixture.client, apiServerFixture.task)) {
       try (SocketChannel client = socket.open()) {
         ApiServerFixture.write(client, PREFACE_HEAD + PREFACE_TAIL + SETTINGS);
@@ -68,7 +68,7 @@ class DockerEngine29CompatibilityTest {
   }
 
   @Test
-  void upgradeToH2cStillReachesTheEngineAsARequest() throws Exception {
+  void h2cUpgradeRequestIsProxiedToTheEngineAsHttp1() throws Exception {
     try (SocketChannel client =
             apiServerFixture.send(
                 "POST /session HTTP/1.1\nHost: docker\nConnection: Upgrade\nUpgrade: h2c");

@@ -441,7 +441,7 @@ class EngineApiServerTest {
   }
 
   @Test
-  void serviceLogsUseMultiplexedFrames() throws IOException {
+  void serviceLogsMultiplexStdoutAndStderrInDockersFormat() throws IOException {
     assertEquals(201, client.post("/services/create", WEB).status());
     RawHttpClient.Reply reply =
         client.get("/services/web/logs?stdout=1&stderr=1&tail=5&since=12.5");
@@ -512,7 +512,7 @@ class EngineApiServerTest {
   }
 
   @Test
-  void nodeUpdatePreservesTheAcceptedMembershipField() throws IOException {
+  void nodeUpdateWithoutMembershipFieldKeepsTheNodeAccepted() throws IOException {
     Node.Builder worker = Node.newBuilder().setId("w1");
     worker.getSpecBuilder().setMembership(NodeSpec.Membership.ACCEPTED);
     leader.nodes.put("w1", worker.build());

@@ -239,7 +239,7 @@ class EventsTest {
   }
 
   @Test
-  void taskEventsDoNotEvictServiceEvents() throws Exception {
+  void manyTaskEventsDoNotEvictServiceEventsFromTheHistory() throws Exception {
     happen(created(service("web", 1, 1)));
     Task.Builder task = Task.newBuilder().setId("t1");
     for (int i = 0; i < 2 * SwarmEventWatcher.HISTORY_SIZE; i++) {
@@ -253,7 +253,7 @@ class EventsTest {
   }
 
   @Test
-  void failedLeaderWatchIsRestarted() throws Exception {
+  void eventsAreRecordedAgainAfterTheLeadersWatchStreamFails() throws Exception {
     leader.onError(Status.RESOURCE_EXHAUSTED.asRuntimeException());
     leader = apiServerFixture.leader.watchers.take();
     happen(created(service("web", 1, 1)));

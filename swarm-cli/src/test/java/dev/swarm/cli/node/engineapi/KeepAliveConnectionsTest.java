@@ -210,7 +210,7 @@ class KeepAliveConnectionsTest {
   }
 
   @Test
-  void requestAfterLargeChunkedBodyIsRoutedSeparately() throws Exception {
+  void pingPipelinedAfterAProxiedChunkedBodyIsAnsweredByTheDaemon() throws Exception {
     int chunks = 320;
     String chunk = "10000\r\n" + "0123456789abcdef".repeat(1 << 12) + "\r\n";
     try (SocketChannel client =
@@ -326,7 +326,7 @@ class KeepAliveConnectionsTest {
   }
 
   @Test
-  void bytesSentBeforeAnUpgradeAreForwardedAfterIt() throws Exception {
+  void clientBytesSentBeforeAProtocolUpgradeReachTheEngine() throws Exception {
     try (SocketChannel client = apiServerFixture.client.open()) {
       ApiServerFixture.write(
           client,
@@ -347,7 +347,7 @@ class KeepAliveConnectionsTest {
   }
 
   @Test
-  void extraDataAfterResponseLeavesTheConnectionWithTheEngine() throws Exception {
+  void allLaterInputIsProxiedIfTheEngineSendsDataAfterItsResponse() throws Exception {
     try (SocketChannel client = apiServerFixture.client.open()) {
       ApiServerFixture.write(client, VOLUMES);
       try (FakeEngine.Call call = apiServerFixture.engine.next()) {

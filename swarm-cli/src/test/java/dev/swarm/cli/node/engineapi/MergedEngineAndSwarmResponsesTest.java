@@ -116,7 +116,7 @@ class MergedEngineAndSwarmResponsesTest {
   }
 
   @Test
-  void serviceOnALocalNetworkIsRejected() throws IOException {
+  void creatingAServiceOnANodeLocalNetworkReturns403() throws IOException {
     apiServerFixture.engine.json.put("/networks/local", "{\"Name\":\"local\"}");
     RawHttpClient.Reply reply =
         apiServerFixture.client.post(

@@ -62,7 +62,7 @@ class NetworkStatusTest {
   }
 
   @Test
-  void countsReservedAndAllocatedAddresses() throws IOException {
+  void ipsInUseIncludesReservedAndAllocatedAddresses() throws IOException {
     createNetwork("{'Subnet': '10.7.0.0/24'}");
     // The network address, the gateway and the broadcast address.
     assertEquals("{10.7.0.0/24:{IPsInUse:3,DynamicIPsAvailable:253}}", subnets());
@@ -98,7 +98,7 @@ class NetworkStatusTest {
   }
 
   @Test
-  void olderApiVersionsHaveNoStatus() throws IOException {
+  void networkInspectOmitsStatusForOlderApiVersions() throws IOException {
     createNetwork("{'Subnet': '10.7.0.0/24'}");
 
     assertFalse(client.get("/v1.51/networks/back").json().has("Status"));

@@ -44,7 +44,7 @@ final class TaskSocketRoutesTest {
   }
 
   @Test
-  void taskSocketProxiesExtensionRoutesEvenOnAReusedConnection() throws Exception {
+  void taskSocketSendsNonDockerApiRequestsToTheEngineInsteadOfServingThem() throws Exception {
     Set<String> extensions = documentedExtensions();
     assertTrue(extensions.contains("POST /swarm/backup"), extensions::toString);
     try (ApiServerFixture apiServerFixture = new ApiServerFixture(directory);

@@ -129,7 +129,7 @@ class NodeMetricsTest {
   }
 
   @Test
-  void serverRejectsOtherPathsAndMethodsThanGetMetrics() throws Exception {
+  void metricsServerReturns404ForOtherPathsAnd405ForPost() throws Exception {
     InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     try (NodeMetrics metrics = metrics();
         MetricsServer server = MetricsServer.start(any, metrics);

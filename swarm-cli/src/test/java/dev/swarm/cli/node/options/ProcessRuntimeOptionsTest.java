@@ -30,7 +30,7 @@ final class ProcessRuntimeOptionsTest {
   }
 
   @Test
-  void processUserFlagsSelectWhichUserRunsTasks() {
+  void processUserFlagsParseToDaemonUserSharedUserOrUidRange() {
     assertEquals(new TaskUsers.Own(), users("", "", false));
     assertEquals(
         new TaskUsers.Shared("nobody", new TaskUser(65534, 65534)), users("nobody", "", true));

@@ -125,7 +125,7 @@ final class SocketRemounterTest {
   }
 
   @Test
-  void mountOfTheClientSocketIsRestoredWhenTheEngineStartsLate() throws Exception {
+  void apiSocketIsRemountedOnceTheEngineBecomesReachable() throws Exception {
     listen(socket.path());
     ServerSocketChannel previous = listen(client);
     Process container = container(client);
@@ -140,7 +140,7 @@ final class SocketRemounterTest {
   }
 
   @Test
-  void containerThatWasStillStartingIsCheckedAgain() throws Exception {
+  void socketOfAStartingContainerIsRemountedOnceItRuns() throws Exception {
     FakeEngine engine = opened(new FakeEngine(socket.engine()));
     ServerSocketChannel previous = listen(socket.path());
     Process container = container(socket.path());

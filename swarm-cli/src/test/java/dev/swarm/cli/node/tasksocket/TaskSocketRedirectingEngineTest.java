@@ -79,7 +79,7 @@ final class TaskSocketRedirectingEngineTest {
   }
 
   @Test
-  void mountOfTheConfiguredEngineSocketIsRedirected() {
+  void taskThatMountsTheEngineSocketGetsTheSwarmApiSocket() {
     assertEquals(
         mounting(socket.path().toString()), prepared(mounting(socket.engine().toString())));
   }
@@ -129,7 +129,7 @@ final class TaskSocketRedirectingEngineTest {
   }
 
   @Test
-  void everyEngineMethodIsForwarded() {
+  void decoratorOverridesEveryDefaultMethodOfEngine() {
     assertEquals(
         List.of(),
         Arrays.stream(TaskSocketRedirectingEngine.class.getMethods())

@@ -27,7 +27,7 @@ class ArbitraryJsonProperties {
           NetworkJsonMappings.CREATE);
 
   @Property(tries = 1000)
-  void mutatedServiceSpecIsParsedOrRejectedCleanly(@ForAll long seed) {
+  void mutatedServiceSpecIsParsedOrRejectedAsAnInvalidRequest(@ForAll long seed) {
     Random random = new Random(seed);
     ObjectNode spec =
         ServiceJsonMappings.SERVICE_SPEC.write(new RandomMessages(seed, 0.8).serviceSpec());
@@ -36,7 +36,7 @@ class ArbitraryJsonProperties {
   }
 
   @Property(tries = 500)
-  void randomJsonIsParsedOrRejectedCleanly(@ForAll long seed) {
+  void randomJsonIsParsedOrRejectedAsAnInvalidRequest(@ForAll long seed) {
     JsonNode anything = anything(new Random(seed), 3);
     SHAPES.forEach(jsonMapping -> readOrRefused(jsonMapping, anything));
   }

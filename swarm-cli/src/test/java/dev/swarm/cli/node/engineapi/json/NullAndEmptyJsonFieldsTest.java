@@ -167,7 +167,7 @@ class NullAndEmptyJsonFieldsTest {
   }
 
   @Test
-  void emptyObjectIsAccepted() {
+  void emptyJsonObjectIsAcceptedAsAFieldValue() {
     forEveryField(
         (body, fieldLocation) -> {
           if (fieldLocation.value().isObject() && !NOT_EMPTY.contains(fieldLocation.name())) {

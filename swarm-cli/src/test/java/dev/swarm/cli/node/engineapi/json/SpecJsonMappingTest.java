@@ -158,7 +158,7 @@ class SpecJsonMappingTest {
   }
 
   @Test
-  void unknownFieldsAreIgnoredAndListed() {
+  void unknownJsonFieldsAreAcceptedAndReportedByPath() {
     JsonInput in = body("{\"TaskTemplate\":{\"ContainerSpec\":{\"Colour\":1}},\"Extra\":{}}", 47);
     var _ = ServiceJsonMappings.SERVICE_SPEC.readAs(ServiceSpec.class, in);
     assertEquals(List.of("TaskTemplate.ContainerSpec.Colour", "Extra"), in.unknownFields());
@@ -236,7 +236,7 @@ class SpecJsonMappingTest {
   }
 
   @Test
-  void genericTaskWithEmptyPayloadIsWrittenAsJson() {
+  void taskJsonNamesTheRuntimeEvenIfItsSpecIsEmpty() {
     Task.Builder task = Task.newBuilder();
     task.getSpecBuilder()
         .getGenericBuilder()
@@ -251,7 +251,7 @@ class SpecJsonMappingTest {
   }
 
   @Test
-  void timestampsAreClampedAndPaddedWhenFormatted() {
+  void timestampsAreClampedToYear9999AndPaddedToNineDigits() {
     assertEquals(
         "9999-12-31T23:59:59Z",
         TimeFormats.rfc3339(Timestamp.newBuilder().setSeconds(Long.MAX_VALUE).build()));

@@ -91,7 +91,7 @@ class ConnectionHandoffTest {
   }
 
   @Test
-  void engineEofEndsTheConnectionOnlyIfTheEngineOwnsIt() {
+  void engineEofClosesClientConnectionOnlyIfEngineTookItOver() {
     ConnectionHandoff ours = successor(false);
     ours.requestEnds();
     assertFalse(ours.onResponseDelivered());

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class EndpointAliasesTest {
   @Test
-  void inspectRestoresAliasesHiddenFromTheEngine() {
+  void containerInspectShowsNetworkAliasesStoredInDriverOptions() {
     ObjectNode container = Json.object();
     ObjectNode endpoint = container.withObject("/NetworkSettings/Networks/mesh");
     endpoint.putNull("DriverOpts").putArray("Aliases").add("db").add("a,b");
