@@ -13,7 +13,10 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 
-/** Reads and changes the host's network configuration with iproute2, nftables and conntrack. */
+/**
+ * Reads and changes the host's network configuration with iproute2, nftables, conntrack and sysctl.
+ * Also configures iptables and firewalld to forward routing mesh traffic.
+ */
 public final class SystemKernel implements NetworkKeeper.Kernel {
   private static final String PROBE =
       """

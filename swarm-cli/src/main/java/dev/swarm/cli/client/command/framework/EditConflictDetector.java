@@ -15,7 +15,7 @@ final class EditConflictDetector {
 
   /**
    * Returns the path of the first field that both edits changed to different values. A list counts
-   * as one field.
+   * as one field. Ignores the {@code ForceUpdate} counter.
    *
    * @param before the spec that both edits started from
    */
