@@ -154,7 +154,7 @@ public final class Manager implements AutoCloseable {
   private final ControlLoop control;
   private final Dispatcher dispatcher;
   private final LogBroker broker;
-  private final ConditionWaiters conditionWaiters;
+  private final StateConditionNotifier stateConditionNotifier;
   private final LeaderChannel leader;
   private final LeaderGate gate;
   private final LeadershipHandler leadershipHandler;
@@ -228,8 +228,8 @@ public final class Manager implements AutoCloseable {
             memberEvents, options.unlock(), key -> log.reencrypt(key, options.sealing()));
     control.listen(keySync);
     control.listen(new RootKeeper(control, memberEvents, secrets));
-    conditionWaiters = new ConditionWaiters(control::snapshot, blocking);
-    control.listen(conditionWaiters);
+    stateConditionNotifier = new StateConditionNotifier(control::snapshot, blocking);
+    control.listen(stateConditionNotifier);
     watch = new WatchService(blocking);
     control.listen(watch);
     authority =
@@ -427,7 +427,7 @@ public final class Manager implements AutoCloseable {
    *     non-blocking and free of side effects
    */
   public CompletionStage<Snapshot> when(Predicate<Snapshot> condition) {
-    return conditionWaiters.when(condition);
+    return stateConditionNotifier.when(condition);
   }
 
   /**
@@ -717,7 +717,7 @@ public final class Manager implements AutoCloseable {
     var _ = memberEvents.awaitTermination(LAST_WRITE_WITHIN);
     keyWaiters.forEach(waiter -> waiter.completeExceptionally(closedException()));
     control.close(closedException());
-    conditionWaiters.close();
+    stateConditionNotifier.close();
     checkup.close(closedException());
     leadershipHandler.ready().completeExceptionally(closedException());
     entered.completeExceptionally(closedException());

@@ -66,7 +66,7 @@ final class ClusterInitializer {
             .defaults()
             .resolve(request.listenAddr(), request.advertiseAddr(), request.dataPathAddr());
     ClusterBootstrap cluster =
-        new ClusterSettings(request)
+        new InitSettingsApplier(request)
             .bootstrap(managers.certificateValidity(), new RandomIds(random), random, clock.now());
     return bootstrap(
         cluster.identity(),
@@ -110,7 +110,7 @@ final class ClusterInitializer {
   }
 
   private String force(InitRequest request, Membership now) {
-    ClusterSettings settings = new ClusterSettings(request);
+    InitSettingsApplier settings = new InitSettingsApplier(request);
     // The request is validated before the manager is stopped.
     var _ =
         settings.spec(

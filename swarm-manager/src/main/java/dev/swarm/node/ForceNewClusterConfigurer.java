@@ -29,7 +29,7 @@ final class ForceNewClusterConfigurer {
    *
    * @throws SwarmException if an option could not be applied
    */
-  static void apply(Manager manager, ClusterSettings cluster, String nodeId) {
+  static void apply(Manager manager, InitSettingsApplier cluster, String nodeId) {
     try {
       settings(manager, cluster);
       networks(manager, cluster.request());
@@ -48,7 +48,7 @@ final class ForceNewClusterConfigurer {
             + why);
   }
 
-  private static void settings(Manager manager, ClusterSettings cluster) {
+  private static void settings(Manager manager, InitSettingsApplier cluster) {
     ControlGrpc.ControlBlockingStub control =
         ControlGrpc.newBlockingStub(manager.localChannel())
             .withDeadlineAfter(CALL_SECONDS_MAX, TimeUnit.SECONDS);

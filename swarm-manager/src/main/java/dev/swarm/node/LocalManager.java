@@ -228,7 +228,7 @@ final class LocalManager implements ManagerRole {
 
   @Override
   public void leaveRaftGroup() {
-    running().ifPresent(own -> SelfDemotion.demote(own, nodeId().value()));
+    running().ifPresent(own -> ManagerSelfDemoter.demote(own, nodeId().value()));
   }
 
   @Override

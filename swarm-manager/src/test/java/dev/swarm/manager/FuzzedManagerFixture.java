@@ -131,7 +131,7 @@ final class FuzzedManagerFixture implements AutoCloseable {
   Message base(MethodDescriptor<?, ?> method) {
     String first =
         state().tasks().stream().map(task -> task.id().value()).sorted().findFirst().orElse("none");
-    return switch (RawGrpcCalls.prototype(method)) {
+    return switch (RawGrpcClient.prototype(method)) {
       case CreateServiceRequest ignored ->
           CreateServiceRequest.newBuilder().setSpec(spec("made")).build();
       case UpdateServiceRequest ignored -> {
@@ -217,15 +217,15 @@ final class FuzzedManagerFixture implements AutoCloseable {
   /**
    * Makes the call, checks that a write still succeeds, and removes any service that it created.
    */
-  RawGrpcCalls.CallResult attack(MethodDescriptor<?, ?> method, Message message) {
+  RawGrpcClient.CallResult attack(MethodDescriptor<?, ?> method, Message message) {
     return attack(method, List.of(named(message).toByteArray()));
   }
 
-  RawGrpcCalls.CallResult attack(MethodDescriptor<?, ?> method, List<byte[]> messages) {
+  RawGrpcClient.CallResult attack(MethodDescriptor<?, ?> method, List<byte[]> messages) {
     attacks++;
     sendHeartbeat();
-    RawGrpcCalls.CallResult callResult =
-        RawGrpcCalls.call(manager.localChannel(), method, messages, this::assertWriteSucceeds);
+    RawGrpcClient.CallResult callResult =
+        RawGrpcClient.call(manager.localChannel(), method, messages, this::assertWriteSucceeds);
     assertWriteSucceeds();
     if (callResult.status().isOk() && method == ControlGrpc.getCreateServiceMethod()) {
       remove(callResult.message().orElseThrow());

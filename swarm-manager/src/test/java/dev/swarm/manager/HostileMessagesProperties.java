@@ -22,7 +22,7 @@ import net.jqwik.api.lifecycle.AfterContainer;
 class HostileMessagesProperties {
   private static final int MESSAGES_A_TRY = Integer.getInteger("swarm.fuzz.messages", 10);
   private static final int TASKS_MAX = 2_000;
-  private static final List<MethodDescriptor<?, ?>> METHODS = RawGrpcCalls.methods().toList();
+  private static final List<MethodDescriptor<?, ?>> METHODS = RawGrpcClient.methods().toList();
 
   private static FuzzedManagerFixture manager = new FuzzedManagerFixture();
 
@@ -47,7 +47,7 @@ class HostileMessagesProperties {
       messages.add(fuzzed.mutate(base.toByteArray()));
     }
     boolean sound = messages.stream().allMatch(bytes -> MessageFuzzer.isMessage(base, bytes));
-    RawGrpcCalls.CallResult callResult = manager.attack(method, messages);
+    RawGrpcClient.CallResult callResult = manager.attack(method, messages);
     String told =
         method.getFullMethodName()
             + " "

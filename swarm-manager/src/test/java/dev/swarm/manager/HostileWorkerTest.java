@@ -170,8 +170,8 @@ class HostileWorkerTest {
 
   private Code call(MethodDescriptor<?, ?> method, Message... messages) {
     List<byte[]> bytes = Arrays.stream(messages).map(Message::toByteArray).toList();
-    RawGrpcCalls.CallResult callResult =
-        RawGrpcCalls.call(compromised.channel, method, bytes, this::assertManagerHealthy);
+    RawGrpcClient.CallResult callResult =
+        RawGrpcClient.call(compromised.channel, method, bytes, this::assertManagerHealthy);
     assertManagerHealthy();
     assertFalse(callResult.isInternalError(), () -> callResult.status().toString());
     return callResult.status().getCode();
@@ -282,10 +282,10 @@ class HostileWorkerTest {
   void abortedCallsAndExtraMessagesDoNotHarmTheManager() {
     String session = register(compromised);
     Message beat = HeartbeatRequest.newBuilder().setSessionId(session).build();
-    for (MethodDescriptor<?, ?> method : RawGrpcCalls.methods().toList()) {
-      RawGrpcCalls.startAndCancel(compromised.channel, method, List.of());
-      RawGrpcCalls.startAndCancel(
-          compromised.channel, method, List.of(RawGrpcCalls.prototype(method).toByteArray()));
+    for (MethodDescriptor<?, ?> method : RawGrpcClient.methods().toList()) {
+      RawGrpcClient.startAndCancel(compromised.channel, method, List.of());
+      RawGrpcClient.startAndCancel(
+          compromised.channel, method, List.of(RawGrpcClient.prototype(method).toByteArray()));
     }
     assertManagerHealthy();
     assertFalse(call(DispatcherGrpc.getHeartbeatMethod(), beat, beat) == Code.OK);

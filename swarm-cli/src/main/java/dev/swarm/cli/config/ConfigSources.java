@@ -61,7 +61,7 @@ public record ConfigSources(
     List<Map<DaemonOption, OptionValue>> layers = new ArrayList<>();
     try {
       for (Path each : files()) {
-        layers.add(ConfigFile.read(each.toString(), text(each), problems));
+        layers.add(DaemonConfigFileParser.read(each.toString(), text(each), problems));
       }
     } catch (IOException e) {
       problems.add(Reason.of(e));
@@ -96,6 +96,6 @@ public record ConfigSources(
     if (!Files.isReadable(file) || Files.isDirectory(file)) {
       throw new IOException(file + " does not exist or cannot be read: check --config-file");
     }
-    return TextFiles.read(file, BYTES_MAX);
+    return TextFileReader.read(file, BYTES_MAX);
   }
 }

@@ -83,14 +83,15 @@ public final class ApiClient implements Closeable {
   }
 
   /** Posts JSON and returns the response as a file download. */
-  public Download download(RequestTarget requestTarget, JsonNode body) throws IOException {
+  public FileDownloadResponse download(RequestTarget requestTarget, JsonNode body)
+      throws IOException {
     HttpConnection connection = HttpConnection.open(endpoint, CONNECT_TIMEOUT);
     try {
       HttpReply reply =
           connection.exchange(
               "POST", requestTarget.toString(), Map.of(), json(body), REPLY_TIMEOUT);
       check(reply);
-      return new Download(connection, reply);
+      return new FileDownloadResponse(connection, reply);
     } catch (IOException | RuntimeException e) {
       connection.close();
       throw e;

@@ -67,18 +67,18 @@ public final class HttpReply {
         .getOrDefault("transfer-encoding", "")
         .toLowerCase(Locale.ROOT)
         .contains("chunked")) {
-      return new HttpReply(status, headers, new ChunkedBody(connection, patience), keep);
+      return new HttpReply(status, headers, new ChunkedBodyInputStream(connection, patience), keep);
     }
     String length = headers.get("content-length");
     if (length == null) {
       return new HttpReply(
-          status, headers, new FixedLengthBody(connection, Long.MAX_VALUE, patience), false);
+          status, headers, new FixedLengthInputStream(connection, Long.MAX_VALUE, patience), false);
     }
     try {
       long bytes = Long.parseLong(length);
       if (bytes >= 0) {
         return new HttpReply(
-            status, headers, new FixedLengthBody(connection, bytes, patience), keep);
+            status, headers, new FixedLengthInputStream(connection, bytes, patience), keep);
       }
     } catch (NumberFormatException e) {
       throw new IOException(

@@ -53,9 +53,9 @@ class ConfigurationDocsTest {
   void packagedConfigFileIsValidWhenUncommented() throws IOException {
     String file = Files.readString(Path.of("src/dist/daemon.yaml"));
     List<String> problems = new ArrayList<>();
-    assertTrue(ConfigFile.read("daemon.yaml", file, problems).isEmpty());
+    assertTrue(DaemonConfigFileParser.read("daemon.yaml", file, problems).isEmpty());
     String used = COMMENTED.matcher(file).replaceAll("$1");
-    assertTrue(ConfigFile.read("daemon.yaml", used, problems).size() > 3);
+    assertTrue(DaemonConfigFileParser.read("daemon.yaml", used, problems).size() > 3);
     assertEquals(List.of(), problems);
   }
 }

@@ -64,7 +64,7 @@ class DaemonSettingsProperties {
     List<String> problems = new ArrayList<>();
     DaemonSettings again =
         DaemonSettings.of(
-            List.of(ConfigFile.read("shown.yaml", daemonSettings.toYaml(), problems)));
+            List.of(DaemonConfigFileParser.read("shown.yaml", daemonSettings.toYaml(), problems)));
     assertEquals(List.of(), problems);
     assertEquals(List.of(), daemonSettings.changed(again), daemonSettings::toYaml);
   }

@@ -15,7 +15,7 @@ class PublicApiTest {
     Set<String> marked = PublicApiTypes.all().stream().map(Class::getName).collect(toSet());
 
     String unmarked =
-        JavaSignatures.of(PublicApiTypes.all()).stream()
+        JavaApiSignatureLister.of(PublicApiTypes.all()).stream()
             .map(line -> line.split("[ $]", 2)[0])
             .distinct()
             .filter(topLevelType -> !marked.contains(topLevelType))

@@ -1,13 +1,13 @@
 package dev.swarm.cli.release;
 
-import dev.swarm.cli.client.command.CommandSignatures;
+import dev.swarm.cli.client.command.CommandSignatureLister;
 import dev.swarm.cli.config.DaemonOption;
 import dev.swarm.cli.node.command.DashboardCommand;
 import dev.swarm.cli.node.command.DemoCommand;
 import dev.swarm.cli.node.engineapi.http.Route;
 import dev.swarm.cli.node.engineapi.proxy.AdvertisedApiVersions;
 import dev.swarm.cli.node.engineapi.routes.RouteTable;
-import dev.swarm.cli.node.metrics.MetricSignatures;
+import dev.swarm.cli.node.metrics.MetricSchemaLister;
 import io.grpc.Context;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -38,17 +38,17 @@ enum PublicInterfaceKind {
   /** Lists the current state of this interface, one signature per line. */
   SortedSet<String> current() throws IOException, ReflectiveOperationException {
     return switch (this) {
-      case JAVA -> JavaSignatures.of(PublicApiTypes.all());
-      case PROTOBUF -> ProtobufSignatures.current();
+      case JAVA -> JavaApiSignatureLister.of(PublicApiTypes.all());
+      case PROTOBUF -> ProtobufSignatureLister.current();
       case COMMANDS -> commands();
       case DAEMON_OPTIONS -> daemonOptions();
       case ROUTES -> routes();
-      case METRICS -> MetricSignatures.current();
+      case METRICS -> MetricSchemaLister.current();
     };
   }
 
   private static SortedSet<String> commands() {
-    SortedSet<String> lines = CommandSignatures.current();
+    SortedSet<String> lines = CommandSignatureLister.current();
     for (Object command : List.of(new DashboardCommand(), new DemoCommand())) {
       var spec = new CommandLine(command).getCommandSpec();
       for (OptionSpec option : spec.options()) {
@@ -66,7 +66,7 @@ enum PublicInterfaceKind {
 
   private static SortedSet<String> daemonOptions() {
     SortedSet<String> lines = new TreeSet<>();
-    DaemonOption.flags().forEach(flag -> lines.addAll(CommandSignatures.of("daemon", flag)));
+    DaemonOption.flags().forEach(flag -> lines.addAll(CommandSignatureLister.of("daemon", flag)));
     for (DaemonOption option : DaemonOption.values()) {
       lines.add("key " + option.key() + " is variable " + option.variable());
       if (option.reloadable()) {

@@ -173,8 +173,8 @@ class ReleasedDataIT {
         .ok();
   }
 
-  private RecordedObjects recorded() throws IOException {
-    return RecordedObjects.read(directory.resolve("objects"));
+  private ReleasedApiObjectsFixture recorded() throws IOException {
+    return ReleasedApiObjectsFixture.read(directory.resolve("objects"));
   }
 
   private String file(String name) {

@@ -65,7 +65,7 @@ class ReleasedInterfacesTest {
   private static List<String> breaks(Set<String> released, Set<String> current) {
     List<String> breaks = new ArrayList<>();
     released.stream()
-        .filter(line -> !line.contains(JavaSignatures.REQUIRES) && !current.contains(line))
+        .filter(line -> !line.contains(JavaApiSignatureLister.REQUIRES) && !current.contains(line))
         .forEach(line -> breaks.add("removed: " + line));
     Set<String> implementable =
         released.stream()
@@ -73,7 +73,7 @@ class ReleasedInterfacesTest {
             .map(line -> line.split(" ", 2)[0])
             .collect(toSet());
     current.stream()
-        .filter(line -> line.contains(JavaSignatures.REQUIRES) && !released.contains(line))
+        .filter(line -> line.contains(JavaApiSignatureLister.REQUIRES) && !released.contains(line))
         .filter(line -> implementable.contains(line.split(" ", 2)[0]))
         .forEach(line -> breaks.add("needs a default implementation: " + line));
     return breaks;
@@ -95,7 +95,7 @@ class ReleasedInterfacesTest {
   }
 
   private static Set<String> signatures(Class<?> version) {
-    return JavaSignatures.of(List.of(version)).stream()
+    return JavaApiSignatureLister.of(List.of(version)).stream()
         .map(line -> line.replace(version.getName(), "Api"))
         .collect(toCollection(TreeSet::new));
   }

@@ -88,7 +88,7 @@ final class ExceptionInjector {
   }
 
   Rules in(Rules sound) {
-    return new DelegatingRules(sound) {
+    return new DelegatingControlLoopRules(sound) {
       @Override
       public Plan reconcile(Snapshot snapshot, Key key, Instant now) {
         if (hits(key)) {

@@ -125,11 +125,11 @@ final class FaultInjector {
     if (simRandom.oneIn(2)) {
       SimManager manager = simRandom.of(simulation.managers());
       simulation.note("m" + manager.index() + " is starved of CPU time");
-      CpuStarvation.begin(simulation, simRandom, manager::starve);
+      CpuStarvationInjector.begin(simulation, simRandom, manager::starve);
     } else {
       SimWorkerHost host = simRandom.of(simulation.hosts());
       simulation.note(host + " is starved of CPU time");
-      CpuStarvation.begin(simulation, simRandom, host::stall);
+      CpuStarvationInjector.begin(simulation, simRandom, host::stall);
     }
   }
 

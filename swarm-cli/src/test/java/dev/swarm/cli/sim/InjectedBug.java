@@ -171,7 +171,7 @@ enum InjectedBug {
   }
 
   private static Rules changed(Rules sound, PlanMutation planMutation) {
-    return new DelegatingRules(sound) {
+    return new DelegatingControlLoopRules(sound) {
       @Override
       public Plan reconcile(Snapshot snapshot, Key key, Instant now) {
         return planMutation.in(snapshot, key, sound.reconcile(snapshot, key, now));

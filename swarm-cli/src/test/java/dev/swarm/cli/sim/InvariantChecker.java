@@ -130,7 +130,7 @@ final class InvariantChecker {
     StringBuilder out = new StringBuilder("#" + decoded.sequence());
     decoded
         .changes()
-        .forEach(change -> out.append("\n               ").append(ChangeFormatter.of(change)));
+        .forEach(change -> out.append("\n               ").append(StateChangeFormatter.of(change)));
     return out.toString();
   }
 
@@ -162,15 +162,15 @@ final class InvariantChecker {
         }
         first = image;
         Snapshot read = ImageReader.read(new ByteArrayInputStream(image));
-        if (!SnapshotComparison.of(read)
-            .equals(SnapshotComparison.of(process.control().snapshot()))) {
+        if (!ClusterSnapshotDiffer.of(read)
+            .equals(ClusterSnapshotDiffer.of(process.control().snapshot()))) {
           throw new AssertionError(
               "an image of m%d reads back as something else: %s"
                   .formatted(
                       manager.index(),
-                      SnapshotComparison.difference(
-                          SnapshotComparison.of(process.control().snapshot()),
-                          SnapshotComparison.of(read))));
+                      ClusterSnapshotDiffer.difference(
+                          ClusterSnapshotDiffer.of(process.control().snapshot()),
+                          ClusterSnapshotDiffer.of(read))));
         }
       } catch (IOException e) {
         throw new AssertionError(e);

@@ -53,7 +53,7 @@ final class RandomWorkload {
 
   private final Simulation simulation;
   private final SimRandom simRandom;
-  private final SpecGenerator specGenerator;
+  private final RandomSpecGenerator randomSpecGenerator;
   private final List<TrackedService> services = new ArrayList<>();
   private boolean initialized;
   private int phase; // numbers the request phases; pending requests of an older phase are skipped
@@ -71,7 +71,7 @@ final class RandomWorkload {
   RandomWorkload(Simulation simulation, SimRandom simRandom) {
     this.simulation = simulation;
     this.simRandom = simRandom;
-    specGenerator = new SpecGenerator(simRandom.split());
+    randomSpecGenerator = new RandomSpecGenerator(simRandom.split());
   }
 
   private Optional<SimManager.Process> leader() {
@@ -387,7 +387,7 @@ final class RandomWorkload {
       Node node =
           leader.control().snapshot().nodes().get(simRandom.of(simulation.hosts()).nodeId());
       if (node != null) {
-        update(leader, node, specGenerator.node(node.spec()));
+        update(leader, node, randomSpecGenerator.node(node.spec()));
       }
     }
   }
@@ -402,13 +402,13 @@ final class RandomWorkload {
 
   private void create(SimManager.Process leader) {
     TrackedService trackedService = new TrackedService();
-    ServiceSpec plain = onNetworks(specGenerator.service("s" + services.size()));
+    ServiceSpec plain = onNetworks(randomSpecGenerator.service("s" + services.size()));
     ServiceSpec spec = simulation.statefulSpecs().map(more -> more.created(plain)).orElse(plain);
     services.add(trackedService);
     trackedService.busy = true;
     trackedService.ever.add(spec);
     trackedService.possible.add(spec);
-    simulation.note("asks for " + SpecGenerator.toText(spec));
+    simulation.note("asks for " + RandomSpecGenerator.toText(spec));
     submit(
         leader,
         ServiceControl.create(CreateServiceRequest.newBuilder().setSpec(spec).build()),
@@ -425,7 +425,7 @@ final class RandomWorkload {
     if (now == null) {
       return; // a lagging manager; check() detects lost writes
     }
-    ServiceSpec plain = onNetworks(specGenerator.changed(now.spec()));
+    ServiceSpec plain = onNetworks(randomSpecGenerator.changed(now.spec()));
     ServiceSpec spec =
         simulation.statefulSpecs().map(more -> more.updated(now.spec(), plain)).orElse(plain);
     UpdateServiceRequest request =
@@ -434,7 +434,8 @@ final class RandomWorkload {
             .setServiceVersion(Version.newBuilder().setIndex(now.meta().version()))
             .setSpec(spec)
             .build();
-    simulation.note("wants of %s: %s".formatted(trackedService.id, SpecGenerator.toText(spec)));
+    simulation.note(
+        "wants of %s: %s".formatted(trackedService.id, RandomSpecGenerator.toText(spec)));
     respecify(leader, trackedService, request, spec);
   }
 

@@ -87,8 +87,8 @@ final class SingleFaultScenario {
   }
 
   private void starve() {
-    CpuStarvation.begin(simulation, simRandom, simRandom.of(simulation.hosts())::stall);
-    passWithoutDown(CpuStarvation.LENGTH_MAX);
+    CpuStarvationInjector.begin(simulation, simRandom, simRandom.of(simulation.hosts())::stall);
+    passWithoutDown(CpuStarvationInjector.LENGTH_MAX);
   }
 
   private void passWithoutDown(Duration length) {
@@ -127,8 +127,8 @@ final class SingleFaultScenario {
    */
   private void losePower() {
     SimWorkerHost host = simRandom.of(simulation.hosts());
-    CpuStarvation.begin(simulation, simRandom, host::stall);
-    simulation.runFor(CpuStarvation.LENGTH_MAX.plus(RECOVERY));
+    CpuStarvationInjector.begin(simulation, simRandom, host::stall);
+    simulation.runFor(CpuStarvationInjector.LENGTH_MAX.plus(RECOVERY));
     host.crash();
     simulation.runFor(Duration.ofMillis(host.engine().isNative() ? 3200 : 4600));
     Node node = simulation.invariants().newest().nodes().find(host.nodeId()).orElseThrow();

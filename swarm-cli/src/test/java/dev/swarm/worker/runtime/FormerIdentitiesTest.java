@@ -144,7 +144,7 @@ class FormerIdentitiesTest {
 
     assertEquals(REMOVAL, changes());
     assertEquals(List.of(other.nodeId()), removedNamespaces);
-    assertEquals(List.of("next"), new NodeRegistry(disk.resolve("plugins")).nodeIds());
+    assertEquals(List.of("next"), new HostNodeIdRegistry(disk.resolve("plugins")).nodeIds());
   }
 
   @Test

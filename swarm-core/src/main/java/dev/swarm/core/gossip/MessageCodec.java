@@ -103,7 +103,7 @@ public final class MessageCodec {
         read(from, nested + 1);
       }
       case PACKED -> {
-        byte[] unpacked = Lzw.unpack(MsgPack.read(from).bytes("Buf"), unpackable);
+        byte[] unpacked = LzwDecompressor.unpack(MsgPack.read(from).bytes("Buf"), unpackable);
         unpackable -= unpacked.length;
         read(ByteBuffer.wrap(unpacked), nested + 1);
       }

@@ -351,9 +351,10 @@ final class NetworkDbTables implements NetworkMemberships.Watcher {
             .setUnsolicited(asks)
             .setNodeName(self)
             .addAllNetworks(networks)
-            .setPayload(MessageEnvelope.of(GossipMessage.Type.COMPOUND, all.build()).toByteString())
+            .setPayload(
+                NetworkDbEnvelope.of(GossipMessage.Type.COMPOUND, all.build()).toByteString())
             .build();
-    out.add(new Sending.Telling(to, MessageEnvelope.user(GossipMessage.Type.BULK_SYNC, sync)));
+    out.add(new Sending.Telling(to, NetworkDbEnvelope.user(GossipMessage.Type.BULK_SYNC, sync)));
   }
 
   private void syncWith(String node, long now) {
@@ -419,7 +420,7 @@ final class NetworkDbTables implements NetworkMemberships.Watcher {
       events.addMessages(Simple.newBuilder().setPayload(ByteString.copyFrom(event)));
     }
     if (events.getMessagesCount() > 0) {
-      User told = MessageEnvelope.user(GossipMessage.Type.COMPOUND, events.build());
+      User told = NetworkDbEnvelope.user(GossipMessage.Type.COMPOUND, events.build());
       there.stream()
           .limit(TOLD_AT_ONCE)
           .flatMap(node -> swimMembership.addressOf(node).stream())
@@ -445,6 +446,6 @@ final class NetworkDbTables implements NetworkMemberships.Watcher {
           .setType(TableEvent.Type.DELETE)
           .setResidualReapTime((int) Math.max(1, (row.goneAt() - now) / 1000));
     }
-    return MessageEnvelope.of(GossipMessage.Type.TABLE_EVENT, event.build());
+    return NetworkDbEnvelope.of(GossipMessage.Type.TABLE_EVENT, event.build());
   }
 }

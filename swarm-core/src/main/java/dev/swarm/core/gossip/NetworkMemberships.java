@@ -52,7 +52,7 @@ final class NetworkMemberships {
   private void broadcast(String node, NodeEvent.Type type, long time) {
     swimMembership.broadcast(
         List.of(node),
-        MessageEnvelope.user(
+        NetworkDbEnvelope.user(
             GossipMessage.Type.NODE_EVENT,
             NodeEvent.newBuilder().setType(type).setLTime(time).setNodeName(node).build()));
   }
@@ -140,7 +140,7 @@ final class NetworkMemberships {
     }
     swimMembership.broadcast(
         List.of(node, network),
-        MessageEnvelope.user(
+        NetworkDbEnvelope.user(
             GossipMessage.Type.NETWORK_EVENT,
             NetworkEvent.newBuilder()
                 .setType(leaving ? NetworkEvent.Type.LEAVE : NetworkEvent.Type.JOIN)
@@ -188,7 +188,7 @@ final class NetworkMemberships {
                                 .setNetworkId(network)
                                 .setLTime(at.time())
                                 .setLeaving(at.leaving()))));
-    return MessageEnvelope.of(GossipMessage.Type.PUSH_PULL, state.build()).toByteString();
+    return NetworkDbEnvelope.of(GossipMessage.Type.PUSH_PULL, state.build()).toByteString();
   }
 
   /** Drops the entries of members that left a network over 30 minutes ago. */

@@ -33,7 +33,7 @@ public final class HealthRules {
       problems.add(
           "several nodes went down together, which usually means a network partition: their tasks"
               + " are rescheduled in "
-              + HumanUnits.time(Duration.between(facts.at(), facts.tasksStayUntil()))
+              + DurationAndSizeFormatter.time(Duration.between(facts.at(), facts.tasksStayUntil()))
               + " unless the nodes return");
     }
     facts
@@ -65,7 +65,7 @@ public final class HealthRules {
     }
     for (NodeWaits.Wait wait : facts.waits()) {
       problems.add(
-          DownNodeWaitMessage.describe(
+          DownNodeMessageFormatter.describe(
               wait, uniqueName.apply(wait.nodeName(), wait.node()), facts.at()));
     }
   }

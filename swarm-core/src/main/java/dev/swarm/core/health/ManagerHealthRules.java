@@ -40,8 +40,8 @@ final class ManagerHealthRules {
           "%s has %s left on the disk that holds its Raft log (log size: %s): free up space in its --data-dir; a manager stops if it cannot write the log"
               .formatted(
                   who,
-                  HumanUnits.bytes(answer.disk().freeBytes()),
-                  HumanUnits.bytes(answer.disk().logBytes())));
+                  DurationAndSizeFormatter.bytes(answer.disk().freeBytes()),
+                  DurationAndSizeFormatter.bytes(answer.disk().logBytes())));
     }
   }
 
@@ -56,7 +56,7 @@ final class ManagerHealthRules {
     } else if (answer.commit().took().compareTo(SLOW) > 0) {
       problems.add(
           "a test write to the Raft log through %s took %s: check for a slow disk or network between the managers"
-              .formatted(who, HumanUnits.time(answer.commit().took())));
+              .formatted(who, DurationAndSizeFormatter.time(answer.commit().took())));
     }
   }
 

@@ -22,12 +22,13 @@ final class NodeHealthRules {
     if (down && !node.drained()) {
       problems.add(
           "%s has been down for %s: start its daemon; if the node is permanently gone, run 'swarm node rm %s'; if the downtime is planned, drain it"
-              .formatted(who, HumanUnits.time(Duration.between(node.since(), now)), called));
+              .formatted(
+                  who, DurationAndSizeFormatter.time(Duration.between(node.since(), now)), called));
     }
     if (node.state() == Node.State.DISCONNECTED && !node.drained()) {
       problems.add(
           "the daemon of %s was stopped gracefully %s ago: start it again; the node is marked Down a minute after the stop"
-              .formatted(who, HumanUnits.time(Duration.between(node.since(), now))));
+              .formatted(who, DurationAndSizeFormatter.time(Duration.between(node.since(), now))));
     }
     if (node.engineAway() && !down) {
       problems.add(
@@ -46,7 +47,7 @@ final class NodeHealthRules {
                     "the clock of %s is %s %s the leader's: enable time synchronization on both (chrony, systemd-timesyncd)"
                         .formatted(
                             who,
-                            HumanUnits.time(ahead.abs()),
+                            DurationAndSizeFormatter.time(ahead.abs()),
                             ahead.isNegative() ? "behind" : "ahead of")));
   }
 
@@ -72,7 +73,7 @@ final class NodeHealthRules {
     } else if (left.compareTo(node.certificateLife().dividedBy(LATE_FRACTION)) < 0) {
       problems.add(
           "the certificate of node %s expires in %s and should have been renewed: check its daemon log for the reason"
-              .formatted(node.name(), HumanUnits.time(left)));
+              .formatted(node.name(), DurationAndSizeFormatter.time(left)));
     }
   }
 }

@@ -41,24 +41,27 @@ public record ServiceHealth(
   }
 
   private static ServiceHealth of(Snapshot state, Service service, Instant now) {
-    List<SlotHealth> slots =
+    List<ReplicaSlotHealth> slots =
         state.tasksOf(service.id()).slots().keys().stream()
             .sorted()
-            .map(slot -> new SlotHealth(state, service, slot, now))
-            .filter(SlotHealth::isDesired)
+            .map(slot -> new ReplicaSlotHealth(state, service, slot, now))
+            .filter(ReplicaSlotHealth::isDesired)
             .toList();
-    List<SlotHealth> overdue =
-        service.mode().isJob() ? List.of() : slots.stream().filter(SlotHealth::isOverdue).toList();
-    List<SlotHealth> looping = slots.stream().filter(SlotHealth::isCrashLooping).toList();
+    List<ReplicaSlotHealth> overdue =
+        service.mode().isJob()
+            ? List.of()
+            : slots.stream().filter(ReplicaSlotHealth::isOverdue).toList();
+    List<ReplicaSlotHealth> looping =
+        slots.stream().filter(ReplicaSlotHealth::isCrashLooping).toList();
     return new ServiceHealth(
         service.name(),
         slots.size(),
-        Math.toIntExact(slots.stream().filter(SlotHealth::isRunning).count()),
+        Math.toIntExact(slots.stream().filter(ReplicaSlotHealth::isRunning).count()),
         overdue.size(),
         looping.size(),
         Stream.concat(looping.stream(), overdue.stream())
             .findFirst()
-            .map(SlotHealth::reason)
+            .map(ReplicaSlotHealth::reason)
             .orElse(""),
         service.updateStatus().filter(ServiceHealth::isPaused).map(UpdateStatus::getMessage));
   }

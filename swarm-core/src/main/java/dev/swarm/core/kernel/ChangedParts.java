@@ -54,12 +54,12 @@ public record ChangedParts(NetworkView before, NetworkView after) {
           NetworkState old = before.networks().get(id);
           NetworkState state = after.networks().get(id);
           if (old != null && state != null) {
-            AffectedObjects affectedObjects =
-                new AffectedObjects(
+            ChangeImpactFilter changeImpactFilter =
+                new ChangeImpactFilter(
                     List.of(old, state), change, had.replugged(id, has), had.portsRetaken(has));
-            NetworkState part = affectedObjects.in(old, dataPaths);
+            NetworkState part = changeImpactFilter.in(old, dataPaths);
             earlier.put(id, part);
-            later.put(id, old == state ? part : affectedObjects.in(state, dataPaths));
+            later.put(id, old == state ? part : changeImpactFilter.in(state, dataPaths));
           }
         });
     return new ChangedParts(

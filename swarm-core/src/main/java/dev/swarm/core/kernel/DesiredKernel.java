@@ -42,13 +42,14 @@ public final class DesiredKernel {
                   || !now.ports.equals(ports)) {
                 NetworkState reached = facts.tellsStock() ? state : state.withoutStock();
                 now =
-                    new CachedNamespace(state, common, ports, OverlayNamespace.of(reached, facts));
+                    new CachedNamespace(
+                        state, common, ports, OverlayNamespaceBuilder.of(reached, facts));
               }
               made.put(id, now);
               namespaces.put(facts.namespaceOf(id), now.namespace());
             });
     remembered = made;
-    HostNamespace.of(view, facts).ifPresent(host -> namespaces.put(KernelState.HOST, host));
+    HostNamespaceBuilder.of(view, facts).ifPresent(host -> namespaces.put(KernelState.HOST, host));
     return new KernelState(namespaces);
   }
 
@@ -56,8 +57,8 @@ public final class DesiredKernel {
   public static List<KernelCommand> hostRuleRepairs(
       Namespace actual, NetworkView view, NodeFacts facts) {
     List<KernelCommand> commands = new ArrayList<>();
-    Namespace desired = HostNamespace.of(view, facts).orElse(Namespace.EMPTY);
-    NftDifference.between(KernelState.HOST, actual.tables(), desired.tables(), commands::add);
+    Namespace desired = HostNamespaceBuilder.of(view, facts).orElse(Namespace.EMPTY);
+    NftUpdatePlanner.between(KernelState.HOST, actual.tables(), desired.tables(), commands::add);
     return commands;
   }
 

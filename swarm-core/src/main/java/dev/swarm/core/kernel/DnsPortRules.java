@@ -13,7 +13,7 @@ final class DnsPortRules {
 
   private DnsPortRules() {}
 
-  static void add(NetworkMembers members, NftTableBuilder table) {
+  static void add(SortedNetworkMembers members, NftTableBuilder table) {
     table.chain("silence", OUT, members.own().map(DnsPortRules::rules).orElse(List.of()));
   }
 

@@ -30,7 +30,7 @@ final class IngressIsolation {
   private IngressIsolation() {}
 
   /** Filters the packets that the namespace routes. */
-  static void addRouted(NetworkMembers members, NftTableBuilder table) {
+  static void addRouted(SortedNetworkMembers members, NftTableBuilder table) {
     table.set("targets", "ipv4_addr . inet_proto . inet_service", localTargets(members));
     table.chain(
         "isolate",
@@ -44,7 +44,7 @@ final class IngressIsolation {
             "counter drop"));
   }
 
-  private static SortedMap<String, String> localTargets(NetworkMembers members) {
+  private static SortedMap<String, String> localTargets(SortedNetworkMembers members) {
     SortedMap<String, String> targets = new TreeMap<>();
     for (NetworkEndpoint endpoint : members.endpoints()) {
       NetworkService service = members.state().services().get(endpoint.service());

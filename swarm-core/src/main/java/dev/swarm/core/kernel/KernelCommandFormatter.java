@@ -183,7 +183,7 @@ final class KernelCommandFormatter {
               + " "
               + add.rule()
               + " comment \""
-              + RuleFingerprint.of(add.rule())
+              + NftRuleHasher.of(add.rule())
               + "\"";
       case KernelCommand.AddElement add ->
           "add element"

@@ -33,10 +33,10 @@ public final class KernelDifference {
     difference.addLinks();
     // A device's sysctls exist only after it is created. A new namespace's sysctls were set
     // earlier.
-    difference.each(NamespaceDifference::settings);
-    difference.each(NamespaceDifference::additions);
-    difference.each(NamespaceDifference::rules);
-    difference.each(NamespaceDifference::removals);
+    difference.each(NamespaceUpdatePlanner::settings);
+    difference.each(NamespaceUpdatePlanner::additions);
+    difference.each(NamespaceUpdatePlanner::rules);
+    difference.each(NamespaceUpdatePlanner::removals);
     return List.copyOf(difference.commands);
   }
 
@@ -166,11 +166,11 @@ public final class KernelDifference {
     return link.withMaster("").withPort(Link.Port.NONE).withUp(false);
   }
 
-  private void each(Consumer<NamespaceDifference> phase) {
+  private void each(Consumer<NamespaceUpdatePlanner> phase) {
     SortedSet<String> names = new TreeSet<>(have.keySet());
     names.addAll(want.namespaces().keySet());
     for (String name : names) {
-      phase.accept(new NamespaceDifference(name, at(name), want.of(name), commands::add));
+      phase.accept(new NamespaceUpdatePlanner(name, at(name), want.of(name), commands::add));
     }
   }
 }

@@ -57,7 +57,7 @@ public record NftTable(SortedMap<String, NftSet> sets, SortedMap<String, NftChai
     }
 
     public static NftChain of(Optional<Hook> hook, List<String> texts) {
-      return new NftChain(hook, texts.stream().map(RuleFingerprint::of).toList(), texts);
+      return new NftChain(hook, texts.stream().map(NftRuleHasher::of).toList(), texts);
     }
 
     @Override

@@ -115,7 +115,7 @@ public record NodeFacts(
 
   /** The source address that tasks see for clients on this node. */
   Ipv4 sourceIpv4() {
-    return localAddress instanceof Ipv4 ipv4 ? ipv4 : IngressUplink.HOST_ADDRESS;
+    return localAddress instanceof Ipv4 ipv4 ? ipv4 : IngressVethConfig.HOST_ADDRESS;
   }
 
   public SortedMap<Ipv4, String> portsOn(String network) {
@@ -146,8 +146,8 @@ public record NodeFacts(
     SortedMap<Ipv4, String> before = portsOn(network);
     SortedMap<Ipv4, String> after = later.portsOn(network);
     Set<Ipv4> changed = new HashSet<>();
-    MapDifference.missing(before, after, (address, _) -> changed.add(address));
-    MapDifference.surplus(before, after, (address, _) -> changed.add(address));
+    SortedMapDiffer.missing(before, after, (address, _) -> changed.add(address));
+    SortedMapDiffer.surplus(before, after, (address, _) -> changed.add(address));
     return changed;
   }
 

@@ -49,7 +49,7 @@ public final class UntranslatedFlows {
     if (changes.stream().noneMatch(change -> translatesUdp(change, namespace))) {
       return;
     }
-    List<Ipv4> local = new ArrayList<>(List.of(IngressUplink.INNER_ADDRESS));
+    List<Ipv4> local = new ArrayList<>(List.of(IngressVethConfig.INNER_ADDRESS));
     // Docker Engine nodes send their clients' datagrams to this node's ingress address.
     if (ingress.nodes().stream().anyMatch(NetworkNode::stock)) {
       ingress.nodes().find(facts.node()).flatMap(NetworkNode::address).ifPresent(local::add);

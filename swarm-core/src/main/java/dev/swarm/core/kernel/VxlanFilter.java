@@ -49,7 +49,7 @@ final class VxlanFilter {
     table.chain(
         "spoofed_frames",
         NftTableBuilder.RAW,
-        HostNamespace.FROM_CONTAINERS.stream().map(from -> vxlan + from + spoofed).toList());
+        HostNamespaceBuilder.FROM_CONTAINERS.stream().map(from -> vxlan + from + spoofed).toList());
     table.chain("sent_frames", OUTPUT, List.of(vxlan + "jump forged_frames"));
     // These rules ignore the VXLAN ID and the destination: a peer has other networks and addresses
     // than this node knows, and segmentation offload can hide the ID in a later segment.

@@ -16,7 +16,7 @@ public final class KeyQueue {
 
   private final Rules rules;
   private final KeyEvents events;
-  private final PendingKeys pending = new PendingKeys();
+  private final PendingReconcileQueue pending = new PendingReconcileQueue();
   private final ReconcileTimers reconcileTimers = new ReconcileTimers();
   private final QuarantinedKeys quarantined = new QuarantinedKeys();
 

@@ -88,8 +88,8 @@ public final class AssignedNetworks {
         new NodeId(node.getId()),
         new ServiceId(task.getServiceId()),
         task.getServiceId().isEmpty()
-            ? TaskNames.ofAttached(task.getSpec().getAttachment().getContainerId())
-            : TaskNames.of(task, node.getDescription()),
+            ? TaskDnsNames.ofAttached(task.getSpec().getAttachment().getContainerId())
+            : TaskDnsNames.of(task, node.getDescription()),
         attachment.getAliasesList(),
         task.getDesiredStateValue() > TaskState.RUNNING_VALUE,
         task.getStatus().getState() == TaskState.RUNNING);

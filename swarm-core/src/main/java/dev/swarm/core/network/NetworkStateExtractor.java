@@ -126,7 +126,7 @@ final class NetworkStateExtractor {
 
   private static List<String> names(Task task, Node node) {
     if (task.serviceId().isNone()) {
-      return TaskNames.ofAttached(task.template().spec().getAttachment().getContainerId());
+      return TaskDnsNames.ofAttached(task.template().spec().getAttachment().getContainerId());
     }
     docker.swarmkit.v1.Task.Builder told =
         docker.swarmkit.v1.Task.newBuilder()
@@ -137,7 +137,7 @@ final class NetworkStateExtractor {
             .setSlot(task.slot() instanceof Slot.Replica replica ? replica.number() : 0)
             .setSpec(task.template().spec());
     told.getStatusBuilder().getContainerBuilder().setContainerId(task.status().run().containerId());
-    return TaskNames.of(told.build(), node.description());
+    return TaskDnsNames.of(told.build(), node.description());
   }
 
   private static List<String> aliases(Snapshot snapshot, String network, Task task) {

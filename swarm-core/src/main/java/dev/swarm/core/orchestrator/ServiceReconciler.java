@@ -86,7 +86,8 @@ public final class ServiceReconciler {
         snapshot
             .tasks()
             .find(id)
-            .ifPresent(task -> TaskRemoval.add(snapshot, task, Cause.Plain.SERVICE_REMOVED, plan));
+            .ifPresent(
+                task -> TaskRemovalPlanner.add(snapshot, task, Cause.Plain.SERVICE_REMOVED, plan));
       }
     }
   }
@@ -162,7 +163,7 @@ public final class ServiceReconciler {
     }
     snapshot
         .tasksIn(service.id(), slot)
-        .forEach(task -> TaskRemoval.add(snapshot, task, cause, plan));
+        .forEach(task -> TaskRemovalPlanner.add(snapshot, task, cause, plan));
   }
 
   /**

@@ -61,7 +61,8 @@ public final class SlotReconciler {
     }
     Optional<Service> service = snapshot.services().find(serviceId);
     if (service.isEmpty()) {
-      tasks.forEach(task -> TaskRemoval.add(snapshot, task, Cause.Plain.SERVICE_REMOVED, plan));
+      tasks.forEach(
+          task -> TaskRemovalPlanner.add(snapshot, task, Cause.Plain.SERVICE_REMOVED, plan));
       return plan.build();
     }
     if (tasks.size() == 1 && isSettled(service.get(), tasks.getFirst())) {
@@ -275,7 +276,7 @@ public final class SlotReconciler {
             task -> {
               Cause why =
                   task.desired() == TaskState.REMOVE ? Cause.Plain.LET_GO : Cause.Plain.CALLED_OFF;
-              TaskRemoval.add(snapshot, task, why, plan);
+              TaskRemovalPlanner.add(snapshot, task, why, plan);
             });
     long limit = historyLimit(snapshot.cluster());
     long surplus = limit < 0 ? 0 : tasks.size() - Math.max(limit, 0);

@@ -67,7 +67,7 @@ public final class CertificateAuthority {
           builder, new JcaX509ExtensionUtils().createSubjectKeyIdentifier(keys.getPublic()));
       X509Certificate root = sign(builder, keys.getPrivate(), random);
       return load(
-          Pem.encode(Pem.CERTIFICATE, CertificateChain.der(root)),
+          PemCodec.encode(PemCodec.CERTIFICATE, CertificateChain.der(root)),
           PrivateKeys.encode(keys.getPrivate()));
     } catch (CredentialException | IOException | GeneralSecurityException e) {
       throw new IllegalStateException("cannot create a valid root certificate", e);
@@ -146,7 +146,8 @@ public final class CertificateAuthority {
           Extension.authorityKeyIdentifier,
           false,
           new AuthorityKeyIdentifier(keyIdentifier(certificate).getKeyIdentifier()));
-      return Pem.encode(Pem.CERTIFICATE, CertificateChain.der(sign(builder, key, random)));
+      return PemCodec.encode(
+          PemCodec.CERTIFICATE, CertificateChain.der(sign(builder, key, random)));
     } catch (IOException | GeneralSecurityException | CredentialException e) {
       throw new IllegalStateException("cannot encode the cross-signed root CA certificate", e);
     }
@@ -262,7 +263,7 @@ public final class CertificateAuthority {
     String algorithm = key.getAlgorithm().equals("RSA") ? "SHA256withRSA" : "SHA256withECDSA";
     try {
       var signer = new JcaContentSignerBuilder(algorithm).setSecureRandom(random).build(key);
-      return Pem.certificate(builder.build(signer).getEncoded(), "the new certificate");
+      return PemCodec.certificate(builder.build(signer).getEncoded(), "the new certificate");
     } catch (OperatorCreationException e) {
       throw new IllegalStateException("cannot sign a certificate with the root CA key", e);
     }

@@ -58,7 +58,7 @@ record CertificateChain(List<X509Certificate> certificates) {
   }
 
   static CertificateChain parse(byte[] pem) throws CredentialException {
-    return new CertificateChain(Pem.certificates(pem, BYTES_MAX, WHAT));
+    return new CertificateChain(PemCodec.certificates(pem, BYTES_MAX, WHAT));
   }
 
   X509Certificate leaf() {
@@ -68,7 +68,7 @@ record CertificateChain(List<X509Certificate> certificates) {
   byte[] pem() {
     var out = new ByteArrayOutputStream();
     for (X509Certificate certificate : certificates) {
-      out.writeBytes(Pem.encode(Pem.CERTIFICATE, der(certificate)));
+      out.writeBytes(PemCodec.encode(PemCodec.CERTIFICATE, der(certificate)));
     }
     return out.toByteArray();
   }

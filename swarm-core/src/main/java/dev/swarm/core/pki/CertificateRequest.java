@@ -43,7 +43,8 @@ public final class CertificateRequest {
               .build(keys.getPrivate());
       var builder = new JcaPKCS10CertificationRequestBuilder(new X500Name(""), keys.getPublic());
       byte[] der = builder.build(signer).getEncoded();
-      return new CertificateRequest(Pem.encode(Pem.CERTIFICATE_REQUEST, der), keys.getPublic());
+      return new CertificateRequest(
+          PemCodec.encode(PemCodec.CERTIFICATE_REQUEST, der), keys.getPublic());
     } catch (OperatorCreationException | IOException e) {
       throw new IllegalArgumentException(
           "cannot sign a certificate signing request with the private key", e);
@@ -57,8 +58,8 @@ public final class CertificateRequest {
    *     key is neither ECDSA with at least 256 bits nor RSA with 2048 to 8192
    */
   public static CertificateRequest parse(byte[] pem) throws CredentialException {
-    List<Pem.Block> blocks = Pem.parse(pem, BYTES_MAX, WHAT);
-    if (blocks.size() != 1 || !blocks.getFirst().type().equals(Pem.CERTIFICATE_REQUEST)) {
+    List<PemCodec.Block> blocks = PemCodec.parse(pem, BYTES_MAX, WHAT);
+    if (blocks.size() != 1 || !blocks.getFirst().type().equals(PemCodec.CERTIFICATE_REQUEST)) {
       throw new CredentialException(WHAT + " must be one PEM certificate request");
     }
     try {

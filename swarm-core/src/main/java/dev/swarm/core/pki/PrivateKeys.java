@@ -69,7 +69,7 @@ public final class PrivateKeys {
 
   /** Encodes the key as unencrypted PKCS#8 PEM. */
   public static byte[] encode(PrivateKey key) {
-    return Pem.encode(Pem.PRIVATE_KEY, key.getEncoded());
+    return PemCodec.encode(PemCodec.PRIVATE_KEY, key.getEncoded());
   }
 
   /**
@@ -85,8 +85,8 @@ public final class PrivateKeys {
               .setRandom(random)
               .setPassword(passphrase.toCharArray())
               .build();
-      return Pem.encode(
-          Pem.ENCRYPTED_KEY, new JcaPKCS8Generator(key, encryptor).generate().getContent());
+      return PemCodec.encode(
+          PemCodec.ENCRYPTED_KEY, new JcaPKCS8Generator(key, encryptor).generate().getContent());
     } catch (OperatorCreationException | PemGenerationException e) {
       throw new IllegalStateException("this Java runtime cannot encrypt a key", e);
     }
@@ -94,8 +94,8 @@ public final class PrivateKeys {
 
   /** Whether {@code pem} is a passphrase-encrypted private key. */
   public static boolean isEncrypted(byte[] pem) throws CredentialException {
-    return Pem.parse(pem, BYTES_MAX, "the private key").stream()
-        .anyMatch(block -> block.type().equals(Pem.ENCRYPTED_KEY));
+    return PemCodec.parse(pem, BYTES_MAX, "the private key").stream()
+        .anyMatch(block -> block.type().equals(PemCodec.ENCRYPTED_KEY));
   }
 
   /**
@@ -104,8 +104,8 @@ public final class PrivateKeys {
    * @throws CredentialException if it is malformed or the passphrase is wrong
    */
   public static PrivateKey decode(byte[] pem, String passphrase) throws CredentialException {
-    List<Pem.Block> blocks = Pem.parse(pem, BYTES_MAX, "the private key");
-    if (blocks.size() != 1 || !blocks.getFirst().type().equals(Pem.ENCRYPTED_KEY)) {
+    List<PemCodec.Block> blocks = PemCodec.parse(pem, BYTES_MAX, "the private key");
+    if (blocks.size() != 1 || !blocks.getFirst().type().equals(PemCodec.ENCRYPTED_KEY)) {
       throw new CredentialException("the private key file must hold exactly one encrypted key");
     }
     try {
@@ -132,17 +132,17 @@ public final class PrivateKeys {
    * @throws CredentialException if it is malformed, of an unknown kind, or encrypted
    */
   public static PrivateKey decode(byte[] pem) throws CredentialException {
-    List<Pem.Block> blocks = Pem.parse(pem, BYTES_MAX, "the private key");
+    List<PemCodec.Block> blocks = PemCodec.parse(pem, BYTES_MAX, "the private key");
     if (blocks.size() != 1) {
       throw new CredentialException("the private key file must hold exactly one key");
     }
-    Pem.Block block = blocks.getFirst();
+    PemCodec.Block block = blocks.getFirst();
     try {
       return switch (block.type()) {
-        case Pem.PRIVATE_KEY -> fromPkcs8(PrivateKeyInfo.getInstance(block.der()));
+        case PemCodec.PRIVATE_KEY -> fromPkcs8(PrivateKeyInfo.getInstance(block.der()));
         case "RSA PRIVATE KEY" -> fromPkcs8(fromPkcs1(block.der()));
         case "EC PRIVATE KEY" -> fromPkcs8(fromSec1(block.der()));
-        case Pem.ENCRYPTED_KEY ->
+        case PemCodec.ENCRYPTED_KEY ->
             throw new CredentialException("the private key is encrypted: unlock it first");
         default -> throw new CredentialException("unsupported private key type " + block.type());
       };

@@ -37,7 +37,7 @@ public final class RootCertificate {
    *     self-signed CA with SHA-256, 384 or 512 over RSA or ECDSA
    */
   public static RootCertificate parse(byte[] pem) throws CredentialException {
-    List<X509Certificate> certificates = Pem.certificates(pem, BYTES_MAX, WHAT);
+    List<X509Certificate> certificates = PemCodec.certificates(pem, BYTES_MAX, WHAT);
     for (X509Certificate certificate : certificates) {
       requireRoot(certificate);
     }

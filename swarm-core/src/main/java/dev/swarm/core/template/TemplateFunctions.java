@@ -174,7 +174,8 @@ final class TemplateFunctions {
     if (arguments.isEmpty()) {
       throw new IllegalArgumentException("printf needs a format");
     }
-    return Printf.format(string(arguments.getFirst()), arguments.subList(1, arguments.size()));
+    return GoPrintfFormatter.format(
+        string(arguments.getFirst()), arguments.subList(1, arguments.size()));
   }
 
   private static int length(Object value) {

@@ -38,7 +38,8 @@ final class CredentialHelper {
           "%s exited with code %d; run 'echo %s | %s get' to see why"
               .formatted(program, result.exitCode(), server, program));
     }
-    JsonFields reply = JsonFields.parse(parser, result.output(), "the output of " + program);
+    JsonObjectReader reply =
+        JsonObjectReader.parse(parser, result.output(), "the output of " + program);
     String user = reply.text("Username");
     String secret = reply.text("Secret");
     Credentials found =

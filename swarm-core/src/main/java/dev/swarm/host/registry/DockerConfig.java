@@ -90,12 +90,12 @@ public final class DockerConfig {
   private Optional<Credentials> lookUp(String server, boolean useHelpers) throws IOException {
     String inline = environment.getOrDefault(INLINE_VARIABLE, "");
     Optional<Credentials> found =
-        stored(JsonFields.parse(parser, inline, INLINE_VARIABLE), server, INLINE_VARIABLE);
+        stored(JsonObjectReader.parse(parser, inline, INLINE_VARIABLE), server, INLINE_VARIABLE);
     if (found.isPresent()) {
       return found;
     }
-    JsonFields config = read();
-    JsonFields helpers = config.object("credHelpers");
+    JsonObjectReader config = read();
+    JsonObjectReader helpers = config.object("credHelpers");
     // An empty entry in credHelpers exempts its registry from credsStore.
     String helper = helpers.has(server) ? helpers.text(server) : config.text("credsStore");
     if (useHelpers && !helper.isEmpty()) {
@@ -104,18 +104,18 @@ public final class DockerConfig {
     return found.isPresent() ? found : stored(config, server, file.toString());
   }
 
-  private JsonFields read() throws IOException {
+  private JsonObjectReader read() throws IOException {
     String source = file.toString();
     try (InputStream in = Files.newInputStream(file)) {
-      return JsonFields.parse(parser, TextDecoder.read(in, source, FILE_BYTES_MAX), source);
+      return JsonObjectReader.parse(parser, TextDecoder.read(in, source, FILE_BYTES_MAX), source);
     } catch (NoSuchFileException _) {
-      return JsonFields.EMPTY;
+      return JsonObjectReader.EMPTY;
     }
   }
 
-  private static Optional<Credentials> stored(JsonFields config, String server, String source)
+  private static Optional<Credentials> stored(JsonObjectReader config, String server, String source)
       throws IOException {
-    JsonFields auths = config.object("auths");
+    JsonObjectReader auths = config.object("auths");
     String key =
         auths.has(server)
             ? server
@@ -123,7 +123,7 @@ public final class DockerConfig {
                 .filter(name -> canonical(name).equals(server))
                 .findFirst()
                 .orElse(server);
-    JsonFields entry = auths.object(key);
+    JsonObjectReader entry = auths.object(key);
     String[] login =
         entry.text("auth").isEmpty()
             ? new String[] {entry.text("username"), entry.text("password")}

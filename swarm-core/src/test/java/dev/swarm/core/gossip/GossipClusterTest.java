@@ -95,7 +95,8 @@ class GossipClusterTest {
     assertTrue(others.hasConverged());
     assertEquals(
         List.of(),
-        new RetainedState(sim.members()).grownSince(new RetainedState(others.members()), SLACK));
+        new GossipStateMeter(sim.members())
+            .grownSince(new GossipStateMeter(others.members()), SLACK));
   }
 
   @ParameterizedTest
@@ -171,10 +172,10 @@ class GossipClusterTest {
       if (hours > 0 || round == 1) {
         sim.rotateKeys();
       }
-      RetainedState retainedState = new RetainedState(sim.members());
-      System.out.println(sim.now / MINUTE + " min: " + retainedState);
-      assertTrue(retainedState.clock - clock < TICKED_AN_HOUR, "clocks run ahead");
-      clock = retainedState.clock;
+      GossipStateMeter gossipStateMeter = new GossipStateMeter(sim.members());
+      System.out.println(sim.now / MINUTE + " min: " + gossipStateMeter);
+      assertTrue(gossipStateMeter.clock - clock < TICKED_AN_HOUR, "clocks run ahead");
+      clock = gossipStateMeter.clock;
     }
     figure("after faults all know the same, longest", longest, HEARD_BY_THEN);
     if (hours > 0) {

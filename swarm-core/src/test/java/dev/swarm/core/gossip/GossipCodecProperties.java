@@ -64,7 +64,7 @@ class GossipCodecProperties {
   @Property
   void arbitraryLzwInputStaysWithinLimitOrIsRejected(@ForAll @Size(max = 300) byte[] packed) {
     try {
-      assertEquals(true, Lzw.unpack(packed, 1 << 20).length <= 1 << 20);
+      assertEquals(true, LzwDecompressor.unpack(packed, 1 << 20).length <= 1 << 20);
     } catch (MalformedException e) {
       assertEquals(MalformedException.class, e.getClass());
     }
@@ -91,7 +91,7 @@ class GossipCodecProperties {
   @Example
   void decompressionBombIsRejected() throws MalformedException {
     byte[] bomb = bomb();
-    assertEquals(7_365_000, Lzw.unpack(bomb, MessageCodec.BYTES_MAX).length, 10_000);
+    assertEquals(7_365_000, LzwDecompressor.unpack(bomb, MessageCodec.BYTES_MAX).length, 10_000);
     byte[] packed = new MsgPack.Writer().message(2).with("Algo", 0).with("Buf", bomb).done();
     byte[] part = ByteBuffer.allocate(packed.length + 1).put((byte) 9).put(packed).array();
     byte[] all = MessageCodec.compound(Collections.nCopies(9, part));

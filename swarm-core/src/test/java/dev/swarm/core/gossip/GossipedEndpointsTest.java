@@ -16,7 +16,7 @@ import dev.swarm.core.network.NetworkState;
 import dev.swarm.core.network.NetworkView;
 import dev.swarm.core.network.PublishedPort;
 import dev.swarm.core.network.PublishedPort.Transport;
-import dev.swarm.core.network.RandomViews;
+import dev.swarm.core.network.RandomNetworkGenerator;
 import dev.swarm.core.store.Table;
 import docker.libnetwork.v1.IngressPort;
 import docker.libnetwork.v1.PeerRow;
@@ -35,8 +35,8 @@ import net.jqwik.api.Property;
 import net.jqwik.api.constraints.Size;
 
 class GossipedEndpointsTest {
-  private static final NodeId SELF = RandomViews.node(0);
-  private static final Ipv4 HERE = RandomViews.dataPath(0);
+  private static final NodeId SELF = RandomNetworkGenerator.node(0);
+  private static final Ipv4 HERE = RandomNetworkGenerator.dataPath(0);
 
   /** Returns only the part of the network that is local to {@link #SELF}. */
   private static NetworkState assigned(NetworkState whole) {
@@ -96,7 +96,7 @@ class GossipedEndpointsTest {
 
   @Property
   void stateGossipedBySwarmDaemonsMatchesTheManagersState(@ForAll long seed) {
-    NetworkState whole = new RandomViews(seed).network(1);
+    NetworkState whole = new RandomNetworkGenerator(seed).network(1);
     if (whole.nodes().find(SELF).isEmpty()) {
       return;
     }
@@ -122,7 +122,7 @@ class GossipedEndpointsTest {
   @Property
   void gossipNeverOverridesLocalEndpoints(
       @ForAll long seed, @ForAll @Size(max = 20) List<byte[]> values) {
-    NetworkState own = assigned(new RandomViews(seed).network((int) (seed & 1)));
+    NetworkState own = assigned(new RandomNetworkGenerator(seed).network((int) (seed & 1)));
     List<TableRow> rows = new ArrayList<>();
     for (byte[] value : values) {
       String table = value.length % 2 == 0 ? TableRow.PEERS : TableRow.SERVICES;
@@ -155,7 +155,7 @@ class GossipedEndpointsTest {
   }
 
   private static NetworkState heard(int network, TableRow... rows) {
-    NetworkState own = assigned(NetworkState.of(RandomViews.shape(network)));
+    NetworkState own = assigned(NetworkState.of(RandomNetworkGenerator.shape(network)));
     return OthersRows.in(own, SELF, Arrays.asList(rows));
   }
 

@@ -108,7 +108,7 @@ enum InjectedBug {
       return new Exchange(
           all.joins(),
           all.peers(),
-          MessageEnvelope.of(message.getType(), state.build()).toByteString());
+          NetworkDbEnvelope.of(message.getType(), state.build()).toByteString());
     } catch (InvalidProtocolBufferException e) {
       throw new AssertionError(e);
     }
@@ -132,7 +132,7 @@ enum InjectedBug {
     if (message.getType() == GossipMessage.Type.BULK_SYNC) {
       BulkSync sync = BulkSync.parseFrom(message.getData());
       ByteString rows = changed(sync.getPayload(), eventMutation, true).toByteString();
-      return MessageEnvelope.of(message.getType(), sync.toBuilder().setPayload(rows).build());
+      return NetworkDbEnvelope.of(message.getType(), sync.toBuilder().setPayload(rows).build());
     }
     if (message.getType() != GossipMessage.Type.COMPOUND) {
       return message;
@@ -142,9 +142,9 @@ enum InjectedBug {
       GossipMessage event = GossipMessage.parseFrom(part.getPayload());
       eventMutation
           .in(TableEvent.newBuilder().mergeFrom(event.getData()), bySync)
-          .map(wrong -> MessageEnvelope.of(event.getType(), wrong.build()).toByteString())
+          .map(wrong -> NetworkDbEnvelope.of(event.getType(), wrong.build()).toByteString())
           .ifPresent(wrong -> changed.addMessagesBuilder().setPayload(wrong));
     }
-    return MessageEnvelope.of(message.getType(), changed.build());
+    return NetworkDbEnvelope.of(message.getType(), changed.build());
   }
 }

@@ -40,7 +40,7 @@ class LastWriterWinsProperties {
       Compound.Builder events = Compound.newBuilder();
       events
           .addMessagesBuilder()
-          .setPayload(MessageEnvelope.of(GossipMessage.Type.TABLE_EVENT, event).toByteString());
+          .setPayload(NetworkDbEnvelope.of(GossipMessage.Type.TABLE_EVENT, event).toByteString());
       hear(member, GossipMessage.Type.COMPOUND, events.build().toByteString());
 
       Set<TableRow> living =

@@ -18,7 +18,7 @@ import dev.swarm.core.network.NetworkEndpoint;
 import dev.swarm.core.network.NetworkNode;
 import dev.swarm.core.network.NetworkState;
 import dev.swarm.core.network.NetworkView;
-import dev.swarm.core.network.RandomViews;
+import dev.swarm.core.network.RandomNetworkGenerator;
 import dev.swarm.core.store.Table;
 import java.util.List;
 import java.util.Map;
@@ -71,8 +71,7 @@ class DesiredKernelTest {
         add rule ip swarm service_web dnat to numgen random mod 2 map { 0 : 10.0.1.5, 1 : 10.0.1.6 } comment "%s"
         """
             .formatted(
-                RuleFingerprint.of(
-                    "dnat to numgen random mod 2 map { 0 : 10.0.1.5, 1 : 10.0.1.6 }")),
+                NftRuleHasher.of("dnat to numgen random mod 2 map { 0 : 10.0.1.5, 1 : 10.0.1.6 }")),
         lines(view(network(1, LOCAL)), view(network(1, LOCAL, REMOTE))));
   }
 
@@ -89,7 +88,7 @@ class DesiredKernelTest {
         IP swarm-nodea-network1
         neighbour delete 10.0.1.6 dev vxlan0
         """
-            .formatted(RuleFingerprint.of("dnat to 10.0.1.5")),
+            .formatted(NftRuleHasher.of("dnat to 10.0.1.5")),
         lines(view(network(1, LOCAL, REMOTE)), view(network(1, LOCAL))));
   }
 
@@ -153,7 +152,7 @@ class DesiredKernelTest {
   private static NetworkState sharedWithStock() {
     NetworkState ours = network(0, endpoint(0, HERE, 0, 5), endpoint(0, THERE, 1, 6));
     Table.Builder<NodeId, NetworkNode> nodes = ours.nodes().edit();
-    NetworkNode other = ours.nodes().find(RandomViews.node(1)).orElseThrow();
+    NetworkNode other = ours.nodes().find(RandomNetworkGenerator.node(1)).orElseThrow();
     nodes.put(other.id(), new NetworkNode(other.id(), other.dataPath(), other.address(), true));
     return new NetworkState(ours.shape(), ours.endpoints(), ours.services(), nodes.build());
   }

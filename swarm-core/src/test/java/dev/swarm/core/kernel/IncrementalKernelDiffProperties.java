@@ -11,7 +11,7 @@ import dev.swarm.core.network.NetworkState;
 import dev.swarm.core.network.NetworkView;
 import dev.swarm.core.network.PublishedPort;
 import dev.swarm.core.network.PublishedPort.Transport;
-import dev.swarm.core.network.RandomViews;
+import dev.swarm.core.network.RandomNetworkGenerator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +31,7 @@ class IncrementalKernelDiffProperties {
   void diffOfChangedObjectsYieldsTheSameCommandsAsAFullDiff(
       @ForAll long seed, @ForAll @IntRange(min = 0, max = 4) int news) {
     Random random = new Random(seed);
-    RandomViews views = new RandomViews(seed);
+    RandomNetworkGenerator views = new RandomNetworkGenerator(seed);
     NetworkView before = views.view(1);
     // Usually a few changes, and sometimes an unrelated view.
     NetworkView after = news == 0 ? views.view(2) : edited(before, views, random, news);
@@ -53,7 +53,8 @@ class IncrementalKernelDiffProperties {
   }
 
   /** Returns a copy with a few random changes to each network. */
-  private static NetworkView edited(NetworkView view, RandomViews views, Random random, int news) {
+  private static NetworkView edited(
+      NetworkView view, RandomNetworkGenerator views, Random random, int news) {
     SortedMap<String, NetworkState> next = new TreeMap<>(view.networks());
     next.replaceAll(
         (id, state) -> {
@@ -100,8 +101,8 @@ class IncrementalKernelDiffProperties {
       held.add(new PublishedPort(Transport.TCP, 8001 + random.nextInt(4), 80));
     }
     return new NodeFacts(
-        RandomViews.node(0),
-        RandomViews.dataPath(0),
+        RandomNetworkGenerator.node(0),
+        RandomNetworkGenerator.dataPath(0),
         4789,
         1500,
         Set.copyOf(Settings.asked()),

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import dev.swarm.core.network.Ipv4;
 import dev.swarm.core.network.NetworkEndpoint;
 import dev.swarm.core.network.NetworkView;
-import dev.swarm.core.network.RandomViews;
+import dev.swarm.core.network.RandomNetworkGenerator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
@@ -25,7 +25,7 @@ class KernelDifferenceProperties {
             (id, state) -> {
               SortedMap<Ipv4, String> plugged = new TreeMap<>();
               for (NetworkEndpoint endpoint : state.endpoints().values()) {
-                boolean here = endpoint.node().equals(RandomViews.node(0));
+                boolean here = endpoint.node().equals(RandomNetworkGenerator.node(0));
                 if (here || random.nextInt(8) == 0) {
                   plugged.put(endpoint.address(), id + endpoint.address());
                 }
@@ -36,11 +36,11 @@ class KernelDifferenceProperties {
     if (random.nextInt(4) == 0) {
       settings.remove(Settings.FILTER_BRIDGES);
     }
-    Ipv4 dataPath = RandomViews.dataPath(random.nextInt(8) == 0 ? 7 : 0);
-    return new NodeFacts(RandomViews.node(0), dataPath, 4789, 1500, settings, ports);
+    Ipv4 dataPath = RandomNetworkGenerator.dataPath(random.nextInt(8) == 0 ? 7 : 0);
+    return new NodeFacts(RandomNetworkGenerator.node(0), dataPath, 4789, 1500, settings, ports);
   }
 
-  private static void assertHolds(KernelState wanted, ModelKernel kernel) {
+  private static void assertHolds(KernelState wanted, FakeNetworkKernel kernel) {
     KernelState held = kernel.state();
     assertEquals(List.of(), KernelDifference.between(held, wanted));
     for (String name : held.namespaces().keySet()) {
@@ -60,9 +60,9 @@ class KernelDifferenceProperties {
   @Property(tries = 200)
   void applyingTheDifferenceReachesTheDesiredState(
       @ForAll long seed, @ForAll @IntRange(min = 1, max = 6) int steps) {
-    RandomViews views = new RandomViews(seed);
+    RandomNetworkGenerator views = new RandomNetworkGenerator(seed);
     Random random = new Random(seed);
-    ModelKernel kernel = new ModelKernel();
+    FakeNetworkKernel kernel = new FakeNetworkKernel();
     for (int step = 1; step <= steps; step++) {
       NetworkView view = views.view(step);
       KernelState wanted = new DesiredKernel().of(view, facts(random, view));
@@ -76,11 +76,11 @@ class KernelDifferenceProperties {
   @Property(tries = 200)
   void externalChangesToTheKernelAreRepaired(
       @ForAll long seed, @ForAll @IntRange(min = 1, max = 8) int damages) {
-    RandomViews views = new RandomViews(seed);
+    RandomNetworkGenerator views = new RandomNetworkGenerator(seed);
     Random random = new Random(seed);
     NetworkView view = views.view(1);
     KernelState wanted = new DesiredKernel().of(view, facts(random, view));
-    ModelKernel kernel = new ModelKernel();
+    FakeNetworkKernel kernel = new FakeNetworkKernel();
     kernel.run(KernelDifference.between(kernel.state(), wanted));
     KernelDriftInjector kernelDriftInjector = new KernelDriftInjector(random, kernel);
     for (int i = 0; i < damages; i++) {
@@ -94,13 +94,13 @@ class KernelDifferenceProperties {
 
   @Property(tries = 200)
   void diffAgainstThePreviousDesiredStateReachesTheNewOne(@ForAll long seed) {
-    RandomViews views = new RandomViews(seed);
+    RandomNetworkGenerator views = new RandomNetworkGenerator(seed);
     Random random = new Random(seed);
     NetworkView first = views.view(1);
     NetworkView second = views.view(2);
     KernelState before = new DesiredKernel().of(first, facts(random, first));
     KernelState after = new DesiredKernel().of(second, facts(random, second));
-    ModelKernel kernel = new ModelKernel();
+    FakeNetworkKernel kernel = new FakeNetworkKernel();
     kernel.run(KernelDifference.between(kernel.state(), before));
 
     kernel.run(KernelDifference.between(before, after));
@@ -110,7 +110,7 @@ class KernelDifferenceProperties {
 
   @Property(tries = 200)
   void batchingPreservesCommandOrder(@ForAll long seed) {
-    RandomViews views = new RandomViews(seed);
+    RandomNetworkGenerator views = new RandomNetworkGenerator(seed);
     NetworkView view = views.view(1);
     List<KernelCommand> commands =
         KernelDifference.between(

@@ -13,14 +13,14 @@ import java.util.Optional;
 import java.util.Random;
 
 /**
- * Makes random changes to a {@link ModelKernel}, to simulate drift caused by operators, other
+ * Makes random changes to a {@link FakeNetworkKernel}, to simulate drift caused by operators, other
  * programs and crashes.
  */
 final class KernelDriftInjector {
   private final Random random;
-  private final ModelKernel kernel;
+  private final FakeNetworkKernel kernel;
 
-  KernelDriftInjector(Random random, ModelKernel kernel) {
+  KernelDriftInjector(Random random, FakeNetworkKernel kernel) {
     this.random = random;
     this.kernel = kernel;
   }
@@ -118,8 +118,8 @@ final class KernelDriftInjector {
         new KernelCommand.PutNeighbour(
             name, new Neighbour(KernelNames.TUNNEL, Ipv4.of("10.9.9.9")), mac));
     kernel.run(new KernelCommand.PutTunnelRow(name, mac, Ipv4.of("192.168.7.98")));
-    if (!in.addresses().contains(ModelKernel.stray(KernelNames.BRIDGE))) {
-      kernel.run(new KernelCommand.AddAddress(name, ModelKernel.stray(KernelNames.BRIDGE)));
+    if (!in.addresses().contains(FakeNetworkKernel.stray(KernelNames.BRIDGE))) {
+      kernel.run(new KernelCommand.AddAddress(name, FakeNetworkKernel.stray(KernelNames.BRIDGE)));
     }
     if (!in.rules().contains(new MarkRule(77, 1077))) {
       kernel.run(new KernelCommand.AddRule(name, new MarkRule(77, 1077)));

@@ -11,7 +11,7 @@ import dev.swarm.core.network.NetworkState;
 import dev.swarm.core.network.NetworkView;
 import dev.swarm.core.network.PublishedPort;
 import dev.swarm.core.network.PublishedPort.Transport;
-import dev.swarm.core.network.RandomViews;
+import dev.swarm.core.network.RandomNetworkGenerator;
 import dev.swarm.core.store.Table;
 import java.util.List;
 import java.util.Optional;
@@ -44,7 +44,7 @@ final class NetworkFixtures {
     return new NetworkEndpoint(
         task,
         Ipv4.of("10.0." + network + "." + host),
-        RandomViews.node(node),
+        RandomNetworkGenerator.node(node),
         service,
         List.of(),
         List.of(),
@@ -60,10 +60,10 @@ final class NetworkFixtures {
     Table.Builder<NodeId, NetworkNode> nodes = Table.<NodeId, NetworkNode>empty().edit();
     for (int node = 0; node < 2; node++) {
       nodes.put(
-          RandomViews.node(node),
+          RandomNetworkGenerator.node(node),
           new NetworkNode(
-              RandomViews.node(node),
-              RandomViews.dataPath(node),
+              RandomNetworkGenerator.node(node),
+              RandomNetworkGenerator.dataPath(node),
               Optional.of(Ipv4.of("10.0." + number + "." + (2 + node)))));
     }
     Table.Builder<ServiceId, NetworkService> services =
@@ -76,7 +76,7 @@ final class NetworkFixtures {
             : new NetworkService(
                 WEB, "web", Optional.of(Ipv4.of("10.0." + number + ".100")), List.of()));
     return new NetworkState(
-        RandomViews.shape(number), tasks.build(), services.build(), nodes.build());
+        RandomNetworkGenerator.shape(number), tasks.build(), services.build(), nodes.build());
   }
 
   static NetworkView view(NetworkState... networks) {
@@ -89,8 +89,8 @@ final class NetworkFixtures {
 
   static NodeFacts facts() {
     return new NodeFacts(
-        RandomViews.node(0),
-        RandomViews.dataPath(0),
+        RandomNetworkGenerator.node(0),
+        RandomNetworkGenerator.dataPath(0),
         4789,
         1500,
         Set.copyOf(Settings.asked()),

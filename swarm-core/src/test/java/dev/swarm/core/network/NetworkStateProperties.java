@@ -18,7 +18,7 @@ class NetworkStateProperties {
 
   @Property
   void applyingTheDiffOfTwoStatesYieldsTheLaterState(@ForAll long seed) {
-    RandomViews views = new RandomViews(seed);
+    RandomNetworkGenerator views = new RandomNetworkGenerator(seed);
     NetworkView before = views.view(1);
     NetworkView after = views.view(2);
 
@@ -27,7 +27,7 @@ class NetworkStateProperties {
 
   @Property
   void mergedChangeEqualsApplyingBothInOrder(@ForAll long seed) {
-    RandomViews views = new RandomViews(seed);
+    RandomNetworkGenerator views = new RandomNetworkGenerator(seed);
     NetworkView start = views.view(1);
     NetworkView middle = views.view(2);
     NetworkView end = views.view(3);
@@ -42,7 +42,7 @@ class NetworkStateProperties {
 
   @Property
   void mergingIsAssociative(@ForAll long seed) {
-    RandomViews views = new RandomViews(seed);
+    RandomNetworkGenerator views = new RandomNetworkGenerator(seed);
     NetworkView[] steps = {views.view(1), views.view(2), views.view(3), views.view(4)};
     ViewChange a = ViewChange.between(steps[0], steps[1]);
     ViewChange b = ViewChange.between(steps[1], steps[2]);
@@ -54,7 +54,7 @@ class NetworkStateProperties {
 
   @Property
   void applyingAnEmptyChangeCopiesNoEndpointsServicesOrNodes(@ForAll long seed) {
-    NetworkState state = new RandomViews(seed).network(1);
+    NetworkState state = new RandomNetworkGenerator(seed).network(1);
 
     NetworkState same = state.apply(NetworkChange.between(state, state));
 

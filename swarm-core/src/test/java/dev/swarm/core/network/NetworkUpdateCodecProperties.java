@@ -35,7 +35,7 @@ class NetworkUpdateCodecProperties {
 
   @Property(tries = 300)
   void networkChangeRoundTripsThroughProtobufMessages(@ForAll long seed) {
-    RandomViews views = new RandomViews(seed);
+    RandomNetworkGenerator views = new RandomNetworkGenerator(seed);
     NetworkView before = views.view(1);
     NetworkView after = views.view(2);
 
@@ -83,7 +83,7 @@ class NetworkUpdateCodecProperties {
                   true)));
     }
     NetworkState state =
-        NetworkState.of(RandomViews.shape(1))
+        NetworkState.of(RandomNetworkGenerator.shape(1))
             .apply(
                 new NetworkChange(Optional.empty(), endpoints, new TreeMap<>(), new TreeMap<>()));
     ViewChange whole =

@@ -61,7 +61,8 @@ class UnsafeCertificateRejectionTest {
 
   private void present(X500Name subject, String algorithm) throws Exception {
     X509Certificate root = sign(AUTHORITY, authority, "SHA256withECDSA", true);
-    RootCertificate trusted = RootCertificate.parse(Pem.encode(Pem.CERTIFICATE, root.getEncoded()));
+    RootCertificate trusted =
+        RootCertificate.parse(PemCodec.encode(PemCodec.CERTIFICATE, root.getEncoded()));
     X509Certificate leaf = sign(subject, node, algorithm, false);
     new PeerTrustManager(trusted, PeerIdentity.MANAGER_NAME, clock)
         .checkClientTrusted(new X509Certificate[] {leaf}, "ECDSA");

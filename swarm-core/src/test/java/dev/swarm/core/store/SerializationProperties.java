@@ -8,7 +8,7 @@ import dev.swarm.core.codec.EntryCodec;
 import dev.swarm.core.codec.ImageReader;
 import dev.swarm.core.codec.ImageWriter;
 import dev.swarm.core.model.FeatureLevel;
-import dev.swarm.core.stage.SnapshotContents;
+import dev.swarm.core.stage.SnapshotToMapConverter;
 import dev.swarm.log.v1.Entry;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -41,9 +41,11 @@ class SerializationProperties {
     byte[] image = image(written);
     Snapshot read = read(image);
     assertEquals(
-        SnapshotContents.of(written),
-        SnapshotContents.of(read),
-        () -> SnapshotContents.difference(SnapshotContents.of(written), SnapshotContents.of(read)));
+        SnapshotToMapConverter.of(written),
+        SnapshotToMapConverter.of(read),
+        () ->
+            SnapshotToMapConverter.difference(
+                SnapshotToMapConverter.of(written), SnapshotToMapConverter.of(read)));
     assertArrayEquals(image, image(read));
   }
 
@@ -67,9 +69,9 @@ class SerializationProperties {
         follower = read(image(follower));
       }
     }
-    Object expected = SnapshotContents.of(leader.snapshot());
-    Object actual = SnapshotContents.of(follower);
-    assertEquals(expected, actual, () -> SnapshotContents.difference(expected, actual));
+    Object expected = SnapshotToMapConverter.of(leader.snapshot());
+    Object actual = SnapshotToMapConverter.of(follower);
+    assertEquals(expected, actual, () -> SnapshotToMapConverter.difference(expected, actual));
     assertArrayEquals(image(leader.snapshot()), image(follower));
   }
 

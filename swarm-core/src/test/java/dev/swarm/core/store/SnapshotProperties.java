@@ -14,7 +14,7 @@ import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskId;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.spec.NodePort;
-import dev.swarm.core.stage.SnapshotContents;
+import dev.swarm.core.stage.SnapshotToMapConverter;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -52,7 +52,8 @@ class SnapshotProperties {
       }
       randomChangeGenerator.play(entry);
       assertEquals(
-          SnapshotContents.of(randomChangeGenerator.snapshot()), SnapshotContents.of(oneByOne));
+          SnapshotToMapConverter.of(randomChangeGenerator.snapshot()),
+          SnapshotToMapConverter.of(oneByOne));
     }
   }
 
@@ -99,7 +100,7 @@ class SnapshotProperties {
   private static void check(Snapshot snapshot) {
     assertEquals(
         snapshot.services().stream().collect(Collectors.toMap(Service::name, Service::id)),
-        SnapshotContents.of(snapshot.servicesByName()));
+        SnapshotToMapConverter.of(snapshot.servicesByName()));
     assertEquals(
         ids(
             snapshot.services().stream()
@@ -151,7 +152,8 @@ class SnapshotProperties {
         .addresses()
         .entries()
         .forEach(
-            entry -> indexed.put(entry.getKey(), SnapshotContents.of(entry.getValue().taken())));
+            entry ->
+                indexed.put(entry.getKey(), SnapshotToMapConverter.of(entry.getValue().taken())));
     assertEquals(held, indexed);
     snapshot
         .addresses()
@@ -271,9 +273,9 @@ class SnapshotProperties {
     }
     assertEquals(nanoCpus, index.load().nanoCpus());
     assertEquals(active, index.load().active());
-    assertEquals(perService, SnapshotContents.of(index.load().perService()));
-    assertEquals(ports, SnapshotContents.of(index.load().ports()));
-    assertEquals(generic, SnapshotContents.of(index.load().generic()));
+    assertEquals(perService, SnapshotToMapConverter.of(index.load().perService()));
+    assertEquals(ports, SnapshotToMapConverter.of(index.load().ports()));
+    assertEquals(generic, SnapshotToMapConverter.of(index.load().generic()));
   }
 
   private static <T> Set<T> ids(List<T> ids) {

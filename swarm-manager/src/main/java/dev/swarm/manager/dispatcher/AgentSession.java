@@ -35,7 +35,7 @@ final class AgentSession {
 
   final StreamReceiver<SessionMessage> messages;
   private volatile long beats;
-  private volatile HeartbeatPlan plan;
+  private volatile HeartbeatTiming plan;
   private long beatsSeen;
   private Duration heartbeatAge = Duration.ZERO;
   private Duration overdueAfter = Duration.ZERO;
@@ -67,7 +67,7 @@ final class AgentSession {
       String addr,
       NodeId relay,
       boolean isNative,
-      HeartbeatPlan plan,
+      HeartbeatTiming plan,
       StreamReceiver<SessionMessage> messages) {
     this.node = node;
     this.id = id;
@@ -79,7 +79,7 @@ final class AgentSession {
   }
 
   /** Records a heartbeat and the timing settings sent in its reply. Thread-safe. */
-  void recordHeartbeat(HeartbeatPlan given) {
+  void recordHeartbeat(HeartbeatTiming given) {
     // The count comes first: a check that sees a shorter period must also see this heartbeat.
     BEATS.incrementAndGet(this);
     plan = given;
@@ -90,7 +90,7 @@ final class AgentSession {
   /**
    * Returns the heartbeat period and timeouts as of the last heartbeat reply or the registration.
    */
-  HeartbeatPlan plan() {
+  HeartbeatTiming plan() {
     return plan;
   }
 

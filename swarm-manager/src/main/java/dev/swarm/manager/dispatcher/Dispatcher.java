@@ -85,13 +85,13 @@ public final class Dispatcher implements CommitListener {
   private final AgentSessions sessions = new AgentSessions();
   private final AgentChangeBuffer changes = new AgentChangeBuffer(sessions);
   private final AgentNotifier notifier;
-  private final DaemonNodeUpdateSender nativeUpdates;
+  private final NodeUpdateSender nativeUpdates;
   private final NodeFailureDetector failureDetector;
   private final RegistrationRateLimiter registrations;
   private final HeardBeats heard;
   private Snapshot seen = Snapshot.EMPTY; // on the event loop: the state last sent to agents
   private volatile boolean leading;
-  private volatile HeartbeatPlan plan = HeartbeatPlan.of(1, Duration.ZERO);
+  private volatile HeartbeatTiming plan = HeartbeatTiming.of(1, Duration.ZERO);
 
   /**
    * @param managers the addresses agents may connect to; never empty while this manager leads
@@ -114,7 +114,7 @@ public final class Dispatcher implements CommitListener {
     registrations = new RegistrationRateLimiter(clock::nanoTime);
     heard = new HeardBeats(clock);
     notifier = new AgentNotifier(control, sessions, managers);
-    nativeUpdates = new DaemonNodeUpdateSender(events);
+    nativeUpdates = new NodeUpdateSender(events);
     failureDetector =
         new NodeFailureDetector(control, events, clock, sessions, () -> plan, probe, probes, ears);
   }
@@ -193,7 +193,7 @@ public final class Dispatcher implements CommitListener {
             .cluster()
             .map(cluster -> HeartbeatPeriods.configured(cluster.object().getSpec()))
             .orElse(Duration.ZERO);
-    plan = HeartbeatPlan.of(snapshot.nodes().size(), asked);
+    plan = HeartbeatTiming.of(snapshot.nodes().size(), asked);
   }
 
   // ---- agent requests ----
@@ -298,7 +298,7 @@ public final class Dispatcher implements CommitListener {
     if (session == null || !session.isOpen()) {
       return rejected(Rejection.Kind.INVALID, SESSION_INVALID);
     }
-    HeartbeatPlan given = plan;
+    HeartbeatTiming given = plan;
     session.recordHeartbeat(given);
     heard.heard(node, request.getSentAtMillis());
     return CompletableFuture.completedFuture(

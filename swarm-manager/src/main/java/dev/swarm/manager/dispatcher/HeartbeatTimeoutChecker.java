@@ -42,7 +42,7 @@ final class HeartbeatTimeoutChecker {
       Consumer<AgentSession> suspect) {
     List<NodeId> down = new ArrayList<>();
     for (AgentSession session : sessions) {
-      HeartbeatPlan plan = session.plan();
+      HeartbeatTiming plan = session.plan();
       Duration timeout = session.isNative ? plan.timeout() : plan.dockerEngineTimeout();
       Duration silence =
           elapsedTime.paused()
@@ -70,7 +70,9 @@ final class HeartbeatTimeoutChecker {
    * use a longer period.
    */
   static Map<NodeId, Duration> agesForNextLeader(
-      Collection<AgentSession> sessions, HeartbeatPlan plan, Function<NodeId, Duration> extension) {
+      Collection<AgentSession> sessions,
+      HeartbeatTiming plan,
+      Function<NodeId, Duration> extension) {
     return sessions.stream()
         .filter(session -> session.isNative && !session.isRelayLost())
         .filter(session -> session.plan().period().compareTo(plan.period()) <= 0)
@@ -103,7 +105,7 @@ final class HeartbeatTimeoutChecker {
             : session
                 .plan()
                 .dockerEngineTimeout()
-                .multipliedBy(session.hostAnswers() ? HeartbeatPlan.REACHABLE_HOST_FACTOR : 1);
+                .multipliedBy(session.hostAnswers() ? HeartbeatTiming.REACHABLE_HOST_FACTOR : 1);
     return session.isRelayLost() ? timeout.plus(REGISTER_WITHIN) : timeout;
   }
 
@@ -134,7 +136,7 @@ final class HeartbeatTimeoutChecker {
     if (session.suspected(suspected)) {
       suspect.accept(session);
     }
-    long patience = session.hostAnswers() ? HeartbeatPlan.REACHABLE_HOST_FACTOR : 1;
+    long patience = session.hostAnswers() ? HeartbeatTiming.REACHABLE_HOST_FACTOR : 1;
     return silence.compareTo(timeout.multipliedBy(patience)) > 0;
   }
 }

@@ -48,7 +48,7 @@ final class NodeFailureDetector {
   private final EventLoop events;
   private final Clock clock;
   private final AgentSessions sessions;
-  private final Supplier<HeartbeatPlan> plan;
+  private final Supplier<HeartbeatTiming> plan;
   private final HostProbe probe;
   private final Executor probes;
   private final ReceiveBacklog backlog;
@@ -77,7 +77,7 @@ final class NodeFailureDetector {
       EventLoop events,
       Clock clock,
       AgentSessions sessions,
-      Supplier<HeartbeatPlan> plan,
+      Supplier<HeartbeatTiming> plan,
       HostProbe probe,
       Executor probes,
       ReceiveBacklog backlog) {

@@ -181,9 +181,9 @@ public final class Checkup {
                       .checkManager(CheckManagerRequest.getDefaultInstance()))),
           "");
     } catch (StatusRuntimeException e) {
-      String why = HealthCheckFailures.of(e);
+      String why = HealthCheckErrorClassifier.of(e);
       ManagerHealth.Trial refused = new ManagerHealth.Trial(Duration.ZERO, why);
-      return HealthCheckFailures.isUnreachable(e)
+      return HealthCheckErrorClassifier.isUnreachable(e)
           ? found(peer, Optional.empty(), why)
           : found(peer, Optional.of(new Answer(refused, refused, Disk.NONE)), "");
     } finally {

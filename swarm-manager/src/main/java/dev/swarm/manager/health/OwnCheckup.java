@@ -115,7 +115,7 @@ public final class OwnCheckup {
               ClusterCheckupGrpc.newBlockingStub(leader)
                   .withDeadlineAfter(TRIAL_MILLIS_MAX, TimeUnit.MILLISECONDS));
     } catch (StatusRuntimeException e) {
-      failure = HealthCheckFailures.of(e);
+      failure = HealthCheckErrorClassifier.of(e);
     }
     return Trial.newBuilder()
         .setTookMicros(TimeUnit.NANOSECONDS.toMicros(clock.nanoTime() - start))

@@ -46,10 +46,10 @@ final class LogSegmentVerifier {
   }
 
   /** Verifies a segment and returns its last entry; index -1 if it has none. */
-  static RaftLogFiles.LastEntry check(Path file, boolean open) throws IOException {
+  static RaftLogFileInspector.LastEntry check(Path file, boolean open) throws IOException {
     var scan = new LogSegmentVerifier(file);
     scan.entries(open);
-    return new RaftLogFiles.LastEntry(scan.lastTerm, scan.lastIndex);
+    return new RaftLogFileInspector.LastEntry(scan.lastTerm, scan.lastIndex);
   }
 
   /**
@@ -59,7 +59,7 @@ final class LogSegmentVerifier {
    * @param bytes the offset of that entry's end
    * @param newest the index of the last intact entry anywhere in the file
    */
-  record ReadablePrefix(RaftLogFiles.LastEntry last, int bytes, long newest) {}
+  record ReadablePrefix(RaftLogFileInspector.LastEntry last, int bytes, long newest) {}
 
   static ReadablePrefix readable(Path file) throws IOException {
     var scan = new LogSegmentVerifier(file);
@@ -70,7 +70,7 @@ final class LogSegmentVerifier {
       end = scan.entry();
     }
     int readable = scan.position;
-    var last = new RaftLogFiles.LastEntry(scan.lastTerm, scan.lastIndex);
+    var last = new RaftLogFileInspector.LastEntry(scan.lastTerm, scan.lastIndex);
     while (scan.position < scan.bytes.length) {
       int next = scan.bytes[scan.position] == 0 ? -1 : scan.entry();
       scan.position = next < 0 ? scan.position + 1 : next;

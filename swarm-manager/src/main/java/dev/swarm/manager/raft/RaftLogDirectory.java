@@ -2,7 +2,7 @@ package dev.swarm.manager.raft;
 
 import dev.swarm.core.port.StateMachine;
 import dev.swarm.host.DurableFiles;
-import dev.swarm.manager.raft.RaftLogFiles.LastEntry;
+import dev.swarm.manager.raft.RaftLogFileInspector.LastEntry;
 import dev.swarm.manager.raft.RaftOptions.Start;
 import dev.swarm.manager.raft.snapshot.Snapshots;
 import dev.swarm.manager.raft.storage.Sealer;
@@ -104,8 +104,8 @@ final class RaftLogDirectory implements AutoCloseable {
   private static RaftLogDirectory prepare(RaftOptions options, Sealer sealer, FileChannel lock)
       throws IOException {
     Path storage = storage(options.directory());
-    UUID group = RaftLogFiles.group(options.clusterId());
-    var files = new RaftLogFiles(storage, group);
+    UUID group = RaftLogFileInspector.group(options.clusterId());
+    var files = new RaftLogFileInspector(storage, group);
     files.checkCluster();
     var snapshots =
         new Snapshots(options.directory().resolve(SNAPSHOTS), sealer, options.snapshots().kept());
@@ -145,10 +145,10 @@ final class RaftLogDirectory implements AutoCloseable {
    * Moves damaged log segments to a subdirectory, and reports the lost entries there and in a
    * warning.
    */
-  private static void dropDamaged(Path directory, RaftLogFiles files, long covered)
+  private static void dropDamaged(Path directory, RaftLogFileInspector files, long covered)
       throws IOException {
     Path aside = directory.resolve(DROPPED);
-    Optional<RaftLogFiles.LostEntries> lost = files.setAsideDamaged(aside, covered);
+    Optional<RaftLogFileInspector.LostEntries> lost = files.setAsideDamaged(aside, covered);
     if (lost.isPresent()) {
       String what =
           "entries %d to %d of the Raft log could not be read when this manager forced a new cluster: the changes in those entries are lost. The unreadable files are in %s; delete that directory when you no longer need the files"
@@ -168,7 +168,8 @@ final class RaftLogDirectory implements AutoCloseable {
    * Returns the last entry of the log or the Raft snapshot. Deletes the log if the snapshot is
    * ahead, as after a crash during catch-up, because Ratis could not append to that log.
    */
-  private static LastEntry lastEntry(RaftLogFiles files, Snapshots snapshots) throws IOException {
+  private static LastEntry lastEntry(RaftLogFileInspector files, Snapshots snapshots)
+      throws IOException {
     LastEntry last = files.check();
     Optional<Snapshots.Stored> latest = snapshots.latest();
     long covered = covered(snapshots);

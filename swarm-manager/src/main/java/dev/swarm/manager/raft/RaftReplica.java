@@ -34,7 +34,7 @@ final class RaftReplica implements AutoCloseable {
 
   private final RaftOptions options;
   private final Sealer sealer;
-  private final RaftLogStatus state;
+  private final RaftLogStatusTracker state;
   private final RaftLogDirectory directory;
   private final ApplyLoop loop;
   private final RatisStateMachineAdapter machine;
@@ -49,7 +49,7 @@ final class RaftReplica implements AutoCloseable {
       RaftOptions options,
       Sealer sealer,
       RaftExecutors executors,
-      RaftLogStatus state,
+      RaftLogStatusTracker state,
       RaftLogDirectory directory,
       ApplyLoop loop,
       RatisStateMachineAdapter machine,
@@ -91,7 +91,7 @@ final class RaftReplica implements AutoCloseable {
       RaftOptions options,
       Sealer sealer,
       RaftExecutors executors,
-      RaftLogStatus state,
+      RaftLogStatusTracker state,
       RaftLogDirectory directory,
       RaftTransport transport,
       PeerConnections connections,
@@ -121,7 +121,7 @@ final class RaftReplica implements AutoCloseable {
               state,
               catchUpTracker);
       RaftProperties settings =
-          RatisSettings.of(options, directory.storage(), directory.startsAlone());
+          RatisConfigBuilder.of(options, directory.storage(), directory.startsAlone());
       RaftServer server =
           RaftServer.newBuilder()
               .setServerId(RaftPeerId.valueOf(options.self().id()))
@@ -131,7 +131,7 @@ final class RaftReplica implements AutoCloseable {
               .setParameters(SwarmRpc.parameters(transport))
               .setStateMachineRegistry(
                   id -> {
-                    RatisSettings.forLog(settings, options);
+                    RatisConfigBuilder.forLog(settings, options);
                     return adapter;
                   })
               .build();
@@ -163,7 +163,7 @@ final class RaftReplica implements AutoCloseable {
   }
 
   /** Unwraps a startup failure, which Ratis wraps several times. */
-  private static IOException explain(Exception failure, RaftLogStatus state) {
+  private static IOException explain(Exception failure, RaftLogStatusTracker state) {
     Throwable ours = state.failure().getNow(failure);
     if (ours instanceof UnsealException unseal) {
       unseal.addSuppressed(failure);
@@ -195,9 +195,9 @@ final class RaftReplica implements AutoCloseable {
       return CompletableFuture.failedFuture(new NotLeaderException(leadership.leaderId()));
     }
     byte[] sealed = sealer.seal(entry, RatisStateMachineAdapter.ENTRY);
-    var proposal = new Proposal(UnsafeByteOperations.unsafeWrap(sealed));
+    var proposedEntryMessage = new ProposedEntryMessage(UnsafeByteOperations.unsafeWrap(sealed));
     CompletableFuture<Void> result =
-        ratisRequestTracker.propose(proposal, options.proposeTimeout());
+        ratisRequestTracker.propose(proposedEntryMessage, options.proposeTimeout());
     return result.whenComplete(
         (done, late) -> {
           if (late instanceof TimeoutException) {

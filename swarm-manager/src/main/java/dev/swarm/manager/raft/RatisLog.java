@@ -31,7 +31,7 @@ public final class RatisLog implements ReplicatedLog {
   private final PeerConnections connections;
   private final RaftTransport transport;
   private final RaftService service;
-  private final RaftLogStatus state = new RaftLogStatus();
+  private final RaftLogStatusTracker state = new RaftLogStatusTracker();
   private final CatchUpTracker catchUpTracker = new CatchUpTracker();
   private volatile Optional<RaftReplica> replica = Optional.empty();
   private volatile Optional<RaftLogDirectory> directory = Optional.empty();
@@ -68,7 +68,7 @@ public final class RatisLog implements ReplicatedLog {
   /** Returns whether {@code directory} contains a log to restart from. */
   public static boolean exists(Path directory, String clusterId) throws IOException {
     Path storage = RaftLogDirectory.storage(directory);
-    return new RaftLogFiles(storage, RaftLogFiles.group(clusterId)).exist();
+    return new RaftLogFileInspector(storage, RaftLogFileInspector.group(clusterId)).exist();
   }
 
   /**
@@ -156,7 +156,7 @@ public final class RatisLog implements ReplicatedLog {
 
   @Override
   public Leadership leadership() {
-    return replica.map(RaftReplica::leadership).orElse(RaftLogStatus.NO_LEADER);
+    return replica.map(RaftReplica::leadership).orElse(RaftLogStatusTracker.NO_LEADER);
   }
 
   @Override

@@ -60,9 +60,9 @@ final class RatisRequestTracker {
     return callIds.getAndIncrement();
   }
 
-  CompletableFuture<Void> propose(Proposal proposal, Duration timeout) {
-    RaftClientRequest request = request(proposal, RaftClientRequest.writeRequestType());
-    return track(() -> server.submitClientRequestAsync(request), proposal, timeout);
+  CompletableFuture<Void> propose(ProposedEntryMessage proposedEntryMessage, Duration timeout) {
+    RaftClientRequest request = request(proposedEntryMessage, RaftClientRequest.writeRequestType());
+    return track(() -> server.submitClientRequestAsync(request), proposedEntryMessage, timeout);
   }
 
   /** Performs an empty linearizable read, which confirms leadership (read index). */
@@ -93,7 +93,9 @@ final class RatisRequestTracker {
   }
 
   private CompletableFuture<Void> track(
-      Submission submission, @Nullable Proposal proposal, Duration timeout) {
+      Submission submission,
+      @Nullable ProposedEntryMessage proposedEntryMessage,
+      Duration timeout) {
     var result = new CompletableFuture<Void>();
     long key = keys.getAndIncrement();
     inFlight.put(key, result);
@@ -117,7 +119,8 @@ final class RatisRequestTracker {
           submission
               .submit()
               .whenCompleteAsync(
-                  (reply, failure) -> finish(result, proposal, reply, failure), outcomes);
+                  (reply, failure) -> finish(result, proposedEntryMessage, reply, failure),
+                  outcomes);
     } catch (IOException | RuntimeException e) {
       inFlight.remove(key);
       result.completeExceptionally(e instanceof RejectedExecutionException ? closed() : e);
@@ -147,7 +150,7 @@ final class RatisRequestTracker {
 
   private static void finish(
       CompletableFuture<Void> result,
-      @Nullable Proposal proposal,
+      @Nullable ProposedEntryMessage proposedEntryMessage,
       @Nullable RaftClientReply reply,
       @Nullable Throwable failure) {
     Throwable cause =
@@ -155,12 +158,13 @@ final class RatisRequestTracker {
     if (cause == null && reply != null && reply.isSuccess()) {
       result.complete(null);
     } else {
-      result.completeExceptionally(explain(proposal, cause));
+      result.completeExceptionally(explain(proposedEntryMessage, cause));
     }
   }
 
-  private static Throwable explain(@Nullable Proposal proposal, @Nullable Throwable cause) {
-    boolean appended = proposal != null && proposal.isAppended();
+  private static Throwable explain(
+      @Nullable ProposedEntryMessage proposedEntryMessage, @Nullable Throwable cause) {
+    boolean appended = proposedEntryMessage != null && proposedEntryMessage.isAppended();
     if (appended) {
       return new IOException(
           "leadership was lost before the commit was confirmed: unknown outcome, the change may"

@@ -84,7 +84,7 @@ final class RatisStateMachineAdapter extends BaseStateMachine implements Snapsho
 
   // Accessed only by the apply loop.
   private long lostTerm = -1;
-  private Leadership known = RaftLogStatus.NO_LEADER;
+  private Leadership known = RaftLogStatusTracker.NO_LEADER;
 
   /**
    * @param learn receives the address of a leader that may not be in any known voter list
@@ -192,8 +192,8 @@ final class RatisStateMachineAdapter extends BaseStateMachine implements Snapsho
 
   @Override
   public TransactionContext preAppendTransaction(TransactionContext transaction) {
-    if (transaction.getStateMachineContext() instanceof Proposal proposal) {
-      proposal.markAppended();
+    if (transaction.getStateMachineContext() instanceof ProposedEntryMessage proposedEntryMessage) {
+      proposedEntryMessage.markAppended();
     }
     return transaction;
   }

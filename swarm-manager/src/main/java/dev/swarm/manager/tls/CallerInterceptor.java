@@ -38,7 +38,7 @@ public final class CallerInterceptor implements ServerInterceptor {
     try {
       presented = presented(call, headers);
     } catch (CredentialException e) {
-      return CallRejections.close(call, new Authority.Verdict.Denied(e.getMessage()));
+      return RejectedCallCloser.close(call, new Authority.Verdict.Denied(e.getMessage()));
     }
     String method = call.getMethodDescriptor().getFullMethodName();
     return switch (authority.admit(method, presented)) {
@@ -50,8 +50,8 @@ public final class CallerInterceptor implements ServerInterceptor {
               call,
               headers,
               next);
-      case Authority.Verdict.Denied denied -> CallRejections.close(call, denied);
-      case Authority.Verdict.AskAnother other -> CallRejections.close(call, other);
+      case Authority.Verdict.Denied denied -> RejectedCallCloser.close(call, denied);
+      case Authority.Verdict.AskAnother other -> RejectedCallCloser.close(call, other);
     };
   }
 

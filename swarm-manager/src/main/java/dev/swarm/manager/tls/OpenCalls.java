@@ -59,8 +59,8 @@ public final class OpenCalls implements ServerInterceptor, CommitListener {
             ? Contexts.interceptCall(context, call, headers, next)
             : begin(new RevocableStream<>(call, presented), context, headers, next);
       }
-      case Authority.Verdict.Denied denied -> CallRejections.close(call, denied);
-      case Authority.Verdict.AskAnother other -> CallRejections.close(call, other);
+      case Authority.Verdict.Denied denied -> RejectedCallCloser.close(call, denied);
+      case Authority.Verdict.AskAnother other -> RejectedCallCloser.close(call, other);
     };
   }
 
@@ -128,8 +128,10 @@ public final class OpenCalls implements ServerInterceptor, CommitListener {
         // The stream keeps its original caller: no stream offers more to a manager than to a
         // worker.
       }
-      case Authority.Verdict.Denied denied -> revocableStream.end(CallRejections.status(denied));
-      case Authority.Verdict.AskAnother other -> revocableStream.end(CallRejections.status(other));
+      case Authority.Verdict.Denied denied ->
+          revocableStream.end(RejectedCallCloser.status(denied));
+      case Authority.Verdict.AskAnother other ->
+          revocableStream.end(RejectedCallCloser.status(other));
     }
   }
 

@@ -148,7 +148,7 @@ public final class Services extends SwarmObjects<Service> {
    * @throws NotFoundException if the service does not exist
    */
   public Feed<LogLine> logs(String nameOrId, LogQuery query) {
-    return LogSource.open(
+    return LogLineSource.open(
         connection, LogSelector.newBuilder().addServiceIds(get(nameOrId).getId()).build(), query);
   }
 

@@ -162,7 +162,7 @@ public final class SwarmClient {
    * }
    */
   public Feed<Event<Message>> events() {
-    return EventSource.open(
+    return WatchEventSource.open(
         connection,
         Message.class,
         List.of("cluster", "node", "service", "task", "network", "secret", "config"));

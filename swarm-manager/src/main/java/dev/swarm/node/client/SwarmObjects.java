@@ -93,7 +93,7 @@ public abstract sealed class SwarmObjects<T extends Message>
    * first and then call {@link #list()}.
    */
   public final Feed<Event<T>> events() {
-    return EventSource.open(connection, type, List.of(kind));
+    return WatchEventSource.open(connection, type, List.of(kind));
   }
 
   final T byId(String id) {

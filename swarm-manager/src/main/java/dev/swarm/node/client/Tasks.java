@@ -65,7 +65,7 @@ public final class Tasks extends SwarmObjects<Task> {
    * @throws NotFoundException if the task does not exist
    */
   public Feed<LogLine> logs(String nameOrId, LogQuery query) {
-    return LogSource.open(
+    return LogLineSource.open(
         connection, LogSelector.newBuilder().addTaskIds(get(nameOrId).getId()).build(), query);
   }
 }

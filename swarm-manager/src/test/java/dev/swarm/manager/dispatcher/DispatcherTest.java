@@ -74,7 +74,8 @@ import org.junit.jupiter.api.Test;
 class DispatcherTest {
   private static final NodeId NODE = new NodeId("n1");
   private static final NodeId OTHER = new NodeId("n2");
-  private static final Duration TIMEOUT = HeartbeatPlan.of(2, Duration.ZERO).dockerEngineTimeout();
+  private static final Duration TIMEOUT =
+      HeartbeatTiming.of(2, Duration.ZERO).dockerEngineTimeout();
   private static final Duration SOON = Duration.ofMillis(50);
 
   private final VirtualTime time = new VirtualTime();
@@ -343,7 +344,7 @@ class DispatcherTest {
   void missedHeartbeatsMarkNodeDownAndCloseSession() {
     RecordingReceiver<SessionMessage> session = register(NODE);
     RecordingReceiver<AssignmentsMessage> stream = assignments(NODE, sessionId(session));
-    time.pass(HeartbeatPlan.of(2, Duration.ZERO).dockerEngineTimeout().plusSeconds(1));
+    time.pass(HeartbeatTiming.of(2, Duration.ZERO).dockerEngineTimeout().plusSeconds(1));
     assertEquals("node must disconnect", session.closed);
     assertEquals("node must disconnect", stream.closed);
     assertFalse(isReady(NODE));
@@ -417,7 +418,7 @@ class DispatcherTest {
     Duration beat = Duration.ofMillis(300);
     succeed(Map.of(NODE, beat, OTHER, beat), Duration.ofSeconds(3));
     Duration patience =
-        HeartbeatPlan.of(2, Duration.ZERO)
+        HeartbeatTiming.of(2, Duration.ZERO)
             .timeout()
             .plus(PendingRegistrations.RECONNECT_WITHIN)
             .minus(beat);
@@ -451,7 +452,7 @@ class DispatcherTest {
     assertFalse(isDown(NODE));
   }
 
-  private static final Duration NATIVE_TIMEOUT = HeartbeatPlan.of(2, Duration.ZERO).timeout();
+  private static final Duration NATIVE_TIMEOUT = HeartbeatTiming.of(2, Duration.ZERO).timeout();
   private static final Duration LONG_PERIOD = Duration.ofSeconds(20);
 
   private String registerNative(NodeId node) {

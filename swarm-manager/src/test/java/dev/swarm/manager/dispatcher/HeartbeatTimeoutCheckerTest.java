@@ -17,7 +17,7 @@ import net.jqwik.api.Property;
 import net.jqwik.api.constraints.Size;
 
 class HeartbeatTimeoutCheckerTest {
-  private static final HeartbeatPlan PLAN = HeartbeatPlan.of(1, Duration.ZERO);
+  private static final HeartbeatTiming PLAN = HeartbeatTiming.of(1, Duration.ZERO);
   private static final NodeId NODE = new NodeId("n");
   private static final NodeId RELAY = new NodeId("follower");
   private static final long LOOK_MILLIS = HeartbeatTimeoutChecker.CHECK_INTERVAL.toMillis();

@@ -25,17 +25,18 @@ class NodeUpdatesProperties {
   @Property(tries = 60)
   void allNodesConvergeToLatestNetworkState(@ForAll @Size(max = 40) List<Integer> numbers) {
     DispatcherFixture world = new DispatcherFixture();
-    List<SimulatedNativeNode> followers = new ArrayList<>();
+    List<FakeNodeUpdateReceiver> followers = new ArrayList<>();
     for (int i = 0; i < NODES; i++) {
       followers.add(
-          new SimulatedNativeNode(world, world.node("node" + i), "192.0.2." + (i + 1)).connect());
+          new FakeNodeUpdateReceiver(world, world.node("node" + i), "192.0.2." + (i + 1))
+              .connect());
     }
     world.network("a");
     world.network("b");
     for (int number : numbers) {
       move(world, followers, new Random(number));
     }
-    for (SimulatedNativeNode follower : followers) {
+    for (FakeNodeUpdateReceiver follower : followers) {
       follower.busy(false);
       assertEquals("", follower.closed);
       follower.assertUpToDate();
@@ -43,8 +44,8 @@ class NodeUpdatesProperties {
   }
 
   private static void move(
-      DispatcherFixture world, List<SimulatedNativeNode> followers, Random dice) {
-    SimulatedNativeNode follower = followers.get(dice.nextInt(NODES));
+      DispatcherFixture world, List<FakeNodeUpdateReceiver> followers, Random dice) {
+    FakeNodeUpdateReceiver follower = followers.get(dice.nextInt(NODES));
     switch (dice.nextInt(8)) {
       case 0, 1 -> {
         List<String> networks = new ArrayList<>(List.of("a", "b"));

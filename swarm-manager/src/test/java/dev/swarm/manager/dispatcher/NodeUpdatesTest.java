@@ -25,12 +25,12 @@ import org.junit.jupiter.api.Test;
 
 class NodeUpdatesTest {
   private final DispatcherFixture world = new DispatcherFixture();
-  private final SimulatedNativeNode a = follower("a", "192.0.2.1");
-  private final SimulatedNativeNode b = follower("b", "192.0.2.2");
+  private final FakeNodeUpdateReceiver a = follower("a", "192.0.2.1");
+  private final FakeNodeUpdateReceiver b = follower("b", "192.0.2.2");
 
-  private SimulatedNativeNode follower(String id, String addr) {
+  private FakeNodeUpdateReceiver follower(String id, String addr) {
     NodeId node = world.node(id);
-    return new SimulatedNativeNode(world, node, addr).connect();
+    return new FakeNodeUpdateReceiver(world, node, addr).connect();
   }
 
   private ServiceId runningWeb() {
@@ -40,18 +40,18 @@ class NodeUpdatesTest {
     return web;
   }
 
-  private static NetworkEndpoint endpoint(SimulatedNativeNode at, TaskId task) {
+  private static NetworkEndpoint endpoint(FakeNodeUpdateReceiver at, TaskId task) {
     return at.endpoints("back").stream().filter(e -> e.task().equals(task)).findAny().orElseThrow();
   }
 
   @Test
   void everyNodeReceivesIngressPortsAndEndpointsOfItsNetworks() {
-    SimulatedNativeNode idle = follower("idle", "192.0.2.3");
+    FakeNodeUpdateReceiver idle = follower("idle", "192.0.2.3");
     world.network("back");
     ServiceId web = world.service("web", 2, 8080, "back");
     Set<String> on = Set.of("back", "ingress");
     for (Task task : world.tasks(web)) {
-      SimulatedNativeNode at =
+      FakeNodeUpdateReceiver at =
           List.of(a, b, idle).stream()
               .filter(f -> f.node.equals(task.node()))
               .findAny()
@@ -62,7 +62,7 @@ class NodeUpdatesTest {
           List.of("web." + task.slot() + "." + task.id()), endpoint(at, task.id()).names());
       assertEquals(List.of("web-alias"), endpoint(at, task.id()).aliases());
     }
-    for (SimulatedNativeNode each : List.of(a, b, idle)) {
+    for (FakeNodeUpdateReceiver each : List.of(a, b, idle)) {
       each.assertUpToDate();
       assertEquals(2, each.endpoints("ingress").size());
       assertEquals(
@@ -75,8 +75,8 @@ class NodeUpdatesTest {
   void taskMayStopOnlyAfterAllNodesAcknowledgeItsEndpointIsDraining() {
     ServiceId web = runningWeb();
     Task leaving = world.tasks(web).getFirst();
-    SimulatedNativeNode its = leaving.node().equals(a.node) ? a : b;
-    SimulatedNativeNode other = its == a ? b : a;
+    FakeNodeUpdateReceiver its = leaving.node().equals(a.node) ? a : b;
+    FakeNodeUpdateReceiver other = its == a ? b : a;
     other.follows = false;
     world.commit(Change.AdvanceTask.desire(leaving.id(), TaskState.SHUTDOWN));
     assertTrue(endpoint(its, leaving.id()).draining());
@@ -92,8 +92,8 @@ class NodeUpdatesTest {
   void hungNodeDelaysTaskShutdownOnlyUntilTimeout() {
     ServiceId web = runningWeb();
     Task leaving = world.tasks(web).getFirst();
-    SimulatedNativeNode its = leaving.node().equals(a.node) ? a : b;
-    SimulatedNativeNode other = its == a ? b : a;
+    FakeNodeUpdateReceiver its = leaving.node().equals(a.node) ? a : b;
+    FakeNodeUpdateReceiver other = its == a ? b : a;
     other.follows = false;
     other.busy(true);
     world.commit(Change.AdvanceTask.desire(leaving.id(), TaskState.SHUTDOWN));
@@ -106,7 +106,7 @@ class NodeUpdatesTest {
   void nodeWithoutStreamDoesNotDelayTaskShutdown() {
     ServiceId web = runningWeb();
     Task leaving = world.tasks(web).getFirst();
-    SimulatedNativeNode its = leaving.node().equals(a.node) ? a : b;
+    FakeNodeUpdateReceiver its = leaving.node().equals(a.node) ? a : b;
     (its == a ? b : a).stop();
     world.commit(Change.AdvanceTask.desire(leaving.id(), TaskState.SHUTDOWN));
     assertEquals(Set.of(leaving.id().value()), its.withdrawn);
@@ -115,7 +115,7 @@ class NodeUpdatesTest {
   @Test
   void changesDuringBackpressureAreCoalescedIntoOneMessage() {
     ServiceId web = runningWeb();
-    SimulatedNativeNode idle = follower("idle", "192.0.2.3");
+    FakeNodeUpdateReceiver idle = follower("idle", "192.0.2.3");
     idle.busy(true);
     int before = idle.messages.size();
     for (int port = 8081; port < 8090; port++) {
@@ -144,8 +144,8 @@ class NodeUpdatesTest {
   void endpointsAreRemovedForDownNodeButKeptForUnknownNode() {
     ServiceId web = runningWeb();
     Task task = world.tasks(web).getFirst();
-    SimulatedNativeNode its = task.node().equals(a.node) ? a : b;
-    SimulatedNativeNode other = its == a ? b : a;
+    FakeNodeUpdateReceiver its = task.node().equals(a.node) ? a : b;
+    FakeNodeUpdateReceiver other = its == a ? b : a;
     var node = world.snapshot().nodes().find(task.node()).orElseThrow();
     world.commit(
         new Change.PutNode(
@@ -184,7 +184,7 @@ class NodeUpdatesTest {
     assertThrows(CompletionException.class, () -> other.toCompletableFuture().getNow(null));
   }
 
-  private static NetworkState ingress(SimulatedNativeNode of) {
+  private static NetworkState ingress(FakeNodeUpdateReceiver of) {
     return requireNonNull(of.view.networks().get("ingress"));
   }
 }

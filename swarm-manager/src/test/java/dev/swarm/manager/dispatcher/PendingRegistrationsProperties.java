@@ -13,7 +13,7 @@ import net.jqwik.api.Property;
 import net.jqwik.api.constraints.LongRange;
 
 class PendingRegistrationsProperties {
-  private static final Duration TIMEOUT = HeartbeatPlan.of(5, Duration.ZERO).timeout();
+  private static final Duration TIMEOUT = HeartbeatTiming.of(5, Duration.ZERO).timeout();
   private static final NodeId NODE = new NodeId("n");
 
   /** Returns the time until the node times out or the registration period ends. */

@@ -18,7 +18,7 @@ class FeatureLevelUpgradeTest {
 
   private final FakeRaftLog log = new FakeRaftLog();
   private final FakeCluster cluster = new FakeCluster();
-  private final ManualTime time = new ManualTime();
+  private final FakeClockEventLoop time = new FakeClockEventLoop();
   private final Map<String, Integer> known = new HashMap<>(Map.of("b", 6, "c", 4));
   private final LevelKeeper keeper = new LevelKeeper(log, cluster, time, "a", 6, this::ask);
 

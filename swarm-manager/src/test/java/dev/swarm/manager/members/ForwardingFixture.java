@@ -48,7 +48,7 @@ final class ForwardingFixture implements AutoCloseable {
           NodeRole.WORKER);
 
   final FakeRaftLog log = new FakeRaftLog();
-  final ManualTime time = new ManualTime();
+  final FakeClockEventLoop time = new FakeClockEventLoop();
   volatile boolean leads;
   volatile Metadata forwardedHeaders = new Metadata();
   final AtomicInteger dialled = new AtomicInteger();

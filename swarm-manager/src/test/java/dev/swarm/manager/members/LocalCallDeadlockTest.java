@@ -62,7 +62,7 @@ class LocalCallDeadlockTest {
   void callThatStartsWhileTheLeaderIsDroppedDoesNotDeadlock() throws Exception {
     Peer oldLeader = new Peer("old", InProcessServerBuilder.generateName());
     Peer follower = new Peer("follower", InProcessServerBuilder.generateName());
-    LeaderGate gate = new LeaderGate(() -> false, this::lookUpLeader, new ManualTime());
+    LeaderGate gate = new LeaderGate(() -> false, this::lookUpLeader, new FakeClockEventLoop());
     Server remote = unresponsiveServer(oldLeader.address()).build().start();
     Server local = unresponsiveServer(follower.address()).intercept(gate).build().start();
     log.peers.add(oldLeader);

@@ -32,7 +32,7 @@ class ManagerJoinTest {
           new Peer("n", "10.0.0.2:2377"),
           () -> List.of("10.0.0.2:2377", address),
           to -> InProcessChannelBuilder.forName(to.address()).build(),
-          new ManualTime());
+          new FakeClockEventLoop());
   private final Server other =
       InProcessServerBuilder.forName(address)
           .addService(

@@ -25,7 +25,7 @@ class RoleChangeTest {
 
   private final FakeRaftLog log = new FakeRaftLog();
   private final FakeCluster cluster = new FakeCluster();
-  private final ManualTime time = new ManualTime();
+  private final FakeClockEventLoop time = new FakeClockEventLoop();
   private int told;
   private final RoleKeeper keeper = new RoleKeeper(log, cluster, time, "self", () -> told++);
 

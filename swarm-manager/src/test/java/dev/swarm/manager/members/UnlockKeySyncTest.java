@@ -21,7 +21,7 @@ class UnlockKeySyncTest {
   private static final Duration RETRY = Duration.ofSeconds(5);
 
   private final FakeCluster cluster = new FakeCluster();
-  private final ManualTime time = new ManualTime();
+  private final FakeClockEventLoop time = new FakeClockEventLoop();
   private final List<Optional<UnlockKey>> sealed = new ArrayList<>();
   private boolean broken;
 

@@ -106,8 +106,8 @@ class FeedTest {
 
   @Test
   void resumedLogsSkipOnlyDeliveredLinesIfTimestampsAreEqual() {
-    LogSource source =
-        new LogSource(LogSelector.getDefaultInstance(), LogQuery.all(), Instant.EPOCH);
+    LogLineSource source =
+        new LogLineSource(LogSelector.getDefaultInstance(), LogQuery.all(), Instant.EPOCH);
     var _ = source.request();
     assertEquals(2, source.items(simultaneous("a", "b")).size());
 

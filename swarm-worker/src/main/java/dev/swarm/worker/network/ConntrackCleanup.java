@@ -82,7 +82,7 @@ final class ConntrackCleanup {
     if (supportsLoadFile) {
       ProcessResult processResult =
           programs.run(
-              NamespaceCommand.of(batch.namespace(), "conntrack", "-R", "-"), batch.text());
+              NamespaceCommandBuilder.of(batch.namespace(), "conntrack", "-R", "-"), batch.text());
       if (isDone(processResult)) {
         return;
       }
@@ -92,7 +92,7 @@ final class ConntrackCleanup {
     for (String line : batch.lines()) {
       String[] command = ("conntrack " + line).split(" ", -1);
       ProcessResult processResult =
-          programs.run(NamespaceCommand.of(batch.namespace(), command), "");
+          programs.run(NamespaceCommandBuilder.of(batch.namespace(), command), "");
       if (!isDone(processResult)) {
         failures.add(processResult);
       }

@@ -72,7 +72,7 @@ public final class KernelReader {
   }
 
   private boolean isEnterable(String name) throws KernelException {
-    return programs.run(NamespaceCommand.of(name, "true"), "").succeeded();
+    return programs.run(NamespaceCommandBuilder.of(name, "true"), "").succeeded();
   }
 
   private NamespaceDevices namespace(String name, Namespace.Builder into) throws KernelException {
@@ -93,7 +93,7 @@ public final class KernelReader {
     ProcessResult bridge = ok(List.of("bridge", "-n", name, "-j", "fdb", "show"), "");
     answers(bridge).forEach(rows -> IprouteParser.bridge(rows, into));
     settings(name, Settings.read(false), into);
-    tables(ok(NamespaceCommand.of(name, "nft", "-j", "list", "ruleset"), ""), into);
+    tables(ok(NamespaceCommandBuilder.of(name, "nft", "-j", "list", "ruleset"), ""), into);
     return namespaceDevices;
   }
 
@@ -114,7 +114,8 @@ public final class KernelReader {
       throws KernelException {
     List<String> words = new ArrayList<>(List.of("sysctl", "-e"));
     words.addAll(keys);
-    ProcessResult processResult = ok(NamespaceCommand.of(name, words.toArray(String[]::new)), "");
+    ProcessResult processResult =
+        ok(NamespaceCommandBuilder.of(name, words.toArray(String[]::new)), "");
     for (String line : processResult.out().split("\n", -1)) {
       int equals = line.indexOf(" = ");
       if (equals > 0) {
@@ -139,7 +140,7 @@ public final class KernelReader {
 
   private static void tables(ProcessResult listing, Namespace.Builder into) throws KernelException {
     for (JsonNode answer : answers(listing)) {
-      into.tables.putAll(NftListing.tables(answer.path("nftables")));
+      into.tables.putAll(NftJsonParser.tables(answer.path("nftables")));
     }
   }
 

@@ -69,8 +69,8 @@ public final class KernelWriter {
           host
               ? List.of("bridge", "-force", "-batch", "-")
               : List.of("bridge", "-n", batch.namespace(), "-force", "-batch", "-");
-      case SYSCTL -> NamespaceCommand.of(batch.namespace(), "sysctl", "-q", "-p", "-");
-      case NFT -> NamespaceCommand.of(batch.namespace(), "nft", "-f", "-");
+      case SYSCTL -> NamespaceCommandBuilder.of(batch.namespace(), "sysctl", "-q", "-p", "-");
+      case NFT -> NamespaceCommandBuilder.of(batch.namespace(), "nft", "-f", "-");
       case CONNTRACK -> throw new IllegalArgumentException("ConntrackCleanup runs these batches");
     };
   }

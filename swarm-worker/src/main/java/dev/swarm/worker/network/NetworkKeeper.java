@@ -43,7 +43,7 @@ public final class NetworkKeeper implements AutoCloseable {
 
   private final EventLoop loop;
   private final Kernel kernel;
-  private final OverlayAvailability availability;
+  private final OverlayAvailabilityTracker availability;
   private final DesiredKernel desired = new DesiredKernel();
 
   private final List<DesiredState> open = new ArrayList<>();
@@ -100,10 +100,10 @@ public final class NetworkKeeper implements AutoCloseable {
   public NetworkKeeper(EventLoop loop, Kernel kernel) {
     this.loop = loop;
     this.kernel = kernel;
-    availability = new OverlayAvailability(loop, kernel::probe);
+    availability = new OverlayAvailabilityTracker(loop, kernel::probe);
   }
 
-  OverlayAvailability availability() {
+  OverlayAvailabilityTracker availability() {
     return availability;
   }
 

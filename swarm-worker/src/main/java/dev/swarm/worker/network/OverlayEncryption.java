@@ -24,7 +24,7 @@ public final class OverlayEncryption {
   private static final Logger LOG = LoggerFactory.getLogger(OverlayEncryption.class);
 
   private final KernelPrograms programs;
-  private final IpsecTables tables;
+  private final IpsecNftablesInstaller tables;
   private volatile Optional<IpsecKeys> keys = Optional.empty();
   private volatile String problem = "";
   private @Nullable String unsupported;
@@ -41,7 +41,7 @@ public final class OverlayEncryption {
 
   OverlayEncryption(KernelPrograms programs) {
     this.programs = programs;
-    tables = new IpsecTables(programs);
+    tables = new IpsecNftablesInstaller(programs);
   }
 
   /** Why this node cannot use encrypted networks, or an empty string. The first call blocks. */

@@ -29,7 +29,7 @@ public final class SystemKernel implements NetworkKeeper.Kernel {
   private final KernelPrograms programs;
   private final KernelReader reader;
   private final KernelWriter writer;
-  private final FirewallForwarding firewallForwarding;
+  private final FirewallForwardingConfigurer firewallForwardingConfigurer;
   private OptionalInt nftGeneration = OptionalInt.empty();
   private final OverlayEncryption encryption;
   private boolean looked;
@@ -39,7 +39,7 @@ public final class SystemKernel implements NetworkKeeper.Kernel {
     this.programs = programs;
     this.reader = new KernelReader(programs);
     this.writer = new KernelWriter(programs);
-    this.firewallForwarding = new FirewallForwarding(programs);
+    this.firewallForwardingConfigurer = new FirewallForwardingConfigurer(programs);
     this.encryption = new OverlayEncryption(programs);
   }
 
@@ -94,7 +94,7 @@ public final class SystemKernel implements NetworkKeeper.Kernel {
 
   @Override
   public void apply(List<Batch> batches) throws KernelException {
-    firewallForwarding.beforeApply(batches);
+    firewallForwardingConfigurer.beforeApply(batches);
     writer.apply(batches);
   }
 
@@ -105,9 +105,9 @@ public final class SystemKernel implements NetworkKeeper.Kernel {
   @Override
   public void settled(boolean publishes) {
     if (publishes && (looked || !forwards)) {
-      firewallForwarding.allow();
+      firewallForwardingConfigurer.allow();
     } else if (!publishes && forwards) {
-      firewallForwarding.forbid();
+      firewallForwardingConfigurer.forbid();
     }
     forwards = publishes;
     looked = false;

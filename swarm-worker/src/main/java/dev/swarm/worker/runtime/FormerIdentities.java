@@ -25,8 +25,8 @@ import org.slf4j.LoggerFactory;
  * Removes the containers, networks and namespaces left by this host's former node IDs, for example
  * after the data directory was emptied. Stops when the node leaves its swarm.
  *
- * <p>An ID is former if no daemon holds its {@link NodeRegistry} lock and its certificate is gone.
- * An unregistered ID (after a reboot, or from an older release) is former if it owns overlay
+ * <p>An ID is former if no daemon holds its {@link HostNodeIdRegistry} lock and its certificate is
+ * gone. An unregistered ID (after a reboot, or from an older release) is former if it owns overlay
  * networks whose driver is now this daemon.
  */
 public final class FormerIdentities implements AutoCloseable {
@@ -36,13 +36,13 @@ public final class FormerIdentities implements AutoCloseable {
 
   private final String self;
   private final Path dataDir;
-  private final NodeRegistry registry;
+  private final HostNodeIdRegistry registry;
   private final NodeLeftovers engine;
   private final Optional<Overlays> overlays;
   private final SecureRandom random;
   private final CountDownLatch attempted = new CountDownLatch(1);
   private final Thread thread;
-  private Optional<NodeRegistry.Entry> ownEntry = Optional.empty();
+  private Optional<HostNodeIdRegistry.Entry> ownEntry = Optional.empty();
   private volatile boolean closed;
 
   /** The host's overlay networking, which one daemon at a time provides. */
@@ -63,7 +63,7 @@ public final class FormerIdentities implements AutoCloseable {
     this.random = random;
     this.self = self;
     this.dataDir = dataDir.toAbsolutePath().normalize();
-    this.registry = new NodeRegistry(enginePlugins);
+    this.registry = new HostNodeIdRegistry(enginePlugins);
     this.engine =
         new NodeLeftovers(URI.create("unix://" + engine), task -> threads.newThread(task).start());
     this.overlays = overlays;
@@ -131,10 +131,10 @@ public final class FormerIdentities implements AutoCloseable {
   private void removeAll() throws IOException {
     registerOverlayOwners();
     for (String node : registry.nodeIds()) {
-      Optional<NodeRegistry.Entry> stopped =
+      Optional<HostNodeIdRegistry.Entry> stopped =
           closed || node.equals(self) ? Optional.empty() : registry.lock(node);
       if (stopped.isPresent()) {
-        try (NodeRegistry.Entry entry = stopped.get()) {
+        try (HostNodeIdRegistry.Entry entry = stopped.get()) {
           removeIfFormer(node, entry);
         }
       }
@@ -152,21 +152,21 @@ public final class FormerIdentities implements AutoCloseable {
     List<String> registered = registry.nodeIds();
     List<String> unknown =
         engine.overlayOwners().stream()
-            .filter(node -> NodeRegistry.isNodeId(node) && !registered.contains(node))
+            .filter(node -> HostNodeIdRegistry.isNodeId(node) && !registered.contains(node))
             .toList();
     if (unknown.isEmpty()
         || !engine.isServedBy(overlays.get().plugin(), Long.toHexString(random.nextLong()))) {
       return;
     }
     for (String node : unknown) {
-      Optional<NodeRegistry.Entry> created = registry.lock(node);
+      Optional<HostNodeIdRegistry.Entry> created = registry.lock(node);
       if (created.isPresent()) {
         created.get().close();
       }
     }
   }
 
-  private void removeIfFormer(String node, NodeRegistry.Entry entry) throws IOException {
+  private void removeIfFormer(String node, HostNodeIdRegistry.Entry entry) throws IOException {
     Optional<Path> recorded = entry.dataDir();
     if (overlays.isEmpty() && !recorded.equals(Optional.of(dataDir))) {
       return; // Only the daemon with the overlays can remove that node's namespaces.

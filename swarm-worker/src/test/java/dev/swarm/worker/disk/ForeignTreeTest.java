@@ -159,7 +159,7 @@ final class ForeignTreeTest {
     Files.setPosixFilePermissions(place, PosixFilePermissions.fromString("rwxrwxrwx"));
     Path classes = place.resolve("classes/dev/swarm/worker/disk");
     Files.createDirectories(classes);
-    for (Class<?> needed : List.of(ForeignTree.class, ForeignTreeRemoval.class)) {
+    for (Class<?> needed : List.of(ForeignTree.class, DeleteDirectoryTreeMain.class)) {
       String name = needed.getSimpleName() + ".class";
       try (InputStream bytes = needed.getResourceAsStream(name)) {
         Files.copy(bytes, classes.resolve(name), StandardCopyOption.REPLACE_EXISTING);
@@ -175,7 +175,7 @@ final class ForeignTreeTest {
                 "-XX:TieredStopAtLevel=1",
                 "-cp",
                 place.resolve("classes").toString(),
-                ForeignTreeRemoval.class.getName(),
+                DeleteDirectoryTreeMain.class.getName(),
                 tree.toString())
             .redirectErrorStream(true)
             .start();

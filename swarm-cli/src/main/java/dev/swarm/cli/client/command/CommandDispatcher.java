@@ -6,7 +6,7 @@ import dev.swarm.cli.client.command.flag.UsageError;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.system.VersionCommand;
-import dev.swarm.cli.config.TextFiles;
+import dev.swarm.cli.config.TextFileReader;
 import dev.swarm.cli.http.ApiClient;
 import dev.swarm.cli.http.Endpoint;
 import dev.swarm.cli.terminal.Flag;
@@ -88,7 +88,7 @@ public final class CommandDispatcher {
 
   private int dispatch(List<String> words) {
     if (words.isEmpty() || (isHelp(words.getFirst()) && words.size() == 1)) {
-      clientEnvironment.out().print(HelpText.program());
+      clientEnvironment.out().print(HelpTextBuilder.program());
       return 0;
     }
     if (isHelp(words.getFirst())) {
@@ -107,7 +107,7 @@ public final class CommandDispatcher {
     }
     boolean group = CommandCatalog.GROUPS.contains(first);
     if (group && (words.size() == 1 || isHelp(words.get(1)))) {
-      clientEnvironment.out().print(HelpText.group(first));
+      clientEnvironment.out().print(HelpTextBuilder.group(first));
       return 0;
     }
     int length = CommandCatalog.length(words);
@@ -164,7 +164,7 @@ public final class CommandDispatcher {
       CommandLineParser.ParsedArguments parsedArguments =
           CommandLineParser.parse(flags(command), command.flagsFirst(), words);
       if (parsedArguments.help()) {
-        clientEnvironment.out().print(HelpText.command(command));
+        clientEnvironment.out().print(HelpTextBuilder.command(command));
         return 0;
       }
       if (!command.path().equals("service create") && parsedArguments.flags().has("host")) {
@@ -190,7 +190,7 @@ public final class CommandDispatcher {
       CommandContext.report(clientEnvironment.err(), e);
       return 1;
     } catch (InvalidPathException e) {
-      clientEnvironment.err().print(TextFiles.explain(e) + "\n");
+      clientEnvironment.err().print(TextFileReader.explain(e) + "\n");
       return 1;
     } catch (UncheckedIOException e) {
       clientEnvironment.err().print(Printable.lines(String.valueOf(e.getMessage())) + "\n");

@@ -27,7 +27,7 @@ public final class ColumnAligner {
       List<String> cells = rows.get(row);
       for (int column = 0; column < cells.size() - 1; column++) {
         String cell = cells.get(column);
-        out.append(cell).repeat(' ', widths[row][column] - TerminalWidth.of(cell));
+        out.append(cell).repeat(' ', widths[row][column] - TextWidthCalculator.of(cell));
       }
       out.append(cells.getLast());
       if (row < rows.size() - 1) {
@@ -49,7 +49,7 @@ public final class ColumnAligner {
         int end = from;
         int width = COLUMN_WIDTH_MIN;
         while (end < rows.size() && widths[end].length > column) {
-          width = Math.max(width, TerminalWidth.of(rows.get(end).get(column)) + GAP);
+          width = Math.max(width, TextWidthCalculator.of(rows.get(end).get(column)) + GAP);
           end++;
         }
         for (int row = from; row < end; row++) {

@@ -174,7 +174,7 @@ public record ConvergenceProgress(
     if (places.size() <= LINES_MAX) {
       places.forEach(
           (node, slotHistory) ->
-              lines.add(line(ValueFormatter.shortId(node), slotHistory, RUNNING + 1)));
+              lines.add(line(TableValueFormatter.shortId(node), slotHistory, RUNNING + 1)));
     }
     return new ConvergenceProgress(
         lines,
@@ -222,7 +222,7 @@ public record ConvergenceProgress(
           (key, slotHistory) -> {
             String id =
                 global
-                    ? ValueFormatter.shortId(key)
+                    ? TableValueFormatter.shortId(key)
                     : slotHistory.current().path("Slot").asLong() + 1 + "/" + total;
             lines.add(line(id, slotHistory, COMPLETE + 1));
           });
@@ -295,7 +295,7 @@ public record ConvergenceProgress(
   }
 
   private static String cut(String error) {
-    return TerminalWidth.truncate(Printable.of(error), ERROR_WIDTH_MAX);
+    return TextWidthCalculator.truncate(Printable.of(error), ERROR_WIDTH_MAX);
   }
 
   private static boolean hasRunningTask(SlotHistory slotHistory) {

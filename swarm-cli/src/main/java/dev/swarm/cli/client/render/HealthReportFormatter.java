@@ -16,26 +16,29 @@ public final class HealthReportFormatter {
   private HealthReportFormatter() {}
 
   public static String render(JsonNode report) {
-    TextBuilder textBuilder = new TextBuilder();
-    textBuilder.line(verdict(report));
-    report.path("Problems").forEach(problem -> textBuilder.line("- " + problem.asText()));
+    TerminalTextBuilder terminalTextBuilder = new TerminalTextBuilder();
+    terminalTextBuilder.line(verdict(report));
+    report.path("Problems").forEach(problem -> terminalTextBuilder.line("- " + problem.asText()));
     table(
-        textBuilder,
+        terminalTextBuilder,
         report.path("Managers"),
         "MANAGER\tADDRESS\tSTATUS\tREAD\tCHANGE\tDISK FREE\tLOG");
-    report.path("Managers").forEach(manager -> textBuilder.line(manager(manager)));
-    table(textBuilder, report.path("Nodes"), "NODE\tSTATUS\tLAST HEARTBEAT\tCLOCK\tCERTIFICATE");
-    report.path("Nodes").forEach(node -> textBuilder.line(node(node)));
-    table(textBuilder, report.path("Pending"), "SERVICE\tTASKS WAITING\tREASON");
+    report.path("Managers").forEach(manager -> terminalTextBuilder.line(manager(manager)));
+    table(
+        terminalTextBuilder,
+        report.path("Nodes"),
+        "NODE\tSTATUS\tLAST HEARTBEAT\tCLOCK\tCERTIFICATE");
+    report.path("Nodes").forEach(node -> terminalTextBuilder.line(node(node)));
+    table(terminalTextBuilder, report.path("Pending"), "SERVICE\tTASKS WAITING\tREASON");
     report
         .path("Pending")
         .forEach(
             tasks ->
-                textBuilder.line(
+                terminalTextBuilder.line(
                     cells(text(tasks, "Service"), text(tasks, "Tasks"), text(tasks, "Reason"))));
-    table(textBuilder, report.path("Networks"), "NETWORK\tSTATUS\tNODES\tADDRESSES IN USE");
-    report.path("Networks").forEach(network -> textBuilder.line(network(network)));
-    return ColumnAligner.align(textBuilder.toString());
+    table(terminalTextBuilder, report.path("Networks"), "NETWORK\tSTATUS\tNODES\tADDRESSES IN USE");
+    report.path("Networks").forEach(network -> terminalTextBuilder.line(network(network)));
+    return ColumnAligner.align(terminalTextBuilder.toString());
   }
 
   private static String verdict(JsonNode report) {
@@ -62,9 +65,9 @@ public final class HealthReportFormatter {
   }
 
   /** Starts a table with a blank line and its header, unless {@code rows} is empty. */
-  private static void table(TextBuilder textBuilder, JsonNode rows, String heads) {
+  private static void table(TerminalTextBuilder terminalTextBuilder, JsonNode rows, String heads) {
     if (!rows.isEmpty()) {
-      textBuilder.line("").line(heads);
+      terminalTextBuilder.line("").line(heads);
     }
   }
 
@@ -93,7 +96,7 @@ public final class HealthReportFormatter {
     JsonNode days = node.path("CertificateDaysLeft");
     return cells(
         text(node, "Name"),
-        ValueFormatter.capitalize(text(node, "State")),
+        TableValueFormatter.capitalize(text(node, "State")),
         node.has("LastBeatMillis")
             ? seconds(node.path("LastBeatMillis").asLong()) + " ago"
             : NOTHING,
@@ -113,17 +116,18 @@ public final class HealthReportFormatter {
   private static String seconds(long millis) {
     return millis < Duration.ofMinutes(1).toMillis()
         ? String.format(Locale.ROOT, "%.1f s", millis / 1000.0)
-        : UnitFormatter.human(Duration.ofMillis(millis)).toLowerCase(Locale.ROOT);
+        : HumanReadableUnitFormatter.human(Duration.ofMillis(millis)).toLowerCase(Locale.ROOT);
   }
 
   private static String millis(JsonNode millis) {
     return millis.isMissingNode()
         ? NOTHING
-        : UnitFormatter.number(millis.decimalValue().setScale(1, RoundingMode.HALF_UP)) + " ms";
+        : HumanReadableUnitFormatter.number(millis.decimalValue().setScale(1, RoundingMode.HALF_UP))
+            + " ms";
   }
 
   private static String bytes(JsonNode bytes) {
-    return bytes.isMissingNode() ? NOTHING : UnitFormatter.bytes(bytes.asLong());
+    return bytes.isMissingNode() ? NOTHING : HumanReadableUnitFormatter.bytes(bytes.asLong());
   }
 
   private static String network(JsonNode network) {

@@ -16,7 +16,7 @@ public final class InfoFormatter {
    */
   private static final long ADAPTIVE_HEARTBEAT_NANOS = 5_000_000_000L;
 
-  private final TextBuilder textBuilder = new TextBuilder();
+  private final TerminalTextBuilder terminalTextBuilder = new TerminalTextBuilder();
 
   private InfoFormatter() {}
 
@@ -30,11 +30,11 @@ public final class InfoFormatter {
       page.cluster(swarm, cluster);
     }
     page.warnings(info.path("Warnings"));
-    return page.textBuilder.toString();
+    return page.terminalTextBuilder.toString();
   }
 
   private void node(JsonNode info, JsonNode swarm) {
-    textBuilder.line("Node:");
+    terminalTextBuilder.line("Node:");
     String state = swarm.path("LocalNodeState").asText();
     line("State", state + meaning(state));
     line("Name", info.path("Name").asText());
@@ -60,9 +60,9 @@ public final class InfoFormatter {
 
   private void cluster(JsonNode swarm, JsonNode cluster) {
     JsonNode spec = cluster.path("Spec");
-    textBuilder.line("Swarm:");
+    terminalTextBuilder.line("Swarm:");
     line("ID", cluster.path("ID").asText());
-    line("Created", ValueFormatter.timestamp(cluster.path("CreatedAt").asText()));
+    line("Created", TableValueFormatter.timestamp(cluster.path("CreatedAt").asText()));
     line(
         "Nodes",
         swarm.path("Nodes").asText()
@@ -114,23 +114,25 @@ public final class InfoFormatter {
   }
 
   private static String duration(JsonNode nanos) {
-    return nanos.isNumber() ? UnitFormatter.human(Duration.ofNanos(nanos.asLong())) : "";
+    return nanos.isNumber()
+        ? HumanReadableUnitFormatter.human(Duration.ofNanos(nanos.asLong()))
+        : "";
   }
 
   private void warnings(JsonNode warnings) {
     if (!warnings.isEmpty()) {
-      textBuilder.line("Warnings:");
+      terminalTextBuilder.line("Warnings:");
       for (JsonNode warning : warnings) {
         DockerCommandRewriter.of(warning.asText())
             .lines()
-            .forEach(text -> textBuilder.line(" " + text.strip()));
+            .forEach(text -> terminalTextBuilder.line(" " + text.strip()));
       }
     }
   }
 
   private void line(String label, String value) {
     if (!value.isEmpty()) {
-      textBuilder.line(" " + label + ":" + " ".repeat(VALUES_AT - label.length()) + value);
+      terminalTextBuilder.line(" " + label + ":" + " ".repeat(VALUES_AT - label.length()) + value);
     }
   }
 }

@@ -40,13 +40,16 @@ public final class JoinTokenTable {
     Map<String, String> fields = new LinkedHashMap<>();
     fields.put("ID", token.path("ID").asText());
     fields.put("Role", token.path("Role").asText());
-    fields.put("State", ValueFormatter.capitalize(token.path("State").asText().replace('-', ' ')));
+    fields.put(
+        "State", TableValueFormatter.capitalize(token.path("State").asText().replace('-', ' ')));
     fields.put("Expires", expires(token.path("ExpiresAt"), now));
     int most = token.path("UsesMax").asInt();
     fields.put("Uses", token.path("Uses").asText() + (most == 0 ? "" : "/" + most));
-    fields.put("Availability", ValueFormatter.capitalize(token.path("Availability").asText()));
-    fields.put("Labels", ValueFormatter.labels(token.path("Labels")));
-    fields.put("CreatedAt", ValueFormatter.ago(ValueFormatter.time(token.path("CreatedAt")), now));
+    fields.put("Availability", TableValueFormatter.capitalize(token.path("Availability").asText()));
+    fields.put("Labels", TableValueFormatter.labels(token.path("Labels")));
+    fields.put(
+        "CreatedAt",
+        TableValueFormatter.ago(TableValueFormatter.time(token.path("CreatedAt")), now));
     return ListFormatter.row(fields);
   }
 
@@ -54,9 +57,9 @@ public final class JoinTokenTable {
     if (!at.isTextual()) {
       return "never";
     }
-    Instant end = ValueFormatter.time(at);
+    Instant end = TableValueFormatter.time(at);
     return end.isAfter(now)
-        ? "in " + UnitFormatter.human(Duration.between(now, end))
-        : ValueFormatter.ago(end, now);
+        ? "in " + HumanReadableUnitFormatter.human(Duration.between(now, end))
+        : TableValueFormatter.ago(end, now);
   }
 }

@@ -45,14 +45,14 @@ public final class NetworkTable {
     String id = network.path("Id").asText();
     return ListFormatter.row(
         Map.of(
-            "ID", full ? id : ValueFormatter.shortId(id),
+            "ID", full ? id : TableValueFormatter.shortId(id),
             "Name", name(network),
             "Driver", network.path("Driver").asText(),
             "Scope", network.path("Scope").asText(),
             "IPv4", network.path("EnableIPv4").asText("true"),
             "IPv6", network.path("EnableIPv6").asText("false"),
             "Internal", network.path("Internal").asText("false"),
-            "Labels", ValueFormatter.labels(network.path("Labels")),
-            "CreatedAt", ValueFormatter.timestamp(network.path("Created").asText())));
+            "Labels", TableValueFormatter.labels(network.path("Labels")),
+            "CreatedAt", TableValueFormatter.timestamp(network.path("Created").asText())));
   }
 }

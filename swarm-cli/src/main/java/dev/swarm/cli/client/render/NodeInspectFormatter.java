@@ -13,80 +13,80 @@ public final class NodeInspectFormatter {
   private NodeInspectFormatter() {}
 
   public static String render(JsonNode node) {
-    TextBuilder textBuilder = new TextBuilder();
+    TerminalTextBuilder terminalTextBuilder = new TerminalTextBuilder();
     JsonNode spec = node.path("Spec");
     JsonNode description = node.path("Description");
-    textBuilder
+    terminalTextBuilder
         .line("ID:\t\t\t" + node.path("ID").asText())
         .lineIf("Name:\t\t\t", spec.path("Name"))
         .map("Labels:", spec.path("Labels"), " - ", "=")
         .line("Hostname:              \t" + description.path("Hostname").asText())
         .line(
             "Joined at:             \t"
-                + ValueFormatter.timestamp(node.path("CreatedAt").asText()));
-    status(textBuilder, node);
-    manager(textBuilder, node.path("ManagerStatus"));
+                + TableValueFormatter.timestamp(node.path("CreatedAt").asText()));
+    status(terminalTextBuilder, node);
+    manager(terminalTextBuilder, node.path("ManagerStatus"));
     JsonNode resources = description.path("Resources");
     long memory = resources.path("MemoryBytes").asLong();
-    textBuilder
+    terminalTextBuilder
         .line("Platform:")
         .line(" Operating System:\t" + description.path("Platform").path("OS").asText())
         .line(" Architecture:\t\t" + description.path("Platform").path("Architecture").asText())
         .line("Resources:")
         .line(" CPUs:\t\t\t" + resources.path("NanoCPUs").asLong() / NANOS_PER_CPU)
-        .line(" Memory:\t\t" + (memory == 0 ? "" : UnitFormatter.bytes(memory)));
-    textBuilder
+        .line(" Memory:\t\t" + (memory == 0 ? "" : HumanReadableUnitFormatter.bytes(memory)));
+    terminalTextBuilder
         .lineIf("Program:\t\t", description.path("Program"))
         .lineIf("Feature Level:\t\t", description.path("FeatureLevel"));
-    engine(textBuilder, description.path("Engine"));
-    tls(textBuilder, description.path("TLSInfo"));
-    return textBuilder.toString();
+    engine(terminalTextBuilder, description.path("Engine"));
+    tls(terminalTextBuilder, description.path("TLSInfo"));
+    return terminalTextBuilder.toString();
   }
 
-  private static void status(TextBuilder textBuilder, JsonNode node) {
+  private static void status(TerminalTextBuilder terminalTextBuilder, JsonNode node) {
     JsonNode status = node.path("Status");
-    textBuilder
+    terminalTextBuilder
         .line("Status:")
-        .line(" State:\t\t\t" + ValueFormatter.capitalize(status.path("State").asText()))
+        .line(" State:\t\t\t" + TableValueFormatter.capitalize(status.path("State").asText()))
         .lineIf(" Message:              \t", status.path("Message"))
         .line(
             " Availability:         \t"
-                + ValueFormatter.capitalize(node.path("Spec").path("Availability").asText()))
+                + TableValueFormatter.capitalize(node.path("Spec").path("Availability").asText()))
         .lineIf(" Address:\t\t", status.path("Addr"));
   }
 
-  private static void manager(TextBuilder textBuilder, JsonNode manager) {
+  private static void manager(TerminalTextBuilder terminalTextBuilder, JsonNode manager) {
     if (manager.isObject()) {
-      textBuilder
+      terminalTextBuilder
           .line("Manager Status:")
           .line(" Address:\t\t" + manager.path("Addr").asText())
           .line(
               " Raft Status:\t\t"
-                  + ValueFormatter.capitalize(manager.path("Reachability").asText()))
+                  + TableValueFormatter.capitalize(manager.path("Reachability").asText()))
           .line(" Leader:\t\t" + (manager.path("Leader").asBoolean() ? "Yes" : "No"));
     }
   }
 
-  private static void engine(TextBuilder textBuilder, JsonNode engine) {
+  private static void engine(TerminalTextBuilder terminalTextBuilder, JsonNode engine) {
     Map<String, List<String>> plugins = new TreeMap<>();
     for (JsonNode plugin : engine.path("Plugins")) {
       plugins
           .computeIfAbsent(plugin.path("Type").asText(), type -> new ArrayList<>())
           .add(plugin.path("Name").asText());
     }
-    textBuilder.lineIf(!plugins.isEmpty(), "Plugins:");
+    terminalTextBuilder.lineIf(!plugins.isEmpty(), "Plugins:");
     plugins.forEach(
-        (type, names) -> textBuilder.line(" " + type + ":\t\t" + String.join(", ", names)));
-    textBuilder
+        (type, names) -> terminalTextBuilder.line(" " + type + ":\t\t" + String.join(", ", names)));
+    terminalTextBuilder
         .line("Engine Version:\t\t" + engine.path("EngineVersion").asText())
         .map("Engine Labels:", engine.path("Labels"), " - ", "=");
   }
 
-  private static void tls(TextBuilder textBuilder, JsonNode tls) {
+  private static void tls(TerminalTextBuilder terminalTextBuilder, JsonNode tls) {
     if (tls.path("TrustRoot").asText().isEmpty()) {
       return;
     }
-    textBuilder
+    terminalTextBuilder
         .line("TLS Info:")
         .line(" TrustRoot:")
         .raw(tls.path("TrustRoot").asText())

@@ -46,9 +46,9 @@ public final class NodeTable {
             "ID", id,
             "Self", !id.isEmpty() && id.equals(info.path("NodeID").asText()),
             "Hostname", hostname(node),
-            "Status", ValueFormatter.capitalize(node.path("Status").path("State").asText()),
+            "Status", TableValueFormatter.capitalize(node.path("Status").path("State").asText()),
             "Availability",
-                ValueFormatter.capitalize(node.path("Spec").path("Availability").asText()),
+                TableValueFormatter.capitalize(node.path("Spec").path("Availability").asText()),
             "ManagerStatus", managerStatus(node.path("ManagerStatus")),
             "EngineVersion", description.path("Engine").path("EngineVersion").asText(),
             "TLSStatus", tlsStatus(description.path("TLSInfo"), info)));
@@ -61,7 +61,7 @@ public final class NodeTable {
   private static String managerStatus(JsonNode status) {
     return status.path("Leader").asBoolean()
         ? "Leader"
-        : ValueFormatter.capitalize(status.path("Reachability").asText());
+        : TableValueFormatter.capitalize(status.path("Reachability").asText());
   }
 
   private static String tlsStatus(JsonNode node, JsonNode info) {

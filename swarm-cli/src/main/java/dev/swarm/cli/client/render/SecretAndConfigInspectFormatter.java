@@ -10,29 +10,33 @@ public final class SecretAndConfigInspectFormatter {
 
   public static String secret(JsonNode secret) {
     JsonNode spec = secret.path("Spec");
-    return new TextBuilder()
+    return new TerminalTextBuilder()
         .line("ID:              " + secret.path("ID").asText())
         .line("Name:              " + spec.path("Name").asText())
         .map("Labels:", spec.path("Labels"), " - ", "=")
         .line("Driver:            " + spec.path("Driver").path("Name").asText())
-        .line("Created at:        " + ValueFormatter.timestamp(secret.path("CreatedAt").asText()))
-        .line("Updated at:        " + ValueFormatter.timestamp(secret.path("UpdatedAt").asText()))
+        .line(
+            "Created at:        "
+                + TableValueFormatter.timestamp(secret.path("CreatedAt").asText()))
+        .line(
+            "Updated at:        "
+                + TableValueFormatter.timestamp(secret.path("UpdatedAt").asText()))
         .toString();
   }
 
   /** Formats a config, including its decoded data. */
   public static String config(JsonNode config) {
     JsonNode spec = config.path("Spec");
-    return new TextBuilder()
+    return new TerminalTextBuilder()
         .line("ID:\t\t\t" + config.path("ID").asText())
         .line("Name:\t\t\t" + spec.path("Name").asText())
         .map("Labels:", spec.path("Labels"), " - ", "=")
         .line(
             "Created at:            \t"
-                + ValueFormatter.timestamp(config.path("CreatedAt").asText()))
+                + TableValueFormatter.timestamp(config.path("CreatedAt").asText()))
         .line(
             "Updated at:            \t"
-                + ValueFormatter.timestamp(config.path("UpdatedAt").asText()))
+                + TableValueFormatter.timestamp(config.path("UpdatedAt").asText()))
         .line("Data:")
         .raw(data(spec.path("Data").asText()))
         .toString();

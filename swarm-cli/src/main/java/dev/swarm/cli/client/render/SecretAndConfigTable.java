@@ -58,9 +58,13 @@ public final class SecretAndConfigTable {
     Map<String, String> fields = new LinkedHashMap<>();
     fields.put("ID", object.path("ID").asText());
     fields.put("Name", name(object));
-    fields.put("CreatedAt", ValueFormatter.ago(ValueFormatter.time(object.path("CreatedAt")), now));
-    fields.put("UpdatedAt", ValueFormatter.ago(ValueFormatter.time(object.path("UpdatedAt")), now));
-    fields.put("Labels", ValueFormatter.labels(object.path("Spec").path("Labels")));
+    fields.put(
+        "CreatedAt",
+        TableValueFormatter.ago(TableValueFormatter.time(object.path("CreatedAt")), now));
+    fields.put(
+        "UpdatedAt",
+        TableValueFormatter.ago(TableValueFormatter.time(object.path("UpdatedAt")), now));
+    fields.put("Labels", TableValueFormatter.labels(object.path("Spec").path("Labels")));
     if (drivers) {
       fields.put("Driver", object.path("Spec").path("Driver").path("Name").asText());
     }

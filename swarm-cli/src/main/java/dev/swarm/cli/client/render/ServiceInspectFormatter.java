@@ -13,7 +13,7 @@ public final class ServiceInspectFormatter {
   private final JsonNode spec;
   private final JsonNode template;
   private final JsonNode container;
-  private final TextBuilder textBuilder = new TextBuilder();
+  private final TerminalTextBuilder terminalTextBuilder = new TerminalTextBuilder();
 
   private ServiceInspectFormatter(JsonNode service) {
     this.service = service;
@@ -39,18 +39,18 @@ public final class ServiceInspectFormatter {
     page.resources();
     page.endpoint(networkName);
     page.health();
-    return page.textBuilder.toString();
+    return page.terminalTextBuilder.toString();
   }
 
   private void head(Instant now) {
-    textBuilder
+    terminalTextBuilder
         .line("")
         .line("ID:\t\t" + service.path("ID").asText())
         .line("Name:\t\t" + spec.path("Name").asText())
         .map("Labels:", spec.path("Labels"), " ", "=");
     String mode = ServiceTable.mode(spec.path("Mode"));
-    textBuilder
-        .line("Service Mode:\t" + ValueFormatter.capitalize(mode))
+    terminalTextBuilder
+        .line("Service Mode:\t" + TableValueFormatter.capitalize(mode))
         .lineIf(" Replicas:\t", spec.path("Mode").path("Replicated").path("Replicas"))
         .lineIf(
             " Total Completions:\t",
@@ -60,17 +60,19 @@ public final class ServiceInspectFormatter {
     JsonNode update = service.path("UpdateStatus");
     String state = update.path("State").asText();
     if (!state.isEmpty()) {
-      textBuilder.line("UpdateStatus:").line(" State:\t\t" + state);
+      terminalTextBuilder.line("UpdateStatus:").line(" State:\t\t" + state);
       if (update.has("StartedAt")) {
-        textBuilder.line(
-            " Started:\t" + ValueFormatter.ago(ValueFormatter.time(update.path("StartedAt")), now));
+        terminalTextBuilder.line(
+            " Started:\t"
+                + TableValueFormatter.ago(TableValueFormatter.time(update.path("StartedAt")), now));
       }
       if (state.equals("completed") && update.has("CompletedAt")) {
-        textBuilder.line(
+        terminalTextBuilder.line(
             " Completed:\t"
-                + ValueFormatter.ago(ValueFormatter.time(update.path("CompletedAt")), now));
+                + TableValueFormatter.ago(
+                    TableValueFormatter.time(update.path("CompletedAt")), now));
       }
-      textBuilder.line(" Message:\t" + update.path("Message").asText());
+      terminalTextBuilder.line(" Message:\t" + update.path("Message").asText());
     }
   }
 
@@ -81,7 +83,7 @@ public final class ServiceInspectFormatter {
       preferences.add("spread=" + preference.path("Spread").path("SpreadDescriptor").asText());
     }
     long perNode = placement.path("MaxReplicas").asLong();
-    textBuilder
+    terminalTextBuilder
         .line("Placement:")
         .lineIf(
             !placement.path("Constraints").isEmpty(),
@@ -103,12 +105,13 @@ public final class ServiceInspectFormatter {
     }
     long delay = config.path("Delay").asLong();
     long monitor = config.path("Monitor").asLong();
-    textBuilder
+    terminalTextBuilder
         .line(field + ":")
         .line(" Parallelism:\t" + config.path("Parallelism").asLong())
-        .lineIf(delay > 0, " Delay:\t\t" + UnitFormatter.goDuration(delay))
+        .lineIf(delay > 0, " Delay:\t\t" + HumanReadableUnitFormatter.goDuration(delay))
         .line(" On failure:\t" + config.path("FailureAction").asText())
-        .lineIf(monitor > 0, " Monitoring Period: " + UnitFormatter.goDuration(monitor))
+        .lineIf(
+            monitor > 0, " Monitoring Period: " + HumanReadableUnitFormatter.goDuration(monitor))
         .line(" Max failure ratio: " + config.path("MaxFailureRatio").asText("0"))
         .line((" " + word + " order:" + "      ").substring(0, 20) + config.path("Order").asText());
   }
@@ -116,14 +119,14 @@ public final class ServiceInspectFormatter {
   private void program() {
     JsonNode process = template.path("ProcessSpec");
     if (process.isObject()) {
-      textBuilder
+      terminalTextBuilder
           .line("ProcessSpec:")
           .line(" Command:\t" + joined(process.path("Command")))
           .lineIf(!process.path("Env").isEmpty(), " Env:\t\t" + joined(process.path("Env")))
           .lineIf(" Dir:\t\t", process.path("Dir"));
       return;
     }
-    textBuilder
+    terminalTextBuilder
         .line("ContainerSpec:")
         .line(" Image:\t\t" + container.path("Image").asText())
         .lineIf(!container.path("Args").isEmpty(), " Args:\t\t" + joined(container.path("Args")))
@@ -133,14 +136,14 @@ public final class ServiceInspectFormatter {
         .lineIf(" User: ", container.path("User"));
     JsonNode added = container.path("CapabilityAdd");
     JsonNode dropped = container.path("CapabilityDrop");
-    textBuilder
+    terminalTextBuilder
         .lineIf(!added.isEmpty() || !dropped.isEmpty(), "Capabilities:")
         .lineIf(!added.isEmpty(), " Add: " + joined(added, ", "))
         .lineIf(!dropped.isEmpty(), " Drop: " + joined(dropped, ", "))
         .map("SysCtls:", container.path("Sysctls"), " ", ": ");
-    textBuilder.lineIf(!container.path("Ulimits").isEmpty(), "Ulimits:");
+    terminalTextBuilder.lineIf(!container.path("Ulimits").isEmpty(), "Ulimits:");
     for (JsonNode limit : container.path("Ulimits")) {
-      textBuilder.line(
+      terminalTextBuilder.line(
           " %s: %d:%d"
               .formatted(
                   limit.path("Name").asText(),
@@ -150,9 +153,9 @@ public final class ServiceInspectFormatter {
   }
 
   private void files() {
-    textBuilder.lineIf(!container.path("Mounts").isEmpty(), "Mounts:");
+    terminalTextBuilder.lineIf(!container.path("Mounts").isEmpty(), "Mounts:");
     for (JsonNode mount : container.path("Mounts")) {
-      textBuilder
+      terminalTextBuilder
           .line(" Target:\t" + mount.path("Target").asText())
           .line("  Source:\t" + mount.path("Source").asText())
           .line("  ReadOnly:\t" + mount.path("ReadOnly").asBoolean())
@@ -163,9 +166,9 @@ public final class ServiceInspectFormatter {
   }
 
   private void references(String field, String name) {
-    textBuilder.lineIf(!container.path(field).isEmpty(), field + ":");
+    terminalTextBuilder.lineIf(!container.path(field).isEmpty(), field + ":");
     for (JsonNode reference : container.path(field)) {
-      textBuilder
+      terminalTextBuilder
           .line(" Target:\t" + reference.path("File").path("Name").asText())
           .line("  Source:\t" + reference.path(name).asText());
     }
@@ -174,7 +177,7 @@ public final class ServiceInspectFormatter {
   private void logging() {
     JsonNode driver = template.path("LogDriver");
     if (driver.isObject()) {
-      textBuilder
+      terminalTextBuilder
           .line("Log Driver:")
           .lineIf(" Name:\t\t", driver.path("Name"))
           .map(" LogOpts:", driver.path("Options"), "  ", ":       ")
@@ -187,22 +190,25 @@ public final class ServiceInspectFormatter {
     if (!resources.isObject()) {
       return;
     }
-    textBuilder.line("Resources:");
+    terminalTextBuilder.line("Resources:");
     amounts(" Reservations:", resources.path("Reservations"));
     JsonNode limits = resources.path("Limits");
     amounts(" Limits:", limits);
     long pids = limits.path("Pids").asLong();
-    textBuilder.lineIf(pids > 0, "  PIDs:\t\t" + pids);
+    terminalTextBuilder.lineIf(pids > 0, "  PIDs:\t\t" + pids);
   }
 
   private void amounts(String head, JsonNode amounts) {
     long cpus = amounts.path("NanoCPUs").asLong();
     long memory = amounts.path("MemoryBytes").asLong();
     boolean pids = amounts.path("Pids").asLong() > 0;
-    textBuilder
+    terminalTextBuilder
         .lineIf(cpus > 0 || memory > 0 || pids, head)
-        .lineIf(cpus > 0, "  CPU:\t\t" + UnitFormatter.number(BigDecimal.valueOf(cpus, 9)))
-        .lineIf(memory > 0, "  Memory:\t" + (memory > 0 ? UnitFormatter.bytes(memory) : ""));
+        .lineIf(
+            cpus > 0, "  CPU:\t\t" + HumanReadableUnitFormatter.number(BigDecimal.valueOf(cpus, 9)))
+        .lineIf(
+            memory > 0,
+            "  Memory:\t" + (memory > 0 ? HumanReadableUnitFormatter.bytes(memory) : ""));
   }
 
   private void endpoint(UnaryOperator<String> networkName) {
@@ -210,18 +216,18 @@ public final class ServiceInspectFormatter {
     for (JsonNode network : template.path("Networks")) {
       networks.add(networkName.apply(network.path("Target").asText()));
     }
-    textBuilder
+    terminalTextBuilder
         .lineIf(!networks.isEmpty(), "Networks: " + String.join(" ", networks) + " ")
         .line("Endpoint Mode:\t" + spec.path("EndpointSpec").path("Mode").asText());
     JsonNode ports = service.path("Endpoint").path("Ports");
-    textBuilder.lineIf(!ports.isEmpty(), "Ports:");
+    terminalTextBuilder.lineIf(!ports.isEmpty(), "Ports:");
     for (JsonNode port : ports) {
-      textBuilder
+      terminalTextBuilder
           .line(" PublishedPort = " + port.path("PublishedPort").asLong())
           .line("  Protocol = " + port.path("Protocol").asText())
           .line("  TargetPort = " + port.path("TargetPort").asLong())
           .line("  PublishMode = " + port.path("PublishMode").asText());
-      textBuilder.lineIf(port.has("HostIP"), "  HostIP = " + port.path("HostIP").asText());
+      terminalTextBuilder.lineIf(port.has("HostIP"), "  HostIP = " + port.path("HostIP").asText());
     }
   }
 
@@ -230,15 +236,21 @@ public final class ServiceInspectFormatter {
     if (!health.isObject()) {
       return;
     }
-    textBuilder
+    terminalTextBuilder
         .line(" Healthcheck:")
-        .line("  Interval = " + UnitFormatter.goDuration(health.path("Interval").asLong()))
+        .line(
+            "  Interval = "
+                + HumanReadableUnitFormatter.goDuration(health.path("Interval").asLong()))
         .line("  Retries = " + health.path("Retries").asLong())
-        .line("  StartPeriod =\t" + UnitFormatter.goDuration(health.path("StartPeriod").asLong()))
-        .line("  Timeout =\t" + UnitFormatter.goDuration(health.path("Timeout").asLong()))
+        .line(
+            "  StartPeriod =\t"
+                + HumanReadableUnitFormatter.goDuration(health.path("StartPeriod").asLong()))
+        .line(
+            "  Timeout =\t"
+                + HumanReadableUnitFormatter.goDuration(health.path("Timeout").asLong()))
         .lineIf(!health.path("Test").isEmpty(), "  Tests:");
     for (JsonNode test : health.path("Test")) {
-      textBuilder.line("\t Test = " + test.asText());
+      terminalTextBuilder.line("\t Test = " + test.asText());
     }
   }
 

@@ -40,11 +40,11 @@ public final class ServiceTable {
     JsonNode spec = service.path("Spec");
     return ListFormatter.row(
         Map.of(
-            "ID", ValueFormatter.shortId(service.path("ID").asText()),
+            "ID", TableValueFormatter.shortId(service.path("ID").asText()),
             "Name", name(service),
             "Mode", mode(spec.path("Mode")),
             "Replicas", replicas(spec, service.path("ServiceStatus")),
-            "Image", ValueFormatter.image(spec.path("TaskTemplate"), true),
+            "Image", TableValueFormatter.image(spec.path("TaskTemplate"), true),
             "Ports", PortFormatter.ofService(service.path("Endpoint").path("Ports"))));
   }
 

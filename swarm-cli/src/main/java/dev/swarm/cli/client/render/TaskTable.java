@@ -64,7 +64,7 @@ public final class TaskTable {
     tasks.forEach(
         task ->
             named.add(
-                new NamedTask(task, name(task), ValueFormatter.time(task.path("CreatedAt")))));
+                new NamedTask(task, name(task), TableValueFormatter.time(task.path("CreatedAt")))));
     named.sort(TaskTable::byNameThenNewest);
     boolean table = options.format().isEmpty() || options.format().startsWith(ListFormatter.TABLE);
     List<JsonNode> rows = new ArrayList<>(named.size());
@@ -92,16 +92,17 @@ public final class TaskTable {
     JsonNode status = task.path("Status");
     String id = task.path("ID").asText();
     String since =
-        ValueFormatter.ago(ValueFormatter.time(status.path("Timestamp")), options.now())
+        TableValueFormatter.ago(TableValueFormatter.time(status.path("Timestamp")), options.now())
             .toLowerCase(Locale.ROOT);
     return ListFormatter.row(
         Map.of(
-            "ID", options.full() ? id : ValueFormatter.shortId(id),
+            "ID", options.full() ? id : TableValueFormatter.shortId(id),
             "Name", name,
-            "Image", ValueFormatter.image(task.path("Spec"), !options.full()),
+            "Image", TableValueFormatter.image(task.path("Spec"), !options.full()),
             "Node", options.nodeName().apply(task.path("NodeID").asText()),
-            "DesiredState", ValueFormatter.capitalize(task.path("DesiredState").asText()),
-            "CurrentState", ValueFormatter.capitalize(status.path("State").asText()) + " " + since,
+            "DesiredState", TableValueFormatter.capitalize(task.path("DesiredState").asText()),
+            "CurrentState",
+                TableValueFormatter.capitalize(status.path("State").asText()) + " " + since,
             "Error", error(errorOf(task)),
             "Ports", PortFormatter.ofTask(status.path("PortStatus").path("Ports"))));
   }
@@ -125,6 +126,8 @@ public final class TaskTable {
     if (error.isEmpty()) {
       return "";
     }
-    return "\"" + (options.full() ? error : TerminalWidth.truncate(error, ERROR_WIDTH_MAX)) + "\"";
+    return "\""
+        + (options.full() ? error : TextWidthCalculator.truncate(error, ERROR_WIDTH_MAX))
+        + "\"";
   }
 }

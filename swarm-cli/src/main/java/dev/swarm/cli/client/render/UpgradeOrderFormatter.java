@@ -78,20 +78,20 @@ public final class UpgradeOrderFormatter {
   }
 
   private String page(int others) {
-    TextBuilder textBuilder = new TextBuilder();
+    TerminalTextBuilder terminalTextBuilder = new TerminalTextBuilder();
     Optional<NodeVersion> next = next();
-    textBuilder.line("NODE\tROLE\tVERSION\tFEATURE LEVEL\tUPGRADE");
+    terminalTextBuilder.line("NODE\tROLE\tVERSION\tFEATURE LEVEL\tUPGRADE");
     for (NodeVersion nodeVersion : nodes) {
-      textBuilder.line(
+      terminalTextBuilder.line(
           String.join(
               "\t",
               nodeVersion.name,
-              ValueFormatter.capitalize(nodeVersion.role.name().toLowerCase(Locale.ROOT)),
+              TableValueFormatter.capitalize(nodeVersion.role.name().toLowerCase(Locale.ROOT)),
               nodeVersion.program.isEmpty() ? "-" : nodeVersion.program,
               Long.toString(nodeVersion.level),
               turn(nodeVersion, next)));
     }
-    return ColumnAligner.align(textBuilder.toString()) + advice(next) + remark(others);
+    return ColumnAligner.align(terminalTextBuilder.toString()) + advice(next) + remark(others);
   }
 
   private String turn(NodeVersion nodeVersion, Optional<NodeVersion> next) {

@@ -21,14 +21,14 @@ final class BootstrapClient {
 
   private BootstrapClient() {}
 
-  static BootstrapAnswer ask(HostPort peer, SharedSecret secret, BootstrapQuestion question)
-      throws IOException {
+  static BootstrapAnswer ask(
+      HostPort peer, BootstrapMessageCipher secret, BootstrapQuestion question) throws IOException {
     try (Socket call = new Socket()) {
       call.connect(new InetSocketAddress(peer.host(), peer.port()), TIMEOUT_MILLIS);
       call.setSoTimeout(TIMEOUT_MILLIS);
       DataInputStream in = new DataInputStream(call.getInputStream());
       DataOutputStream out = new DataOutputStream(call.getOutputStream());
-      byte[] challenge = in.readNBytes(SharedSecret.CHALLENGE_BYTES);
+      byte[] challenge = in.readNBytes(BootstrapMessageCipher.CHALLENGE_BYTES);
       byte[] bytes = question.toByteArray();
       secret.write(out, bytes, requestContext(challenge));
       return BootstrapAnswer.parseFrom(secret.read(in, responseContext(challenge, bytes)));

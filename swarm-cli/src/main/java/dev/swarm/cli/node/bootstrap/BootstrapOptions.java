@@ -12,7 +12,7 @@ import java.util.List;
  * @param listen the address of this machine's bootstrap server
  */
 public record BootstrapOptions(
-    int expect, List<HostPort> peers, SharedSecret secret, InetSocketAddress listen) {
+    int expect, List<HostPort> peers, BootstrapMessageCipher secret, InetSocketAddress listen) {
   public static final int PORT = 2378;
 
   public BootstrapOptions {

@@ -105,7 +105,7 @@ final class BootstrapServer implements Closeable {
       call.setSoTimeout(TIMEOUT_MILLIS);
       DataInputStream in = new DataInputStream(call.getInputStream());
       DataOutputStream out = new DataOutputStream(call.getOutputStream());
-      byte[] challenge = new byte[SharedSecret.CHALLENGE_BYTES];
+      byte[] challenge = new byte[BootstrapMessageCipher.CHALLENGE_BYTES];
       random.nextBytes(challenge);
       out.write(challenge);
       out.flush();

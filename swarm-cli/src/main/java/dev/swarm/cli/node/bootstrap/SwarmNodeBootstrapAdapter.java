@@ -45,7 +45,7 @@ public record SwarmNodeBootstrapAdapter(SwarmNode node, String advertised)
   @Override
   public void promote(String nodeId, int most) {
     if (node.status().controlAvailable()) {
-      ManagerPromotion.ask(node.channel(), nodeId, most);
+      WorkerPromoter.ask(node.channel(), nodeId, most);
     }
   }
 

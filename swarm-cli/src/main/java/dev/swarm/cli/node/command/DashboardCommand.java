@@ -4,7 +4,7 @@ import dev.swarm.cli.http.ApiClient;
 import dev.swarm.cli.http.Endpoint;
 import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.node.dashboard.DashboardServer;
-import dev.swarm.cli.node.dashboard.OneTimeLinks;
+import dev.swarm.cli.node.dashboard.OneTimeLinkAuth;
 import dev.swarm.cli.node.log.JavaLoggingBridge;
 import dev.swarm.core.port.IdSource;
 import dev.swarm.core.port.Reason;
@@ -67,7 +67,7 @@ public final class DashboardCommand implements Callable<Integer> {
     JavaLoggingBridge.bridge();
     Endpoint daemon = daemon();
     IdSource ids = new RandomIds(new SecureRandom());
-    OneTimeLinks links = new OneTimeLinks(ids);
+    OneTimeLinkAuth links = new OneTimeLinkAuth(ids);
     try (DashboardServer server =
         DashboardServer.start(
             new InetSocketAddress(InetAddress.getLoopbackAddress(), port.orElse(0)),
@@ -106,12 +106,12 @@ public final class DashboardCommand implements Callable<Integer> {
     }
   }
 
-  private static void print(OneTimeLinks links, DashboardServer server) {
+  private static void print(OneTimeLinkAuth links, DashboardServer server) {
     System.out.println(links.next(server.port()));
     System.out.flush();
   }
 
-  private static void printLinkOnEachEnter(OneTimeLinks links, DashboardServer server)
+  private static void printLinkOnEachEnter(OneTimeLinkAuth links, DashboardServer server)
       throws InterruptedException {
     try {
       BufferedReader keys =

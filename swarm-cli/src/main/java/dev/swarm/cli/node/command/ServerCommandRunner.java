@@ -1,9 +1,9 @@
 package dev.swarm.cli.node.command;
 
-import dev.swarm.cli.config.TextFiles;
+import dev.swarm.cli.config.TextFileReader;
 import dev.swarm.cli.terminal.ExitCode;
 import dev.swarm.cli.terminal.Flag;
-import dev.swarm.cli.terminal.HelpPage;
+import dev.swarm.cli.terminal.HelpPageFormatter;
 import java.io.File;
 import java.nio.file.InvalidPathException;
 import java.util.ArrayList;
@@ -72,7 +72,7 @@ final class ServerCommandRunner {
     line.setExecutionExceptionHandler(
         (error, _, _) -> {
           if (error instanceof InvalidPathException path) {
-            System.err.println("swarm: " + TextFiles.explain(path));
+            System.err.println("swarm: " + TextFileReader.explain(path));
             return ExitCode.FLAGS;
           }
           throw error;
@@ -123,7 +123,8 @@ final class ServerCommandRunner {
         flags.add(flag(option));
       }
     }
-    return HelpPage.of(usage(spec), String.join("\n", spec.usageMessage().description()), flags);
+    return HelpPageFormatter.of(
+        usage(spec), String.join("\n", spec.usageMessage().description()), flags);
   }
 
   private static Flag flag(OptionSpec option) {

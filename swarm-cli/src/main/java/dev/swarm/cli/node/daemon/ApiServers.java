@@ -6,7 +6,7 @@ import dev.swarm.cli.node.engineapi.proxy.UnixSocketEngineClient;
 import dev.swarm.cli.node.engineapi.routes.SwarmNodeAdapter;
 import dev.swarm.cli.node.options.DaemonOptions;
 import dev.swarm.cli.node.tasksocket.SocketRemounter;
-import dev.swarm.cli.node.tasksocket.TaskSocket;
+import dev.swarm.cli.node.tasksocket.TaskApiSocketFile;
 import dev.swarm.core.port.IdSource;
 import dev.swarm.host.SystemClock;
 import dev.swarm.manager.RandomIds;
@@ -24,7 +24,7 @@ final class ApiServers implements AutoCloseable {
   private static final long SOCKET_CHECK_SECONDS = 1;
 
   private final EngineApiServer api;
-  private final Optional<TaskSocket> taskSocket;
+  private final Optional<TaskApiSocketFile> taskSocket;
   private final Optional<SocketRemounter> mounts;
   private final ScheduledExecutorService checks =
       Executors.newSingleThreadScheduledExecutor(
@@ -39,7 +39,7 @@ final class ApiServers implements AutoCloseable {
     mounts =
         options
             .engine()
-            .filter(_ -> TaskSocket.isSupported())
+            .filter(_ -> TaskApiSocketFile.isSupported())
             .map(engine -> mounts(options, engine));
     mounts.ifPresent(
         each -> {
@@ -51,7 +51,7 @@ final class ApiServers implements AutoCloseable {
 
   private static SocketRemounter mounts(DaemonOptions options, Path engine) {
     return new SocketRemounter(
-        TaskSocket.of(options.dataDir(), engine),
+        TaskApiSocketFile.of(options.dataDir(), engine),
         options.servesTasks(),
         options.listen().sockets(),
         Thread.ofPlatform().daemon().name("socket-remount").factory());
@@ -64,7 +64,7 @@ final class ApiServers implements AutoCloseable {
         EngineApiServer.start(
             options
                 .taskSocket()
-                .map(TaskSocket::path)
+                .map(TaskApiSocketFile::path)
                 .map(options.listen()::withTaskSocket)
                 .orElse(options.listen()),
             HostInfoReader.identity(options.hostname()),

@@ -1,12 +1,12 @@
 package dev.swarm.cli.node.daemon;
 
-import dev.swarm.cli.doctor.HostDoctor;
+import dev.swarm.cli.doctor.HostCheckRunner;
 import dev.swarm.cli.node.bootstrap.AutoBootstrap;
 import dev.swarm.cli.node.bootstrap.SwarmNodeBootstrapAdapter;
 import dev.swarm.cli.node.metrics.MetricsServer;
 import dev.swarm.cli.node.metrics.NodeMetrics;
 import dev.swarm.cli.node.options.DaemonOptions;
-import dev.swarm.cli.node.tasksocket.TaskSocket;
+import dev.swarm.cli.node.tasksocket.TaskApiSocketFile;
 import dev.swarm.core.port.Reason;
 import dev.swarm.host.ThreadEventLoop;
 import dev.swarm.manager.RandomIds;
@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 public final class Daemon implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Daemon.class);
 
-  private final DaemonShutdown shutdown = new DaemonShutdown();
+  private final DaemonShutdownCoordinator shutdown = new DaemonShutdownCoordinator();
   private final ThreadEventLoop timers =
       new ThreadEventLoop(
           "swarm-daemon-timers", fault -> LOG.error("internal error in a timer", fault));
@@ -94,13 +94,13 @@ public final class Daemon implements AutoCloseable {
     if (options.engine().isEmpty()) {
       return;
     }
-    if (!TaskSocket.isSupported()) {
+    if (!TaskApiSocketFile.isSupported()) {
       LOG.info(
           "tasks that mount the Docker socket cannot call the swarm API through it; to enable swarm"
               + " API calls, run the swarm daemon as root with write access to /run");
       return;
     }
-    TaskSocket socket = TaskSocket.of(options.dataDir(), options.engine().get());
+    TaskApiSocketFile socket = TaskApiSocketFile.of(options.dataDir(), options.engine().get());
     if (options.servesTasks()) {
       socket.prepare();
     } else {
@@ -111,7 +111,7 @@ public final class Daemon implements AutoCloseable {
   /**
    * Deletes the task socket after a failed start. Never throws, which would hide the startup error.
    */
-  private static void discard(TaskSocket socket) {
+  private static void discard(TaskApiSocketFile socket) {
     try {
       socket.delete();
     } catch (IOException e) {
@@ -153,7 +153,7 @@ public final class Daemon implements AutoCloseable {
 
   /** Logs the host settings that would break overlay networks, without delaying the start. */
   private static void checkHost(Path engine) {
-    Thread.startVirtualThread(() -> HostDoctor.atStartUp(engine, LOG::warn, LOG::info));
+    Thread.startVirtualThread(() -> HostCheckRunner.atStartUp(engine, LOG::warn, LOG::info));
   }
 
   private static void warnOfMissing(Path engine) {

@@ -1,7 +1,7 @@
 package dev.swarm.cli.node.daemon;
 
 import com.sun.management.OperatingSystemMXBean;
-import dev.swarm.cli.node.engineapi.http.ServerIdentity;
+import dev.swarm.cli.node.engineapi.http.DaemonVersionAndHostInfo;
 import dev.swarm.worker.api.SwarmVersion;
 import java.lang.management.ManagementFactory;
 
@@ -9,16 +9,16 @@ import java.lang.management.ManagementFactory;
 final class HostInfoReader {
   private HostInfoReader() {}
 
-  static ServerIdentity identity(String hostname) {
+  static DaemonVersionAndHostInfo identity(String hostname) {
     long memoryBytes =
         ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean os
             ? os.getTotalMemorySize()
             : 0;
     String arch = System.getProperty("os.arch", "amd64");
-    return new ServerIdentity(
+    return new DaemonVersionAndHostInfo(
         SwarmVersion.CURRENT,
-        ServerIdentity.API_MINOR_MIN,
-        ServerIdentity.API_MINOR_MAX,
+        DaemonVersionAndHostInfo.API_MINOR_MIN,
+        DaemonVersionAndHostInfo.API_MINOR_MAX,
         hostname,
         arch.equals("x86_64") ? "amd64" : arch.equals("aarch64") ? "arm64" : arch,
         Runtime.getRuntime().availableProcessors(),

@@ -2,10 +2,10 @@ package dev.swarm.cli.node.dashboard;
 
 import dev.swarm.cli.http.Endpoint;
 import dev.swarm.cli.http.RequestTarget;
-import dev.swarm.cli.http.StreamingExchange;
-import dev.swarm.cli.node.engineapi.http.ApiRejection;
+import dev.swarm.cli.http.StreamingHttpExchange;
+import dev.swarm.cli.node.engineapi.http.ApiErrorException;
 import dev.swarm.cli.node.engineapi.http.ClientDisconnectDetector;
-import dev.swarm.cli.node.engineapi.http.ErrorReply;
+import dev.swarm.cli.node.engineapi.http.JsonErrorHandler;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -56,9 +56,9 @@ final class DashboardApiProxy {
         .noneMatch(
             each ->
                 each.method().equals(request.getMethod()) && each.path().matcher(path).matches())) {
-      ErrorReply.send(
+      JsonErrorHandler.send(
           response,
-          ApiRejection.notFound(
+          ApiErrorException.notFound(
               "this API request is not available through the dashboard: "
                   + request.getMethod()
                   + " /"
@@ -66,19 +66,20 @@ final class DashboardApiProxy {
           callback);
       return;
     }
-    try (StreamingExchange exchange =
-        StreamingExchange.begin(
+    try (StreamingHttpExchange exchange =
+        StreamingHttpExchange.begin(
             daemon, request.getMethod(), target(path, request), body(request))) {
       copy(exchange, request, response);
       callback.succeeded();
-    } catch (ApiRejection e) {
-      ErrorReply.send(response, e, callback);
+    } catch (ApiErrorException e) {
+      JsonErrorHandler.send(response, e, callback);
     } catch (IOException | ClosedSelectorException e) {
       if (response.isCommitted()) {
         // Abort the response, so that the browser notices the truncation.
         callback.failed(e);
       } else {
-        ErrorReply.send(response, new ApiRejection(502, String.valueOf(e.getMessage())), callback);
+        JsonErrorHandler.send(
+            response, new ApiErrorException(502, String.valueOf(e.getMessage())), callback);
       }
     }
   }
@@ -100,7 +101,7 @@ final class DashboardApiProxy {
     try (InputStream in = Content.Source.asInputStream(request)) {
       byte[] body = in.readNBytes(BODY_BYTES_MAX + 1);
       if (body.length > BODY_BYTES_MAX) {
-        throw new ApiRejection(413, "the request body exceeds the daemon's size limit");
+        throw new ApiErrorException(413, "the request body exceeds the daemon's size limit");
       }
       return body;
     }
@@ -110,7 +111,7 @@ final class DashboardApiProxy {
    * Streams the response, and watches for a browser disconnect: logs and events can be idle for
    * days.
    */
-  private static void copy(StreamingExchange exchange, Request request, Response response)
+  private static void copy(StreamingHttpExchange exchange, Request request, Response response)
       throws IOException {
     ClientDisconnectDetector watch = new ClientDisconnectDetector(request, () -> close(exchange));
     response.setStatus(exchange.reply().status());
@@ -128,7 +129,7 @@ final class DashboardApiProxy {
     }
   }
 
-  private static void close(StreamingExchange exchange) {
+  private static void close(StreamingHttpExchange exchange) {
     try {
       exchange.close();
     } catch (IOException e) {

@@ -1,7 +1,7 @@
 package dev.swarm.cli.node.dashboard;
 
-import dev.swarm.cli.node.engineapi.http.ApiRejection;
-import dev.swarm.cli.node.engineapi.http.ErrorReply;
+import dev.swarm.cli.node.engineapi.http.ApiErrorException;
+import dev.swarm.cli.node.engineapi.http.JsonErrorHandler;
 import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
@@ -9,10 +9,10 @@ import org.eclipse.jetty.util.Callback;
 
 /** Serves the dashboard's static files and API proxy, after the authentication check. */
 final class DashboardContentHandler extends Handler.Abstract {
-  private final StaticFiles files;
+  private final StaticFileHandler files;
   private final DashboardApiProxy api;
 
-  DashboardContentHandler(StaticFiles files, DashboardApiProxy api) {
+  DashboardContentHandler(StaticFileHandler files, DashboardApiProxy api) {
     this.files = files;
     this.api = api;
   }
@@ -25,7 +25,8 @@ final class DashboardContentHandler extends Handler.Abstract {
     } else if (request.getMethod().equals("GET") && files.has(path)) {
       files.send(path.substring(1), 200, response, callback);
     } else {
-      ErrorReply.send(response, ApiRejection.notFound("page not found: " + path), callback);
+      JsonErrorHandler.send(
+          response, ApiErrorException.notFound("page not found: " + path), callback);
     }
     return true;
   }

@@ -1,8 +1,8 @@
 package dev.swarm.cli.node.dashboard;
 
 import dev.swarm.cli.http.Endpoint;
-import dev.swarm.cli.node.engineapi.http.ErrorReply;
 import dev.swarm.cli.node.engineapi.http.IdleTimeoutDisabler;
+import dev.swarm.cli.node.engineapi.http.JsonErrorHandler;
 import dev.swarm.cli.node.engineapi.http.TlsFiles;
 import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.IdSource;
@@ -73,7 +73,7 @@ public final class DashboardServer implements AutoCloseable {
     tls.ifPresent(files -> files.registerWith(connector));
     server.addConnector(connector);
     server.addBean(new NetworkConnectionLimit(CONNECTIONS_MAX, connector));
-    StaticFiles files = new StaticFiles();
+    StaticFileHandler files = new StaticFileHandler();
     Predicate<String> ownNames = tls.isPresent() ? tls.get().names() : LOOPBACK::contains;
     // Only signed-in users may keep an idle connection open.
     Handler inside =
@@ -81,7 +81,7 @@ public final class DashboardServer implements AutoCloseable {
     LoginHandler loginHandler =
         new LoginHandler(authMethod, new LoginSessions(ids, clock), files, inside);
     server.setHandler(new SecurityFilter(ownNames, loginHandler));
-    server.setErrorHandler(new ErrorReply());
+    server.setErrorHandler(new JsonErrorHandler());
     try {
       server.start();
       return new DashboardServer(server, connector);

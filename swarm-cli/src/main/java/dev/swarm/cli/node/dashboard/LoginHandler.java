@@ -1,7 +1,7 @@
 package dev.swarm.cli.node.dashboard;
 
-import dev.swarm.cli.node.engineapi.http.ApiRejection;
-import dev.swarm.cli.node.engineapi.http.ErrorReply;
+import dev.swarm.cli.node.engineapi.http.ApiErrorException;
+import dev.swarm.cli.node.engineapi.http.JsonErrorHandler;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import org.eclipse.jetty.http.HttpCookie;
@@ -30,10 +30,10 @@ final class LoginHandler extends Handler.Wrapper {
 
   private final AuthMethod authMethod;
   private final LoginSessions loginSessions;
-  private final StaticFiles files;
+  private final StaticFileHandler files;
 
   LoginHandler(
-      AuthMethod authMethod, LoginSessions loginSessions, StaticFiles files, Handler inside) {
+      AuthMethod authMethod, LoginSessions loginSessions, StaticFileHandler files, Handler inside) {
     super(inside);
     this.authMethod = authMethod;
     this.loginSessions = loginSessions;
@@ -45,7 +45,7 @@ final class LoginHandler extends Handler.Wrapper {
     String path = Request.getPathInContext(request);
     return switch (authMethod) {
       case AuthMethod.Certificate _ -> super.handle(request, response, callback);
-      case OneTimeLinks links when path.equals(OneTimeLinks.PATH) -> {
+      case OneTimeLinkAuth links when path.equals(OneTimeLinkAuth.PATH) -> {
         String key = Request.extractQueryParameters(request).getValue("key");
         if (key != null && links.take(key)) {
           startSession(request, response, callback);
@@ -58,7 +58,8 @@ final class LoginHandler extends Handler.Wrapper {
         signIn(passwordAuth, request, response, callback);
         yield true;
       }
-      case OneTimeLinks _, PasswordAuth _ -> handleWithSession(path, request, response, callback);
+      case OneTimeLinkAuth _, PasswordAuth _ ->
+          handleWithSession(path, request, response, callback);
     };
   }
 
@@ -75,9 +76,11 @@ final class LoginHandler extends Handler.Wrapper {
       return super.handle(request, response, callback);
     }
     if (path.startsWith(DashboardApiProxy.PREFIX)) {
-      ErrorReply.send(
-          response, new ApiRejection(401, "not signed in: reload the page to sign in"), callback);
-    } else if (StaticFiles.isPublic(path)) {
+      JsonErrorHandler.send(
+          response,
+          new ApiErrorException(401, "not signed in: reload the page to sign in"),
+          callback);
+    } else if (StaticFileHandler.isPublic(path)) {
       return super.handle(request, response, callback);
     } else {
       files.send(

@@ -1,6 +1,6 @@
 package dev.swarm.cli.node.dashboard;
 
-import dev.swarm.cli.config.TextFiles;
+import dev.swarm.cli.config.TextFileReader;
 import dev.swarm.core.port.Clock;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -70,7 +70,7 @@ public final class PasswordAuth implements AuthMethod {
       throw new IOException(
           "the password file " + file + " is too large: it must contain a single line");
     }
-    String password = TextFiles.read(file, LENGTH_MAX).strip();
+    String password = TextFileReader.read(file, LENGTH_MAX).strip();
     if (password.length() < LENGTH_MIN) {
       throw new IOException(
           "the password in " + file + " is too short: use " + LENGTH_MIN + " characters or more");

@@ -1,7 +1,7 @@
 package dev.swarm.cli.node.dashboard;
 
-import dev.swarm.cli.node.engineapi.http.ApiRejection;
-import dev.swarm.cli.node.engineapi.http.ErrorReply;
+import dev.swarm.cli.node.engineapi.http.ApiErrorException;
+import dev.swarm.cli.node.engineapi.http.JsonErrorHandler;
 import dev.swarm.core.net.HostPort;
 import java.util.Map;
 import java.util.function.Predicate;
@@ -57,9 +57,9 @@ final class SecurityFilter extends Handler.Wrapper {
     HttpFields headers = request.getHeaders();
     String host = String.valueOf(headers.get(HttpHeader.HOST));
     if (!ownNames.test(name(host))) {
-      ErrorReply.send(
+      JsonErrorHandler.send(
           response,
-          new ApiRejection(
+          new ApiErrorException(
               421,
               "this dashboard is not served under the host name "
                   + host
@@ -68,8 +68,8 @@ final class SecurityFilter extends Handler.Wrapper {
       return true;
     }
     if (isCrossSite(request, host)) {
-      ErrorReply.send(
-          response, new ApiRejection(403, "cross-site requests are not allowed"), callback);
+      JsonErrorHandler.send(
+          response, new ApiErrorException(403, "cross-site requests are not allowed"), callback);
       return true;
     }
     return super.handle(request, response, callback);

@@ -25,9 +25,9 @@ final class ClientCommandRunner {
   /**
    * Prints and runs a {@code swarm} command with inherited output, and waits for it.
    *
-   * @throws DemoFailure if it fails or takes more than three minutes
+   * @throws DemoFailedException if it fails or takes more than three minutes
    */
-  void run(DemoNode node, String... words) throws DemoFailure, InterruptedException {
+  void run(DemoNode node, String... words) throws DemoFailedException, InterruptedException {
     show(node, words);
     await(start(node, Redirect.INHERIT, words), true, words);
   }
@@ -37,10 +37,10 @@ final class ClientCommandRunner {
    *
    * @param strict whether to throw if the command fails on any node
    * @param words the arguments; the command's output must fit in a pipe buffer
-   * @throws DemoFailure if it takes more than three minutes
+   * @throws DemoFailedException if it takes more than three minutes
    */
   void runOnEach(List<DemoNode> nodes, boolean strict, String... words)
-      throws DemoFailure, InterruptedException {
+      throws DemoFailedException, InterruptedException {
     List<Process> processes = new ArrayList<>();
     for (DemoNode node : nodes) {
       processes.add(start(node, Redirect.PIPE, words));
@@ -65,13 +65,13 @@ final class ClientCommandRunner {
   }
 
   private static void await(Process process, boolean strict, String... words)
-      throws DemoFailure, InterruptedException {
+      throws DemoFailedException, InterruptedException {
     if (!process.waitFor(SECONDS_MAX, TimeUnit.SECONDS)) {
       process.destroyForcibly();
-      throw new DemoFailure(name(words) + " did not finish within " + SECONDS_MAX + " s");
+      throw new DemoFailedException(name(words) + " did not finish within " + SECONDS_MAX + " s");
     }
     if (strict && process.exitValue() != 0) {
-      throw new DemoFailure(name(words) + " exited with code " + process.exitValue());
+      throw new DemoFailedException(name(words) + " exited with code " + process.exitValue());
     }
   }
 
@@ -84,9 +84,9 @@ final class ClientCommandRunner {
   }
 
   private synchronized Process start(DemoNode node, Redirect output, String... words)
-      throws DemoFailure {
+      throws DemoFailedException {
     if (closed) {
-      throw new DemoFailure("cannot start a command: the demo is shutting down");
+      throw new DemoFailedException("cannot start a command: the demo is shutting down");
     }
     ProcessBuilder builder =
         new ProcessBuilder(program.client(List.of(words)))
@@ -101,7 +101,7 @@ final class ClientCommandRunner {
       running.add(process);
       return process;
     } catch (IOException e) {
-      throw new DemoFailure(name(words) + " cannot be started: " + e.getMessage(), e);
+      throw new DemoFailedException(name(words) + " cannot be started: " + e.getMessage(), e);
     }
   }
 

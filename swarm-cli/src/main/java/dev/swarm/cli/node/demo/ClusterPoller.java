@@ -33,7 +33,7 @@ final class ClusterPoller implements AutoCloseable {
   record RunningTask(String id, String node) {}
 
   interface Condition {
-    boolean holds() throws IOException, DemoFailure;
+    boolean holds() throws IOException, DemoFailedException;
   }
 
   /**
@@ -42,7 +42,7 @@ final class ClusterPoller implements AutoCloseable {
    * @param what the start of the error message for a timeout
    */
   void await(String what, Duration within, Condition condition)
-      throws DemoFailure, InterruptedException {
+      throws DemoFailedException, InterruptedException {
     long start = sleeper.nanoTime();
     while (true) {
       String trouble = "";
@@ -55,7 +55,7 @@ final class ClusterPoller implements AutoCloseable {
       }
       node.requireAlive();
       if (sleeper.nanoTime() - start > within.toNanos()) {
-        throw new DemoFailure(what + " within " + within.toSeconds() + " s" + trouble);
+        throw new DemoFailedException(what + " within " + within.toSeconds() + " s" + trouble);
       }
       sleeper.sleep(POLL_INTERVAL);
     }

@@ -71,7 +71,7 @@ final class ContainerDemoScenario {
     this.sleeper = sleeper;
   }
 
-  void run() throws DemoFailure, IOException, InterruptedException {
+  void run() throws DemoFailedException, IOException, InterruptedException {
     demoCluster.form();
     deploy();
     demoPrinter.explain(
@@ -83,7 +83,7 @@ final class ContainerDemoScenario {
     loseWorker();
   }
 
-  private void deploy() throws DemoFailure, IOException, InterruptedException {
+  private void deploy() throws DemoFailedException, IOException, InterruptedException {
     Path file = Files.writeString(directory.resolve("stack.yml"), STACK);
     demoPrinter.explain(
         "A stack of two services: a web page, published on port " + PORT + ", and its backend",
@@ -94,7 +94,7 @@ final class ContainerDemoScenario {
     clientCommandRunner.run(manager, "stack", "ps", "shop");
   }
 
-  private void visitEach(List<DemoNode> among) throws DemoFailure, InterruptedException {
+  private void visitEach(List<DemoNode> among) throws DemoFailedException, InterruptedException {
     for (DemoNode node : among) {
       String address = simulatedMachines.address(node.name());
       demoPrinter.command("visitor", "wget -q -O - http://" + address + ":" + PORT);
@@ -105,21 +105,21 @@ final class ContainerDemoScenario {
   }
 
   /** Fetches the page with retries, because a new web server may not be listening yet. */
-  private String visit(String address) throws DemoFailure, InterruptedException {
+  private String visit(String address) throws DemoFailedException, InterruptedException {
     long start = sleeper.nanoTime();
     while (true) {
       try {
         return simulatedMachines.visit(address, PORT);
-      } catch (IOException | DemoFailure e) {
+      } catch (IOException | DemoFailedException e) {
         if (sleeper.nanoTime() - start > DemoCluster.SETTLE_WITHIN.toNanos()) {
-          throw new DemoFailure("the demo web page does not respond: " + e.getMessage(), e);
+          throw new DemoFailedException("the demo web page does not respond: " + e.getMessage(), e);
         }
         sleeper.sleep(POLL_INTERVAL);
       }
     }
   }
 
-  private void loseWorker() throws DemoFailure, InterruptedException {
+  private void loseWorker() throws DemoFailedException, InterruptedException {
     DemoNode victim = nodes.getLast();
     demoPrinter.explain(victim.name() + " loses power, with its engine and its containers.");
     simulatedMachines.losePower(victim.name());

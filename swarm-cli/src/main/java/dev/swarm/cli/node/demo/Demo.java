@@ -66,7 +66,7 @@ public final class Demo {
     try {
       play(program, clientCommandRunner, directory, root);
       failure = Optional.empty();
-    } catch (DemoFailure | IOException e) {
+    } catch (DemoFailedException | IOException e) {
       failure = Optional.of(String.valueOf(e.getMessage()));
     }
     try {
@@ -91,7 +91,7 @@ public final class Demo {
       ClientCommandRunner clientCommandRunner,
       DemoDirectory directory,
       boolean root)
-      throws DemoFailure, IOException, InterruptedException {
+      throws DemoFailedException, IOException, InterruptedException {
     long start = sleeper.nanoTime();
     if (engines) {
       playWithContainers(program, clientCommandRunner, directory, root);
@@ -112,7 +112,7 @@ public final class Demo {
       ClientCommandRunner clientCommandRunner,
       DemoDirectory directory,
       boolean root)
-      throws DemoFailure, IOException, InterruptedException {
+      throws DemoFailedException, IOException, InterruptedException {
     DemoPageClient demoPageClient = DemoPageClient.at(port);
     List<String> engine = new ArrayList<>(List.of("--engine", "none", "--runtime", "process"));
     if (root) {
@@ -161,10 +161,10 @@ public final class Demo {
       ClientCommandRunner clientCommandRunner,
       DemoDirectory directory,
       boolean root)
-      throws DemoFailure, IOException, InterruptedException {
+      throws DemoFailedException, IOException, InterruptedException {
     List<String> missing = SimulatedMachines.missing();
     if (!root || !missing.isEmpty()) {
-      throw new DemoFailure(
+      throw new DemoFailedException(
           "--engine requires root and the Debian packages docker.io, iproute2, nftables, conntrack"
               + " and busybox-static"
               + (missing.isEmpty() ? "" : ": this machine lacks " + String.join(", ", missing)));
@@ -225,10 +225,10 @@ public final class Demo {
   }
 
   /** Registers nodes to be stopped when the demo ends. */
-  private void keep(DemoNode manager, List<DemoNode> workers) throws DemoFailure {
+  private void keep(DemoNode manager, List<DemoNode> workers) throws DemoFailedException {
     synchronized (nodes) {
       if (ending) {
-        throw new DemoFailure("the demo is shutting down");
+        throw new DemoFailedException("the demo is shutting down");
       }
       nodes.add(manager);
       nodes.addAll(workers);
@@ -257,7 +257,7 @@ public final class Demo {
     try {
       stopNodes();
       directory.delete();
-    } catch (DemoFailure | IOException e) {
+    } catch (DemoFailedException | IOException e) {
       System.err.println("swarm demo: cleanup is incomplete: " + e.getMessage());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -281,7 +281,7 @@ public final class Demo {
         deaths.stream().filter(death -> !failure.get().equals(death)).forEach(demoPrinter::line);
         demoPrinter.line("The daemons are stopped; their logs are " + directory.path() + "/*.log.");
       }
-    } catch (DemoFailure | IOException e) {
+    } catch (DemoFailedException | IOException e) {
       demoPrinter.error("Cleanup is incomplete: " + e.getMessage());
       return 1;
     }
@@ -295,7 +295,7 @@ public final class Demo {
   }
 
   /** Stops all nodes, and returns whether any daemon had been started. */
-  private boolean stopNodes() throws DemoFailure, IOException, InterruptedException {
+  private boolean stopNodes() throws DemoFailedException, IOException, InterruptedException {
     Optional<SimulatedMachines> machines;
     synchronized (nodes) {
       ending = true;

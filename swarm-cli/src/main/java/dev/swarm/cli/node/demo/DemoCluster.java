@@ -39,7 +39,7 @@ final class DemoCluster {
   }
 
   /** Starts the daemons, initializes a swarm on the manager and joins the workers. */
-  void form() throws DemoFailure, InterruptedException {
+  void form() throws DemoFailedException, InterruptedException {
     manager.start();
     for (DemoNode node : workers) {
       node.start();
@@ -54,7 +54,8 @@ final class DemoCluster {
       try (ClusterPoller other = new ClusterPoller(worker, sleeper)) {
         other.await(worker.name() + " did not start", START_WITHIN, other::answers);
       } catch (IOException e) {
-        throw new DemoFailure("lost contact with " + worker.name() + ": " + e.getMessage(), e);
+        throw new DemoFailedException(
+            "lost contact with " + worker.name() + ": " + e.getMessage(), e);
       }
     }
     join(token);
@@ -65,7 +66,7 @@ final class DemoCluster {
   /**
    * Joins the workers, with retries. On a slow machine, a join can succeed after its command fails.
    */
-  private void join(String token) throws DemoFailure, InterruptedException {
+  private void join(String token) throws DemoFailedException, InterruptedException {
     List<DemoNode> outside = workers;
     for (int tries = 1; !outside.isEmpty(); tries++) {
       clientCommandRunner.runOnEach(
@@ -80,15 +81,16 @@ final class DemoCluster {
     }
   }
 
-  private boolean isInSwarm(DemoNode worker) throws DemoFailure {
+  private boolean isInSwarm(DemoNode worker) throws DemoFailedException {
     try (ClusterPoller other = new ClusterPoller(worker, sleeper)) {
       return other.isInSwarm();
     } catch (IOException e) {
-      throw new DemoFailure("lost contact with " + worker.name() + ": " + e.getMessage(), e);
+      throw new DemoFailedException(
+          "lost contact with " + worker.name() + ": " + e.getMessage(), e);
     }
   }
 
-  void awaitReady(String otherwise) throws DemoFailure, InterruptedException {
+  void awaitReady(String otherwise) throws DemoFailedException, InterruptedException {
     int nodes = workers.size() + 1;
     clusterPoller.await(
         otherwise,
@@ -103,7 +105,8 @@ final class DemoCluster {
     T ask() throws IOException;
   }
 
-  <T> T queryWithRetries(ClusterQuery<T> clusterQuery) throws DemoFailure, InterruptedException {
+  <T> T queryWithRetries(ClusterQuery<T> clusterQuery)
+      throws DemoFailedException, InterruptedException {
     List<T> answers = new ArrayList<>();
     clusterPoller.await(
         "the demo's manager did not respond",

@@ -20,7 +20,7 @@ final class DemoNode {
   private final String name;
   private final Path directory;
   private final List<String> commandLine;
-  private final TaskProcesses tasks;
+  private final TaskProcessFinder tasks;
   private @Nullable Process daemon;
   private boolean closed;
 
@@ -52,7 +52,7 @@ final class DemoNode {
             name));
     arguments.addAll(engine);
     commandLine = place.apply(program.daemon(arguments));
-    tasks = new TaskProcesses(data());
+    tasks = new TaskProcessFinder(data());
   }
 
   String name() {
@@ -81,9 +81,9 @@ final class DemoNode {
   }
 
   /** Starts the daemon, after waiting for this node's previous daemon to exit. */
-  synchronized void start() throws DemoFailure, InterruptedException {
+  synchronized void start() throws DemoFailedException, InterruptedException {
     if (closed) {
-      throw new DemoFailure("cannot start a node's daemon: the demo is shutting down");
+      throw new DemoFailedException("cannot start a node's daemon: the demo is shutting down");
     }
     try {
       if (daemon != null) {
@@ -96,7 +96,7 @@ final class DemoNode {
               .redirectOutput(Redirect.appendTo(log().toFile()))
               .start();
     } catch (IOException e) {
-      throw new DemoFailure(name + "'s daemon cannot be started: " + e.getMessage(), e);
+      throw new DemoFailedException(name + "'s daemon cannot be started: " + e.getMessage(), e);
     }
   }
 
@@ -112,10 +112,10 @@ final class DemoNode {
   }
 
   /** Throws if the daemon has exited, quoting its last log line. */
-  void requireAlive() throws DemoFailure {
+  void requireAlive() throws DemoFailedException {
     Optional<String> death = exitMessage();
     if (death.isPresent()) {
-      throw new DemoFailure(death.get());
+      throw new DemoFailedException(death.get());
     }
   }
 
@@ -136,11 +136,12 @@ final class DemoNode {
   }
 
   /** Returns the PIDs of this node's tasks. */
-  SortedSet<Long> tasks() throws DemoFailure {
+  SortedSet<Long> tasks() throws DemoFailedException {
     try {
       return tasks.running();
     } catch (IOException e) {
-      throw new DemoFailure("the tasks of " + name + " cannot be found: " + e.getMessage(), e);
+      throw new DemoFailedException(
+          "the tasks of " + name + " cannot be found: " + e.getMessage(), e);
     }
   }
 
@@ -150,16 +151,17 @@ final class DemoNode {
   }
 
   /** Kills the daemon and its tasks with SIGKILL, without waiting for them to exit. */
-  void losePower() throws DemoFailure {
+  void losePower() throws DemoFailedException {
     daemon().destroyForcibly();
     killTasks();
   }
 
-  private void killTasks() throws DemoFailure {
+  private void killTasks() throws DemoFailedException {
     try {
       tasks.kill();
     } catch (IOException e) {
-      throw new DemoFailure("the tasks of " + name + " cannot be killed: " + e.getMessage(), e);
+      throw new DemoFailedException(
+          "the tasks of " + name + " cannot be killed: " + e.getMessage(), e);
     }
   }
 
@@ -176,7 +178,7 @@ final class DemoNode {
    *
    * @return whether a daemon was ever started
    */
-  boolean awaitStop() throws DemoFailure, InterruptedException {
+  boolean awaitStop() throws DemoFailedException, InterruptedException {
     Process process;
     synchronized (this) {
       process = daemon;

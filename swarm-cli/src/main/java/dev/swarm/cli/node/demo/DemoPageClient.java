@@ -16,10 +16,10 @@ record DemoPageClient(int port) {
   private static final int LENGTH_MAX = 4_096;
 
   /** Returns a client for the wanted port, which must be free, or else for any free port. */
-  static DemoPageClient at(Optional<Integer> wanted) throws DemoFailure {
+  static DemoPageClient at(Optional<Integer> wanted) throws DemoFailedException {
     if (wanted.isPresent()) {
       if (!isFree(wanted.get())) {
-        throw new DemoFailure(
+        throw new DemoFailedException(
             "port " + wanted.get() + " on 127.0.0.1 is in use: choose another with --port");
       }
       return new DemoPageClient(wanted.get());
@@ -35,11 +35,11 @@ record DemoPageClient(int port) {
     }
   }
 
-  static int freePort() throws DemoFailure {
+  static int freePort() throws DemoFailedException {
     try (ServerSocket probe = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       return probe.getLocalPort();
     } catch (IOException e) {
-      throw new DemoFailure("there is no free port on 127.0.0.1: " + e.getMessage(), e);
+      throw new DemoFailedException("there is no free port on 127.0.0.1: " + e.getMessage(), e);
     }
   }
 

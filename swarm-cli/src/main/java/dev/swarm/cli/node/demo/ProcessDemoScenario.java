@@ -53,7 +53,7 @@ final class ProcessDemoScenario {
   }
 
   /** Forms the swarm, deploys the service, and shows that it survives two crashes. */
-  void run() throws DemoFailure, InterruptedException {
+  void run() throws DemoFailedException, InterruptedException {
     demoCluster.form();
     drainManager();
     deploy();
@@ -61,12 +61,12 @@ final class ProcessDemoScenario {
     loseManager();
   }
 
-  private void drainManager() throws DemoFailure, InterruptedException {
+  private void drainManager() throws DemoFailedException, InterruptedException {
     demoPrinter.explain("Drain manager0, so that it only manages the swarm and runs no tasks.");
     clientCommandRunner.run(manager, "node", "update", "--availability", "drain", manager.name());
   }
 
-  private void deploy() throws DemoFailure, InterruptedException {
+  private void deploy() throws DemoFailedException, InterruptedException {
     demoPrinter.explain(
         "Create a service: one replica of a small web server, run as a plain process on its node.");
     clientCommandRunner.run(
@@ -88,10 +88,10 @@ final class ProcessDemoScenario {
     demoPrinter.line(visit());
   }
 
-  private void loseWorker() throws DemoFailure, InterruptedException {
+  private void loseWorker() throws DemoFailedException, InterruptedException {
     RunningTask task = demoCluster.queryWithRetries(() -> clusterPoller.running(SERVICE)).get(SLOT);
     if (task == null) {
-      throw new DemoFailure(SERVICE + "." + SLOT + " is no longer running");
+      throw new DemoFailedException(SERVICE + "." + SLOT + " is no longer running");
     }
     DemoNode victim = worker(task.node());
     demoPrinter.explain(
@@ -101,7 +101,7 @@ final class ProcessDemoScenario {
             + ")",
         "and of its web server (" + list(victim.tasks()) + "). Seconds since then:");
     double seconds =
-        new FailoverStep(clusterPoller, demoPageClient, sleeper, demoPrinter)
+        new FailoverDemoStep(clusterPoller, demoPageClient, sleeper, demoPrinter)
             .watch(victim, SERVICE, SLOT, task);
     demoPrinter.line(
         String.format(
@@ -129,7 +129,7 @@ final class ProcessDemoScenario {
     visitBoth();
   }
 
-  private void loseManager() throws DemoFailure, InterruptedException {
+  private void loseManager() throws DemoFailedException, InterruptedException {
     SortedSet<Long> before = servers();
     demoPrinter.explain(
         "Now the manager's daemon crashes: kill -9 of process "
@@ -152,7 +152,7 @@ final class ProcessDemoScenario {
     clientCommandRunner.run(manager, "service", "ps", SERVICE);
     SortedSet<Long> after = servers();
     if (!after.equals(before)) {
-      throw new DemoFailure(
+      throw new DemoFailedException(
           "the web servers did not survive the manager's crash: "
               + list(before)
               + " before, "
@@ -164,7 +164,7 @@ final class ProcessDemoScenario {
   }
 
   /** Removes the service and waits until its processes have exited. */
-  void removeService() throws DemoFailure, InterruptedException {
+  void removeService() throws DemoFailedException, InterruptedException {
     demoPrinter.explain("Finally, remove the service.");
     clientCommandRunner.run(manager, "service", "rm", SERVICE);
     clusterPoller.await(
@@ -173,13 +173,13 @@ final class ProcessDemoScenario {
         () -> servers().isEmpty() && !demoPageClient.answers());
   }
 
-  private String visit() throws DemoFailure, InterruptedException {
+  private String visit() throws DemoFailedException, InterruptedException {
     // A running task may not be listening yet.
     awaitHere("the demo web page did not respond", demoPageClient::answers);
     return demoCluster.queryWithRetries(demoPageClient::fetch);
   }
 
-  private void visitBoth() throws DemoFailure, InterruptedException {
+  private void visitBoth() throws DemoFailedException, InterruptedException {
     TreeSet<String> answers = new TreeSet<>();
     for (int visits = 0; visits < VISITS_MAX && answers.size() < workers.size(); visits++) {
       answers.add(visit());
@@ -192,21 +192,22 @@ final class ProcessDemoScenario {
 
   /** Polls a local condition until it holds. Fails on a timeout or an I/O error. */
   private void awaitHere(String what, ClusterPoller.Condition condition)
-      throws DemoFailure, InterruptedException {
+      throws DemoFailedException, InterruptedException {
     long start = sleeper.nanoTime();
     try {
       while (!condition.holds()) {
         if (sleeper.nanoTime() - start > DemoCluster.SETTLE_WITHIN.toNanos()) {
-          throw new DemoFailure(what + " within " + DemoCluster.SETTLE_WITHIN.toSeconds() + " s");
+          throw new DemoFailedException(
+              what + " within " + DemoCluster.SETTLE_WITHIN.toSeconds() + " s");
         }
         sleeper.sleep(Duration.ofMillis(25));
       }
     } catch (IOException e) {
-      throw new DemoFailure(what + ": " + e.getMessage(), e);
+      throw new DemoFailedException(what + ": " + e.getMessage(), e);
     }
   }
 
-  private SortedSet<Long> servers() throws DemoFailure {
+  private SortedSet<Long> servers() throws DemoFailedException {
     SortedSet<Long> all = new TreeSet<>();
     for (DemoNode worker : workers) {
       all.addAll(worker.tasks());
@@ -214,13 +215,13 @@ final class ProcessDemoScenario {
     return all;
   }
 
-  private DemoNode worker(String name) throws DemoFailure {
+  private DemoNode worker(String name) throws DemoFailedException {
     for (DemoNode worker : workers) {
       if (worker.name().equals(name)) {
         return worker;
       }
     }
-    throw new DemoFailure(
+    throw new DemoFailedException(
         "the service runs on " + name + ", which is not one of the demo's workers");
   }
 

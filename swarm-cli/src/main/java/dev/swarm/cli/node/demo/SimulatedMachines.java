@@ -69,7 +69,7 @@ final class SimulatedMachines {
   }
 
   /** Keeps the machines' files in {@code directory}, which the caller must delete. */
-  SimulatedMachines(Path directory) throws IOException, DemoFailure, InterruptedException {
+  SimulatedMachines(Path directory) throws IOException, DemoFailedException, InterruptedException {
     this.directory = directory;
     Files.writeString(directory.resolve("resolv.conf"), "nameserver 127.0.0.1\n");
     image = image(directory);
@@ -79,7 +79,8 @@ final class SimulatedMachines {
   }
 
   /** Builds an image archive from the host's static busybox, so that no registry is needed. */
-  private static Path image(Path directory) throws IOException, DemoFailure, InterruptedException {
+  private static Path image(Path directory)
+      throws IOException, DemoFailedException, InterruptedException {
     Path root = directory.resolve("image");
     Path bin = Files.createDirectories(root.resolve("bin"));
     for (String name : List.of("tmp", "etc")) {
@@ -99,7 +100,7 @@ final class SimulatedMachines {
   }
 
   private Process boot(String name, List<String> words)
-      throws IOException, DemoFailure, InterruptedException {
+      throws IOException, DemoFailedException, InterruptedException {
     Path log = directory.resolve(name + ".boot.log");
     Process process =
         new ProcessBuilder(words)
@@ -110,16 +111,16 @@ final class SimulatedMachines {
     while (!Files.readString(log).contains("up")) {
       if (process.waitFor(50, TimeUnit.MILLISECONDS) || end-- == 0) {
         process.destroyForcibly();
-        throw new DemoFailure(name + " did not start: " + Files.readString(log).strip());
+        throw new DemoFailedException(name + " did not start: " + Files.readString(log).strip());
       }
     }
     return process;
   }
 
   /** Starts a machine and attaches it to the bridge. */
-  synchronized void add(String name) throws IOException, DemoFailure, InterruptedException {
+  synchronized void add(String name) throws IOException, DemoFailedException, InterruptedException {
     if (closed) {
-      throw new DemoFailure("cannot start a process: the demo is shutting down");
+      throw new DemoFailedException("cannot start a process: the demo is shutting down");
     }
     int number = machines.size() + 1;
     List<String> words =
@@ -160,7 +161,7 @@ final class SimulatedMachines {
   }
 
   /** Starts a machine's Docker Engine and imports the busybox image. */
-  void startEngine(String name) throws IOException, DemoFailure, InterruptedException {
+  void startEngine(String name) throws IOException, DemoFailedException, InterruptedException {
     Path disk = directory.resolve(name + ".engine");
     List<String> words = new ArrayList<>(List.of("dockerd", "--host", engine(name)));
     words.addAll(List.of("--data-root", disk.resolve("data").toString()));
@@ -178,7 +179,7 @@ final class SimulatedMachines {
     while (!Files.exists(socket)) {
       if (engine.waitFor(100, TimeUnit.MILLISECONDS)) {
         List<String> lines = Files.readAllLines(log);
-        throw new DemoFailure(
+        throw new DemoFailedException(
             name + "'s engine exited" + (lines.isEmpty() ? "" : ": " + lines.getLast()));
       }
     }
@@ -190,11 +191,13 @@ final class SimulatedMachines {
   }
 
   /** Sends an HTTP request from outside the swarm, and returns the response body. */
-  String visit(String address, int port) throws IOException, DemoFailure, InterruptedException {
+  String visit(String address, int port)
+      throws IOException, DemoFailedException, InterruptedException {
     return onSwitch("busybox", "wget", "-q", "-O", "-", "http://" + address + ":" + port).strip();
   }
 
-  private String onSwitch(String... command) throws IOException, DemoFailure, InterruptedException {
+  private String onSwitch(String... command)
+      throws IOException, DemoFailedException, InterruptedException {
     List<String> words =
         new ArrayList<>(List.of("nsenter", "--net=/proc/" + bridgeProcess.pid() + "/ns/net"));
     words.addAll(List.of(command));
@@ -202,7 +205,7 @@ final class SimulatedMachines {
   }
 
   private static String run(List<String> words)
-      throws IOException, DemoFailure, InterruptedException {
+      throws IOException, DemoFailedException, InterruptedException {
     Process process =
         new ProcessBuilder(words)
             .redirectErrorStream(true)
@@ -211,7 +214,7 @@ final class SimulatedMachines {
     String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     if (!process.waitFor(COMMAND_SECONDS_MAX, TimeUnit.SECONDS) || process.exitValue() != 0) {
       process.destroyForcibly();
-      throw new DemoFailure(String.join(" ", words) + " failed: " + said.strip());
+      throw new DemoFailedException(String.join(" ", words) + " failed: " + said.strip());
     }
     return said;
   }

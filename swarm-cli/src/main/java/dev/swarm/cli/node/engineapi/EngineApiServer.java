@@ -1,10 +1,10 @@
 package dev.swarm.cli.node.engineapi;
 
 import dev.swarm.cli.node.engineapi.http.ApiHandler;
-import dev.swarm.cli.node.engineapi.http.ErrorReply;
+import dev.swarm.cli.node.engineapi.http.DaemonVersionAndHostInfo;
 import dev.swarm.cli.node.engineapi.http.IdleTimeoutDisabler;
+import dev.swarm.cli.node.engineapi.http.JsonErrorHandler;
 import dev.swarm.cli.node.engineapi.http.Route;
-import dev.swarm.cli.node.engineapi.http.ServerIdentity;
 import dev.swarm.cli.node.engineapi.http.TlsFiles;
 import dev.swarm.cli.node.engineapi.proxy.AdvertisedApiVersions;
 import dev.swarm.cli.node.engineapi.proxy.LocalEngineClient;
@@ -146,7 +146,7 @@ public final class EngineApiServer implements AutoCloseable {
    */
   public static EngineApiServer start(
       ListenAddresses listenAddresses,
-      ServerIdentity identity,
+      DaemonVersionAndHostInfo identity,
       LocalSwarmOperations node,
       Supplier<Channel> leader,
       IdSource ids,
@@ -189,7 +189,7 @@ public final class EngineApiServer implements AutoCloseable {
     server.setHandler(
         new IdleTimeoutDisabler(
             new ApiHandler(identity, advertisedApiVersions::advertised, served, elsewhere)));
-    server.setErrorHandler(new ErrorReply());
+    server.setErrorHandler(new JsonErrorHandler());
     EngineApiServer running = new EngineApiServer(server, serving, routes);
     try {
       server.start();

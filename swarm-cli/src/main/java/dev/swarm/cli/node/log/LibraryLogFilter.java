@@ -53,7 +53,7 @@ public final class LibraryLogFilter extends TurboFilter {
     if (!concerned) {
       return FilterReply.NEUTRAL;
     }
-    if (RaftShutdownErrors.includes(logger.getName(), thrown(parameters, thrown))) {
+    if (RaftShutdownErrorMatcher.includes(logger.getName(), thrown(parameters, thrown))) {
       return FilterReply.DENY;
     }
     @Nullable String remote = MDC.get(RemoteLog.REMOTE);

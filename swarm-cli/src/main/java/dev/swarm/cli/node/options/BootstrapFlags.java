@@ -6,9 +6,9 @@ import static dev.swarm.cli.config.DaemonOption.BOOTSTRAP_PEERS;
 import static dev.swarm.cli.config.DaemonOption.BOOTSTRAP_SECRET_FILE;
 
 import dev.swarm.cli.config.DaemonSettings;
-import dev.swarm.cli.config.TextFiles;
+import dev.swarm.cli.config.TextFileReader;
+import dev.swarm.cli.node.bootstrap.BootstrapMessageCipher;
 import dev.swarm.cli.node.bootstrap.BootstrapOptions;
-import dev.swarm.cli.node.bootstrap.SharedSecret;
 import dev.swarm.core.net.HostPort;
 import dev.swarm.core.port.Reason;
 import java.io.IOException;
@@ -87,16 +87,16 @@ final class BootstrapFlags {
     return expected;
   }
 
-  private static SharedSecret secret(Path file) {
+  private static BootstrapMessageCipher secret(Path file) {
     String flag = "--bootstrap-secret-file " + file;
     try {
       if (Files.getPosixFilePermissions(file).contains(PosixFilePermission.OTHERS_READ)) {
         throw invalid(flag + " is world-readable: run 'chmod 600' on it");
       }
-      return new SharedSecret(TextFiles.read(file, SECRET_BYTES_MAX).strip());
+      return new BootstrapMessageCipher(TextFileReader.read(file, SECRET_BYTES_MAX).strip());
     } catch (IOException e) {
       throw new IllegalArgumentException(flag + " cannot be read: " + Reason.of(e), e);
-    } catch (SharedSecret.TooShortException e) {
+    } catch (BootstrapMessageCipher.TooShortException e) {
       throw new IllegalArgumentException(flag + " " + e.getMessage(), e);
     }
   }

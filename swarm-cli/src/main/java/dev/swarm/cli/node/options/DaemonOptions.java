@@ -3,7 +3,7 @@ package dev.swarm.cli.node.options;
 import dev.swarm.cli.node.bootstrap.BootstrapOptions;
 import dev.swarm.cli.node.engineapi.EngineApiServer.ListenAddresses;
 import dev.swarm.cli.node.metrics.NodeMetrics;
-import dev.swarm.cli.node.tasksocket.TaskSocket;
+import dev.swarm.cli.node.tasksocket.TaskApiSocketFile;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -64,7 +64,7 @@ public record DaemonOptions(
   }
 
   /** Returns the API socket that tasks get in place of the Docker socket, if enabled. */
-  public Optional<TaskSocket> taskSocket() {
-    return engine.filter(_ -> servesTasks).map(socket -> TaskSocket.of(dataDir, socket));
+  public Optional<TaskApiSocketFile> taskSocket() {
+    return engine.filter(_ -> servesTasks).map(socket -> TaskApiSocketFile.of(dataDir, socket));
   }
 }

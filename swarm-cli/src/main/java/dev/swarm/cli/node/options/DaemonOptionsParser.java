@@ -27,9 +27,9 @@ import static dev.swarm.cli.config.DaemonOption.TLS_VERIFY;
 import dev.swarm.cli.config.DaemonOption;
 import dev.swarm.cli.config.DaemonSettings;
 import dev.swarm.cli.node.engineapi.EngineApiServer.ListenAddresses;
-import dev.swarm.cli.node.metrics.MetricsAddress;
+import dev.swarm.cli.node.metrics.MetricsAddressParser;
 import dev.swarm.cli.node.options.DaemonOptions.MetricsEndpoint;
-import dev.swarm.cli.node.tasksocket.TaskSocket;
+import dev.swarm.cli.node.tasksocket.TaskApiSocketFile;
 import dev.swarm.worker.address.NodeAddresses;
 import dev.swarm.worker.api.SwarmException;
 import java.io.IOException;
@@ -85,7 +85,7 @@ public final class DaemonOptionsParser {
         listenAddresses,
         engine,
         engine.flatMap(_ -> unlessNone(ENGINE_PLUGINS)).map(Path::of),
-        !daemonSettings.isOn(NO_TASK_SOCKET) && TaskSocket.isSupported(),
+        !daemonSettings.isOn(NO_TASK_SOCKET) && TaskApiSocketFile.isSupported(),
         registryConfig(engine.isPresent()),
         !daemonSettings.isOn(NO_GOSSIP),
         daemonSettings.isOn(PUBLISH_IPV6),
@@ -98,7 +98,8 @@ public final class DaemonOptionsParser {
             .map(
                 address ->
                     new MetricsEndpoint(
-                        MetricsAddress.parse(address), daemonSettings.isOn(METRICS_SERVICE_NAMES))),
+                        MetricsAddressParser.parse(address),
+                        daemonSettings.isOn(METRICS_SERVICE_NAMES))),
         DashboardFlags.of(daemonSettings).parse(listenAddresses.sockets()),
         BootstrapFlags.parse(daemonSettings));
   }

@@ -23,7 +23,7 @@ public final class SocketRemounter implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SocketRemounter.class);
   private static final int NOT_FOUND = 404;
 
-  private final TaskSocket taskSocket;
+  private final TaskApiSocketFile taskApiSocketFile;
   private final boolean servesTasks;
   private final List<Path> clientSockets;
   private final ThreadFactory threads;
@@ -37,12 +37,15 @@ public final class SocketRemounter implements AutoCloseable {
    * @param threads must create platform threads
    */
   public SocketRemounter(
-      TaskSocket taskSocket, boolean servesTasks, List<Path> clientSockets, ThreadFactory threads) {
-    this.taskSocket = taskSocket;
+      TaskApiSocketFile taskApiSocketFile,
+      boolean servesTasks,
+      List<Path> clientSockets,
+      ThreadFactory threads) {
+    this.taskApiSocketFile = taskApiSocketFile;
     this.servesTasks = servesTasks;
     this.clientSockets = List.copyOf(clientSockets);
     this.threads = threads;
-    this.engine = new EngineApi(URI.create("unix://" + taskSocket.engine()));
+    this.engine = new EngineApi(URI.create("unix://" + taskApiSocketFile.engine()));
   }
 
   /**
@@ -53,7 +56,7 @@ public final class SocketRemounter implements AutoCloseable {
   public void reconcile() {
     try {
       if (servesTasks) {
-        taskSocket.copyPermissions();
+        taskApiSocketFile.copyPermissions();
       }
       if (!listed) {
         listContainers();
@@ -131,10 +134,12 @@ public final class SocketRemounter implements AutoCloseable {
   /** The socket that a mount must refer to, if its source is one of this daemon's sockets. */
   private Optional<Path> socketOf(JsonNode mount) {
     String source = mount.path("Source").asText();
-    if (TaskSocket.isPath(source, taskSocket.path())) {
-      return Optional.of(servesTasks ? taskSocket.path() : taskSocket.engine());
+    if (TaskApiSocketFile.isPath(source, taskApiSocketFile.path())) {
+      return Optional.of(servesTasks ? taskApiSocketFile.path() : taskApiSocketFile.engine());
     }
-    return clientSockets.stream().filter(socket -> TaskSocket.isPath(source, socket)).findFirst();
+    return clientSockets.stream()
+        .filter(socket -> TaskApiSocketFile.isPath(source, socket))
+        .findFirst();
   }
 
   @Override

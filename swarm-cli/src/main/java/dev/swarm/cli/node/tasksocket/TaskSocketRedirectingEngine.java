@@ -15,16 +15,16 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * An engine decorator that mounts the daemon's {@link TaskSocket} in new containers that ask for
- * the Docker socket. The stored task does not change.
+ * An engine decorator that mounts the daemon's {@link TaskApiSocketFile} in new containers that ask
+ * for the Docker socket. The stored task does not change.
  */
 public final class TaskSocketRedirectingEngine extends ForwardingEngine {
   /** A container label. The value {@code false} gives the container the engine's own socket. */
   static final String LABEL = "dev.swarm.task-socket";
 
-  private final TaskSocket socket;
+  private final TaskApiSocketFile socket;
 
-  public TaskSocketRedirectingEngine(Engine engine, TaskSocket socket) {
+  public TaskSocketRedirectingEngine(Engine engine, TaskApiSocketFile socket) {
     super(engine);
     this.socket = socket;
   }

@@ -26,7 +26,7 @@ class GeneratedDocsTest {
 
   @Test
   void cliReferenceMatchesTheCommands() throws IOException {
-    assertCurrent(CLI, CliReference.markdown());
+    assertCurrent(CLI, CliReferenceGenerator.markdown());
   }
 
   @Test

@@ -8,7 +8,7 @@ import dev.swarm.cli.e2e.lab.NeedsHosts;
 import dev.swarm.cli.e2e.lab.Poller;
 import dev.swarm.cli.e2e.lab.ScenarioLog;
 import dev.swarm.cli.e2e.lab.TestEnvironment;
-import dev.swarm.cli.hostile.Flood;
+import dev.swarm.cli.hostile.TrafficFloodGenerator;
 import dev.swarm.cli.http.ApiClient;
 import dev.swarm.cli.http.DaemonErrorException;
 import dev.swarm.cli.http.Endpoint;
@@ -118,7 +118,7 @@ final class FloodIT {
                 "-XX:TieredStopAtLevel=1",
                 "-cp",
                 System.getProperty("java.class.path"),
-                Flood.class.getName(),
+                TrafficFloodGenerator.class.getName(),
                 kind,
                 leader.address(),
                 Integer.toString(FLOOD_SECONDS)),

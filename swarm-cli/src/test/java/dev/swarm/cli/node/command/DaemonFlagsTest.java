@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.swarm.cli.node.tasksocket.TaskSocket;
+import dev.swarm.cli.node.tasksocket.TaskApiSocketFile;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -118,7 +118,7 @@ class DaemonFlagsTest {
     String text = said.toString(StandardCharsets.UTF_8);
     assertEquals(1, code, text);
     assertTrue(text.contains("exists and is not a socket"), text);
-    assertFalse(Files.exists(TaskSocket.of(data, engine).path().resolveSibling("")));
+    assertFalse(Files.exists(TaskApiSocketFile.of(data, engine).path().resolveSibling("")));
   }
 
   @Test

@@ -30,7 +30,7 @@ class DashboardServerTest {
   private static final String REFUSAL = "{\"message\":\"no such node\"}";
 
   private final List<String> asked = new CopyOnWriteArrayList<>();
-  private final OneTimeLinks links = new OneTimeLinks(new RandomIds(new SecureRandom()));
+  private final OneTimeLinkAuth links = new OneTimeLinkAuth(new RandomIds(new SecureRandom()));
   private HttpServer daemon;
   private DashboardServer server;
 

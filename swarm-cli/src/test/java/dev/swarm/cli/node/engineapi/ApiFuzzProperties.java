@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.swarm.cli.node.engineapi.http.ServerIdentity;
+import dev.swarm.cli.node.engineapi.http.DaemonVersionAndHostInfo;
 import dev.swarm.host.SystemClock;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -63,7 +63,7 @@ class ApiFuzzProperties {
       SERVER =
           EngineApiServer.start(
               new EngineApiServer.ListenAddresses(List.of(CLIENT.socket()), List.of()),
-              new ServerIdentity("0.1.0", 24, 47, "host", "amd64", 2, 1 << 30),
+              new DaemonVersionAndHostInfo("0.1.0", 24, 47, "host", "amd64", 2, 1 << 30),
               NODE,
               LEADER::channel,
               () -> "abcdefghijklmnopqrstuvwxy",
@@ -144,7 +144,7 @@ class ApiFuzzProperties {
 
   @Property(tries = 400)
   void fuzzedHttpNeverCausesAnInternalError(@ForAll long seed) throws IOException {
-    byte[] request = FuzzedHttp.draw(new Random(seed));
+    byte[] request = MalformedHttpGenerator.draw(new Random(seed));
     String text = reply(CLIENT, request);
     assertFalse(text.contains("HTTP/1.1 500"), text);
     Matcher head = HEAD.matcher(text);
@@ -163,7 +163,7 @@ class ApiFuzzProperties {
 
   @Property(tries = 400)
   void fuzzedHttpThroughTheProxyNeverCausesAnInternalError(@ForAll long seed) throws IOException {
-    String text = reply(FRONT.client, FuzzedHttp.draw(new Random(seed)));
+    String text = reply(FRONT.client, MalformedHttpGenerator.draw(new Random(seed)));
     assertFalse(text.contains("HTTP/1.1 500"), text);
     requireServing(FRONT.client);
     FRONT.node.requests.clear();

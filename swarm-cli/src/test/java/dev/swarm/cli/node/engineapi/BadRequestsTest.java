@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.swarm.cli.node.engineapi.http.ServerIdentity;
+import dev.swarm.cli.node.engineapi.http.DaemonVersionAndHostInfo;
 import dev.swarm.host.SystemClock;
 import java.io.IOException;
 import java.nio.channels.SocketChannel;
@@ -162,7 +162,7 @@ class BadRequestsTest {
     server =
         EngineApiServer.start(
             new EngineApiServer.ListenAddresses(List.of(client.socket()), List.of()),
-            new ServerIdentity("0.1.0", 24, 47, "host", "amd64", 2, 1 << 30),
+            new DaemonVersionAndHostInfo("0.1.0", 24, 47, "host", "amd64", 2, 1 << 30),
             node,
             leader::channel,
             () -> "abcdefghijklmnopqrstuvwxy",

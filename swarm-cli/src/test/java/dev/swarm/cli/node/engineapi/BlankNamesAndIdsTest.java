@@ -8,7 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
-import dev.swarm.cli.node.engineapi.http.ServerIdentity;
+import dev.swarm.cli.node.engineapi.http.DaemonVersionAndHostInfo;
 import dev.swarm.host.SystemClock;
 import docker.swarmkit.v1.ControlGrpc;
 import docker.swarmkit.v1.LogsGrpc;
@@ -54,7 +54,7 @@ class BlankNamesAndIdsTest {
     server =
         EngineApiServer.start(
             new EngineApiServer.ListenAddresses(List.of(client.socket()), List.of()),
-            new ServerIdentity("0.1.0", 24, 47, "host", "amd64", 2, 1 << 30),
+            new DaemonVersionAndHostInfo("0.1.0", 24, 47, "host", "amd64", 2, 1 << 30),
             new FakeNode(),
             leader::channel,
             () -> "abcdefghijklmnopqrstuvwxy",

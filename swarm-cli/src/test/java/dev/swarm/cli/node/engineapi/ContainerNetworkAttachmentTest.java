@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.swarm.cli.node.engineapi.http.HttpBodies;
+import dev.swarm.cli.node.engineapi.http.HttpBodyCodec;
 import dev.swarm.worker.api.ContainerAttachment;
 import java.io.IOException;
 import java.nio.channels.SocketChannel;
@@ -237,6 +237,6 @@ class ContainerNetworkAttachmentTest {
     assertTrue(length.find(), call.head());
     String body = call.read(Integer.parseInt(length.group(1)));
     assertEquals(body.length(), body.getBytes(StandardCharsets.UTF_8).length);
-    return HttpBodies.parse(body);
+    return HttpBodyCodec.parse(body);
   }
 }

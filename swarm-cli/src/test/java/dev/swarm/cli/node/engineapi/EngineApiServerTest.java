@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.Timestamp;
-import dev.swarm.cli.node.engineapi.http.HttpBodies;
-import dev.swarm.cli.node.engineapi.http.ServerIdentity;
+import dev.swarm.cli.node.engineapi.http.DaemonVersionAndHostInfo;
+import dev.swarm.cli.node.engineapi.http.HttpBodyCodec;
 import dev.swarm.host.SystemClock;
 import dev.swarm.node.InitRequest;
 import dev.swarm.worker.api.JoinRequest;
@@ -50,8 +50,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class EngineApiServerTest {
   private static final String WEB =
       "{\"Name\":\"web\",\"TaskTemplate\":{\"ContainerSpec\":{\"Image\":\"busybox\"}}}";
-  private static final ServerIdentity IDENTITY =
-      new ServerIdentity("0.1.0", 24, 47, "host", "amd64", 2, 1 << 30);
+  private static final DaemonVersionAndHostInfo IDENTITY =
+      new DaemonVersionAndHostInfo("0.1.0", 24, 47, "host", "amd64", 2, 1 << 30);
 
   @TempDir Path directory;
   private final FakeNode node = new FakeNode();
@@ -102,7 +102,7 @@ class EngineApiServerTest {
 
   @Test
   void serverIdentityReportsHostMemoryNameAndApiVersion() throws IOException {
-    ServerIdentity machine = ServerIdentity.ofThisMachine("0.1.0");
+    DaemonVersionAndHostInfo machine = DaemonVersionAndHostInfo.ofThisMachine("0.1.0");
     assertTrue(machine.memoryBytes() > 1 << 20);
     assertFalse(machine.hostname().isEmpty());
     assertEquals("1.52", machine.apiVersion());
@@ -298,7 +298,7 @@ class EngineApiServerTest {
   @Test
   void oversizedBodyReturns413() throws IOException {
     RawHttpClient.Reply reply =
-        client.post("/services/create", " ".repeat(HttpBodies.BYTES_MAX + 1));
+        client.post("/services/create", " ".repeat(HttpBodyCodec.BYTES_MAX + 1));
     assertEquals(413, reply.status());
     assertTrue(reply.message().startsWith("the request body is larger than 4 MiB"));
     String chunked =

@@ -1,6 +1,6 @@
 package dev.swarm.cli.node.engineapi;
 
-import dev.swarm.cli.node.engineapi.http.ApiRejection;
+import dev.swarm.cli.node.engineapi.http.ApiErrorException;
 import dev.swarm.cli.node.engineapi.routes.LocalSwarmOperations;
 import dev.swarm.core.health.HealthFacts;
 import dev.swarm.core.health.HealthReport;
@@ -48,7 +48,7 @@ final class FakeNode implements LocalSwarmOperations {
   @Override
   public HealthReport health() {
     if (!status.controlAvailable()) {
-      throw ApiRejection.unavailable(status.whyNoManager());
+      throw ApiErrorException.unavailable(status.whyNoManager());
     }
     return HealthRules.judge(
         new HealthFacts(
@@ -66,7 +66,7 @@ final class FakeNode implements LocalSwarmOperations {
   @Override
   public String init(InitRequest request) {
     if (status.state() != LocalNodeStatus.State.INACTIVE) {
-      throw ApiRejection.unavailable(
+      throw ApiErrorException.unavailable(
           "This node is already part of a swarm. Use \"swarm leave\" to leave this swarm and join"
               + " another one.");
     }
@@ -82,7 +82,7 @@ final class FakeNode implements LocalSwarmOperations {
   @Override
   public Backup backup(String key) {
     if (!status.controlAvailable()) {
-      throw ApiRejection.unavailable(status.whyNoManager());
+      throw ApiErrorException.unavailable(status.whyNoManager());
     }
     requests.add(key);
     return new Backup("SWMBKP-1-x", out -> out.write(BACKUP));
@@ -141,6 +141,6 @@ final class FakeNode implements LocalSwarmOperations {
 
   @Override
   public void unlock(String key) {
-    throw ApiRejection.conflict("swarm is not locked");
+    throw ApiErrorException.conflict("swarm is not locked");
   }
 }

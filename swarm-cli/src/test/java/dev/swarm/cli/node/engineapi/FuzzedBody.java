@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.swarm.cli.node.engineapi.json.RandomMessages;
+import dev.swarm.cli.node.engineapi.json.RandomProtobufGenerator;
 import dev.swarm.cli.node.engineapi.json.ServiceJsonMappings;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
@@ -119,7 +119,7 @@ record FuzzedBody(String target, byte[] bytes) {
       double density = random.nextInt(3) == 0 ? 0.05 : random.nextDouble();
       json =
           ServiceJsonMappings.SERVICE_SPEC.write(
-              new RandomMessages(random.nextLong(), density).serviceSpec());
+              new RandomProtobufGenerator(random.nextLong(), density).serviceSpec());
     } else {
       List<String> good = GOOD.get(random.nextInt(GOOD.size()));
       target = good.getFirst();

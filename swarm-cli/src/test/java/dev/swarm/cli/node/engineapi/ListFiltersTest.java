@@ -3,7 +3,7 @@ package dev.swarm.cli.node.engineapi;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.swarm.cli.node.engineapi.http.ServerIdentity;
+import dev.swarm.cli.node.engineapi.http.DaemonVersionAndHostInfo;
 import dev.swarm.host.SystemClock;
 import java.io.IOException;
 import java.net.URLEncoder;
@@ -38,7 +38,7 @@ class ListFiltersTest {
     server =
         EngineApiServer.start(
             new EngineApiServer.ListenAddresses(List.of(client.socket()), List.of()),
-            new ServerIdentity("0.1.0", 24, 52, "host", "amd64", 2, 1 << 30),
+            new DaemonVersionAndHostInfo("0.1.0", 24, 52, "host", "amd64", 2, 1 << 30),
             new FakeNode(),
             leader::channel,
             () -> "abcdefghijklmnopqrstuvwxy",

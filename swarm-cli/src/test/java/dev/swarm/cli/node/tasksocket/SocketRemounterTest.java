@@ -27,17 +27,18 @@ import org.junit.jupiter.api.io.TempDir;
 final class SocketRemounterTest {
   private final List<AutoCloseable> open = new ArrayList<>();
   @TempDir Path directory;
-  private TaskSocket socket;
+  private TaskApiSocketFile socket;
   private Path client;
   private Path target;
 
   @BeforeEach
   void createFiles() throws Exception {
-    assumeTrue(TaskSocket.isSupported(), "needs root");
+    assumeTrue(TaskApiSocketFile.isSupported(), "needs root");
     assumeTrue(
         new ProcessBuilder("unshare", "--mount", "true").start().waitFor() == 0,
         "needs mount namespaces");
-    socket = new TaskSocket(directory.resolve("api/task.sock"), directory.resolve("engine.sock"));
+    socket =
+        new TaskApiSocketFile(directory.resolve("api/task.sock"), directory.resolve("engine.sock"));
     socket.prepare();
     client = directory.resolve("client.sock");
     target = Files.createFile(directory.resolve("target"));

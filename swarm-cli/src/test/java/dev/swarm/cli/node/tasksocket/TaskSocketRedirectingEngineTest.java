@@ -33,12 +33,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class TaskSocketRedirectingEngineTest {
   private final List<Task> received = new ArrayList<>();
   @TempDir Path directory;
-  private TaskSocket socket;
+  private TaskApiSocketFile socket;
   private Engine engine;
 
   @BeforeEach
   void open() throws IOException {
-    socket = new TaskSocket(directory.resolve("api/docker.sock"), directory.resolve("engine.sock"));
+    socket =
+        new TaskApiSocketFile(
+            directory.resolve("api/docker.sock"), directory.resolve("engine.sock"));
     socket.prepare();
     Files.createFile(socket.path());
     Files.createFile(socket.engine());
@@ -100,7 +102,7 @@ final class TaskSocketRedirectingEngineTest {
   @Test
   void socketGetsTheOwnerAndModeOfTheEngineSocketInAPrivateDirectory() throws IOException {
     Files.setPosixFilePermissions(socket.engine(), PosixFilePermissions.fromString("rw-rw---x"));
-    if (TaskSocket.isSupported()) {
+    if (TaskApiSocketFile.isSupported()) {
       Files.setAttribute(socket.engine(), "unix:uid", 1234);
       Files.setAttribute(socket.engine(), "unix:gid", 999);
     }

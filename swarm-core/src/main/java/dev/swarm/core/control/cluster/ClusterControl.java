@@ -38,7 +38,7 @@ public final class ClusterControl {
 
   /** Validates the spec of a new cluster. */
   public static Optional<Rejection> refusalOf(ClusterSpec spec) {
-    return ClusterRules.check(true, spec);
+    return ClusterSpecValidator.check(true, spec);
   }
 
   /**
@@ -52,7 +52,7 @@ public final class ClusterControl {
         Checks.refuseIf(
                 !request.hasClusterVersion(),
                 "the update request does not specify the cluster's current version")
-            .or(() -> ClusterRules.check(request.hasSpec(), request.getSpec()));
+            .or(() -> ClusterSpecValidator.check(request.hasSpec(), request.getSpec()));
     return Refuse.unless(wrong, () -> (draft, context) -> update(request, secrets, draft, context));
   }
 
@@ -70,7 +70,7 @@ public final class ClusterControl {
       return Verdict.reject(Rejection.stale());
     }
     Optional<Rejection> refused =
-        ClusterRules.checkAgainst(old, request.getSpec())
+        ClusterSpecValidator.checkAgainst(old, request.getSpec())
             .or(() -> FeatureLevels.refusalOfLimit(old, request));
     if (refused.isPresent()) {
       return Verdict.reject(refused.get());

@@ -41,7 +41,7 @@ public final class NetworkControl {
   public static Decision<CreateNetworkResponse> create(CreateNetworkRequest request) {
     NetworkSpec spec = request.getSpec();
     return Refuse.unless(
-        NetworkRules.check(request.hasSpec(), spec),
+        NetworkSpecValidator.check(request.hasSpec(), spec),
         () -> (draft, context) -> create(spec, draft, context));
   }
 

@@ -102,7 +102,7 @@ final class HostAddressValidator {
     return Checks.each(
         ports.stream().filter(port -> port.getPublishedPort() != 0).toList(),
         port -> {
-          NodePort number = PublishedPorts.hostPort(port);
+          NodePort number = PublishedPortAllocator.hostPort(port);
           PortConfig other = first.putIfAbsent(number, port);
           boolean newAddress = bound.add(number.on(port.getHostIp()));
           return Checks.refuseIf(

@@ -45,7 +45,7 @@ public final class ServiceControl {
   public static Decision<CreateServiceResponse> create(CreateServiceRequest request) {
     ServiceSpec spec = HostAddressValidator.withStoredAddresses(List.of(), request.getSpec());
     return Refuse.unless(
-        ServiceRules.check(request.hasSpec(), spec),
+        ServiceSpecValidator.check(request.hasSpec(), spec),
         () -> (draft, context) -> create(spec, draft, context));
   }
 
@@ -90,7 +90,8 @@ public final class ServiceControl {
                         request.getRollback() == Rollback.UNRECOGNIZED,
                         "rollback must be none or previous"));
     // Validation runs here, off the control loop. Only a spec that fails needs the stored one.
-    boolean valid = rollback || ServiceRules.check(request.hasSpec(), request.getSpec()).isEmpty();
+    boolean valid =
+        rollback || ServiceSpecValidator.check(request.hasSpec(), request.getSpec()).isEmpty();
     return Refuse.unless(wrong, () -> update(request, valid));
   }
 
@@ -106,7 +107,7 @@ public final class ServiceControl {
       boolean checked =
           valid && (request.getRollback() == Rollback.PREVIOUS || spec.equals(request.getSpec()));
       Optional<Rejection> wrong =
-          checked ? Checks.OK : ServiceRules.check(request.hasSpec(), spec, stored);
+          checked ? Checks.OK : ServiceSpecValidator.check(request.hasSpec(), spec, stored);
       return wrong.isPresent()
           ? Verdict.reject(wrong.get())
           : update(request, spec, draft, context);
@@ -228,7 +229,7 @@ public final class ServiceControl {
     if (refused.isPresent() || spec.getEndpoint().getPortsCount() == 0) {
       return new PortAllocation(List.of(), refused);
     }
-    PublishedPorts taken = PublishedPorts.besides(self, draft);
+    PublishedPortAllocator taken = PublishedPortAllocator.besides(self, draft);
     List<PortConfig> wanted = HostAddresses.ports(spec);
     Optional<List<PortConfig>> ports = taken.assign(wanted, before);
     return new PortAllocation(
@@ -244,7 +245,8 @@ public final class ServiceControl {
                             Refuse.precondition(
                                 "every port from %d to %d is in use: specify the published port"
                                     .formatted(
-                                        PublishedPorts.DYNAMIC_MIN, PublishedPorts.DYNAMIC_MAX)))));
+                                        PublishedPortAllocator.DYNAMIC_MIN,
+                                        PublishedPortAllocator.DYNAMIC_MAX)))));
   }
 
   private static Optional<Rejection> withoutIngress(ServiceSpec spec, Snapshot draft) {

@@ -37,7 +37,7 @@ public final class ServiceQueries {
     }
     docker.swarmkit.v1.Service wire = ToWire.service(found.get());
     if (request.getInsertDefaults()) {
-      wire = wire.toBuilder().setSpec(ServiceDefaults.insert(wire.getSpec())).build();
+      wire = wire.toBuilder().setSpec(ServiceSpecDefaulter.insert(wire.getSpec())).build();
     }
     GetServiceResponse response = GetServiceResponse.newBuilder().setService(wire).build();
     return Verdict.accept(List.of(), same -> response);

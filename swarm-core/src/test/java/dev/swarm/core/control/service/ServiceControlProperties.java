@@ -75,17 +75,17 @@ class ServiceControlProperties {
       for (PortConfig port : service.endpoint().getPortsList()) {
         if (port.getPublishMode() == PublishMode.INGRESS) {
           assertTrue(port.getPublishedPort() > 0);
-          assertTrue(ingress.put(PublishedPorts.hostPort(port), service.name()) == null);
+          assertTrue(ingress.put(PublishedPortAllocator.hostPort(port), service.name()) == null);
         }
         if (port.getPublishedPort() != 0) {
-          assertTrue(own.add(PublishedPorts.hostPort(port)));
+          assertTrue(own.add(PublishedPortAllocator.hostPort(port)));
         }
       }
     }
     for (Service service : controlApiFixture.snapshot.services().values()) {
       for (PortConfig port : service.endpoint().getPortsList()) {
         if (port.getPublishMode() == PublishMode.HOST) {
-          assertFalse(ingress.containsKey(PublishedPorts.hostPort(port)));
+          assertFalse(ingress.containsKey(PublishedPortAllocator.hostPort(port)));
         }
       }
     }

@@ -271,8 +271,8 @@ class ServiceControlTest {
         ControlApiFixture.spec(
             "greedy",
             s -> {
-              for (int port = PublishedPorts.DYNAMIC_MIN;
-                  port <= PublishedPorts.DYNAMIC_MAX;
+              for (int port = PublishedPortAllocator.DYNAMIC_MIN;
+                  port <= PublishedPortAllocator.DYNAMIC_MAX;
                   port++) {
                 s.getEndpointBuilder().addPorts(ControlApiFixture.port(0, 80));
               }

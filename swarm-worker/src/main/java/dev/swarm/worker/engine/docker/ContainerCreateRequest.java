@@ -49,7 +49,7 @@ final class ContainerCreateRequest {
     body.set("Labels", object(labels(task)));
     strings(body, "Entrypoint", spec.getCommandList());
     strings(body, "Cmd", spec.getArgsList());
-    strings(body, "Env", ContainerEnvironment.of(task));
+    strings(body, "Env", ContainerEnvBuilder.of(task));
     text(body, "WorkingDir", spec.getDir());
     text(body, "User", spec.getUser());
     text(body, "Hostname", spec.getHostname());
@@ -76,7 +76,7 @@ final class ContainerCreateRequest {
                     .putObject("EndpointsConfig")
                     .set(place.network(), place.endpoint()));
     if (main.isEmpty() || !main.get().network().equals("host")) {
-      PortBindings.publish(task, body, host);
+      PortBindingConverter.publish(task, body, host);
     }
     body.set("HostConfig", host);
     return body;
@@ -118,7 +118,7 @@ final class ContainerCreateRequest {
     strings(host, "DnsSearch", spec.getDnsConfig().getSearchList());
     strings(host, "DnsOptions", spec.getDnsConfig().getOptionsList());
     strings(host, "ExtraHosts", extraHosts(spec.getHostsList()));
-    strings(host, "SecurityOpt", SecurityOptions.of(spec.getPrivileges()));
+    strings(host, "SecurityOpt", SecurityOptionsConverter.of(spec.getPrivileges()));
     resources(host, task.getSpec().getResources(), spec);
     ArrayNode mounts = MountConverter.of(spec.getMountsList(), files);
     if (!mounts.isEmpty()) {

@@ -54,7 +54,7 @@ public final class DockerEngine implements Engine {
   private final EngineApi api;
   private final Supplier<String> nodeId;
   private final SecretMountPreparer files;
-  private final VolumeOptionsCheck volumes;
+  private final VolumeOptionsMismatchDetector volumes;
   private final EngineDiskMonitor disk = new EngineDiskMonitor();
   private final ExecutorService executor;
   private final EngineCallRunner engineCallRunner;
@@ -123,7 +123,7 @@ public final class DockerEngine implements Engine {
     this.api = new EngineApi(engine);
     this.nodeId = nodeId;
     this.files = new SecretMountPreparer(api, secrets);
-    this.volumes = new VolumeOptionsCheck(api);
+    this.volumes = new VolumeOptionsMismatchDetector(api);
     this.executor =
         Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("docker-engine-", 0).factory());
     this.engineCallRunner = new EngineCallRunner(executor);
@@ -199,9 +199,9 @@ public final class DockerEngine implements Engine {
         () -> {
           // Reject an invalid spec before pulling any image.
           ContainerCreateRequest.of(task, List.of(), TaskNetworkMapper.of(task));
-          CompletableFuture<TaskImages> pulled = puller.pull(task);
+          CompletableFuture<ResolvedTaskImages> pulled = puller.pull(task);
           CompletableFuture.anyOf(pulled, taskHandle.cancelled).join();
-          TaskImages images = pulled.getNow(TaskImages.AS_SPECIFIED);
+          ResolvedTaskImages images = pulled.getNow(ResolvedTaskImages.AS_SPECIFIED);
           List<String> warnings = new ArrayList<>(volumes.warnings(task.getSpec().getContainer()));
           warnings.addAll(networks.warnings(task));
           SecretMountPreparer.WrittenFiles writtenFiles =

@@ -134,7 +134,7 @@ final class EngineNetworkManager {
       Network network = attachment.getNetwork();
       String name = network.getSpec().getAnnotations().getName();
       if (network.getSpec().getIpv6Enabled()
-          && PortBindings.isOnIngress(task)
+          && PortBindingConverter.isOnIngress(task)
           && TaskNetworkMapper.withOwnGateway(task).contains(network)
           && engineVersion() < GATEWAY_PRIORITY_SINCE) {
         warnings.add(
@@ -267,13 +267,13 @@ final class EngineNetworkManager {
   private ObjectNode localConfig(NetworkSpec spec) {
     String source = spec.getNetwork();
     if (source.isEmpty()) {
-      return LocalNetworkConfig.of(spec);
+      return LocalNetworkRequestBuilder.of(spec);
     }
     return api.get("/networks")
         .valueStream()
         .filter(other -> other.path("ConfigOnly").asBoolean() && name(other).equals(source))
         .findFirst()
-        .map(LocalNetworkConfig::copyOf)
+        .map(LocalNetworkRequestBuilder::copyOf)
         .orElseThrow(
             () ->
                 new EngineException(
@@ -288,7 +288,7 @@ final class EngineNetworkManager {
         body.putObject("IPAM").put("Driver", NetworkPlugin.DRIVER).putArray("Config");
     network.getIpam().getConfigsList().stream()
         .filter(config -> config.getFamily() != IPAMConfig.AddressFamily.IPV6)
-        .forEach(config -> subnets.add(LocalNetworkConfig.subnet(config)));
+        .forEach(config -> subnets.add(LocalNetworkRequestBuilder.subnet(config)));
     body.set("Options", ContainerCreateRequest.object(options(network)));
     return body;
   }

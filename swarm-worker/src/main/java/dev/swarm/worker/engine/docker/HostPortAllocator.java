@@ -25,7 +25,7 @@ final class HostPortAllocator {
    * network.
    */
   Task assign(Task task) {
-    if (!PortBindings.isOnIngress(task)) {
+    if (!PortBindingConverter.isOnIngress(task)) {
       return task;
     }
     Task.Builder assigned = task.toBuilder();

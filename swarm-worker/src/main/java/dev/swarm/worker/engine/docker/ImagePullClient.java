@@ -39,7 +39,7 @@ final class ImagePullClient {
    * @throws ApiException if the engine is unavailable
    */
   Optional<PullFailure> pull(String image, String registryAuth) {
-    PullProgress progress = new PullProgress(clock.nanoTime());
+    PullStallDetector progress = new PullStallDetector(clock.nanoTime());
     FutureTask<Optional<PullFailure>> request =
         new FutureTask<>(() -> request(image, registryAuth, progress));
     executor.execute(request);
@@ -58,7 +58,7 @@ final class ImagePullClient {
   }
 
   private Optional<PullFailure> await(
-      FutureTask<Optional<PullFailure>> request, PullProgress progress)
+      FutureTask<Optional<PullFailure>> request, PullStallDetector progress)
       throws InterruptedException, ExecutionException {
     while (true) {
       try {
@@ -72,7 +72,8 @@ final class ImagePullClient {
     }
   }
 
-  private Optional<PullFailure> request(String image, String registryAuth, PullProgress progress) {
+  private Optional<PullFailure> request(
+      String image, String registryAuth, PullStallDetector progress) {
     Map<String, String> headers =
         registryAuth.isEmpty() ? Map.of() : Map.of(Credentials.HEADER, registryAuth);
     try (Response response = api.stream("POST", path(image), headers);

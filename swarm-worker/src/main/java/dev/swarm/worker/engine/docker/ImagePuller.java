@@ -4,7 +4,7 @@ import dev.swarm.core.docker.ImageReference;
 import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.Reason;
 import dev.swarm.worker.engine.EngineException;
-import dev.swarm.worker.engine.docker.TaskImages.Image;
+import dev.swarm.worker.engine.docker.ResolvedTaskImages.Image;
 import docker.swarmkit.v1.ContainerSpec;
 import docker.swarmkit.v1.Mount;
 import docker.swarmkit.v1.Task;
@@ -43,7 +43,7 @@ final class ImagePuller {
   private record Fallback(Image image, long sinceNanos) {}
 
   private final ImagePullClient downloads;
-  private final LocalImages local;
+  private final LocalImageFinder local;
   private final Executor executor;
   private final Clock clock;
   private final boolean preferLocal;
@@ -60,7 +60,7 @@ final class ImagePuller {
       ImagePulls pulls,
       Optional<NodeCredentials> nodeCredentials) {
     this.downloads = new ImagePullClient(api, executor, clock);
-    this.local = new LocalImages(api);
+    this.local = new LocalImageFinder(api);
     this.executor = executor;
     this.clock = clock;
     this.preferLocal = preferLocal;
@@ -72,9 +72,9 @@ final class ImagePuller {
    * Pulls the container's image and the images that it mounts. Fails with {@link EngineException}
    * for an unavailable image, or {@link ApiException} for an unavailable engine.
    */
-  CompletableFuture<TaskImages> pull(Task task) {
+  CompletableFuture<ResolvedTaskImages> pull(Task task) {
     if (preferLocal) {
-      return CompletableFuture.completedFuture(TaskImages.AS_SPECIFIED);
+      return CompletableFuture.completedFuture(ResolvedTaskImages.AS_SPECIFIED);
     }
     ContainerSpec spec = task.getSpec().getContainer();
     Map<String, CompletableFuture<Image>> pending = new LinkedHashMap<>();
@@ -89,7 +89,7 @@ final class ImagePuller {
             _ -> {
               Map<String, Image> images = new LinkedHashMap<>();
               pending.forEach((name, image) -> images.put(name, image.join()));
-              return new TaskImages(images);
+              return new ResolvedTaskImages(images);
             });
   }
 

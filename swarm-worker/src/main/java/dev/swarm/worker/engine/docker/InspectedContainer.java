@@ -68,7 +68,7 @@ record InspectedContainer(JsonNode inspected) {
             .setPid(state().path("Pid").asInt())
             .setExitCode(state().path("ExitCode").asInt())
             .build(),
-        PortBindings.published(task, inspected));
+        PortBindingConverter.published(task, inspected));
   }
 
   Exit exit(Task task) {

@@ -30,7 +30,7 @@ final class LeftoverProcessKiller {
       supervisor.signal("KILL", -child.get().pid());
     }
     if (directory.group().isPresent()) {
-      TaskCgroups.kill(directory.group().get());
+      TaskCgroupManager.kill(directory.group().get());
     }
     Optional<TaskUser> user = directory.user();
     if (user.isPresent() && users instanceof TaskUsers.Range range && range.has(user.get().uid())) {

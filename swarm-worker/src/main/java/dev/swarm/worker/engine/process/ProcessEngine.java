@@ -46,7 +46,8 @@ public final class ProcessEngine implements Engine {
   private final ProcessEngineContext host;
   private final ExecutorService executor =
       Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("process-engine-", 0).factory());
-  private final ConcurrentHashMap<String, TaskProcess> processes = new ConcurrentHashMap<>();
+  private final ConcurrentHashMap<String, TaskProcessController> processes =
+      new ConcurrentHashMap<>();
   private volatile boolean closed;
 
   /**
@@ -55,7 +56,7 @@ public final class ProcessEngine implements Engine {
    * @throws IllegalArgumentException if the daemon is root and no task user is configured
    */
   public ProcessEngine(ProcessSettings settings, Clock clock) throws IOException {
-    this(settings, clock, CgroupMounts.hierarchies(ProcessEngineContext.isRoot()));
+    this(settings, clock, CgroupMountFinder.hierarchies(ProcessEngineContext.isRoot()));
   }
 
   ProcessEngine(ProcessSettings settings, Clock clock, List<Path> hierarchies) throws IOException {
@@ -106,7 +107,7 @@ public final class ProcessEngine implements Engine {
 
   @Override
   public CompletionStage<Exit> await(Task task) {
-    TaskProcess process = process(task.getId());
+    TaskProcessController process = process(task.getId());
     Optional<ProcessIdentity> shim = process.directory().shim();
     if (shim.isEmpty()) {
       return CompletableFuture.failedFuture(
@@ -126,7 +127,7 @@ public final class ProcessEngine implements Engine {
             executor);
   }
 
-  private static Exit settle(Task task, TaskProcess process) {
+  private static Exit settle(Task task, TaskProcessController process) {
     try {
       String guess = process.settle();
       return Exit.of(unit(task, process.directory()), guess);
@@ -169,7 +170,7 @@ public final class ProcessEngine implements Engine {
 
   @Override
   public void logs(Task task, LogOptions options, Flow.Subscriber<LogMessage> subscriber) {
-    TaskProcess process = process(task.getId());
+    TaskProcessController process = process(task.getId());
     ProcessLogReader reader = new ProcessLogReader(process.log(), options, subscriber);
     subscriber.onSubscribe(reader.subscription());
     executor.execute(
@@ -210,7 +211,7 @@ public final class ProcessEngine implements Engine {
   private void runMaintenanceLoop() {
     while (!closed) {
       boolean busy = false;
-      for (TaskProcess process : processes.values()) {
+      for (TaskProcessController process : processes.values()) {
         try {
           busy |= process.takeOutput();
           if (process.beginSweep()) {
@@ -232,12 +233,12 @@ public final class ProcessEngine implements Engine {
     }
   }
 
-  private TaskProcess process(String taskId) {
+  private TaskProcessController process(String taskId) {
     TaskDirectory directory = TaskDirectory.of(settings.directory(), taskId);
     return processes.computeIfAbsent(
         taskId,
         id ->
-            new TaskProcess(
+            new TaskProcessController(
                 host,
                 directory,
                 new ProcessLog(directory, settings.logBytesMax(), host.clock()::now)));
@@ -262,7 +263,7 @@ public final class ProcessEngine implements Engine {
   }
 
   private interface ProcessOperation<T> {
-    T on(TaskProcess process) throws IOException, InterruptedException;
+    T on(TaskProcessController process) throws IOException, InterruptedException;
   }
 
   /**
@@ -280,7 +281,7 @@ public final class ProcessEngine implements Engine {
   private <T> CompletionStage<T> locked(String taskId, ProcessOperation<T> processOperation) {
     return CompletableFuture.supplyAsync(
         () -> {
-          TaskProcess process = process(taskId);
+          TaskProcessController process = process(taskId);
           process.lock().lock();
           try {
             return processOperation.on(process);

@@ -21,7 +21,7 @@ record ProcessEngineContext(
     ProcessSettings settings,
     Clock clock,
     Supervisor supervisor,
-    TaskCgroups groups,
+    TaskCgroupManager groups,
     TaskUserAllocator users,
     LeftoverProcessKiller leftoverKiller) {
   private static final Logger LOG = LoggerFactory.getLogger(ProcessEngineContext.class);
@@ -78,11 +78,11 @@ record ProcessEngineContext(
     return Optional.empty();
   }
 
-  private static TaskCgroups groups(
+  private static TaskCgroupManager groups(
       ProcessSettings settings, Supervisor supervisor, List<Path> hierarchies) {
     try {
-      TaskCgroups groups =
-          TaskCgroups.find(hierarchies, name(settings.directory()), supervisor::canJoin);
+      TaskCgroupManager groups =
+          TaskCgroupManager.find(hierarchies, name(settings.directory()), supervisor::canJoin);
       if (groups.supervisors().isEmpty() && !(settings.users() instanceof TaskUsers.Range)) {
         LOG.warn(
             "cannot create cgroups on this node: a task's child process that starts its own session"

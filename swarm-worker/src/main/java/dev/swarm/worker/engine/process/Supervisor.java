@@ -125,12 +125,12 @@ final class Supervisor {
    * Returns the command line that launches a task: it resets signals, calls setsid, runs the
    * supervisor script, switches user and starts a shell.
    */
-  List<String> commandLine(TaskDirectory directory, TaskCgroups groups) {
+  List<String> commandLine(TaskDirectory directory, TaskCgroupManager groups) {
     List<String> line = new ArrayList<>(defaults);
     line.addAll(List.of(programs.setsid().toString(), programs.sh().toString(), "-c", shim));
     line.addAll(List.of("swarm-task", directory.path().toString()));
-    line.add(groups.supervisors().map(TaskCgroups::members).map(Path::toString).orElse(""));
-    line.add(directory.group().map(TaskCgroups::members).map(Path::toString).orElse(""));
+    line.add(groups.supervisors().map(TaskCgroupManager::members).map(Path::toString).orElse(""));
+    line.add(directory.group().map(TaskCgroupManager::members).map(Path::toString).orElse(""));
     line.add(child);
     line.addAll(as(directory.user()));
     line.add(programs.sh().toString());
@@ -151,7 +151,8 @@ final class Supervisor {
         .orElseGet(List::of);
   }
 
-  void start(Task task, ProcessCommand processCommand, TaskDirectory directory, TaskCgroups groups)
+  void start(
+      Task task, ProcessCommand processCommand, TaskDirectory directory, TaskCgroupManager groups)
       throws IOException {
     // If the shell exits early, the task's exit code and log give the reason.
     var _ =
@@ -184,17 +185,17 @@ final class Supervisor {
     String file = processCommand.command().getFirst();
     int code =
         exitCode(
-            startWithScript(line, LaunchScript.accessCheck(work, file)),
+            startWithScript(line, LaunchScriptBuilder.accessCheck(work, file)),
             work + " or " + file,
             PATH_CHECK_TIMEOUT);
     String who =
         directory.user().map(user -> "user " + user.uid()).orElse("the user of this daemon");
     return switch (code) {
-      case LaunchScript.NO_ENTRY ->
+      case LaunchScriptBuilder.NO_ENTRY ->
           Optional.of(
               "cannot enter the directory %s on this node as %s: permission denied on that directory or on a parent directory (chmod o+x)"
                   .formatted(work, who));
-      case LaunchScript.NO_PROGRAM ->
+      case LaunchScriptBuilder.NO_PROGRAM ->
           Optional.of("cannot run %s on this node as %s: permission denied".formatted(file, who));
       default -> Optional.empty();
     };
@@ -237,7 +238,7 @@ final class Supervisor {
     environment.add("SWARM_TASK_ID=" + task.getId());
     environment.add("SWARM_TASK_NAME=" + TaskContext.nameOf(task));
     environment.add("SWARM_NODE_ID=" + task.getNodeId());
-    return LaunchScript.of(programs.env(), processCommand.command(), work, environment);
+    return LaunchScriptBuilder.of(programs.env(), processCommand.command(), work, environment);
   }
 
   /** Sends a signal to PID {@code target}, or to a process group if it is negative. */

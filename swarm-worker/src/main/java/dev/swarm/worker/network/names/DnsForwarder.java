@@ -94,7 +94,8 @@ final class DnsForwarder {
   byte[] ask(DnsQuery dnsQuery, List<Server> servers, Transport transport) {
     long deadline = clock.nanoTime() + timeout.toNanos();
     byte[] result =
-        DnsResponses.failure(dnsQuery.header(), Optional.of(dnsQuery.asked()), Rcode.SERVFAIL);
+        DnsResponseEncoder.failure(
+            dnsQuery.header(), Optional.of(dnsQuery.asked()), Rcode.SERVFAIL);
     CompletableFuture<Void> answered = new CompletableFuture<>();
     List<Attempt> attempts = new ArrayList<>();
     try {

@@ -55,11 +55,13 @@ record DnsQuery(byte[] bytes, Record asked, int bytesMax, boolean extended) {
       return new ParseResult.Nothing();
     }
     if (header.getOpcode() != Opcode.QUERY) {
-      return new ParseResult.Refused(DnsResponses.failure(header, Optional.empty(), Rcode.NOTIMP));
+      return new ParseResult.Refused(
+          DnsResponseEncoder.failure(header, Optional.empty(), Rcode.NOTIMP));
     }
     Optional<Message> message = parsed(bytes);
     if (message.isEmpty() || message.get().getSection(Section.QUESTION).size() != 1) {
-      return new ParseResult.Refused(DnsResponses.failure(header, Optional.empty(), Rcode.FORMERR));
+      return new ParseResult.Refused(
+          DnsResponseEncoder.failure(header, Optional.empty(), Rcode.FORMERR));
     }
     Record asked = message.get().getSection(Section.QUESTION).get(0);
     OPTRecord options = message.get().getOPT();

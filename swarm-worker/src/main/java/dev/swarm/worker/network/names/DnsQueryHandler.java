@@ -102,7 +102,7 @@ final class DnsQueryHandler {
           case UDP -> dnsQuery.bytesMax();
           case TCP -> STREAM_BYTES_MAX;
         };
-    return new Outcome.Reply(DnsResponses.of(dnsQuery, answer, bytesMax));
+    return new Outcome.Reply(DnsResponseEncoder.of(dnsQuery, answer, bytesMax));
   }
 
   /** Forwards a query to the container's upstream servers and returns the response. Blocks. */
@@ -117,6 +117,6 @@ final class DnsQueryHandler {
   }
 
   private static byte[] failure(DnsQuery dnsQuery, int code) {
-    return DnsResponses.failure(dnsQuery.header(), Optional.of(dnsQuery.asked()), code);
+    return DnsResponseEncoder.failure(dnsQuery.header(), Optional.of(dnsQuery.asked()), code);
   }
 }

@@ -12,7 +12,7 @@ import java.util.List;
  * until the data plane connects, because it then reads all current endpoints.
  */
 final class EndpointConnector implements Cables, HostPorts {
-  private final DeferredValue<Networks> networks = new DeferredValue<>();
+  private final AwaitedStartupDependency<Networks> networks = new AwaitedStartupDependency<>();
 
   private record Networks(Cables cables, HostPorts ports) {}
 

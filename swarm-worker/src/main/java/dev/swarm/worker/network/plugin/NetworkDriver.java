@@ -21,14 +21,14 @@ import java.util.regex.Pattern;
  */
 final class NetworkDriver {
   private static final Pattern CLUSTER_ID = Pattern.compile("[A-Za-z0-9]{1,64}");
-  private final DeferredValue<PluginStore<EngineNetwork>> networks;
-  private final PluginStore<EngineEndpoint> endpoints;
+  private final AwaitedStartupDependency<NetworkPluginRecordStore<EngineNetwork>> networks;
+  private final NetworkPluginRecordStore<EngineEndpoint> endpoints;
   private final EndpointConnector endpointConnector;
-  private final InterfaceNaming naming = new InterfaceNaming();
+  private final ContainerInterfaceNamer naming = new ContainerInterfaceNamer();
 
   NetworkDriver(
-      DeferredValue<PluginStore<EngineNetwork>> networks,
-      PluginStore<EngineEndpoint> endpoints,
+      AwaitedStartupDependency<NetworkPluginRecordStore<EngineNetwork>> networks,
+      NetworkPluginRecordStore<EngineEndpoint> endpoints,
       EndpointConnector endpointConnector) {
     this.networks = networks;
     this.endpoints = endpoints;

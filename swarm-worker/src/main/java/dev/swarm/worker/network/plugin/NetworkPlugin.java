@@ -29,8 +29,9 @@ public final class NetworkPlugin {
 
   private static final Logger LOG = LoggerFactory.getLogger(NetworkPlugin.class);
 
-  private final DeferredValue<PluginStore<EngineNetwork>> networks = new DeferredValue<>();
-  private final PluginStore<EngineEndpoint> endpoints;
+  private final AwaitedStartupDependency<NetworkPluginRecordStore<EngineNetwork>> networks =
+      new AwaitedStartupDependency<>();
+  private final NetworkPluginRecordStore<EngineEndpoint> endpoints;
   private final EndpointConnector endpointConnector = new EndpointConnector();
   private final IpamDriver addresses = new IpamDriver();
   private final NetworkDriver driver;
@@ -44,7 +45,8 @@ public final class NetworkPlugin {
    * @throws IOException if the storage cannot be read
    */
   public NetworkPlugin(Disk endpoints) throws IOException {
-    this.endpoints = new PluginStore<>(endpoints, EngineEndpoint::write, EngineEndpoint::read);
+    this.endpoints =
+        new NetworkPluginRecordStore<>(endpoints, EngineEndpoint::write, EngineEndpoint::read);
     this.driver = new NetworkDriver(networks, this.endpoints, endpointConnector);
   }
 
@@ -55,7 +57,7 @@ public final class NetworkPlugin {
    * @throws IOException if the storage cannot be read
    */
   public void keepNetworks(Disk disk) throws IOException {
-    networks.set(new PluginStore<>(disk, EngineNetwork::write, EngineNetwork::read));
+    networks.set(new NetworkPluginRecordStore<>(disk, EngineNetwork::write, EngineNetwork::read));
   }
 
   /**

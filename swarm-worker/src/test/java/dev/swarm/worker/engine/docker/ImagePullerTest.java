@@ -242,7 +242,7 @@ class ImagePullerTest {
           CompletableFuture.supplyAsync(() -> downloads.pull(IMAGE, ""), threads);
       try (InputStream request = Channels.newInputStream(server.accept())) {
         assertEquals('P', request.read());
-        nanos.addAndGet(PullProgress.FIRST_MESSAGE_TIMEOUT.toNanos());
+        nanos.addAndGet(PullStallDetector.FIRST_MESSAGE_TIMEOUT.toNanos());
         assertTrue(pull.join().isPresent());
         assertTrue(request.readAllBytes().length > 0, "returns only when the client has closed");
       }
@@ -253,7 +253,7 @@ class ImagePullerTest {
   void slowPullCompletesWithoutFallingBackToLocalImage() throws InterruptedException {
     local = true;
     CompletableFuture<Unit> prepared =
-        prepareWithSlowRegistry(PullProgress.FIRST_MESSAGE_TIMEOUT.minusSeconds(1));
+        prepareWithSlowRegistry(PullStallDetector.FIRST_MESSAGE_TIMEOUT.minusSeconds(1));
     clockReads.drainPermits();
     clockReads.acquire(3);
     assertEquals(List.of(), created(), "after several stall checks");
@@ -263,7 +263,8 @@ class ImagePullerTest {
 
   @Test
   void aStalledPullRejectsTheTaskWithoutALocalImage() {
-    CompletableFuture<Unit> prepared = prepareWithSlowRegistry(PullProgress.FIRST_MESSAGE_TIMEOUT);
+    CompletableFuture<Unit> prepared =
+        prepareWithSlowRegistry(PullStallDetector.FIRST_MESSAGE_TIMEOUT);
     String error = String.valueOf(assertThrows(CompletionException.class, prepared::join));
     assertTrue(error.contains("pull failed: the registry did not answer within 60 s"), error);
   }
@@ -275,7 +276,7 @@ class ImagePullerTest {
         List.of(
             "using the local image r.example/app:1, which may be outdated, because the pull"
                 + " failed: the registry did not answer within 60 s"),
-        prepareWithSlowRegistry(PullProgress.FIRST_MESSAGE_TIMEOUT).join().warnings());
+        prepareWithSlowRegistry(PullStallDetector.FIRST_MESSAGE_TIMEOUT).join().warnings());
   }
 
   @Test

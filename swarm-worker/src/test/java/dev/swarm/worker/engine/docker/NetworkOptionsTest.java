@@ -211,7 +211,7 @@ class NetworkOptionsTest {
   }
 
   private List<Integer> reported(JsonNode inspected) {
-    return PortBindings.published(task.build(), inspected).stream()
+    return PortBindingConverter.published(task.build(), inspected).stream()
         .map(PortConfig::getPublishedPort)
         .toList();
   }

@@ -40,7 +40,7 @@ final class ChildProcessCleanupTest {
 
     List<Path> hierarchies() throws Exception {
       List<Path> found = new ArrayList<>();
-      for (Path hierarchy : this == USER ? List.<Path>of() : CgroupMounts.hierarchies(true)) {
+      for (Path hierarchy : this == USER ? List.<Path>of() : CgroupMountFinder.hierarchies(true)) {
         FileStore store = Files.getFileStore(hierarchy);
         if (store.type().equals(this == VERSION_2 ? "cgroup2" : "cgroup")
             && Files.isWritable(hierarchy)) {
@@ -141,7 +141,7 @@ final class ChildProcessCleanupTest {
     long escaped = Long.parseLong(processTaskDriver.follow(task).line());
     Path group = new TaskDirectory(directory.resolve("tasks/a")).group().orElseThrow();
     Path below = Files.createDirectories(group.resolve("below/further"));
-    Files.writeString(TaskCgroups.members(below), Long.toString(escaped));
+    Files.writeString(TaskCgroupManager.members(below), Long.toString(escaped));
     processTaskDriver.removeAll();
     assertGone(escaped);
     assertFalse(Files.exists(group));

@@ -165,11 +165,11 @@ final class ProcessPrivilegesTest {
     task.create(Optional.of(new TaskUser(FIRST, FIRST)), Optional.empty());
     List<String> line = new ArrayList<>(List.of("/bin/sh", "-c", "trap '' INT QUIT; exec \"$@\""));
     line.add("daemon");
-    line.addAll(new Supervisor(SystemPrograms.find()).commandLine(task, TaskCgroups.NONE));
+    line.addAll(new Supervisor(SystemPrograms.find()).commandLine(task, TaskCgroupManager.NONE));
     Process supervisor = Supervisor.bare(line).redirectInput(Redirect.PIPE).start();
     try (OutputStream input = supervisor.getOutputStream()) {
       String script =
-          LaunchScript.of(
+          LaunchScriptBuilder.of(
               Path.of("/usr/bin/env"),
               List.of("/bin/sh", "-c", "kill -INT $$; exec sleep 1000"),
               task.work().toString(),
@@ -256,7 +256,8 @@ final class ProcessPrivilegesTest {
   void supervisorHasFixedCommandLineAndEmptyEnvironment() throws Exception {
     TaskDirectory task = new TaskDirectory(directory.resolve("task"));
     String line =
-        String.join(" ", new Supervisor(SystemPrograms.find()).commandLine(task, TaskCgroups.NONE));
+        String.join(
+            " ", new Supervisor(SystemPrograms.find()).commandLine(task, TaskCgroupManager.NONE));
     assertTrue(
         line.startsWith("/usr/bin/env --default-signal /usr/bin/setsid /usr/bin/sh -c umask 077;"),
         line);

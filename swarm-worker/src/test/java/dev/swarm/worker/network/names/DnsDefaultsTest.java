@@ -17,13 +17,13 @@ import org.junit.jupiter.api.io.TempDir;
 class DnsDefaultsTest {
   @TempDir Path directory;
   private final VirtualTime time = new VirtualTime();
-  private FakeProc proc;
+  private FakeProcFilesystem proc;
   private Path resolvConf;
   private DnsDefaults defaults;
 
   @BeforeEach
   void createHost() throws IOException {
-    proc = new FakeProc(directory.resolve("proc"));
+    proc = new FakeProcFilesystem(directory.resolve("proc"));
     resolvConf = directory.resolve("resolv.conf");
     defaults = new DnsDefaults(proc.directory(), resolvConf, time);
   }
@@ -43,7 +43,7 @@ class DnsDefaultsTest {
 
   @Test
   void readsDaemonJsonInTheEnginesMountNamespace() throws IOException {
-    FakeProc.write(
+    FakeProcFilesystem.write(
         proc.process(7, "dockerd").resolve("root/etc/docker/daemon.json"),
         "\uFEFF{\"dns\":[\"192.0.2.1\"],\"dns-opts\":[\"edns0\"]}");
 
@@ -53,7 +53,7 @@ class DnsDefaultsTest {
 
   @Test
   void dnsServersAreReadFromTheFileNamedByTheConfigFileFlag() throws IOException {
-    FakeProc.write(
+    FakeProcFilesystem.write(
         proc.process(7, "dockerd", "--config-file", "own.json").resolve("cwd/own.json"),
         "{\"dns\":[\"192.0.2.1\"]}");
 
@@ -62,7 +62,7 @@ class DnsDefaultsTest {
 
   @Test
   void dnsFlagsStillApplyIfDaemonJsonIsMalformed() throws IOException {
-    FakeProc.write(
+    FakeProcFilesystem.write(
         proc.process(7, "dockerd", "--dns=192.0.2.1").resolve("root/etc/docker/daemon.json"), "{");
 
     assertEquals(List.of("192.0.2.1"), texts(defaults.engineServers()));
@@ -71,7 +71,7 @@ class DnsDefaultsTest {
   @Test
   void onlyDockerdWithTheSameUserAndNamespacesSuppliesDnsServers() throws IOException {
     proc.process(3, "x (dockerd) y", "--dns=192.0.2.3");
-    FakeProc.write(
+    FakeProcFilesystem.write(
         proc.process(4, "dockerd", "--dns=192.0.2.4").resolve("status"), "Uid:\t1000\t1000\n");
     Path nested = proc.process(5, "dockerd", "--dns=192.0.2.5").resolve("ns/net");
     Files.delete(nested);
@@ -84,10 +84,12 @@ class DnsDefaultsTest {
   @Test
   void changedSettingsApplyWhenTheEngineHasRestarted() throws IOException {
     Path first = proc.process(7, "dockerd");
-    FakeProc.write(first.resolve("root/etc/docker/daemon.json"), "{\"dns\":[\"192.0.2.1\"]}");
+    FakeProcFilesystem.write(
+        first.resolve("root/etc/docker/daemon.json"), "{\"dns\":[\"192.0.2.1\"]}");
     assertEquals(List.of("192.0.2.1"), texts(defaults.engineServers()));
 
-    FakeProc.write(first.resolve("root/etc/docker/daemon.json"), "{\"dns\":[\"192.0.2.2\"]}");
+    FakeProcFilesystem.write(
+        first.resolve("root/etc/docker/daemon.json"), "{\"dns\":[\"192.0.2.2\"]}");
     time.pass(Duration.ofMinutes(1));
     assertEquals(List.of("192.0.2.1"), texts(defaults.engineServers()));
 

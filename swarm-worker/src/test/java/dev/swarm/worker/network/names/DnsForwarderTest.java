@@ -72,7 +72,7 @@ class DnsForwarderTest {
 
   private static Optional<byte[]> failing(byte[] query) {
     return Optional.of(
-        DnsResponses.failure(
+        DnsResponseEncoder.failure(
             DnsMessages.read(query).header(),
             Optional.of(DnsMessages.read(query).asked()),
             Rcode.SERVFAIL));
@@ -174,7 +174,7 @@ class DnsForwarderTest {
             new FakeDnsServer(
                 query ->
                     Optional.of(
-                        DnsResponses.failure(
+                        DnsResponseEncoder.failure(
                             DnsMessages.read(query).header(), Optional.empty(), Rcode.FORMERR)));
         FakeDnsServer next =
             new FakeDnsServer(query -> Optional.of(DnsMessages.answer(query, "192.0.2.2")))) {

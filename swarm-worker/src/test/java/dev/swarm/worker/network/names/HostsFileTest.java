@@ -20,7 +20,7 @@ class HostsFileTest {
   @ValueSource(strings = {"10.0.0.5", "::ffff:10.0.0.5"})
   void removesOnlyTheAddressAndKeepsTheInode(String written) throws IOException {
     Path file = Path.of(HostsFile.path(root.toString(), "a".repeat(64)));
-    FakeProc.write(file, "10.0.0.50\tdb\n" + written + "\tweb\n10.0.1.5\tweb\n");
+    FakeProcFilesystem.write(file, "10.0.0.50\tdb\n" + written + "\tweb\n10.0.1.5\tweb\n");
     Path sameInode = Files.createLink(root.resolve("mounted"), file);
 
     HostsFile.omit(file.toString(), INGRESS);

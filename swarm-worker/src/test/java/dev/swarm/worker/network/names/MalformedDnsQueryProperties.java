@@ -147,7 +147,8 @@ class MalformedDnsQueryProperties {
       return;
     }
     DnsQuery dnsQuery = DnsMessages.read(DnsMessages.query("tasks.web", Type.A));
-    byte[] reply = DnsResponses.of(dnsQuery, new Answer.Addresses(addresses), dnsQuery.bytesMax());
+    byte[] reply =
+        DnsResponseEncoder.of(dnsQuery, new Answer.Addresses(addresses), dnsQuery.bytesMax());
 
     assertTrue(reply.length <= PLAIN_BYTES);
     boolean whole = DnsMessages.parse(reply).getSection(1).size() == addresses.size();

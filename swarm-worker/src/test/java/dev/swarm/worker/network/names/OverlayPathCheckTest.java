@@ -65,7 +65,8 @@ class OverlayPathCheckTest {
   private static Optional<byte[]> refusal(byte[] question) {
     DnsQuery dnsQuery = DnsMessages.read(question);
     return Optional.of(
-        DnsResponses.failure(dnsQuery.header(), Optional.of(dnsQuery.asked()), Rcode.REFUSED));
+        DnsResponseEncoder.failure(
+            dnsQuery.header(), Optional.of(dnsQuery.asked()), Rcode.REFUSED));
   }
 
   private static OverlayPathCheck check(FakeDnsServer resolver) {

@@ -21,13 +21,13 @@ class UpstreamSelectorTest {
   private static final Ipv4 RESOLVER = Ipv4.of("10.0.1.2");
 
   @TempDir Path directory;
-  private FakeProc proc;
+  private FakeProcFilesystem proc;
   private Optional<Path> namespace = Optional.of(Path.of("/proc/self/ns/net"));
   private boolean internal;
 
   @BeforeEach
   void createHost() throws IOException {
-    proc = new FakeProc(directory.resolve("proc"));
+    proc = new FakeProcFilesystem(directory.resolve("proc"));
     Files.writeString(
         directory.resolve("resolv.conf"), "nameserver 127.0.0.53\nnameserver 192.0.2.9\n");
   }

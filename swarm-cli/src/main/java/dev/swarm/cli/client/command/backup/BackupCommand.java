@@ -7,7 +7,7 @@ import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.flag.UsageError;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
-import dev.swarm.cli.http.Download;
+import dev.swarm.cli.http.FileDownloadResponse;
 import dev.swarm.cli.http.Json;
 import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.terminal.Flag;
@@ -87,34 +87,34 @@ public final class BackupCommand {
             : Optional.empty();
     Optional<Path> file = operands.stream().findFirst().map(Path::of);
     if (file.isPresent()) {
-      BackupFiles.requireOverwritable(file.get(), keyFile);
+      BackupFileStore.requireOverwritable(file.get(), keyFile);
     }
     Path directory =
         file.map(to -> to.resolveSibling(".")).orElseGet(() -> Path.of(parsedFlags.text("to")));
     ObjectNode request = Json.object();
     if (keyFile.isPresent() && Files.exists(keyFile.get())) {
-      request.put("Key", BackupKeys.read(keyFile.get()));
+      request.put("Key", BackupKeyStore.read(keyFile.get()));
     }
-    try (Download download =
+    try (FileDownloadResponse fileDownloadResponse =
             commandContext.api().download(RequestTarget.of("swarm", "backup"), request);
-        BackupFiles.TemporaryBackup temporaryBackup =
-            BackupFiles.receive(
-                file.isPresent() ? directory : BackupFiles.createDirectory(directory),
-                download.body())) {
-      String key = download.header(BackupKeys.HEADER);
+        BackupFileStore.TemporaryBackup temporaryBackup =
+            BackupFileStore.receive(
+                file.isPresent() ? directory : BackupFileStore.createDirectory(directory),
+                fileDownloadResponse.body())) {
+      String key = fileDownloadResponse.header(BackupKeyStore.HEADER);
       if (!key.isEmpty() && keyFile.isPresent()) {
-        BackupKeys.store(keyFile.get(), key);
+        BackupKeyStore.store(keyFile.get(), key);
       }
       BackupHead head = temporaryBackup.head();
-      Path made = file.orElseGet(() -> BackupFiles.pathFor(directory, head));
+      Path made = file.orElseGet(() -> BackupFileStore.pathFor(directory, head));
       temporaryBackup.publish(made);
       if (keep.isPresent()) {
-        BackupFiles.removeOld(made, head, keep.get());
+        BackupFileStore.removeOld(made, head, keep.get());
       }
       commandContext.line(
           made + " contains the swarm state as of version " + head.fact(BackupHead.VERSION) + ".");
       if (!key.isEmpty()) {
-        commandContext.print("\n" + BackupKeys.advice(key, keyFile));
+        commandContext.print("\n" + BackupKeyStore.advice(key, keyFile));
       }
     }
     return 0;
@@ -129,8 +129,8 @@ public final class BackupCommand {
   }
 
   private static int inspect(CommandContext commandContext, Path file) throws IOException {
-    try (InputStream in = BackupKeys.open(file)) {
-      BackupHead head = BackupFiles.read(in);
+    try (InputStream in = BackupKeyStore.open(file)) {
+      BackupHead head = BackupFileStore.read(in);
       commandContext.print(Printable.lines(head.text()));
       commandContext.line("Size: " + Files.size(file) + " bytes, checksum verified");
       return 0;

@@ -73,11 +73,11 @@ public final class RestoreCommand {
           "'swarm restore' requires a backup file, or --finish to complete a restore");
     }
     Path file = Path.of(operands.getFirst());
-    try (InputStream backup = BackupKeys.open(file)) {
+    try (InputStream backup = BackupKeyStore.open(file)) {
       String key =
           parsedFlags.has("key-file")
-              ? BackupKeys.read(Path.of(parsedFlags.text("key-file")))
-              : BackupKeys.ask(commandContext);
+              ? BackupKeyStore.read(Path.of(parsedFlags.text("key-file")))
+              : BackupKeyStore.ask(commandContext);
       RequestTarget requestTarget =
           RequestTarget.of("swarm", "restore")
               .with("listenAddr", SwarmSpecFlags.listenAddress(parsedFlags))
@@ -88,7 +88,7 @@ public final class RestoreCommand {
       String id =
           commandContext
               .api()
-              .upload(requestTarget, requestBody, Map.of(BackupKeys.HEADER, key))
+              .upload(requestTarget, requestBody, Map.of(BackupKeyStore.HEADER, key))
               .asText();
       explain(commandContext, id);
     }

@@ -76,7 +76,7 @@ public final class InitCommand {
       throws IOException {
     String nodeId = init(commandContext, request(parsedFlags));
     commandContext.print("Swarm initialized: current node (" + nodeId + ") is now a manager.\n\n");
-    JoinInstructions.print(commandContext, nodeId, "worker");
+    JoinInstructionsPrinter.print(commandContext, nodeId, "worker");
     commandContext.line(
         "To add a manager to this swarm, run 'swarm join-token manager' and follow the"
             + " instructions.");
@@ -106,7 +106,7 @@ public final class InitCommand {
         throw new DaemonErrorException(
             e.status(), message + " - specify one with --advertise-addr");
       }
-      throw PendingJoinErrors.explained(commandContext, e);
+      throw PendingJoinErrorRewriter.explained(commandContext, e);
     }
   }
 

@@ -70,7 +70,7 @@ public final class JoinCommand {
     try {
       commandContext.api().post(RequestTarget.of("swarm", "join"), request);
     } catch (DaemonErrorException e) {
-      throw PendingJoinErrors.explained(commandContext, e);
+      throw PendingJoinErrorRewriter.explained(commandContext, e);
     }
     boolean manager = commandContext.info().path("Swarm").path("ControlAvailable").asBoolean();
     commandContext.line("This node joined a swarm as a " + (manager ? "manager." : "worker."));

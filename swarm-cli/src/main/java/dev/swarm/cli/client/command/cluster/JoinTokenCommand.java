@@ -51,7 +51,7 @@ public final class JoinTokenCommand {
       UserDataOptions data = UserDataOptions.of(parsedFlags, role);
       commandContext.print(
           data.render(
-              JoinInstructions.managers(commandContext),
+              JoinInstructionsPrinter.managers(commandContext),
               JoinTokenCreateCommand.make(commandContext, role)));
       return 0;
     }
@@ -72,7 +72,7 @@ public final class JoinTokenCommand {
       return 0;
     }
     commandContext.swarm();
-    JoinInstructions.print(
+    JoinInstructionsPrinter.print(
         commandContext, commandContext.info().path("Swarm").path("NodeID").asText(), role);
     return 0;
   }

@@ -61,7 +61,7 @@ public final class JoinTokenCreateCommand {
       UserDataOptions data = UserDataOptions.of(parsedFlags, role);
       commandContext.print(
           data.render(
-              JoinInstructions.managers(commandContext),
+              JoinInstructionsPrinter.managers(commandContext),
               make(commandContext, request(parsedFlags, role))));
       return 0;
     }
@@ -69,7 +69,7 @@ public final class JoinTokenCreateCommand {
     if (parsedFlags.on("quiet")) {
       commandContext.line(token);
     } else {
-      JoinInstructions.printWithToken(commandContext, role, token);
+      JoinInstructionsPrinter.printWithToken(commandContext, role, token);
     }
     return 0;
   }

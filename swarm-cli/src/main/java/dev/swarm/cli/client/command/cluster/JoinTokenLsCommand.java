@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
-import dev.swarm.cli.client.command.framework.ListFlags;
+import dev.swarm.cli.client.command.framework.ListCommandFlags;
 import dev.swarm.cli.client.render.JoinTokenTable;
 import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.terminal.Flag;
@@ -17,7 +17,7 @@ public final class JoinTokenLsCommand {
 
   public static Command command() {
     List<Flag> flags =
-        ListFlags.all().stream().filter(flag -> !flag.name().equals("filter")).toList();
+        ListCommandFlags.all().stream().filter(flag -> !flag.name().equals("filter")).toList();
     return Command.of(
         "join-token ls",
         "",
@@ -35,7 +35,7 @@ public final class JoinTokenLsCommand {
     commandContext.print(
         JoinTokenTable.render(
             tokens,
-            ListFlags.format(parsedFlags),
+            ListCommandFlags.format(parsedFlags),
             commandContext.clientEnvironment().clock().instant()));
     return 0;
   }

@@ -9,7 +9,7 @@ import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.flag.TextSplitter;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.spec.JsonFieldEditor;
-import dev.swarm.cli.config.TextFiles;
+import dev.swarm.cli.config.TextFileReader;
 import dev.swarm.cli.http.Json;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.core.net.HostPort;
@@ -145,7 +145,7 @@ public final class SwarmSpecFlags {
 
   public static String pem(String file) {
     try {
-      String text = TextFiles.read(Path.of(file), PEM_BYTES_MAX);
+      String text = TextFileReader.read(Path.of(file), PEM_BYTES_MAX);
       if (!text.contains("-----BEGIN ")) {
         throw new IllegalArgumentException("the file contains no PEM data");
       }

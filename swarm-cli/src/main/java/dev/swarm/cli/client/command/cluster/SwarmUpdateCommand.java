@@ -8,11 +8,11 @@ import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.flag.UsageError;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
-import dev.swarm.cli.client.command.framework.OptimisticUpdate;
+import dev.swarm.cli.client.command.framework.OptimisticSpecUpdater;
 import dev.swarm.cli.http.Json;
 import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.terminal.Flag;
-import dev.swarm.cli.terminal.HelpPage;
+import dev.swarm.cli.terminal.HelpPageFormatter;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.Function;
@@ -100,15 +100,15 @@ public final class SwarmUpdateCommand {
   static void change(
       CommandContext commandContext,
       JsonNode swarm,
-      OptimisticUpdate.Edit edit,
+      OptimisticSpecUpdater.Edit edit,
       Function<JsonNode, RequestTarget> target)
       throws IOException {
-    new OptimisticUpdate(
+    new OptimisticSpecUpdater(
             "the swarm",
             commandContext::swarm,
             edit,
             now -> commandContext.api().post(target.apply(now), now.path("Spec")))
-        .run(commandContext, swarm, OptimisticUpdate.ConflictPolicy.MERGE);
+        .run(commandContext, swarm, OptimisticSpecUpdater.ConflictPolicy.MERGE);
   }
 
   private static int run(
@@ -116,7 +116,8 @@ public final class SwarmUpdateCommand {
       throws IOException {
     if (!parsedFlags.names().iterator().hasNext()) {
       Command command = command();
-      commandContext.print(HelpPage.of(command.usage(), command.summary(), command.flags()));
+      commandContext.print(
+          HelpPageFormatter.of(command.usage(), command.summary(), command.flags()));
       return 0;
     }
     if (parsedFlags.hasAny("advertise-addr", "listen-addr")) {

@@ -3,7 +3,7 @@ package dev.swarm.cli.client.command.cluster;
 import dev.swarm.cli.client.command.flag.InvalidValueException;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.flag.UsageError;
-import dev.swarm.cli.client.render.JoinUserData;
+import dev.swarm.cli.client.render.JoinUserDataGenerator;
 import dev.swarm.cli.terminal.Flag;
 import java.util.List;
 import java.util.Optional;
@@ -74,7 +74,7 @@ record UserDataOptions(String format, Optional<String> packageUrl) {
    */
   String render(List<String> managers, String token) {
     return format.equals(CLOUD_INIT)
-        ? JoinUserData.cloudInit(managers, token, packageUrl)
-        : JoinUserData.ignition(managers, token);
+        ? JoinUserDataGenerator.cloudInit(managers, token, packageUrl)
+        : JoinUserDataGenerator.ignition(managers, token);
   }
 }

@@ -1,10 +1,10 @@
 package dev.swarm.cli.client.command.compose;
 
-import static dev.swarm.cli.client.command.compose.BasicSchemas.BOOLEAN;
-import static dev.swarm.cli.client.command.compose.BasicSchemas.LABELS;
-import static dev.swarm.cli.client.command.compose.BasicSchemas.OPTIONS;
-import static dev.swarm.cli.client.command.compose.BasicSchemas.TEXT;
-import static dev.swarm.cli.client.command.compose.BasicSchemas.list;
+import static dev.swarm.cli.client.command.compose.ComposeValueSchemas.BOOLEAN;
+import static dev.swarm.cli.client.command.compose.ComposeValueSchemas.LABELS;
+import static dev.swarm.cli.client.command.compose.ComposeValueSchemas.OPTIONS;
+import static dev.swarm.cli.client.command.compose.ComposeValueSchemas.TEXT;
+import static dev.swarm.cli.client.command.compose.ComposeValueSchemas.list;
 
 import dev.swarm.cli.client.command.compose.YamlValue.Mapping;
 import dev.swarm.cli.client.command.compose.YamlValue.Scalar;
@@ -141,7 +141,7 @@ final class ComposeFileSchema {
   }
 
   private static ComposeSchema named(ComposeSchema entry) {
-    ComposeSchema map = BasicSchemas.map(entry);
+    ComposeSchema map = ComposeValueSchemas.map(entry);
     return (yamlValue, composeWarnings) -> {
       if (yamlValue instanceof Mapping mapping) {
         mapping

@@ -17,9 +17,9 @@ final class ComposePortSchema {
       new MappingSchema()
           .field("target", ComposePortSchema::number)
           .field("published", ComposePortSchema::number)
-          .field("protocol", BasicSchemas.oneOf("tcp", "udp", "sctp"))
-          .field("mode", BasicSchemas.oneOf("ingress", "host"))
-          .field("host_ip", BasicSchemas.TEXT)
+          .field("protocol", ComposeValueSchemas.oneOf("tcp", "udp", "sctp"))
+          .field("mode", ComposeValueSchemas.oneOf("ingress", "host"))
+          .field("host_ip", ComposeValueSchemas.TEXT)
           .ignored("name", "app_protocol");
 
   private ComposePortSchema() {}
@@ -33,7 +33,7 @@ final class ComposePortSchema {
       if (item instanceof Mapping) {
         ports.add(longSyntax(item, composeWarnings));
       } else {
-        ports.addAll(shortSyntax((Scalar) BasicSchemas.TEXT.read(item, composeWarnings)));
+        ports.addAll(shortSyntax((Scalar) ComposeValueSchemas.TEXT.read(item, composeWarnings)));
       }
     }
     return new Sequence(list.place(), ports);
@@ -62,7 +62,7 @@ final class ComposePortSchema {
     boolean digits = yamlValue instanceof Scalar scalar && scalar.text().matches("\\d{1,5}");
     return digits
         ? Scalar.integer(yamlValue.place(), Long.parseLong(((Scalar) yamlValue).text()))
-        : BasicSchemas.INTEGER.read(yamlValue, composeWarnings);
+        : ComposeValueSchemas.INTEGER.read(yamlValue, composeWarnings);
   }
 
   private static void range(Scalar port, int least) {

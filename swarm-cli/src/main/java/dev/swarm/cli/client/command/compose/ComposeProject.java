@@ -1,7 +1,7 @@
 package dev.swarm.cli.client.command.compose;
 
 import dev.swarm.cli.client.command.compose.YamlValue.Mapping;
-import dev.swarm.cli.config.TextFiles;
+import dev.swarm.cli.config.TextFileReader;
 import dev.swarm.core.text.TextDecoder;
 import java.io.IOException;
 import java.io.InputStream;
@@ -41,14 +41,14 @@ public final class ComposeProject {
     Path folder = folder(files.getFirst());
     ComposeWarnings composeWarnings = new ComposeWarnings();
     VariableInterpolator variableInterpolator = new VariableInterpolator(variables);
-    EnvironmentFiles environment = new EnvironmentFiles(folder, variables);
+    ComposeEnvFileResolver environment = new ComposeEnvFileResolver(folder, variables);
     Optional<Mapping> merged = Optional.empty();
     for (String file : files) {
       String name = file.equals(STDIN) ? "stdin" : file;
       String text =
           file.equals(STDIN)
               ? TextDecoder.read(in, name, FILE_BYTES_MAX)
-              : TextFiles.read(Path.of(file), FILE_BYTES_MAX);
+              : TextFileReader.read(Path.of(file), FILE_BYTES_MAX);
       Mapping raw = YamlReader.read(name, text, composeWarnings);
       Mapping read =
           ComposeFileSchema.FILE.read(
@@ -79,7 +79,8 @@ public final class ComposeProject {
     return located;
   }
 
-  private static Mapping resolve(Mapping file, EnvironmentFiles environment) throws IOException {
+  private static Mapping resolve(Mapping file, ComposeEnvFileResolver environment)
+      throws IOException {
     Mapping services = file.child("services");
     Map<String, YamlValue> resolved = new LinkedHashMap<>();
     for (var service : services.entries().entrySet()) {

@@ -1,21 +1,21 @@
 package dev.swarm.cli.client.command.compose;
 
-import static dev.swarm.cli.client.command.compose.BasicSchemas.BOOLEAN;
-import static dev.swarm.cli.client.command.compose.BasicSchemas.BYTES;
-import static dev.swarm.cli.client.command.compose.BasicSchemas.COMMAND;
-import static dev.swarm.cli.client.command.compose.BasicSchemas.CPUS;
-import static dev.swarm.cli.client.command.compose.BasicSchemas.DURATION;
-import static dev.swarm.cli.client.command.compose.BasicSchemas.INTEGER;
-import static dev.swarm.cli.client.command.compose.BasicSchemas.LABELS;
-import static dev.swarm.cli.client.command.compose.BasicSchemas.OPTIONS;
-import static dev.swarm.cli.client.command.compose.BasicSchemas.RATIO;
-import static dev.swarm.cli.client.command.compose.BasicSchemas.TEXT;
-import static dev.swarm.cli.client.command.compose.BasicSchemas.TEXTS;
-import static dev.swarm.cli.client.command.compose.BasicSchemas.TEXT_OR_TEXTS;
-import static dev.swarm.cli.client.command.compose.BasicSchemas.VARIABLES;
-import static dev.swarm.cli.client.command.compose.BasicSchemas.list;
-import static dev.swarm.cli.client.command.compose.BasicSchemas.map;
-import static dev.swarm.cli.client.command.compose.BasicSchemas.oneOf;
+import static dev.swarm.cli.client.command.compose.ComposeValueSchemas.BOOLEAN;
+import static dev.swarm.cli.client.command.compose.ComposeValueSchemas.BYTES;
+import static dev.swarm.cli.client.command.compose.ComposeValueSchemas.COMMAND;
+import static dev.swarm.cli.client.command.compose.ComposeValueSchemas.CPUS;
+import static dev.swarm.cli.client.command.compose.ComposeValueSchemas.DURATION;
+import static dev.swarm.cli.client.command.compose.ComposeValueSchemas.INTEGER;
+import static dev.swarm.cli.client.command.compose.ComposeValueSchemas.LABELS;
+import static dev.swarm.cli.client.command.compose.ComposeValueSchemas.OPTIONS;
+import static dev.swarm.cli.client.command.compose.ComposeValueSchemas.RATIO;
+import static dev.swarm.cli.client.command.compose.ComposeValueSchemas.TEXT;
+import static dev.swarm.cli.client.command.compose.ComposeValueSchemas.TEXTS;
+import static dev.swarm.cli.client.command.compose.ComposeValueSchemas.TEXT_OR_TEXTS;
+import static dev.swarm.cli.client.command.compose.ComposeValueSchemas.VARIABLES;
+import static dev.swarm.cli.client.command.compose.ComposeValueSchemas.list;
+import static dev.swarm.cli.client.command.compose.ComposeValueSchemas.map;
+import static dev.swarm.cli.client.command.compose.ComposeValueSchemas.oneOf;
 
 import dev.swarm.cli.client.command.compose.YamlValue.Mapping;
 import dev.swarm.cli.client.command.compose.YamlValue.Scalar;
@@ -125,7 +125,7 @@ final class ComposeServiceSchema {
           .field("command", COMMAND)
           .field("entrypoint", COMMAND)
           .field("environment", VARIABLES)
-          .field("env_file", EnvironmentFiles.SCHEMA)
+          .field("env_file", ComposeEnvFileResolver.SCHEMA)
           .field("labels", LABELS)
           .field("hostname", TEXT)
           .field("user", TEXT)
@@ -143,7 +143,9 @@ final class ComposeServiceSchema {
           .field("restart", TEXT)
           .field("healthcheck", HEALTH)
           .field("logging", new MappingSchema().field("driver", TEXT).field("options", OPTIONS))
-          .field("dns", BasicSchemas.oneOr(list(BasicSchemas.checked(FlagValueParsers::ip))))
+          .field(
+              "dns",
+              ComposeValueSchemas.oneOr(list(ComposeValueSchemas.checked(FlagValueParsers::ip))))
           .field("dns_search", TEXT_OR_TEXTS)
           .field("dns_opt", TEXTS)
           .field("extra_hosts", ComposeServiceSchema::hosts)
@@ -218,7 +220,7 @@ final class ComposeServiceSchema {
    */
   private static YamlValue runtime(YamlValue yamlValue, ComposeWarnings composeWarnings) {
     Scalar name = (Scalar) TEXT.read(yamlValue, composeWarnings);
-    if (!name.text().equals(ProcessConversion.RUNTIME)) {
+    if (!name.text().equals(ComposeProcessSpecConverter.RUNTIME)) {
       composeWarnings.unsupported("runtime");
     }
     return name;

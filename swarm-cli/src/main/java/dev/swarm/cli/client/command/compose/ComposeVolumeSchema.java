@@ -10,43 +10,45 @@ import java.util.Set;
 
 /** Validates a Compose service's {@code volumes} and converts them to the long syntax. */
 final class ComposeVolumeSchema {
-  static final ComposeSchema VOLUMES = BasicSchemas.list(ComposeVolumeSchema::read);
+  static final ComposeSchema VOLUMES = ComposeValueSchemas.list(ComposeVolumeSchema::read);
 
   private static final Set<String> PROPAGATIONS =
       Set.of("rprivate", "private", "rshared", "shared", "rslave", "slave");
 
   private static final MappingSchema LONG =
       new MappingSchema()
-          .field("type", BasicSchemas.oneOf("volume", "bind", "tmpfs", "npipe", "cluster", "image"))
-          .field("source", BasicSchemas.TEXT)
-          .field("target", BasicSchemas.TEXT)
-          .field("read_only", BasicSchemas.BOOLEAN)
-          .field("consistency", BasicSchemas.TEXT)
+          .field(
+              "type",
+              ComposeValueSchemas.oneOf("volume", "bind", "tmpfs", "npipe", "cluster", "image"))
+          .field("source", ComposeValueSchemas.TEXT)
+          .field("target", ComposeValueSchemas.TEXT)
+          .field("read_only", ComposeValueSchemas.BOOLEAN)
+          .field("consistency", ComposeValueSchemas.TEXT)
           .field(
               "bind",
               new MappingSchema()
-                  .field("propagation", BasicSchemas.TEXT)
-                  .field("create_host_path", BasicSchemas.BOOLEAN)
+                  .field("propagation", ComposeValueSchemas.TEXT)
+                  .field("create_host_path", ComposeValueSchemas.BOOLEAN)
                   .unsupported("selinux", "recursive"))
           .field(
               "volume",
               new MappingSchema()
-                  .field("nocopy", BasicSchemas.BOOLEAN)
-                  .field("subpath", BasicSchemas.TEXT)
+                  .field("nocopy", ComposeValueSchemas.BOOLEAN)
+                  .field("subpath", ComposeValueSchemas.TEXT)
                   .unsupported("labels"))
-          .field("image", new MappingSchema().field("subpath", BasicSchemas.TEXT))
+          .field("image", new MappingSchema().field("subpath", ComposeValueSchemas.TEXT))
           .field("cluster", new MappingSchema())
           .field(
               "tmpfs",
               new MappingSchema()
-                  .field("size", BasicSchemas.BYTES)
-                  .field("mode", BasicSchemas.INTEGER));
+                  .field("size", ComposeValueSchemas.BYTES)
+                  .field("mode", ComposeValueSchemas.INTEGER));
 
   private ComposeVolumeSchema() {}
 
   private static YamlValue read(YamlValue yamlValue, ComposeWarnings composeWarnings) {
     if (yamlValue instanceof Scalar) {
-      return shortSyntax((Scalar) BasicSchemas.TEXT.read(yamlValue, composeWarnings));
+      return shortSyntax((Scalar) ComposeValueSchemas.TEXT.read(yamlValue, composeWarnings));
     }
     Mapping volume = LONG.read(yamlValue, composeWarnings);
     for (String needed : List.of("type", "target")) {

@@ -5,7 +5,7 @@ import dev.swarm.cli.client.command.compose.YamlValue.Scalar;
 import dev.swarm.cli.client.command.compose.YamlValue.ScalarType;
 import dev.swarm.cli.client.command.compose.YamlValue.Sequence;
 import dev.swarm.cli.client.command.flag.NumberParser;
-import dev.swarm.cli.config.YamlDocuments;
+import dev.swarm.cli.config.YamlDocumentParser;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -53,8 +53,8 @@ final class YamlReader {
    */
   static Mapping read(String file, String text, ComposeWarnings composeWarnings) {
     try {
-      return new YamlReader(file, composeWarnings).document(YamlDocuments.parse(text));
-    } catch (YamlDocuments.InvalidYaml e) {
+      return new YamlReader(file, composeWarnings).document(YamlDocumentParser.parse(text));
+    } catch (YamlDocumentParser.InvalidYaml e) {
       throw new SourcePosition(file, e.line(), e.column(), "")
           .error(String.valueOf(e.getMessage()));
     }
@@ -83,7 +83,7 @@ final class YamlReader {
 
   private YamlValue value(Node node, String path, int depth) {
     SourcePosition sourcePosition = place(node, path);
-    if (++values > VALUES_MAX || depth > YamlDocuments.DEPTH_MAX) {
+    if (++values > VALUES_MAX || depth > YamlDocumentParser.DEPTH_MAX) {
       throw sourcePosition.error(
           "too many or too deeply nested values; do aliases refer to themselves?");
     }

@@ -3,7 +3,7 @@ package dev.swarm.cli.client.command.framework;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.flag.UsageError;
-import dev.swarm.cli.client.render.InspectOutput;
+import dev.swarm.cli.client.render.InspectOutputFormatter;
 import dev.swarm.cli.http.DaemonErrorException;
 import dev.swarm.cli.terminal.Flag;
 import java.io.IOException;
@@ -58,7 +58,7 @@ public final class InspectCommandRunner {
       }
     }
     if (!forPeople) {
-      commandContext.print(InspectOutput.render(objects, format));
+      commandContext.print(InspectOutputFormatter.render(objects, format));
     } else {
       for (JsonNode object : objects) {
         commandContext.line(prettyFormatter.page(object).stripTrailing());

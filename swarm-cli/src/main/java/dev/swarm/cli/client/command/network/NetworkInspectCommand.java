@@ -5,7 +5,7 @@ import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.framework.InspectCommandRunner;
-import dev.swarm.cli.client.render.InspectOutput;
+import dev.swarm.cli.client.render.InspectOutputFormatter;
 import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.terminal.Flag;
 import java.io.IOException;
@@ -37,7 +37,7 @@ public final class NetworkInspectCommand {
         operands,
         "network",
         reference -> read(commandContext, parsedFlags, reference),
-        network -> InspectOutput.render(List.of(network), ""));
+        network -> InspectOutputFormatter.render(List.of(network), ""));
   }
 
   private static JsonNode read(

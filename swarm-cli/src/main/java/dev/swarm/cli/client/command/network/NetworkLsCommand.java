@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
-import dev.swarm.cli.client.command.framework.ListFlags;
+import dev.swarm.cli.client.command.framework.ListCommandFlags;
 import dev.swarm.cli.client.render.NetworkTable;
 import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.terminal.Flag;
@@ -17,7 +17,7 @@ public final class NetworkLsCommand {
   private NetworkLsCommand() {}
 
   public static Command command() {
-    List<Flag> flags = new ArrayList<>(ListFlags.all());
+    List<Flag> flags = new ArrayList<>(ListCommandFlags.all());
     flags.add(Flag.toggle("no-trunc", "Do not truncate the output"));
     return Command.of(
         "network ls", "", 0, 0, "List networks", List.copyOf(flags), NetworkLsCommand::run);
@@ -33,7 +33,8 @@ public final class NetworkLsCommand {
                 CommandContext.filtered(
                     RequestTarget.of("networks"), CommandContext.filters(parsedFlags)));
     commandContext.print(
-        NetworkTable.render(networks, ListFlags.format(parsedFlags), parsedFlags.on("no-trunc")));
+        NetworkTable.render(
+            networks, ListCommandFlags.format(parsedFlags), parsedFlags.on("no-trunc")));
     return 0;
   }
 }

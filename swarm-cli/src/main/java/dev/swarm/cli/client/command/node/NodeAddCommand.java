@@ -2,7 +2,7 @@ package dev.swarm.cli.client.command.node;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.swarm.cli.client.command.cluster.JoinInstructions;
+import dev.swarm.cli.client.command.cluster.JoinInstructionsPrinter;
 import dev.swarm.cli.client.command.cluster.JoinTokenCreateCommand;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.flag.TextSplitter;
@@ -10,7 +10,7 @@ import dev.swarm.cli.client.command.flag.UsageError;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.render.DoctorReportFormatter;
-import dev.swarm.cli.doctor.DaemonReport;
+import dev.swarm.cli.doctor.DaemonSwarmStatus;
 import dev.swarm.cli.http.DaemonErrorException;
 import dev.swarm.cli.http.Json;
 import dev.swarm.cli.http.RequestTarget;
@@ -87,10 +87,10 @@ public final class NodeAddCommand {
     ObjectNode token =
         JoinTokenCreateCommand.request("worker", TOKEN_LIFE.toNanos()).put("UsesMax", 1);
     JoinTokenCreateCommand.putLabels(parsedFlags, token);
-    String manager = JoinInstructions.managers(commandContext).getFirst();
+    String manager = JoinInstructionsPrinter.managers(commandContext).getFirst();
     String dataPathPort = commandContext.swarm().path("DataPathPort").asText();
     String subnets =
-        DaemonReport.overlaySubnets(commandContext.api()).stream()
+        DaemonSwarmStatus.overlaySubnets(commandContext.api()).stream()
             .filter(Subnet::isIpv4)
             .map(Subnet::prefix)
             .collect(Collectors.joining(" "));

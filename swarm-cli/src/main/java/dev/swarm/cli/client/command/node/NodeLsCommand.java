@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.MissingNode;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
-import dev.swarm.cli.client.command.framework.ListFlags;
+import dev.swarm.cli.client.command.framework.ListCommandFlags;
 import dev.swarm.cli.client.render.NodeTable;
 import dev.swarm.cli.http.RequestTarget;
 import java.io.IOException;
@@ -17,7 +17,7 @@ public final class NodeLsCommand {
 
   public static Command command() {
     return Command.of(
-        "node ls", "", 0, 0, "List nodes in the swarm", ListFlags.all(), NodeLsCommand::run);
+        "node ls", "", 0, 0, "List nodes in the swarm", ListCommandFlags.all(), NodeLsCommand::run);
   }
 
   private static int run(
@@ -33,7 +33,7 @@ public final class NodeLsCommand {
         nodes.isEmpty() || parsedFlags.on("quiet")
             ? MissingNode.getInstance()
             : commandContext.info().path("Swarm");
-    commandContext.print(NodeTable.render(nodes, info, ListFlags.format(parsedFlags)));
+    commandContext.print(NodeTable.render(nodes, info, ListCommandFlags.format(parsedFlags)));
     return 0;
   }
 }

@@ -7,7 +7,7 @@ import dev.swarm.cli.client.command.flag.TextSplitter;
 import dev.swarm.cli.client.command.flag.UsageError;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
-import dev.swarm.cli.client.command.framework.OptimisticUpdate;
+import dev.swarm.cli.client.command.framework.OptimisticSpecUpdater;
 import dev.swarm.cli.client.command.spec.JsonFieldEditor;
 import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.terminal.Flag;
@@ -52,14 +52,17 @@ public final class NodeUpdateCommand {
    * Applies {@code edit} to a node that was already fetched, and retries after a version conflict.
    */
   static void change(
-      CommandContext commandContext, String reference, JsonNode node, OptimisticUpdate.Edit edit)
+      CommandContext commandContext,
+      String reference,
+      JsonNode node,
+      OptimisticSpecUpdater.Edit edit)
       throws IOException {
-    new OptimisticUpdate(
+    new OptimisticSpecUpdater(
             "node " + reference,
             () -> commandContext.node(reference),
             edit,
             now -> send(commandContext, now))
-        .run(commandContext, node, OptimisticUpdate.ConflictPolicy.MERGE);
+        .run(commandContext, node, OptimisticSpecUpdater.ConflictPolicy.MERGE);
   }
 
   private static JsonNode send(CommandContext commandContext, JsonNode node) throws IOException {

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
-import dev.swarm.cli.client.command.framework.ListFlags;
+import dev.swarm.cli.client.command.framework.ListCommandFlags;
 import dev.swarm.cli.client.render.SecretAndConfigTable;
 import java.io.IOException;
 import java.time.Instant;
@@ -20,7 +20,7 @@ public final class SecretOrConfigLsCommand {
         0,
         0,
         "List " + kind.noun() + "s",
-        ListFlags.all(),
+        ListCommandFlags.all(),
         (commandContext, parsedFlags, operands) -> run(commandContext, parsedFlags, kind));
   }
 
@@ -32,7 +32,7 @@ public final class SecretOrConfigLsCommand {
             .api()
             .get(CommandContext.filtered(kind.all(), CommandContext.filters(parsedFlags)));
     Instant now = commandContext.clientEnvironment().clock().instant();
-    String format = ListFlags.format(parsedFlags);
+    String format = ListCommandFlags.format(parsedFlags);
     commandContext.print(
         switch (kind) {
           case SECRET -> SecretAndConfigTable.secrets(objects, format, now);

@@ -6,7 +6,7 @@ import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.framework.InterruptHook;
 import dev.swarm.cli.client.command.framework.ObjectNameCache;
 import dev.swarm.cli.client.command.framework.ProgressDisplay;
-import dev.swarm.cli.client.command.task.TaskWarnings;
+import dev.swarm.cli.client.command.task.TaskWarningPrinter;
 import dev.swarm.cli.client.render.ConvergenceProgress;
 import dev.swarm.cli.client.render.ConvergenceProgress.FinalOutcome;
 import dev.swarm.cli.client.render.ConvergenceProgress.Line;
@@ -39,7 +39,7 @@ public final class ConvergenceWaiter {
   private final CommandContext commandContext;
   private final WatchedService service;
   private final ProgressDisplay progressDisplay;
-  private final TaskWarnings warnings;
+  private final TaskWarningPrinter warnings;
   private final Map<String, JsonNode> failures = new LinkedHashMap<>();
   private JsonNode spec = Json.object();
   private long monitorNanos = MONITOR_NANOS;
@@ -78,7 +78,8 @@ public final class ConvergenceWaiter {
     this.commandContext = commandContext;
     this.service = service;
     this.progressDisplay = progressDisplay;
-    this.warnings = new TaskWarnings(commandContext, new ObjectNameCache(commandContext, true));
+    this.warnings =
+        new TaskWarningPrinter(commandContext, new ObjectNameCache(commandContext, true));
   }
 
   /**
@@ -107,7 +108,7 @@ public final class ConvergenceWaiter {
                 : ProgressDisplay.OutputMode.PLAIN;
     ProgressDisplay progressDisplay = new ProgressDisplay(commandContext.out(), outputMode);
     List<ConvergenceWaiter> open = new ArrayList<>();
-    UnconvergedServices waits = new UnconvergedServices(services);
+    UnconvergedServiceTracker waits = new UnconvergedServiceTracker(services);
     for (WatchedService service : services) {
       open.add(
           new ConvergenceWaiter(

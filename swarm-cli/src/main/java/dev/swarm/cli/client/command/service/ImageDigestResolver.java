@@ -66,10 +66,10 @@ public final class ImageDigestResolver {
       CommandContext commandContext, String image, boolean withAuth) throws IOException {
     Map<String, String> environment = commandContext.clientEnvironment().environment();
     if (withAuth) {
-      return RegistryAuth.header(image, environment);
+      return RegistryAuthHeaderBuilder.header(image, environment);
     }
     try {
-      return RegistryAuth.headerWithoutHelpers(image, environment);
+      return RegistryAuthHeaderBuilder.headerWithoutHelpers(image, environment);
     } catch (IOException unreadable) {
       return Map.of();
     }

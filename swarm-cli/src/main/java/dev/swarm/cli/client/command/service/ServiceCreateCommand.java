@@ -36,10 +36,10 @@ public final class ServiceCreateCommand {
     ObjectNode spec =
         ServiceSpecBuilder.of(
             parsedFlags, operands, environment, new ApiObjectIdResolver(commandContext.api()));
-    PortHostAddressCheck.require(commandContext, spec);
+    PortHostIpSupportValidator.require(commandContext, spec);
     Map<String, String> headers =
         parsedFlags.on("with-registry-auth")
-            ? RegistryAuth.header(operands.getFirst(), environment)
+            ? RegistryAuthHeaderBuilder.header(operands.getFirst(), environment)
             : Map.of();
     Optional<String> unpinned =
         parsedFlags.on("no-resolve-image")

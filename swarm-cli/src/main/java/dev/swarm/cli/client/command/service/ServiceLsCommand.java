@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
-import dev.swarm.cli.client.command.framework.ListFlags;
+import dev.swarm.cli.client.command.framework.ListCommandFlags;
 import dev.swarm.cli.client.render.ServiceTable;
 import dev.swarm.cli.http.RequestTarget;
 import java.io.IOException;
@@ -16,7 +16,7 @@ public final class ServiceLsCommand {
 
   public static Command command() {
     return Command.of(
-        "service ls", "", 0, 0, "List services", ListFlags.all(), ServiceLsCommand::run);
+        "service ls", "", 0, 0, "List services", ListCommandFlags.all(), ServiceLsCommand::run);
   }
 
   private static int run(
@@ -28,7 +28,7 @@ public final class ServiceLsCommand {
         commandContext
             .api()
             .get(parsedFlags.on("quiet") ? requestTarget : requestTarget.with("status", "true"));
-    commandContext.print(ServiceTable.render(services, ListFlags.format(parsedFlags)));
+    commandContext.print(ServiceTable.render(services, ListCommandFlags.format(parsedFlags)));
     return 0;
   }
 }

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
-import dev.swarm.cli.client.command.framework.OptimisticUpdate;
+import dev.swarm.cli.client.command.framework.OptimisticSpecUpdater;
 import dev.swarm.cli.client.command.spec.ServiceFlags;
 import dev.swarm.cli.http.DaemonErrorException;
 import dev.swarm.cli.http.RequestTarget;
@@ -41,7 +41,7 @@ public final class ServiceRollbackCommand {
       commandContext.warn(commandContext.api().post(requestTarget, service.path("Spec")));
     } catch (DaemonErrorException e) {
       // Do not retry: after a concurrent update, the previous spec is a different one.
-      throw OptimisticUpdate.explainConflict("service " + reference, e);
+      throw OptimisticSpecUpdater.explainConflict("service " + reference, e);
     }
     commandContext.line(reference);
     return ServiceUpdateCommand.wait(

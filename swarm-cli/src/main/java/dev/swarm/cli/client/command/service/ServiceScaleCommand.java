@@ -9,7 +9,7 @@ import dev.swarm.cli.client.command.flag.TextSplitter;
 import dev.swarm.cli.client.command.flag.UsageError;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
-import dev.swarm.cli.client.command.framework.OptimisticUpdate;
+import dev.swarm.cli.client.command.framework.OptimisticSpecUpdater;
 import dev.swarm.cli.http.DaemonErrorException;
 import dev.swarm.cli.terminal.Flag;
 import java.io.IOException;
@@ -72,8 +72,8 @@ public final class ServiceScaleCommand {
     } catch (InvalidValueException e) {
       throw new IllegalArgumentException("the number of replicas must be " + e.getMessage(), e);
     }
-    OptimisticUpdate scaling =
-        new OptimisticUpdate(
+    OptimisticSpecUpdater scaling =
+        new OptimisticSpecUpdater(
             "service " + reference,
             () -> commandContext.service(reference),
             spec -> setReplicas(spec.path("Mode"), replicas),
@@ -81,11 +81,11 @@ public final class ServiceScaleCommand {
                 commandContext
                     .api()
                     .post(ServiceUpdateCommand.target(service), service.path("Spec")));
-    OptimisticUpdate.UpdateResult updateResult =
+    OptimisticSpecUpdater.UpdateResult updateResult =
         scaling.run(
             commandContext,
             commandContext.service(reference),
-            OptimisticUpdate.ConflictPolicy.OVERRIDE);
+            OptimisticSpecUpdater.ConflictPolicy.OVERRIDE);
     commandContext.warn(updateResult.answer());
     commandContext.line(reference + " scaled to " + replicas);
     return updateResult.object().path("ID").asText();

@@ -5,7 +5,7 @@ import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.flag.UsageError;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
-import dev.swarm.cli.client.command.framework.OptimisticUpdate;
+import dev.swarm.cli.client.command.framework.OptimisticSpecUpdater;
 import dev.swarm.cli.client.command.spec.ServiceFlags;
 import dev.swarm.cli.client.command.spec.ServiceSpecUpdater;
 import dev.swarm.cli.http.RequestTarget;
@@ -47,14 +47,14 @@ public final class ServiceUpdateCommand {
     }
     Map<String, String> environment = commandContext.clientEnvironment().environment();
     List<String> warnings = new ArrayList<>();
-    OptimisticUpdate update =
-        new OptimisticUpdate(
+    OptimisticSpecUpdater update =
+        new OptimisticSpecUpdater(
             "service " + reference,
             () -> commandContext.service(reference),
             spec -> {
               ServiceSpecUpdater.apply(
                   parsedFlags, spec, environment, new ApiObjectIdResolver(commandContext.api()));
-              PortHostAddressCheck.require(commandContext, spec);
+              PortHostIpSupportValidator.require(commandContext, spec);
               warnings.clear();
               if (parsedFlags.has("image") && !parsedFlags.on("no-resolve-image")) {
                 ImageDigestResolver.pin(commandContext, spec, parsedFlags.on("with-registry-auth"))
@@ -62,8 +62,8 @@ public final class ServiceUpdateCommand {
               }
             },
             changed -> send(commandContext, parsedFlags, environment, changed));
-    OptimisticUpdate.UpdateResult updateResult =
-        update.run(commandContext, service, OptimisticUpdate.ConflictPolicy.MERGE);
+    OptimisticSpecUpdater.UpdateResult updateResult =
+        update.run(commandContext, service, OptimisticSpecUpdater.ConflictPolicy.MERGE);
     commandContext.warn(updateResult.answer());
     warnings.forEach(commandContext::warn);
     commandContext.line(reference);
@@ -85,7 +85,9 @@ public final class ServiceUpdateCommand {
       return commandContext.api().post(requestTarget.with("registryAuthFrom", "spec"), spec);
     }
     String image = spec.path("TaskTemplate").path("ContainerSpec").path("Image").asText();
-    return commandContext.api().post(requestTarget, spec, RegistryAuth.header(image, environment));
+    return commandContext
+        .api()
+        .post(requestTarget, spec, RegistryAuthHeaderBuilder.header(image, environment));
   }
 
   /** Returns the URL path and query for an update of {@code service}, with its version index. */

@@ -2,7 +2,7 @@ package dev.swarm.cli.client.command.spec;
 
 import dev.swarm.cli.client.command.flag.TextSplitter;
 import dev.swarm.cli.client.command.flag.UsageError;
-import dev.swarm.cli.config.TextFiles;
+import dev.swarm.cli.config.TextFileReader;
 import dev.swarm.core.port.Reason;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -81,7 +81,7 @@ public final class EnvVariableReader {
 
   private static List<String> lines(Path file) {
     try {
-      return TextFiles.read(file, FILE_BYTES_MAX).lines().toList();
+      return TextFileReader.read(file, FILE_BYTES_MAX).lines().toList();
     } catch (IOException e) {
       throw UsageError.conflict(Reason.of(e));
     }

@@ -25,7 +25,7 @@ public final class ServiceSpecBuilder {
   private final List<String> operands;
   private final ObjectIdResolver objectIdResolver;
   private final EnvVariableReader envVariableReader;
-  private final ServicePolicyFlags servicePolicyFlags;
+  private final ServicePolicyFlagApplier servicePolicyFlagApplier;
 
   private ServiceSpecBuilder(
       ParsedFlags parsedFlags,
@@ -36,7 +36,7 @@ public final class ServiceSpecBuilder {
     this.operands = operands;
     this.objectIdResolver = objectIdResolver;
     this.envVariableReader = new EnvVariableReader(envVariableReader);
-    this.servicePolicyFlags = new ServicePolicyFlags(parsedFlags);
+    this.servicePolicyFlagApplier = new ServicePolicyFlagApplier(parsedFlags);
   }
 
   /**
@@ -60,19 +60,19 @@ public final class ServiceSpecBuilder {
     JsonFieldEditor.setText(spec, "Name", parsedFlags.text("name"));
     JsonFieldEditor.setMap(
         spec, "Labels", TextSplitter.map(parsedFlags.values("label", FlagValueParsers::label)));
-    ServicePolicyFlags.onDisconnect(parsedFlags, spec);
-    ServicePolicyFlags.rescheduleAfter(parsedFlags, spec);
+    ServicePolicyFlagApplier.onDisconnect(parsedFlags, spec);
+    ServicePolicyFlagApplier.rescheduleAfter(parsedFlags, spec);
     ObjectNode template = spec.putObject("TaskTemplate");
     switch (parsedFlags.text("runtime")) {
       case "", "container" -> container(template.putObject("ContainerSpec"));
-      case ProcessRuntimeFlags.NAME -> process(template);
+      case ProcessRuntimeFlagValidator.NAME -> process(template);
       default -> throw new IllegalStateException("runtime " + parsedFlags.text("runtime"));
     }
     task(template);
     ObjectNode mode = spec.putObject("Mode");
     mode(mode);
-    servicePolicyFlags.updatePolicy(spec, "update", "UpdateConfig");
-    servicePolicyFlags.updatePolicy(spec, "rollback", "RollbackConfig");
+    servicePolicyFlagApplier.updatePolicy(spec, "update", "UpdateConfig");
+    servicePolicyFlagApplier.updatePolicy(spec, "rollback", "RollbackConfig");
     boolean job = mode.has("ReplicatedJob") || mode.has("GlobalJob");
     if (job && (spec.has("UpdateConfig") || spec.has("RollbackConfig"))) {
       throw UsageError.conflict("--update-… and --rollback-… flags cannot be used with jobs");
@@ -82,8 +82,8 @@ public final class ServiceSpecBuilder {
   }
 
   private void process(ObjectNode template) throws IOException {
-    ProcessRuntimeFlags.check(parsedFlags);
-    template.put("Runtime", ProcessRuntimeFlags.NAME);
+    ProcessRuntimeFlagValidator.check(parsedFlags);
+    template.put("Runtime", ProcessRuntimeFlagValidator.NAME);
     ObjectNode process = template.putObject("ProcessSpec");
     process.set("Command", Json.strings(operands));
     process.set("Env", Json.strings(variables()));
@@ -121,7 +121,7 @@ public final class ServiceSpecBuilder {
     JsonFieldEditor.setItems(container, "Mounts", parsedFlags.values("mount", MountParser::parse));
     names(container);
     kernel(container);
-    servicePolicyFlags.health(container);
+    servicePolicyFlagApplier.health(container);
     files(container);
   }
 
@@ -220,12 +220,12 @@ public final class ServiceSpecBuilder {
     ObjectNode resources = template.putObject("Resources");
     resources.putObject("Limits");
     resources.putObject("Reservations");
-    servicePolicyFlags.resources(template);
+    servicePolicyFlagApplier.resources(template);
     List<ObjectNode> generic =
         parsedFlags.values("generic-resource", FlagValueParsers::genericResource);
     JsonFieldEditor.setItems(
         JsonFieldEditor.child(resources, "Reservations"), "GenericResources", generic);
-    servicePolicyFlags.restartPolicy(template);
+    servicePolicyFlagApplier.restartPolicy(template);
     ObjectNode placement = template.putObject("Placement");
     JsonFieldEditor.setStrings(placement, "Constraints", parsedFlags.all("constraint"));
     JsonFieldEditor.setItems(

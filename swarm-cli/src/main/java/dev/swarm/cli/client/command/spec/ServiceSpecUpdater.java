@@ -30,7 +30,7 @@ public final class ServiceSpecUpdater {
   private final ObjectNode template;
   private final ObjectIdResolver objectIdResolver;
   private final EnvVariableReader envVariableReader;
-  private final ServicePolicyFlags servicePolicyFlags;
+  private final ServicePolicyFlagApplier servicePolicyFlagApplier;
 
   private ServiceSpecUpdater(
       ParsedFlags parsedFlags,
@@ -42,7 +42,7 @@ public final class ServiceSpecUpdater {
     this.template = JsonFieldEditor.child(spec, "TaskTemplate");
     this.objectIdResolver = objectIdResolver;
     this.envVariableReader = new EnvVariableReader(envVariableReader);
-    this.servicePolicyFlags = new ServicePolicyFlags(parsedFlags);
+    this.servicePolicyFlagApplier = new ServicePolicyFlagApplier(parsedFlags);
   }
 
   /**
@@ -67,26 +67,26 @@ public final class ServiceSpecUpdater {
         "Labels",
         parsedFlags.all("label-rm"),
         TextSplitter.map(parsedFlags.values("label-add", FlagValueParsers::label)));
-    ServicePolicyFlags.onDisconnect(parsedFlags, spec);
-    ServicePolicyFlags.rescheduleAfter(parsedFlags, spec);
+    ServicePolicyFlagApplier.onDisconnect(parsedFlags, spec);
+    ServicePolicyFlagApplier.rescheduleAfter(parsedFlags, spec);
     if (!onDisconnect.equals(spec.path("Labels").path(OnDisconnect.LABEL))) {
       // A task keeps the labels that it was created with, so the change needs new tasks.
       replaceTasks();
     }
-    if (ProcessRuntimeFlags.is(template)) {
-      ProcessRuntimeFlags.check(parsedFlags);
+    if (ProcessRuntimeFlagValidator.is(template)) {
+      ProcessRuntimeFlagValidator.check(parsedFlags);
       process(JsonFieldEditor.child(template, "ProcessSpec"));
     } else {
       container(JsonFieldEditor.child(template, "ContainerSpec"));
     }
-    servicePolicyFlags.resources(template);
+    servicePolicyFlagApplier.resources(template);
     genericResources();
-    servicePolicyFlags.restartPolicy(template);
+    servicePolicyFlagApplier.restartPolicy(template);
     placement();
     networks();
     replicas();
-    servicePolicyFlags.updatePolicy(spec, "update", "UpdateConfig");
-    servicePolicyFlags.updatePolicy(spec, "rollback", "RollbackConfig");
+    servicePolicyFlagApplier.updatePolicy(spec, "update", "UpdateConfig");
+    servicePolicyFlagApplier.updatePolicy(spec, "rollback", "RollbackConfig");
     endpoint();
     if (!parsedFlags.text("log-driver").isEmpty()) {
       ObjectNode driver =
@@ -151,7 +151,7 @@ public final class ServiceSpecUpdater {
         TextSplitter.map(parsedFlags.all("sysctl-add")));
     ulimits(container);
     lists(container);
-    servicePolicyFlags.health(container);
+    servicePolicyFlagApplier.health(container);
     if (parsedFlags.hasAny("cap-add", "cap-drop")) {
       CapabilityEditor.edit(container, parsedFlags.all("cap-add"), parsedFlags.all("cap-drop"));
     }

@@ -2,7 +2,7 @@ package dev.swarm.cli.client.command.stack;
 
 import dev.swarm.cli.client.command.compose.ComposeProject;
 import dev.swarm.cli.client.command.compose.StackNamespace;
-import dev.swarm.cli.client.command.compose.StackServiceSpecs;
+import dev.swarm.cli.client.command.compose.StackServiceSpecBuilder;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
@@ -47,7 +47,7 @@ public final class StackDeployCommand {
         parsedFlags.has("resolve-image") ? parsedFlags.text("resolve-image") : "always";
     ComposeProject composeProject = StackConfigCommand.load(commandContext, parsedFlags, true);
     composeProject.warnings().forEach(commandContext.err()::print);
-    new StackServiceSpecs(composeProject, stackNamespace).check();
+    new StackServiceSpecBuilder(composeProject, stackNamespace).check();
     if (!commandContext.info().path("Swarm").path("ControlAvailable").asBoolean()) {
       throw new IOException(
           "this node is not a swarm manager. Use \"swarm init\" or \"swarm join\" to connect this"

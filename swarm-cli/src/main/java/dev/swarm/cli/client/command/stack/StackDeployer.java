@@ -4,15 +4,15 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.cli.client.command.compose.ComposeProject;
 import dev.swarm.cli.client.command.compose.StackNamespace;
-import dev.swarm.cli.client.command.compose.StackResourceRequests;
-import dev.swarm.cli.client.command.compose.StackServiceSpecs;
+import dev.swarm.cli.client.command.compose.StackResourceRequestBuilder;
+import dev.swarm.cli.client.command.compose.StackServiceSpecBuilder;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.secret.SecretOrConfig;
 import dev.swarm.cli.client.command.service.ApiObjectIdResolver;
 import dev.swarm.cli.client.command.service.ConvergenceWaiter;
 import dev.swarm.cli.client.command.service.ImageDigestResolver;
-import dev.swarm.cli.client.command.service.PortHostAddressCheck;
-import dev.swarm.cli.client.command.service.RegistryAuth;
+import dev.swarm.cli.client.command.service.PortHostIpSupportValidator;
+import dev.swarm.cli.client.command.service.RegistryAuthHeaderBuilder;
 import dev.swarm.cli.client.command.service.ServiceUpdateCommand;
 import dev.swarm.cli.client.command.spec.JsonFieldEditor;
 import dev.swarm.cli.client.command.spec.PublishedPortParser;
@@ -79,7 +79,8 @@ final class StackDeployer {
    * Deploys the networks, then the secrets and configs, then the services. Returns the services.
    */
   List<ConvergenceWaiter.WatchedService> run() throws IOException {
-    StackResourceRequests objects = new StackResourceRequests(composeProject, stackNamespace);
+    StackResourceRequestBuilder objects =
+        new StackResourceRequestBuilder(composeProject, stackNamespace);
     List<ObjectNode> secrets = objects.secrets();
     List<ObjectNode> configs = objects.configs();
     checkExternal(objects.externalNetworks());
@@ -91,7 +92,7 @@ final class StackDeployer {
       store(SecretOrConfig.CONFIG, config);
     }
     return deploy(
-        new StackServiceSpecs(composeProject, stackNamespace)
+        new StackServiceSpecBuilder(composeProject, stackNamespace)
             .specs(new ApiObjectIdResolver(commandContext.api())));
   }
 
@@ -158,7 +159,7 @@ final class StackDeployer {
     Map<String, JsonNode> there = new HashMap<>();
     selection.all("services").forEach(service -> there.put(StackRmCommand.name(service), service));
     for (ObjectNode spec : specs.values()) {
-      PortHostAddressCheck.require(commandContext, spec);
+      PortHostIpSupportValidator.require(commandContext, spec);
     }
     List<ConvergenceWaiter.WatchedService> services = new ArrayList<>();
     for (ObjectNode spec : specs.values()) {
@@ -170,7 +171,8 @@ final class StackDeployer {
       }
       Map<String, String> headers =
           withAuth && !image.isEmpty()
-              ? RegistryAuth.header(image, commandContext.clientEnvironment().environment())
+              ? RegistryAuthHeaderBuilder.header(
+                  image, commandContext.clientEnvironment().environment())
               : Map.of();
       JsonNode old = there.get(name);
       if (old == null) {

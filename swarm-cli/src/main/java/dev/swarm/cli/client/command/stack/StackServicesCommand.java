@@ -5,7 +5,7 @@ import dev.swarm.cli.client.command.compose.StackNamespace;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
-import dev.swarm.cli.client.command.framework.ListFlags;
+import dev.swarm.cli.client.command.framework.ListCommandFlags;
 import dev.swarm.cli.client.render.ServiceTable;
 import dev.swarm.cli.http.RequestTarget;
 import java.io.IOException;
@@ -22,7 +22,7 @@ public final class StackServicesCommand {
         1,
         1,
         "List the services in the stack",
-        ListFlags.all(),
+        ListCommandFlags.all(),
         StackServicesCommand::run);
   }
 
@@ -41,7 +41,7 @@ public final class StackServicesCommand {
       commandContext.err().print("Nothing found in stack: " + stackNamespace.name() + "\n");
       return 0;
     }
-    commandContext.print(ServiceTable.render(services, ListFlags.format(parsedFlags)));
+    commandContext.print(ServiceTable.render(services, ListCommandFlags.format(parsedFlags)));
     return 0;
   }
 }

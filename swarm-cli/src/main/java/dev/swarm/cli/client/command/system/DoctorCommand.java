@@ -6,12 +6,12 @@ import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.render.DoctorReportFormatter;
-import dev.swarm.cli.client.render.InspectOutput;
+import dev.swarm.cli.client.render.InspectOutputFormatter;
 import dev.swarm.cli.config.ConfigSources;
 import dev.swarm.cli.config.DaemonOption;
 import dev.swarm.cli.config.DaemonSettings;
-import dev.swarm.cli.doctor.DaemonReport;
-import dev.swarm.cli.doctor.HostDoctor;
+import dev.swarm.cli.doctor.DaemonSwarmStatus;
+import dev.swarm.cli.doctor.HostCheckRunner;
 import dev.swarm.cli.doctor.LocalHostAccess;
 import dev.swarm.cli.http.Endpoint;
 import dev.swarm.cli.http.Json;
@@ -60,25 +60,25 @@ public final class DoctorCommand {
   private static int run(
       CommandContext commandContext, ParsedFlags parsedFlags, List<String> operands)
       throws IOException {
-    HostDoctor.Request request = request(commandContext, parsedFlags);
+    HostCheckRunner.Request request = request(commandContext, parsedFlags);
     // A daemon that is reached over TCP may run on another host.
-    Optional<DaemonReport> daemon =
+    Optional<DaemonSwarmStatus> daemon =
         commandContext.api().endpoint() instanceof Endpoint.Unix
-            ? DaemonReport.read(commandContext.api())
+            ? DaemonSwarmStatus.read(commandContext.api())
             : Optional.empty();
-    List<Finding> findings = HostDoctor.examine(new LocalHostAccess(), request, daemon);
+    List<Finding> findings = HostCheckRunner.examine(new LocalHostAccess(), request, daemon);
     JsonNode report = DoctorReportFormatter.json(findings);
     String format = parsedFlags.text("format");
     switch (format) {
       case "" -> commandContext.print(DoctorReportFormatter.render(findings));
       case "json" -> commandContext.line(Json.text(report));
-      default -> commandContext.print(InspectOutput.render(List.of(report), format));
+      default -> commandContext.print(InspectOutputFormatter.render(List.of(report), format));
     }
     return findings.stream().anyMatch(finding -> finding.status() == Finding.Status.FAILED) ? 1 : 0;
   }
 
-  private static HostDoctor.Request request(CommandContext commandContext, ParsedFlags parsedFlags)
-      throws IOException {
+  private static HostCheckRunner.Request request(
+      CommandContext commandContext, ParsedFlags parsedFlags) throws IOException {
     List<String> problems = new ArrayList<>();
     DaemonSettings daemon =
         ConfigSources.of("", commandContext.clientEnvironment().environment(), Map.of())
@@ -90,7 +90,7 @@ public final class DoctorCommand {
     Optional<Optional<Endpoint>> engine = parsedFlags.value("engine", DoctorCommand::engine);
     try {
       String listen = daemon.text(DaemonOption.LISTEN_ADDR);
-      return new HostDoctor.Request(
+      return new HostCheckRunner.Request(
           engine.orElseGet(() -> engine(daemon.text(DaemonOption.ENGINE))),
           HostPort.parse(listen, HostPort.SWARM_PORT).port(),
           dataPathPort,

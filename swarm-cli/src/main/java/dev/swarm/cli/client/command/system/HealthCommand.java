@@ -5,7 +5,7 @@ import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.render.HealthReportFormatter;
-import dev.swarm.cli.client.render.InspectOutput;
+import dev.swarm.cli.client.render.InspectOutputFormatter;
 import dev.swarm.cli.http.DaemonErrorException;
 import dev.swarm.cli.http.Json;
 import dev.swarm.cli.http.RequestTarget;
@@ -54,7 +54,7 @@ public final class HealthCommand {
     } else if (format.equals("json")) {
       commandContext.line(Json.text(report));
     } else {
-      commandContext.print(InspectOutput.render(List.of(report), format));
+      commandContext.print(InspectOutputFormatter.render(List.of(report), format));
     }
     int code = STATUSES.indexOf(report.path("Status").asText());
     return code < 0 ? ExitCode.UNKNOWN : code;

@@ -5,7 +5,7 @@ import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.render.InfoFormatter;
-import dev.swarm.cli.client.render.InspectOutput;
+import dev.swarm.cli.client.render.InspectOutputFormatter;
 import dev.swarm.cli.http.Json;
 import dev.swarm.cli.terminal.Flag;
 import java.io.IOException;
@@ -36,7 +36,7 @@ public final class InfoCommand {
     } else if (format.equals("json")) {
       commandContext.line(Json.text(info));
     } else {
-      commandContext.print(InspectOutput.render(List.of(info), format));
+      commandContext.print(InspectOutputFormatter.render(List.of(info), format));
     }
     return 0;
   }

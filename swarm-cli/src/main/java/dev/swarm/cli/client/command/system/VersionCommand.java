@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
-import dev.swarm.cli.client.render.InspectOutput;
+import dev.swarm.cli.client.render.InspectOutputFormatter;
 import dev.swarm.cli.http.Json;
 import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.terminal.Flag;
@@ -53,7 +53,7 @@ public final class VersionCommand {
     } else if (format.equals("json")) {
       commandContext.line(Json.text(all));
     } else {
-      commandContext.print(InspectOutput.render(List.of(all), format));
+      commandContext.print(InspectOutputFormatter.render(List.of(all), format));
     }
     return 0;
   }

@@ -2,7 +2,7 @@ package dev.swarm.cli.client.command.task;
 
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.InspectCommandRunner;
-import dev.swarm.cli.client.render.InspectOutput;
+import dev.swarm.cli.client.render.InspectOutputFormatter;
 import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.terminal.Flag;
 import java.util.List;
@@ -26,6 +26,6 @@ public final class TaskInspectCommand {
                 operands,
                 "task",
                 reference -> commandContext.api().get(RequestTarget.of("tasks", reference)),
-                task -> InspectOutput.render(List.of(task), "")));
+                task -> InspectOutputFormatter.render(List.of(task), "")));
   }
 }

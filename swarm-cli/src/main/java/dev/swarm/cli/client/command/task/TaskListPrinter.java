@@ -3,7 +3,7 @@ package dev.swarm.cli.client.command.task;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.framework.CommandContext;
-import dev.swarm.cli.client.command.framework.ListFlags;
+import dev.swarm.cli.client.command.framework.ListCommandFlags;
 import dev.swarm.cli.client.command.framework.ObjectNameCache;
 import dev.swarm.cli.client.render.TaskTable;
 import dev.swarm.cli.terminal.Flag;
@@ -29,14 +29,14 @@ public final class TaskListPrinter {
         new ObjectNameCache(commandContext, !parsedFlags.on("no-resolve"));
     TaskTable.Options options =
         new TaskTable.Options(
-            ListFlags.format(parsedFlags),
+            ListCommandFlags.format(parsedFlags),
             parsedFlags.on("no-trunc") || parsedFlags.on("quiet"),
             objectNameCache::service,
             objectNameCache::node,
             commandContext.clientEnvironment().clock().instant());
     commandContext.print(TaskTable.render(tasks, options));
     if (!parsedFlags.on("quiet") && !parsedFlags.has("format")) {
-      new TaskWarnings(commandContext, objectNameCache).print(tasks);
+      new TaskWarningPrinter(commandContext, objectNameCache).print(tasks);
     }
   }
 }

@@ -47,7 +47,7 @@ public final class ApiExchange {
     try {
       return Request.extractQueryParameters(request);
     } catch (RuntimeException e) {
-      throw ApiRejection.badRequest("the query string is not valid: " + e.getMessage());
+      throw ApiErrorException.badRequest("the query string is not valid: " + e.getMessage());
     }
   }
 
@@ -73,7 +73,7 @@ public final class ApiExchange {
   public void proxyToEngine(String target, JsonNode body) throws IOException {
     proxied = true;
     request.setAttribute(ProxiedRequestEncoder.TARGET, target);
-    request.setAttribute(ProxiedRequestEncoder.BODY, HttpBodies.write(body));
+    request.setAttribute(ProxiedRequestEncoder.BODY, HttpBodyCodec.write(body));
   }
 
   boolean proxied() {
@@ -114,7 +114,7 @@ public final class ApiExchange {
     return switch (value) {
       case "1", "t", "T", "true", "TRUE", "True" -> true;
       case "0", "f", "F", "false", "FALSE", "False" -> false;
-      default -> throw ApiRejection.badRequest("invalid value for " + name + ": " + value);
+      default -> throw ApiErrorException.badRequest("invalid value for " + name + ": " + value);
     };
   }
 
@@ -124,7 +124,7 @@ public final class ApiExchange {
     try {
       return Long.parseUnsignedLong(raw);
     } catch (NumberFormatException e) {
-      throw ApiRejection.badRequest(
+      throw ApiErrorException.badRequest(
           "invalid "
               + kind
               + " version '"
@@ -144,22 +144,22 @@ public final class ApiExchange {
    * that the engine reports the error.
    */
   public Optional<ObjectNode> bodyForProxying() throws IOException {
-    byte[] body = HttpBodies.bytes(request);
+    byte[] body = HttpBodyCodec.bytes(request);
     read = Optional.of(body);
     try {
-      return HttpBodies.read(request, body) instanceof ObjectNode object
+      return HttpBodyCodec.read(request, body) instanceof ObjectNode object
           ? Optional.of(object)
           : Optional.empty();
-    } catch (ApiRejection notJson) {
+    } catch (ApiErrorException notJson) {
       return Optional.empty();
     }
   }
 
   /** Reads the body as JSON. An empty body yields an empty object. */
   public JsonInput body() throws IOException {
-    byte[] body = HttpBodies.bytes(request);
+    byte[] body = HttpBodyCodec.bytes(request);
     read = Optional.of(body);
-    return JsonInput.body(HttpBodies.read(request, body), apiMinor);
+    return JsonInput.body(HttpBodyCodec.read(request, body), apiMinor);
   }
 
   /**
@@ -168,11 +168,11 @@ public final class ApiExchange {
    * @param bytesMax longer bodies are rejected
    */
   public InputStream bodyStream(long bytesMax) {
-    return HttpBodies.stream(request, bytesMax);
+    return HttpBodyCodec.stream(request, bytesMax);
   }
 
   public JsonNode cachedBody() {
-    return HttpBodies.read(request, read.orElseThrow());
+    return HttpBodyCodec.read(request, read.orElseThrow());
   }
 
   public <M extends Message> M body(JsonMapping jsonMapping, Class<M> type) throws IOException {
@@ -199,7 +199,7 @@ public final class ApiExchange {
 
   public void reply(int status, JsonNode body) throws IOException {
     setHeader("Content-Type", "application/json");
-    reply(status, HttpBodies.write(body));
+    reply(status, HttpBodyCodec.write(body));
   }
 
   public void reply(int status) throws IOException {

@@ -17,8 +17,8 @@ import org.eclipse.jetty.util.Callback;
  * Requests without a route are proxied unchanged to the container engine.
  */
 public final class ApiHandler extends Handler.Wrapper {
-  private final ServerIdentity identity;
-  private final Supplier<ServerIdentity> advertised;
+  private final DaemonVersionAndHostInfo identity;
+  private final Supplier<DaemonVersionAndHostInfo> advertised;
   private final Function<Connector, List<Route>> routes;
 
   /**
@@ -28,8 +28,8 @@ public final class ApiHandler extends Handler.Wrapper {
    * @param elsewhere handles requests that match no route
    */
   public ApiHandler(
-      ServerIdentity identity,
-      Supplier<ServerIdentity> advertised,
+      DaemonVersionAndHostInfo identity,
+      Supplier<DaemonVersionAndHostInfo> advertised,
       Function<Connector, List<Route>> routes,
       Handler elsewhere) {
     super(elsewhere);
@@ -44,9 +44,9 @@ public final class ApiHandler extends Handler.Wrapper {
     try {
       path = RequestPath.parse(request.getHttpURI());
     } catch (IllegalArgumentException e) {
-      ErrorReply.send(
+      JsonErrorHandler.send(
           response,
-          ApiRejection.badRequest("the request path is not valid: " + e.getMessage()),
+          ApiErrorException.badRequest("the request path is not valid: " + e.getMessage()),
           callback);
       return true;
     }
@@ -68,7 +68,7 @@ public final class ApiHandler extends Handler.Wrapper {
       Response response,
       Callback callback)
       throws Exception {
-    ServerIdentity told = advertised.get();
+    DaemonVersionAndHostInfo told = advertised.get();
     response.getHeaders().put("Server", "Swarm/" + identity.program() + " (linux)");
     response.getHeaders().put("Api-Version", told.apiVersion());
     response.getHeaders().put("Ostype", "linux");
@@ -95,7 +95,7 @@ public final class ApiHandler extends Handler.Wrapper {
 
   private static void requireVersion(Route route, int apiMinor) {
     if (apiMinor < route.sinceMinor()) {
-      throw ApiRejection.badRequest(
+      throw ApiErrorException.badRequest(
           route.path()
               + " requires API version 1."
               + route.sinceMinor()
@@ -107,7 +107,7 @@ public final class ApiHandler extends Handler.Wrapper {
   /** Rejects blank path variables, because an empty prefix would match every ID. */
   private static void requireNames(Route route, Map<String, String> variables) {
     if (variables.values().stream().anyMatch(String::isBlank)) {
-      throw ApiRejection.missingName(route.kind());
+      throw ApiErrorException.missingName(route.kind());
     }
   }
 
@@ -117,6 +117,6 @@ public final class ApiHandler extends Handler.Wrapper {
       callback.failed(failure);
       return;
     }
-    ErrorReply.send(response, ErrorReply.rejection(request, failure), callback);
+    JsonErrorHandler.send(response, JsonErrorHandler.rejection(request, failure), callback);
   }
 }

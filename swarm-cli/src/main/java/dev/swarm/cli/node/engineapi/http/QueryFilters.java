@@ -23,13 +23,13 @@ public record QueryFilters(Map<String, List<String>> values) {
   /**
    * Parses the request's filters, whose names must be in {@code accepted}.
    *
-   * @throws ApiRejection 400 naming an unknown filter
+   * @throws ApiErrorException 400 naming an unknown filter
    */
   public static QueryFilters of(ApiExchange apiExchange, Set<String> accepted) {
     QueryFilters filters = of(apiExchange);
     for (String name : filters.values.keySet()) {
       if (!accepted.contains(name)) {
-        throw ApiRejection.badRequest(
+        throw ApiErrorException.badRequest(
             "invalid filter '"
                 + name
                 + "', must be one of "
@@ -49,15 +49,16 @@ public record QueryFilters(Map<String, List<String>> values) {
   private static QueryFilters parse(String text) {
     JsonNode json;
     try {
-      json = HttpBodies.parse(text);
-    } catch (ApiRejection e) {
-      throw ApiRejection.badRequest("invalid filter: " + e.message());
+      json = HttpBodyCodec.parse(text);
+    } catch (ApiErrorException e) {
+      throw ApiErrorException.badRequest("invalid filter: " + e.message());
     }
     if (json.isNull()) {
       return new QueryFilters(Map.of());
     }
     if (!json.isObject()) {
-      throw ApiRejection.badRequest("invalid filter: must be a JSON object of names and values");
+      throw ApiErrorException.badRequest(
+          "invalid filter: must be a JSON object of names and values");
     }
     Map<String, List<String>> values = new LinkedHashMap<>();
     json.properties().forEach(e -> values.put(e.getKey(), values(e.getKey(), e.getValue())));
@@ -77,7 +78,7 @@ public record QueryFilters(Map<String, List<String>> values) {
             }
           });
     } else if (!node.isNull()) {
-      throw ApiRejection.badRequest(
+      throw ApiErrorException.badRequest(
           "invalid filter '" + name + "': its values must be a list of strings");
     }
     return values;
@@ -85,7 +86,7 @@ public record QueryFilters(Map<String, List<String>> values) {
 
   private static String requireBoolean(String name, String key, JsonNode value) {
     if (!value.isBoolean() && !value.isNull()) {
-      throw ApiRejection.badRequest(
+      throw ApiErrorException.badRequest(
           "invalid filter '" + name + "': the value of \"" + key + "\" must be true or false");
     }
     return key;
@@ -93,7 +94,7 @@ public record QueryFilters(Map<String, List<String>> values) {
 
   private static String requireText(String name, JsonNode value) {
     if (!value.isTextual()) {
-      throw ApiRejection.badRequest(
+      throw ApiErrorException.badRequest(
           "invalid filter '" + name + "': its values must be a list of strings");
     }
     return value.textValue();
@@ -144,7 +145,7 @@ public record QueryFilters(Map<String, List<String>> values) {
                     .find(value)
                     .orElseThrow(
                         () ->
-                            ApiRejection.badRequest(
+                            ApiErrorException.badRequest(
                                 "invalid "
                                     + name
                                     + " filter: '"

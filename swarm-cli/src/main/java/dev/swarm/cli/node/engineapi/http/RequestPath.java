@@ -31,9 +31,9 @@ public record RequestPath(Optional<String> version, List<String> parts) {
   /**
    * Returns the request's minor API version, by default the newest of {@code served}.
    *
-   * @throws ApiRejection 400 if the version is outside the range of {@code identity}
+   * @throws ApiErrorException 400 if the version is outside the range of {@code identity}
    */
-  int apiMinor(ServerIdentity served, ServerIdentity identity) {
+  int apiMinor(DaemonVersionAndHostInfo served, DaemonVersionAndHostInfo identity) {
     if (version.isEmpty()) {
       return served.apiMinorMax();
     }
@@ -42,7 +42,7 @@ public record RequestPath(Optional<String> version, List<String> parts) {
     int major = number(numbers[0]);
     int minor = numbers.length == 2 ? number(numbers[1]) : 0;
     if (major < 1 || (major == 1 && minor < identity.apiMinorMin())) {
-      throw ApiRejection.badRequest(
+      throw ApiErrorException.badRequest(
           "client version "
               + asked
               + " is too old. Minimum supported API version is "
@@ -50,7 +50,7 @@ public record RequestPath(Optional<String> version, List<String> parts) {
               + ", please upgrade your client to a newer version");
     }
     if (major > 1 || minor > identity.apiMinorMax()) {
-      throw ApiRejection.badRequest(
+      throw ApiErrorException.badRequest(
           "client version "
               + asked
               + " is too new. Maximum supported API version is "
@@ -63,7 +63,7 @@ public record RequestPath(Optional<String> version, List<String> parts) {
     try {
       return Integer.parseInt(digits);
     } catch (NumberFormatException e) {
-      throw ApiRejection.badRequest("invalid API version in the path, expected /v1.n/…");
+      throw ApiErrorException.badRequest("invalid API version in the path, expected /v1.n/…");
     }
   }
 }

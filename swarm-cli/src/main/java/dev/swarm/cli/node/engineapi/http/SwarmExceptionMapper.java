@@ -14,9 +14,9 @@ import io.grpc.StatusRuntimeException;
 public final class SwarmExceptionMapper {
   private SwarmExceptionMapper() {}
 
-  public static ApiRejection rejection(SwarmException failure) {
+  public static ApiErrorException rejection(SwarmException failure) {
     if (failure.getCause() instanceof StatusRuntimeException grpc) {
-      return GrpcErrors.rejection(grpc);
+      return GrpcToHttpErrorMapper.rejection(grpc);
     }
     int status =
         switch (failure) {
@@ -27,6 +27,6 @@ public final class SwarmExceptionMapper {
           case NodeStateException _, UnavailableException _, JoinRefusedException _ -> 503;
           default -> 500;
         };
-    return new ApiRejection(status, String.valueOf(failure.getMessage()));
+    return new ApiErrorException(status, String.valueOf(failure.getMessage()));
   }
 }

@@ -92,7 +92,7 @@ public final class NetworkJsonMappings {
     ObjectNode out = JsonNodeFactory.instance.objectNode();
     out.put("Name", spec.getAnnotations().getName());
     out.put("Id", network.getId());
-    out.put("Created", TimeFormats.rfc3339(network.getMeta().getCreatedAt()));
+    out.put("Created", ApiTimeFormatter.rfc3339(network.getMeta().getCreatedAt()));
     out.put("Scope", "swarm");
     out.put("Driver", network.getDriverState().getName());
     out.put("EnableIPv4", true);

@@ -97,9 +97,9 @@ public record ScalarJsonConverter(
   /** A duration in nanoseconds; 0 means unset. */
   public static final ScalarJsonConverter DURATION =
       new ScalarJsonConverter(
-          in -> TimeFormats.duration((Long) notNegative(in, int64(in))),
-          v -> LongNode.valueOf(TimeFormats.nanos((Duration) v)),
-          v -> TimeFormats.nanos((Duration) v) == 0);
+          in -> ApiTimeFormatter.duration((Long) notNegative(in, int64(in))),
+          v -> LongNode.valueOf(ApiTimeFormatter.nanos((Duration) v)),
+          v -> ApiTimeFormatter.nanos((Duration) v) == 0);
 
   /** A duration in nanoseconds, for which 0 differs from unset. */
   public static final ScalarJsonConverter DURATION_OR_ABSENT =
@@ -111,7 +111,7 @@ public record ScalarJsonConverter(
           in -> {
             throw in.bad("timestamps cannot be set");
           },
-          v -> TextNode.valueOf(TimeFormats.rfc3339((Timestamp) v)),
+          v -> TextNode.valueOf(ApiTimeFormatter.rfc3339((Timestamp) v)),
           v -> ((Timestamp) v).equals(Timestamp.getDefaultInstance()));
 
   public static final ScalarJsonConverter BOOL_VALUE =

@@ -1,6 +1,6 @@
 package dev.swarm.cli.node.engineapi.proxy;
 
-import dev.swarm.cli.node.engineapi.http.ServerIdentity;
+import dev.swarm.cli.node.engineapi.http.DaemonVersionAndHostInfo;
 import java.util.Optional;
 
 /**
@@ -9,9 +9,10 @@ import java.util.Optional;
  *
  * @param own supplies the daemon's own range
  */
-public record AdvertisedApiVersions(ServerIdentity own, Optional<LocalEngineClient> engine) {
+public record AdvertisedApiVersions(
+    DaemonVersionAndHostInfo own, Optional<LocalEngineClient> engine) {
 
-  public ServerIdentity advertised() {
+  public DaemonVersionAndHostInfo advertised() {
     return facts().map(facts -> facts.limit(own)).orElse(own);
   }
 

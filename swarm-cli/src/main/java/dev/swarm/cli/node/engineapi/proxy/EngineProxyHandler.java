@@ -1,7 +1,7 @@
 package dev.swarm.cli.node.engineapi.proxy;
 
-import dev.swarm.cli.node.engineapi.http.ApiRejection;
-import dev.swarm.cli.node.engineapi.http.ErrorReply;
+import dev.swarm.cli.node.engineapi.http.ApiErrorException;
+import dev.swarm.cli.node.engineapi.http.JsonErrorHandler;
 import dev.swarm.cli.node.engineapi.http.ProxiedRequestEncoder;
 import java.io.IOException;
 import java.net.UnixDomainSocketAddress;
@@ -34,7 +34,7 @@ final class EngineProxyHandler extends Handler.Abstract {
     try {
       engine = SocketChannel.open(UnixDomainSocketAddress.of(socket));
     } catch (IOException e) {
-      ErrorReply.send(response, engineUnreachable(socket, e), callback);
+      JsonErrorHandler.send(response, engineUnreachable(socket, e), callback);
       return true;
     }
     Components components = request.getComponents();
@@ -55,8 +55,8 @@ final class EngineProxyHandler extends Handler.Abstract {
     return true;
   }
 
-  static ApiRejection engineUnreachable(Path socket, IOException why) {
-    return ApiRejection.unavailable(
+  static ApiErrorException engineUnreachable(Path socket, IOException why) {
+    return ApiErrorException.unavailable(
         "the container engine cannot be reached at unix://"
             + socket
             + " ("

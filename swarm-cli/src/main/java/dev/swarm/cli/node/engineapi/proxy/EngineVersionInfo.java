@@ -1,7 +1,7 @@
 package dev.swarm.cli.node.engineapi.proxy;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.swarm.cli.node.engineapi.http.ServerIdentity;
+import dev.swarm.cli.node.engineapi.http.DaemonVersionAndHostInfo;
 import java.util.Map;
 
 /**
@@ -21,8 +21,8 @@ public record EngineVersionInfo(
   /** Parses the engine's responses. A missing API version defaults to the daemon's own limit. */
   static EngineVersionInfo of(JsonNode version, Map<String, String> ping) {
     return new EngineVersionInfo(
-        minor(version.path("MinAPIVersion").asText(), ServerIdentity.API_MINOR_MIN),
-        minor(version.path("ApiVersion").asText(), ServerIdentity.API_MINOR_MAX),
+        minor(version.path("MinAPIVersion").asText(), DaemonVersionAndHostInfo.API_MINOR_MIN),
+        minor(version.path("ApiVersion").asText(), DaemonVersionAndHostInfo.API_MINOR_MAX),
         version,
         ping);
   }
@@ -39,7 +39,7 @@ public record EngineVersionInfo(
    * Returns {@code own} with the API version range to advertise. The maximum is the engine's, so
    * that clients can use all engine features.
    */
-  ServerIdentity limit(ServerIdentity own) {
+  DaemonVersionAndHostInfo limit(DaemonVersionAndHostInfo own) {
     return own.withApi(
         Math.min(Math.max(own.apiMinorMin(), apiMinorMin), apiMinorMax), apiMinorMax);
   }

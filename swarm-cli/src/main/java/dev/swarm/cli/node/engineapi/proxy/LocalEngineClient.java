@@ -1,7 +1,7 @@
 package dev.swarm.cli.node.engineapi.proxy;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.swarm.cli.node.engineapi.http.ApiRejection;
+import dev.swarm.cli.node.engineapi.http.ApiErrorException;
 import dev.swarm.cli.node.engineapi.http.ProxiedRequestEncoder;
 import java.io.Closeable;
 import java.io.IOException;
@@ -28,7 +28,7 @@ public interface LocalEngineClient {
    * Sends a GET to the engine and returns the JSON response.
    *
    * @param target the encoded path and query, including any version prefix
-   * @throws ApiRejection the engine's error, or 503 if the connection fails
+   * @throws ApiErrorException the engine's error, or 503 if the connection fails
    */
   JsonNode get(String target);
 
@@ -40,7 +40,7 @@ public interface LocalEngineClient {
   /**
    * Sends a GET and returns the response as a stream, which may never end.
    *
-   * @throws ApiRejection the engine's error
+   * @throws ApiErrorException the engine's error
    * @throws IOException if the connection fails, with a message for the user
    */
   StreamingResponse stream(String target) throws IOException;

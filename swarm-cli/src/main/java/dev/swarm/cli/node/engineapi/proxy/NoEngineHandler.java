@@ -1,7 +1,7 @@
 package dev.swarm.cli.node.engineapi.proxy;
 
-import dev.swarm.cli.node.engineapi.http.ApiRejection;
-import dev.swarm.cli.node.engineapi.http.ErrorReply;
+import dev.swarm.cli.node.engineapi.http.ApiErrorException;
+import dev.swarm.cli.node.engineapi.http.JsonErrorHandler;
 import dev.swarm.cli.node.engineapi.http.RequestPath;
 import java.util.List;
 import java.util.Set;
@@ -37,13 +37,14 @@ public final class NoEngineHandler extends Handler.Abstract {
 
   @Override
   public boolean handle(Request request, Response response, Callback callback) {
-    ErrorReply.send(response, answer(RequestPath.parse(request.getHttpURI()).parts()), callback);
+    JsonErrorHandler.send(
+        response, answer(RequestPath.parse(request.getHttpURI()).parts()), callback);
     return true;
   }
 
-  private static ApiRejection answer(List<String> parts) {
+  private static ApiErrorException answer(List<String> parts) {
     return !parts.isEmpty() && ENGINE_PATHS.contains(parts.getFirst())
-        ? ApiRejection.unavailable(MESSAGE)
-        : ApiRejection.notFound("page not found");
+        ? ApiErrorException.unavailable(MESSAGE)
+        : ApiErrorException.notFound("page not found");
   }
 }

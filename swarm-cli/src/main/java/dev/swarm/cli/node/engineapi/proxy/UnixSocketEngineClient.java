@@ -1,7 +1,7 @@
 package dev.swarm.cli.node.engineapi.proxy;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.swarm.cli.node.engineapi.http.ApiRejection;
+import dev.swarm.cli.node.engineapi.http.ApiErrorException;
 import dev.swarm.core.port.Clock;
 import dev.swarm.worker.engine.docker.ApiException;
 import dev.swarm.worker.engine.docker.EngineApi;
@@ -57,7 +57,7 @@ public final class UnixSocketEngineClient implements LocalEngineClient {
 
   @Override
   public void startWith(Server server) {
-    Http2PassThrough.install(server, socket);
+    Http2ProxyConnectionFactory.install(server, socket);
     server.addEventListener(
         new LifeCycle.Listener() {
           @Override
@@ -127,11 +127,11 @@ public final class UnixSocketEngineClient implements LocalEngineClient {
     try {
       return call.get();
     } catch (ApiException e) {
-      throw e.isUnanswered() ? engineUnreachable(e) : new ApiRejection(e.status(), e.text());
+      throw e.isUnanswered() ? engineUnreachable(e) : new ApiErrorException(e.status(), e.text());
     }
   }
 
-  private ApiRejection engineUnreachable(ApiException e) {
+  private ApiErrorException engineUnreachable(ApiException e) {
     return EngineProxyHandler.engineUnreachable(socket, new IOException(e.text(), e));
   }
 
@@ -143,7 +143,7 @@ public final class UnixSocketEngineClient implements LocalEngineClient {
       if (e.isUnanswered()) {
         throw new IOException(engineUnreachable(e).message(), e);
       }
-      throw new ApiRejection(e.status(), e.text());
+      throw new ApiErrorException(e.status(), e.text());
     }
   }
 

@@ -3,8 +3,8 @@ package dev.swarm.cli.node.engineapi.routes;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import dev.swarm.cli.node.engineapi.http.ApiErrorException;
 import dev.swarm.cli.node.engineapi.http.ApiExchange;
-import dev.swarm.cli.node.engineapi.http.ApiRejection;
 import dev.swarm.cli.node.engineapi.http.QueryFilters;
 import dev.swarm.cli.node.engineapi.proxy.LocalEngineClient;
 import dev.swarm.worker.api.LocalNodeStatus;
@@ -62,7 +62,7 @@ final class ContainerRoutes {
   private NetworkIdTranslator networkIds() {
     return engine.isEmpty() || node.status().state() == LocalNodeStatus.State.INACTIVE
         ? NetworkIdTranslator.NONE
-        : new NetworkIdTranslator(new LocalNetworks(engine.get()).swarmInstances());
+        : new NetworkIdTranslator(new EngineNetworkLookup(engine.get()).swarmInstances());
   }
 
   private static Optional<Boolean> isTask(List<String> values) {
@@ -73,7 +73,7 @@ final class ContainerRoutes {
     return switch (word) {
       case "1", "t", "T", "true", "TRUE", "True" -> Optional.of(true);
       case "0", "f", "F", "false", "FALSE", "False" -> Optional.of(false);
-      default -> throw ApiRejection.badRequest("invalid filter 'is-task=" + word + "'");
+      default -> throw ApiErrorException.badRequest("invalid filter 'is-task=" + word + "'");
     };
   }
 
@@ -82,7 +82,7 @@ final class ContainerRoutes {
     for (String name : List.of("all", "limit", "size", "since", "before")) {
       apiExchange
           .parameter(name)
-          .ifPresent(value -> query.append("&" + name + "=" + LocalNetworks.escaped(value)));
+          .ifPresent(value -> query.append("&" + name + "=" + EngineNetworkLookup.escaped(value)));
     }
     return apiExchange.request().getHttpURI().getPath() + query;
   }

@@ -1,11 +1,11 @@
 package dev.swarm.cli.node.engineapi.routes;
 
+import dev.swarm.cli.node.engineapi.http.ApiErrorException;
 import dev.swarm.cli.node.engineapi.http.ApiExchange;
-import dev.swarm.cli.node.engineapi.http.ApiRejection;
 import dev.swarm.cli.node.engineapi.http.ClientDisconnectDetector;
-import dev.swarm.cli.node.engineapi.http.HttpBodies;
+import dev.swarm.cli.node.engineapi.http.HttpBodyCodec;
 import dev.swarm.cli.node.engineapi.http.QueryFilters;
-import dev.swarm.cli.node.engineapi.http.UnixTime;
+import dev.swarm.cli.node.engineapi.http.UnixTimestampCodec;
 import dev.swarm.cli.node.engineapi.proxy.LocalEngineClient;
 import dev.swarm.core.port.Clock;
 import io.grpc.Context;
@@ -84,8 +84,10 @@ final class EventRoutes {
     private String target(Optional<Instant> from, Optional<Instant> to) {
       StringBuilder target =
           new StringBuilder(exchange.request().getHttpURI().getPath()).append('?');
-      from.ifPresent(time -> target.append("since=").append(UnixTime.format(time)).append('&'));
-      to.ifPresent(time -> target.append("until=").append(UnixTime.format(time)).append('&'));
+      from.ifPresent(
+          time -> target.append("since=").append(UnixTimestampCodec.format(time)).append('&'));
+      to.ifPresent(
+          time -> target.append("until=").append(UnixTimestampCodec.format(time)).append('&'));
       if (!engineFilters.values().isEmpty()) {
         target.append("filters=").append(engineFilters.encoded());
       }
@@ -100,12 +102,12 @@ final class EventRoutes {
             apiExchange,
             new EventFilter(filters),
             forEngine(filters),
-            apiExchange.parameter("since").map(text -> UnixTime.parse("since", text)),
-            apiExchange.parameter("until").map(text -> UnixTime.parse("until", text)),
+            apiExchange.parameter("since").map(text -> UnixTimestampCodec.parse("since", text)),
+            apiExchange.parameter("until").map(text -> UnixTimestampCodec.parse("until", text)),
             clock.now());
     if (eventQuery.since().isPresent()
         && eventQuery.until().filter(eventQuery.since().get()::isAfter).isPresent()) {
-      throw ApiRejection.badRequest(
+      throw ApiErrorException.badRequest(
           "`since` time cannot be after `until` time: the time range is empty");
     }
     ClientEventQueue feed = new ClientEventQueue();
@@ -130,7 +132,7 @@ final class EventRoutes {
 
   private QueryFilters forEngine(QueryFilters filters) {
     return engine.isPresent() && filters.has("network")
-        ? new NetworkIdTranslator(new LocalNetworks(engine.get()).swarmInstances())
+        ? new NetworkIdTranslator(new EngineNetworkLookup(engine.get()).swarmInstances())
             .forEngine(filters)
         : filters;
   }
@@ -144,7 +146,7 @@ final class EventRoutes {
       try (LocalEngineClient.StreamingResponse reply = engine.get().stream(eventQuery.past())) {
         eachLine(reply, text -> lines.add(new EventLine(timeNano(text), bytes(text))));
       } catch (IOException e) {
-        throw ApiRejection.unavailable(String.valueOf(e.getMessage()));
+        throw ApiErrorException.unavailable(String.valueOf(e.getMessage()));
       }
     }
     lines.sort(Comparator.comparingLong(EventLine::timeNano));
@@ -206,7 +208,7 @@ final class EventRoutes {
     try {
       return Optional.of(engine.get().stream(eventQuery.future()));
     } catch (IOException e) {
-      throw ApiRejection.unavailable(String.valueOf(e.getMessage()));
+      throw ApiErrorException.unavailable(String.valueOf(e.getMessage()));
     }
   }
 
@@ -224,7 +226,7 @@ final class EventRoutes {
   private void eachLine(LocalEngineClient.StreamingResponse reply, Consumer<String> to)
       throws IOException {
     NetworkEventTranslator networks =
-        new NetworkEventTranslator(new LocalNetworks(engine.orElseThrow()));
+        new NetworkEventTranslator(new EngineNetworkLookup(engine.orElseThrow()));
     BufferedReader reader =
         new BufferedReader(new InputStreamReader(reply.body(), StandardCharsets.UTF_8));
     for (String line = reader.readLine(); line != null; line = reader.readLine()) {
@@ -235,7 +237,7 @@ final class EventRoutes {
   }
 
   private static long timeNano(String line) {
-    return HttpBodies.parse(line).path("timeNano").asLong();
+    return HttpBodyCodec.parse(line).path("timeNano").asLong();
   }
 
   private static byte[] line(SwarmEvent event) {

@@ -1,6 +1,6 @@
 package dev.swarm.cli.node.engineapi.routes;
 
-import dev.swarm.cli.node.engineapi.http.ApiRejection;
+import dev.swarm.cli.node.engineapi.http.ApiErrorException;
 import dev.swarm.core.health.HealthReport;
 import dev.swarm.node.Backup;
 import dev.swarm.node.InitRequest;
@@ -14,7 +14,7 @@ import java.util.Optional;
 
 /**
  * The local node's swarm operations that the API routes need, such as init, join and leave. Methods
- * are thread-safe, may block, and report errors as {@link ApiRejection}.
+ * are thread-safe, may block, and report errors as {@link ApiErrorException}.
  */
 public interface LocalSwarmOperations {
   /** Returns this node's status. Must be fast, because every ping calls it. */
@@ -25,11 +25,11 @@ public interface LocalSwarmOperations {
     return status();
   }
 
-  /** Throws a 503 {@link ApiRejection} unless this node is an available manager. */
+  /** Throws a 503 {@link ApiErrorException} unless this node is an available manager. */
   default void requireManager() {
     LocalNodeStatus status = managerStatus();
     if (!status.controlAvailable()) {
-      throw ApiRejection.unavailable(status.whyNoManager());
+      throw ApiErrorException.unavailable(status.whyNoManager());
     }
   }
 

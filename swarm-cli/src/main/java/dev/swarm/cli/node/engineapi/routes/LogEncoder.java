@@ -1,7 +1,7 @@
 package dev.swarm.cli.node.engineapi.routes;
 
 import com.google.protobuf.ByteString;
-import dev.swarm.cli.node.engineapi.json.TimeFormats;
+import dev.swarm.cli.node.engineapi.json.ApiTimeFormatter;
 import dev.swarm.core.docker.LogFrame;
 import docker.swarmkit.v1.LogAttr;
 import docker.swarmkit.v1.LogContext;
@@ -45,7 +45,7 @@ record LogEncoder(Style style) {
   private byte[] line(LogMessage message) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     if (style.timestamps()) {
-      out.writeBytes(text(TimeFormats.rfc3339Padded(message.getTimestamp()) + " "));
+      out.writeBytes(text(ApiTimeFormatter.rfc3339Padded(message.getTimestamp()) + " "));
     }
     if (style.details()) {
       out.writeBytes(text(details(message) + " "));

@@ -1,7 +1,7 @@
 package dev.swarm.cli.node.engineapi.routes;
 
 import dev.swarm.cli.node.engineapi.http.ClientDisconnectDetector;
-import dev.swarm.cli.node.engineapi.http.GrpcErrors;
+import dev.swarm.cli.node.engineapi.http.GrpcToHttpErrorMapper;
 import docker.swarmkit.v1.LogMessage;
 import docker.swarmkit.v1.LogsGrpc.LogsBlockingStub;
 import docker.swarmkit.v1.SubscribeLogsMessage;
@@ -54,7 +54,7 @@ record LogRelay(LogsBlockingStub logs, SubscribeLogsRequest request, Context ser
     } catch (StatusRuntimeException e) {
       if (e.getStatus().getCode() != Status.Code.CANCELLED) {
         // The HTTP status was already sent, so report the error in the stream.
-        out.write(frames.error(GrpcErrors.rejection(e).message()));
+        out.write(frames.error(GrpcToHttpErrorMapper.rejection(e).message()));
       }
     }
   }

@@ -1,9 +1,9 @@
 package dev.swarm.cli.node.engineapi.routes;
 
 import com.google.protobuf.Timestamp;
+import dev.swarm.cli.node.engineapi.http.ApiErrorException;
 import dev.swarm.cli.node.engineapi.http.ApiExchange;
-import dev.swarm.cli.node.engineapi.http.ApiRejection;
-import dev.swarm.cli.node.engineapi.http.UnixTime;
+import dev.swarm.cli.node.engineapi.http.UnixTimestampCodec;
 import docker.swarmkit.v1.LogSelector;
 import docker.swarmkit.v1.LogStream;
 import docker.swarmkit.v1.LogSubscriptionOptions;
@@ -51,7 +51,7 @@ final class LogRoutes {
       LogSubscriptionOptions options)
       throws IOException {
     if (spec.hasAttachment()) {
-      throw ApiRejection.badRequest("logs only supported on container tasks");
+      throw ApiErrorException.badRequest("logs only supported on container tasks");
     }
     boolean multiplexed = !spec.getContainer().getTty();
     SubscribeLogsRequest request =
@@ -78,12 +78,12 @@ final class LogRoutes {
       options.addStreams(LogStream.LOG_STREAM_STDERR);
     }
     if (options.getStreamsCount() == 0) {
-      throw ApiRejection.badRequest("must specify at least one of 'stdout' or 'stderr'");
+      throw ApiErrorException.badRequest("must specify at least one of 'stdout' or 'stderr'");
     }
     options.setTail(tail(apiExchange.parameter("tail").orElse("all")));
     apiExchange
         .parameter("since")
-        .ifPresent(since -> options.setSince(timestamp(UnixTime.parse("since", since))));
+        .ifPresent(since -> options.setSince(timestamp(UnixTimestampCodec.parse("since", since))));
     return options.build();
   }
 
@@ -100,7 +100,7 @@ final class LogRoutes {
     } catch (NumberFormatException e) {
       // Reported by the exception below.
     }
-    throw ApiRejection.badRequest(
+    throw ApiErrorException.badRequest(
         "tail value must be a positive integer or \"all\", got '" + lines + "'");
   }
 

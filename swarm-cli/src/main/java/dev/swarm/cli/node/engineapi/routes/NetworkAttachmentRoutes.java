@@ -3,8 +3,8 @@ package dev.swarm.cli.node.engineapi.routes;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.swarm.cli.node.engineapi.http.ApiErrorException;
 import dev.swarm.cli.node.engineapi.http.ApiExchange;
-import dev.swarm.cli.node.engineapi.http.ApiRejection;
 import dev.swarm.cli.node.engineapi.proxy.LocalEngineClient;
 import dev.swarm.core.names.ContainerDns;
 import dev.swarm.core.network.Ipv4;
@@ -37,12 +37,12 @@ final class NetworkAttachmentRoutes {
 
   private final LocalSwarmOperations node;
   private final Optional<LocalEngineClient> engine;
-  private final Optional<LocalNetworks> local;
+  private final Optional<EngineNetworkLookup> local;
 
   NetworkAttachmentRoutes(LocalSwarmOperations node, Optional<LocalEngineClient> engine) {
     this.node = node;
     this.engine = engine;
-    local = engine.map(LocalNetworks::new);
+    local = engine.map(EngineNetworkLookup::new);
   }
 
   void create(ApiExchange apiExchange) throws IOException {
@@ -103,7 +103,7 @@ final class NetworkAttachmentRoutes {
     try {
       return use.get();
     } catch (RuntimeException e) {
-      if (!(e instanceof ApiRejection rejection && rejection.status() == UNAVAILABLE)) {
+      if (!(e instanceof ApiErrorException rejection && rejection.status() == UNAVAILABLE)) {
         taken.forEach(node::releaseAttachment);
       }
       throw e;
@@ -119,7 +119,7 @@ final class NetworkAttachmentRoutes {
         readIfMember(apiExchange).filter(NetworkAttachmentRoutes::namesContainer);
     Optional<JsonNode> network =
         body.flatMap(any -> local.orElseThrow().find(apiExchange.variable("id")))
-            .filter(found -> LocalNetworks.swarmId(found).isPresent());
+            .filter(found -> EngineNetworkLookup.swarmId(found).isPresent());
     if (network.isEmpty()) {
       apiExchange.proxyToEngine();
     } else {
@@ -149,16 +149,16 @@ final class NetworkAttachmentRoutes {
    * connected with a different address, disconnects it first.
    */
   private Optional<ContainerAttachment> attachmentForConnect(String network, ObjectNode request) {
-    LocalNetworks networks = local.orElseThrow();
+    EngineNetworkLookup networks = local.orElseThrow();
     String container = request.path("Container").asText();
     String asked = address(request.path("EndpointConfig"));
     Optional<JsonNode> here = networks.find(network);
-    if (here.isPresent() && LocalNetworks.swarmId(here.get()).isPresent()) {
+    if (here.isPresent() && EngineNetworkLookup.swarmId(here.get()).isPresent()) {
       String name = here.get().path("Name").asText();
       JsonNode inspected = networks.container(container);
       JsonNode endpoint = inspected.path("NetworkSettings").path("Networks").path(name);
       if (endpoint.isObject() && inspected.path("State").path("Running").asBoolean()) {
-        throw new ApiRejection(
+        throw new ApiErrorException(
             403, "%s is already attached to network %s".formatted(container, name));
       }
       if (endpoint.isObject() && asked.equals(address(endpoint))) {
@@ -184,7 +184,7 @@ final class NetworkAttachmentRoutes {
 
   private Optional<ContainerAttachment> allocateAttachment(AttachmentRequest request) {
     Optional<JsonNode> here = local.orElseThrow().find(request.network());
-    return here.isPresent() && LocalNetworks.swarmId(here.get()).isEmpty()
+    return here.isPresent() && EngineNetworkLookup.swarmId(here.get()).isEmpty()
         ? Optional.empty()
         : node.attachContainer(request);
   }
@@ -231,7 +231,7 @@ final class NetworkAttachmentRoutes {
     endpoint.remove("NetworkID");
     object(endpoint, "IPAMConfig").put("IPv4Address", place.address());
     if (place.resolver().isPresent()) {
-      EndpointAliases.hide(endpoint);
+      NetworkAliasRewriter.hide(endpoint);
     }
   }
 
@@ -278,6 +278,6 @@ final class NetworkAttachmentRoutes {
   private static String target(ApiExchange apiExchange, String network, String verb) {
     String path = apiExchange.request().getHttpURI().getPath();
     String prefix = path.substring(0, path.indexOf("/networks/"));
-    return prefix + "/networks/" + LocalNetworks.escaped(network) + "/" + verb;
+    return prefix + "/networks/" + EngineNetworkLookup.escaped(network) + "/" + verb;
   }
 }

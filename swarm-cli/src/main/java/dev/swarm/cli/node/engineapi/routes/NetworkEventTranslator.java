@@ -2,8 +2,8 @@ package dev.swarm.cli.node.engineapi.routes;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.swarm.cli.node.engineapi.http.ApiRejection;
-import dev.swarm.cli.node.engineapi.http.HttpBodies;
+import dev.swarm.cli.node.engineapi.http.ApiErrorException;
+import dev.swarm.cli.node.engineapi.http.HttpBodyCodec;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -12,12 +12,12 @@ import java.util.Map;
  * driver. Each instance serves one event stream and is not thread-safe.
  */
 final class NetworkEventTranslator {
-  private final LocalNetworks networks;
+  private final EngineNetworkLookup networks;
 
   /** Networks by engine ID, cached because a destroyed network can no longer be looked up. */
   private final Map<String, JsonNode> known = new HashMap<>();
 
-  NetworkEventTranslator(LocalNetworks networks) {
+  NetworkEventTranslator(EngineNetworkLookup networks) {
     this.networks = networks;
   }
 
@@ -26,7 +26,7 @@ final class NetworkEventTranslator {
     if (!line.contains("\"Type\":\"network\"")) {
       return line;
     }
-    JsonNode event = HttpBodies.parse(line);
+    JsonNode event = HttpBodyCodec.parse(line);
     String engineId = event.at("/Actor/ID").asText();
     if (!known.containsKey(engineId)) {
       refresh();
@@ -46,9 +46,9 @@ final class NetworkEventTranslator {
   private void refresh() {
     try {
       for (JsonNode local : networks.swarmInstances()) {
-        known.put(local.path("Id").asText(), LocalNetworks.asSwarmNetwork(local));
+        known.put(local.path("Id").asText(), EngineNetworkLookup.asSwarmNetwork(local));
       }
-    } catch (ApiRejection engineStopped) {
+    } catch (ApiErrorException engineStopped) {
       // The event is still delivered, with the engine's id.
     }
   }

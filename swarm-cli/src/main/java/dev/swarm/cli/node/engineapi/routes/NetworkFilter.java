@@ -1,8 +1,8 @@
 package dev.swarm.cli.node.engineapi.routes;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.swarm.cli.node.engineapi.http.ApiErrorException;
 import dev.swarm.cli.node.engineapi.http.ApiExchange;
-import dev.swarm.cli.node.engineapi.http.ApiRejection;
 import dev.swarm.cli.node.engineapi.http.QueryFilters;
 import docker.swarmkit.v1.ListServicesRequest;
 import docker.swarmkit.v1.ListTasksRequest;
@@ -41,7 +41,7 @@ record NetworkFilter(QueryFilters filters, Optional<Boolean> dangling, Set<Strin
             case "true", "1" -> true;
             case "false", "0" -> false;
             default ->
-                throw ApiRejection.badRequest(
+                throw ApiErrorException.badRequest(
                     "invalid dangling filter: '" + value + "', must be true or false");
           });
     }

@@ -21,7 +21,8 @@ final class NetworkIdTranslator {
 
   NetworkIdTranslator(List<JsonNode> instances) {
     for (JsonNode local : instances) {
-      LocalNetworks.swarmId(local).ifPresent(id -> swarmIds.put(local.path("Id").asText(), id));
+      EngineNetworkLookup.swarmId(local)
+          .ifPresent(id -> swarmIds.put(local.path("Id").asText(), id));
     }
   }
 
@@ -33,7 +34,7 @@ final class NetworkIdTranslator {
   void translate(JsonNode container) {
     for (JsonNode endpoint : container.at("/NetworkSettings/Networks")) {
       if (endpoint instanceof ObjectNode object) {
-        EndpointAliases.show(object);
+        NetworkAliasRewriter.show(object);
       }
       String id = swarmIds.get(endpoint.path("NetworkID").asText());
       if (id != null && endpoint instanceof ObjectNode object) {
@@ -50,7 +51,8 @@ final class NetworkIdTranslator {
     List<String> networks = new ArrayList<>(filters.get(FILTER));
     swarmIds.forEach(
         (engineId, swarmId) -> {
-          if (filters.get(FILTER).stream().anyMatch(text -> LocalNetworks.isId(text, swarmId))) {
+          if (filters.get(FILTER).stream()
+              .anyMatch(text -> EngineNetworkLookup.isId(text, swarmId))) {
             networks.add(engineId);
           }
         });

@@ -3,10 +3,10 @@ package dev.swarm.cli.node.engineapi.routes;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.swarm.cli.node.engineapi.http.ApiErrorException;
 import dev.swarm.cli.node.engineapi.http.ApiExchange;
-import dev.swarm.cli.node.engineapi.http.ApiRejection;
 import dev.swarm.cli.node.engineapi.http.QueryFilters;
-import dev.swarm.cli.node.engineapi.http.UnixTime;
+import dev.swarm.cli.node.engineapi.http.UnixTimestampCodec;
 import dev.swarm.cli.node.engineapi.proxy.LocalEngineClient;
 import dev.swarm.core.port.Clock;
 import docker.swarmkit.v1.ListNetworksRequest;
@@ -115,7 +115,7 @@ final class NetworkPruneRoute {
 
   private Optional<Instant> until(List<String> values) {
     if (values.size() > 1) {
-      throw ApiRejection.badRequest("more than one until filter specified");
+      throw ApiErrorException.badRequest("more than one until filter specified");
     }
     return values.stream().findFirst().map(this::time);
   }
@@ -126,9 +126,9 @@ final class NetworkPruneRoute {
       if (text.matches("(?:\\d{1,6}[hms])+")) {
         return clock.now().minus(Duration.parse("PT" + text));
       }
-      return text.indexOf('T') < 0 ? UnixTime.parse("until", text) : Instant.parse(text);
+      return text.indexOf('T') < 0 ? UnixTimestampCodec.parse("until", text) : Instant.parse(text);
     } catch (DateTimeException e) {
-      throw ApiRejection.badRequest(
+      throw ApiErrorException.badRequest(
           "invalid value for \"until\": '" + text + "' is neither a time nor a duration");
     }
   }

@@ -4,12 +4,12 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.swarm.cli.node.engineapi.http.ApiErrorException;
 import dev.swarm.cli.node.engineapi.http.ApiExchange;
-import dev.swarm.cli.node.engineapi.http.ApiRejection;
 import dev.swarm.cli.node.engineapi.json.JsonInput;
 import dev.swarm.cli.node.engineapi.json.NetworkJsonMappings;
 import dev.swarm.cli.node.engineapi.json.ScalarJsonConverter;
-import dev.swarm.cli.node.engineapi.json.VerboseNetworkJson;
+import dev.swarm.cli.node.engineapi.json.VerboseNetworkInspectBuilder;
 import dev.swarm.cli.node.engineapi.proxy.LocalEngineClient;
 import dev.swarm.worker.api.LocalNodeStatus;
 import docker.swarmkit.v1.CreateNetworkRequest;
@@ -73,10 +73,10 @@ final class NetworkRoutes {
     }
     if (engine.isPresent()) {
       for (JsonNode local : engine.get().get(apiExchange.target())) {
-        boolean swarms = LocalNetworks.swarmId(local).isPresent();
+        boolean swarms = EngineNetworkLookup.swarmId(local).isPresent();
         if (!ids.contains(local.path("Id").asText())
             && !(swarms && (isManager || filter.usesSwarmFields()))) {
-          out.add(LocalNetworks.asSwarmNetwork(local));
+          out.add(EngineNetworkLookup.asSwarmNetwork(local));
         }
       }
       if (!isManager && filter.usesSwarmFields()) {
@@ -93,8 +93,8 @@ final class NetworkRoutes {
         .orElseThrow()
         .get(path + "?filters=" + filter.withoutSwarmFields().encoded())
         .valueStream()
-        .filter(local -> LocalNetworks.swarmId(local).isPresent())
-        .map(LocalNetworks::asSwarmNetwork)
+        .filter(local -> EngineNetworkLookup.swarmId(local).isPresent())
+        .map(EngineNetworkLookup::asSwarmNetwork)
         .filter(filter::matchesSwarmFields)
         .toList();
   }
@@ -117,12 +117,13 @@ final class NetworkRoutes {
     }
     ObjectNode out = NetworkJsonMappings.resource(found.get());
     Optional<JsonNode> here =
-        engine.flatMap(inner -> new LocalNetworks(inner).localInstanceOf(found.get().getId()));
+        engine.flatMap(
+            inner -> new EngineNetworkLookup(inner).localInstanceOf(found.get().getId()));
     out.set("Containers", here.map(n -> n.path("Containers")).orElseGet(out::objectNode));
-    NetworkStatus.add(out, apiExchange.apiMinor(), swarm);
+    SubnetUsageReporter.add(out, apiExchange.apiMinor(), swarm);
     if (apiExchange.flag("verbose")) {
       var control = swarm.control();
-      VerboseNetworkJson.add(
+      VerboseNetworkInspectBuilder.add(
           out,
           found.get(),
           control.listServices(ListServicesRequest.getDefaultInstance()).getServicesList(),
@@ -135,10 +136,11 @@ final class NetworkRoutes {
   private void inspectLocal(ApiExchange apiExchange) throws IOException {
     Optional<JsonNode> here =
         node.status().state() == LocalNodeStatus.State.ACTIVE && !node.status().controlAvailable()
-            ? engine.flatMap(inner -> new LocalNetworks(inner).find(apiExchange.variable("id")))
+            ? engine.flatMap(
+                inner -> new EngineNetworkLookup(inner).find(apiExchange.variable("id")))
             : Optional.empty();
-    if (here.flatMap(LocalNetworks::swarmId).isPresent()) {
-      apiExchange.reply(200, LocalNetworks.asSwarmNetwork(here.get()));
+    if (here.flatMap(EngineNetworkLookup::swarmId).isPresent()) {
+      apiExchange.reply(200, EngineNetworkLookup.asSwarmNetwork(here.get()));
     } else {
       apiExchange.proxyToEngine();
     }
@@ -176,7 +178,7 @@ final class NetworkRoutes {
         local += isLocalNetworkNamed(each, name) ? 1 : 0;
       }
       if (local > 0) {
-        throw ApiRejection.badRequest(
+        throw ApiErrorException.badRequest(
             "network %s is ambiguous (%d matches found based on name)".formatted(name, local + 1));
       }
     }
@@ -184,7 +186,7 @@ final class NetworkRoutes {
   }
 
   private static boolean isLocalNetworkNamed(JsonNode local, String name) {
-    return local.path("Name").asText().equals(name) && LocalNetworks.swarmId(local).isEmpty();
+    return local.path("Name").asText().equals(name) && EngineNetworkLookup.swarmId(local).isEmpty();
   }
 
   private static boolean isNamed(Network network, String name) {
@@ -202,7 +204,7 @@ final class NetworkRoutes {
     JsonInput body = apiExchange.body();
     boolean ours = isSwarmScoped(body.members());
     if (ours && text(body.members(), "Scope").equals("local")) {
-      throw new ApiRejection(
+      throw new ApiErrorException(
           403, "an overlay network cannot have local scope: omit the scope or set it to swarm");
     }
     if (apiExchange.apiMinor() >= UNIQUE_NAMES_SINCE || flag(body.members(), "CheckDuplicate")) {
@@ -216,7 +218,7 @@ final class NetworkRoutes {
     apiExchange.logUnknownFields(body);
     String name = spec.getAnnotations().getName();
     if (PREDEFINED.contains(name)) {
-      throw new ApiRejection(403, name + " is a pre-defined network and cannot be created");
+      throw new ApiErrorException(403, name + " is a pre-defined network and cannot be created");
     }
     String id =
         swarm
@@ -229,7 +231,7 @@ final class NetworkRoutes {
         JsonNodeFactory.instance
             .objectNode()
             .put("Id", id)
-            .put("Warning", NetworkCreateWarnings.report(body.members(), spec)));
+            .put("Warning", NetworkCreateWarningBuilder.report(body.members(), spec)));
   }
 
   /**
@@ -245,9 +247,9 @@ final class NetworkRoutes {
     }
     try {
       apiExchange.reply(201, engine.get().post(apiExchange.target(), apiExchange.cachedBody()));
-    } catch (ApiRejection e) {
+    } catch (ApiErrorException e) {
       throw e.message().startsWith("This node is not a swarm manager")
-          ? new ApiRejection(
+          ? new ApiErrorException(
               403,
               "network driver %s has global scope, which is not supported in swarm mode"
                       .formatted(driver)
@@ -259,7 +261,7 @@ final class NetworkRoutes {
   /**
    * Fails if a swarm network has this name. If {@code ours} is true, also checks local networks.
    */
-  private void requireUnused(String name, boolean ours) throws ApiRejection {
+  private void requireUnused(String name, boolean ours) throws ApiErrorException {
     if (name.isEmpty() || PREDEFINED.contains(name)) {
       return;
     }
@@ -279,7 +281,7 @@ final class NetworkRoutes {
       }
     }
     if (used) {
-      throw ApiRejection.conflict("network with name " + name + " already exists");
+      throw ApiErrorException.conflict("network with name " + name + " already exists");
     }
   }
 
@@ -326,7 +328,7 @@ final class NetworkRoutes {
         Thread.sleep(REMOVE_PAUSE);
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
-        throw ApiRejection.unavailable("the daemon is stopping");
+        throw ApiErrorException.unavailable("the daemon is stopping");
       }
     }
   }

@@ -4,8 +4,8 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import dev.swarm.cli.node.engineapi.http.ApiErrorException;
 import dev.swarm.cli.node.engineapi.http.ApiExchange;
-import dev.swarm.cli.node.engineapi.http.ApiRejection;
 import dev.swarm.cli.node.engineapi.json.JsonInput;
 import dev.swarm.cli.node.engineapi.json.ScalarJsonConverter;
 import dev.swarm.node.Backup;
@@ -56,7 +56,7 @@ final class RecoveryRoutes {
       try {
         String id = node.restore(request(apiExchange, backup));
         apiExchange.reply(200, TextNode.valueOf(id));
-      } catch (ApiRejection | SwarmException e) {
+      } catch (ApiErrorException | SwarmException e) {
         // Drain the upload: a client that is still sending would not read the error.
         backup.transferTo(OutputStream.nullOutputStream());
         throw e;

@@ -1,6 +1,6 @@
 package dev.swarm.cli.node.engineapi.routes;
 
-import dev.swarm.cli.node.engineapi.http.ApiRejection;
+import dev.swarm.cli.node.engineapi.http.ApiErrorException;
 import dev.swarm.core.port.Clock;
 import docker.swarmkit.v1.GetNodeRequest;
 import docker.swarmkit.v1.Node;
@@ -32,7 +32,7 @@ final class RoleChangeWaiter {
    * Waits until the node has the role. Returns early if the node is not ready, is removed or gets
    * another desired role, or if the local node stops being a manager during a demotion.
    *
-   * @throws ApiRejection on timeout; the role change continues in the background
+   * @throws ApiErrorException on timeout; the role change continues in the background
    */
   void await(Node before, NodeRole wished) {
     if (hasRole(before, wished) || before.getStatus().getState() != NodeStatus.State.READY) {
@@ -50,7 +50,7 @@ final class RoleChangeWaiter {
         return;
       }
     }
-    throw ApiRejection.unavailable(
+    throw ApiErrorException.unavailable(
         wished == NodeRole.MANAGER ? notYetManager(before) : notYetWorker(before));
   }
 
@@ -59,7 +59,7 @@ final class RoleChangeWaiter {
       Node now =
           swarm.control().getNode(GetNodeRequest.newBuilder().setNodeId(id).build()).getNode();
       return now.getSpec().getDesiredRole() != wished || hasRole(now, wished);
-    } catch (ApiRejection e) {
+    } catch (ApiErrorException e) {
       return wished == NodeRole.WORKER; // this node itself was demoted
     } catch (StatusRuntimeException e) {
       // The role is unknown during an election.

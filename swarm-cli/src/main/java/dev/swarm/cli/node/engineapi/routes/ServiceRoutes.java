@@ -3,8 +3,8 @@ package dev.swarm.cli.node.engineapi.routes;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.swarm.cli.node.engineapi.http.ApiErrorException;
 import dev.swarm.cli.node.engineapi.http.ApiExchange;
-import dev.swarm.cli.node.engineapi.http.ApiRejection;
 import dev.swarm.cli.node.engineapi.http.QueryFilters;
 import dev.swarm.cli.node.engineapi.json.ServiceJsonMappings;
 import dev.swarm.cli.node.engineapi.proxy.LocalEngineClient;
@@ -191,7 +191,7 @@ final class ServiceRoutes {
           .stream()
           .map(node -> FromWire.node(node, Instant.EPOCH))
           .toList();
-    } catch (StatusRuntimeException | ApiRejection e) {
+    } catch (StatusRuntimeException | ApiErrorException e) {
       return List.of();
     }
   }
@@ -211,7 +211,7 @@ final class ServiceRoutes {
     return switch (asked) {
       case "none" -> UpdateServiceRequest.Rollback.NONE;
       case "previous" -> UpdateServiceRequest.Rollback.PREVIOUS;
-      default -> throw ApiRejection.badRequest("unrecognized rollback option " + asked);
+      default -> throw ApiErrorException.badRequest("unrecognized rollback option " + asked);
     };
   }
 
@@ -221,7 +221,7 @@ final class ServiceRoutes {
       case "spec" -> false;
       case "previous-spec" -> true;
       default ->
-          throw ApiRejection.badRequest(
+          throw ApiErrorException.badRequest(
               "invalid registryAuthFrom '" + source + "', must be spec or previous-spec");
     };
   }
@@ -240,7 +240,7 @@ final class ServiceRoutes {
    */
   private static void keepAuth(ServiceSpec.Builder spec, Service current, boolean fromPrevious) {
     if (fromPrevious && !current.hasPreviousSpec()) {
-      throw ApiRejection.badRequest("service does not have a previous spec");
+      throw ApiErrorException.badRequest("service does not have a previous spec");
     }
     ContainerSpec source =
         (fromPrevious ? current.getPreviousSpec() : current.getSpec()).getTask().getContainer();
@@ -263,10 +263,10 @@ final class ServiceRoutes {
   private Network network(String name) {
     try {
       return swarm.network(name);
-    } catch (ApiRejection e) {
+    } catch (ApiErrorException e) {
       if (e.status() == 404
-          && engine.flatMap(inner -> new LocalNetworks(inner).find(name)).isPresent()) {
-        throw new ApiRejection(
+          && engine.flatMap(inner -> new EngineNetworkLookup(inner).find(name)).isPresent()) {
+        throw new ApiErrorException(
             403,
             "network %s is local to this node: a service requires a swarm-scoped network, such as an overlay network"
                 .formatted(name));

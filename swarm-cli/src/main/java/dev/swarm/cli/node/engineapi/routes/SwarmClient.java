@@ -1,6 +1,6 @@
 package dev.swarm.cli.node.engineapi.routes;
 
-import dev.swarm.cli.node.engineapi.http.ApiRejection;
+import dev.swarm.cli.node.engineapi.http.ApiErrorException;
 import dev.swarm.v1.InvitationsGrpc;
 import dev.swarm.v1.InvitationsGrpc.InvitationsBlockingStub;
 import dev.swarm.v1.RecoveryGrpc;
@@ -93,7 +93,7 @@ final class SwarmClient {
   static Cluster cluster(ListClustersResponse response) {
     return response.getClustersList().stream()
         .findFirst()
-        .orElseThrow(() -> ApiRejection.unavailable("This node is not part of a swarm"));
+        .orElseThrow(() -> ApiErrorException.unavailable("This node is not part of a swarm"));
   }
 
   Node node(String name) {
@@ -179,7 +179,7 @@ final class SwarmClient {
       Supplier<List<T>> byName,
       Supplier<List<T>> byIdPrefix) {
     if (name.isBlank()) {
-      throw ApiRejection.missingName(kind);
+      throw ApiErrorException.missingName(kind);
     }
     Optional<T> exact = emptyIfNotFound(byId);
     if (exact.isPresent()) {
@@ -190,10 +190,10 @@ final class SwarmClient {
       found = byIdPrefix.get();
     }
     return switch (found.size()) {
-      case 0 -> throw ApiRejection.notFound(kind + " " + name + " not found");
+      case 0 -> throw ApiErrorException.notFound(kind + " " + name + " not found");
       case 1 -> found.getFirst();
       default ->
-          throw ApiRejection.badRequest(
+          throw ApiErrorException.badRequest(
               kind + " " + name + " is ambiguous (" + found.size() + " matches found)");
     };
   }

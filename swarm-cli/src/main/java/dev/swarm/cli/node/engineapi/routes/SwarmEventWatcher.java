@@ -1,6 +1,6 @@
 package dev.swarm.cli.node.engineapi.routes;
 
-import dev.swarm.cli.node.engineapi.http.ApiRejection;
+import dev.swarm.cli.node.engineapi.http.ApiErrorException;
 import docker.swarmkit.v1.WatchActionKind;
 import docker.swarmkit.v1.WatchGrpc;
 import docker.swarmkit.v1.WatchMessage;
@@ -79,7 +79,7 @@ public final class SwarmEventWatcher {
           return;
         }
         channel = leader.get();
-      } catch (ApiRejection e) {
+      } catch (ApiErrorException e) {
         retryLater();
         return;
       }

@@ -3,13 +3,13 @@ package dev.swarm.cli.node.engineapi.routes;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.TextNode;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
+import dev.swarm.cli.node.engineapi.http.ApiErrorException;
 import dev.swarm.cli.node.engineapi.http.ApiExchange;
-import dev.swarm.cli.node.engineapi.http.ApiRejection;
+import dev.swarm.cli.node.engineapi.json.ApiTimeFormatter;
 import dev.swarm.cli.node.engineapi.json.ClusterJsonMappings;
 import dev.swarm.cli.node.engineapi.json.EnumJsonConverter;
 import dev.swarm.cli.node.engineapi.json.JsonInput;
 import dev.swarm.cli.node.engineapi.json.ScalarJsonConverter;
-import dev.swarm.cli.node.engineapi.json.TimeFormats;
 import dev.swarm.core.spec.Defaults;
 import dev.swarm.node.InitRequest;
 import dev.swarm.worker.address.AddressRules;
@@ -100,17 +100,17 @@ final class SwarmRoutes {
   }
 
   private static void enforceMinHeartbeat(ClusterSpec.Builder spec) {
-    long nanos = TimeFormats.nanos(spec.getDispatcher().getHeartbeatPeriod());
+    long nanos = ApiTimeFormatter.nanos(spec.getDispatcher().getHeartbeatPeriod());
     if (nanos > 0 && nanos < Defaults.HEARTBEAT_MIN.toNanos()) {
       spec.getDispatcherBuilder()
-          .setHeartbeatPeriod(TimeFormats.duration(Defaults.HEARTBEAT_MIN.toNanos()));
+          .setHeartbeatPeriod(ApiTimeFormatter.duration(Defaults.HEARTBEAT_MIN.toNanos()));
     }
   }
 
   private static ClusterSpec named(ClusterSpec.Builder spec) {
     String name = spec.getAnnotations().getName();
     if (!name.isEmpty() && !name.equals(CLUSTER_NAME)) {
-      throw ApiRejection.badRequest("swarm spec must be named \"" + CLUSTER_NAME + "\"");
+      throw ApiErrorException.badRequest("swarm spec must be named \"" + CLUSTER_NAME + "\"");
     }
     spec.getAnnotationsBuilder().setName(CLUSTER_NAME);
     return spec.build();
@@ -149,7 +149,7 @@ final class SwarmRoutes {
   private static List<String> remotes(JsonInput.Members in) {
     List<String> remotes = strings(in, "RemoteAddrs");
     if (remotes.isEmpty()) {
-      throw ApiRejection.badRequest("at least 1 RemoteAddr is required to join");
+      throw ApiErrorException.badRequest("at least 1 RemoteAddr is required to join");
     }
     remotes.forEach(remote -> AddressRules.require("RemoteAddrs", remote));
     return remotes;
@@ -190,7 +190,7 @@ final class SwarmRoutes {
 
   private static int level(String text) {
     if (!text.matches("[0-9]{1,9}")) {
-      throw ApiRejection.badRequest("featureLevel must be a number, or 0 for the newest");
+      throw ApiErrorException.badRequest("featureLevel must be a number, or 0 for the newest");
     }
     return Integer.parseInt(text);
   }

@@ -4,10 +4,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.swarm.cli.node.engineapi.http.ApiErrorException;
 import dev.swarm.cli.node.engineapi.http.ApiExchange;
-import dev.swarm.cli.node.engineapi.http.ApiRejection;
-import dev.swarm.cli.node.engineapi.http.GrpcErrors;
-import dev.swarm.cli.node.engineapi.http.ServerIdentity;
+import dev.swarm.cli.node.engineapi.http.DaemonVersionAndHostInfo;
+import dev.swarm.cli.node.engineapi.http.GrpcToHttpErrorMapper;
 import dev.swarm.cli.node.engineapi.json.ClusterJsonMappings;
 import dev.swarm.cli.node.engineapi.proxy.AdvertisedApiVersions;
 import dev.swarm.cli.node.engineapi.proxy.EngineVersionInfo;
@@ -84,7 +84,7 @@ final class SystemRoutes {
 
   /** Serves the engine's {@code /version} response, if any, with Swarm added as a component. */
   void version(ApiExchange apiExchange) throws IOException {
-    ServerIdentity advertised = advertisedApiVersions.advertised();
+    DaemonVersionAndHostInfo advertised = advertisedApiVersions.advertised();
     ObjectNode out =
         advertisedApiVersions
             .facts()
@@ -103,7 +103,7 @@ final class SystemRoutes {
     apiExchange.reply(200, out);
   }
 
-  private static ObjectNode bareVersion(ServerIdentity identity) {
+  private static ObjectNode bareVersion(DaemonVersionAndHostInfo identity) {
     ObjectNode out = JsonNodeFactory.instance.objectNode();
     out.putObject("Platform").put("Name", "Swarm");
     ObjectNode component = out.putArray("Components").addObject();
@@ -114,13 +114,13 @@ final class SystemRoutes {
     return out;
   }
 
-  private static void versionDetails(ServerIdentity identity, ObjectNode out) {
+  private static void versionDetails(DaemonVersionAndHostInfo identity, ObjectNode out) {
     apiVersions(identity, out);
     out.put("Os", "linux");
     out.put("Arch", identity.arch());
   }
 
-  private static void apiVersions(ServerIdentity identity, ObjectNode out) {
+  private static void apiVersions(DaemonVersionAndHostInfo identity, ObjectNode out) {
     out.put("ApiVersion", identity.apiVersion());
     out.put("MinAPIVersion", identity.minApiVersion());
   }
@@ -155,7 +155,7 @@ final class SystemRoutes {
     if (engine.get(apiExchange.target()) instanceof ObjectNode info) {
       return info;
     }
-    throw ApiRejection.unavailable(
+    throw ApiErrorException.unavailable(
         "the container engine returned no system information (GET /info)");
   }
 
@@ -163,7 +163,7 @@ final class SystemRoutes {
    * Builds a minimal {@code /info} response that clients can print, for a daemon without an engine.
    */
   private ObjectNode bareInfo(LocalNodeStatus status) {
-    ServerIdentity identity = advertisedApiVersions.advertised();
+    DaemonVersionAndHostInfo identity = advertisedApiVersions.advertised();
     ObjectNode out = JsonNodeFactory.instance.objectNode();
     out.put("ID", status.nodeId());
     for (String count :
@@ -200,8 +200,8 @@ final class SystemRoutes {
       try {
         clusterInfo(out);
       } catch (StatusRuntimeException e) {
-        out.put("Error", GrpcErrors.rejection(e).message());
-      } catch (ApiRejection e) {
+        out.put("Error", GrpcToHttpErrorMapper.rejection(e).message());
+      } catch (ApiErrorException e) {
         out.put("Error", e.message());
       }
     }

@@ -112,7 +112,7 @@ class BackupCommandTest {
     assertTrue(outcome.err().contains("already exists and is not a backup"), outcome.err());
     assertEquals("mine", Files.readString(file));
 
-    BackupFiles.requireOverwritable(
+    BackupFileStore.requireOverwritable(
         Files.createFile(folder.resolve("by-mktemp")), Optional.empty());
   }
 

@@ -100,7 +100,7 @@ class InputEncodingTest {
     assertEquals(
         "POST /swarm/unlock {\"UnlockKey\":\"SWMKEY-1-k\"}",
         client().withStdin(MARK + "\r\n\r\nSWMKEY-1-k\r\n").run("unlock").changes());
-    assertEquals("key", BackupKeys.read(windowsFile("key", "\n key \n", UTF_16LE)));
+    assertEquals("key", BackupKeyStore.read(windowsFile("key", "\n key \n", UTF_16LE)));
     assertEquals(
         "-----BEGIN X-----\r\n",
         SwarmSpecFlags.pem(windowsFile("pem", "-----BEGIN X-----\n", UTF_16LE).toString()));

@@ -79,7 +79,8 @@ class StackConversionTest {
   private static JsonNode web(String keys) throws IOException {
     ComposeProject composeProject =
         project("services:\n  web:\n    image: nginx\n" + keys.indent(4) + DECLARED);
-    StackServiceSpecs services = new StackServiceSpecs(composeProject, new StackNamespace("app"));
+    StackServiceSpecBuilder services =
+        new StackServiceSpecBuilder(composeProject, new StackNamespace("app"));
     services.check();
     return services.specs(REFERENCES).getOrDefault("web", Json.object());
   }
@@ -297,7 +298,7 @@ class StackConversionTest {
     String text = own.startsWith("image:") ? "hostname: x\n" : own;
     JsonNode spec =
         own.startsWith("image:")
-            ? new StackServiceSpecs(
+            ? new StackServiceSpecBuilder(
                     project("services: {web: {" + own + "}}"), new StackNamespace("app"))
                 .specs(REFERENCES)
                 .getOrDefault("web", Json.object())
@@ -386,7 +387,7 @@ class StackConversionTest {
     ComposeError error =
         assertThrows(
             ComposeError.class,
-            () -> new StackServiceSpecs(project(yaml), new StackNamespace("app")).check());
+            () -> new StackServiceSpecBuilder(project(yaml), new StackNamespace("app")).check());
     String text = String.valueOf(error.getMessage());
     assertTrue(text.contains(message), text);
   }
@@ -459,8 +460,8 @@ class StackConversionTest {
               out: {external: true, name: real}
               unused: {}
             """);
-    StackResourceRequests objects =
-        new StackResourceRequests(composeProject, new StackNamespace("app"));
+    StackResourceRequestBuilder objects =
+        new StackResourceRequestBuilder(composeProject, new StackNamespace("app"));
     assertEquals(List.of("real"), objects.externalNetworks());
     assertEquals(
         "[{\"Name\":\"app_back\",\"CheckDuplicate\":true,\"Driver\":\"overlay\","
@@ -475,7 +476,8 @@ class StackConversionTest {
     ComposeProject composeProject =
         project("services: {a: {image: x}}\nnetworks: {default: {enable_ipv4: false}}");
 
-    var networks = new StackResourceRequests(composeProject, new StackNamespace("app")).networks();
+    var networks =
+        new StackResourceRequestBuilder(composeProject, new StackNamespace("app")).networks();
 
     assertEquals("false", networks.getFirst().path("EnableIPv4").asText());
   }
@@ -494,8 +496,8 @@ class StackConversionTest {
         configs:
           text: {content: "hello\\n", name: n, labels: {a: 1}}
         """);
-    StackResourceRequests objects =
-        new StackResourceRequests(load("c.yml"), new StackNamespace("app"));
+    StackResourceRequestBuilder objects =
+        new StackResourceRequestBuilder(load("c.yml"), new StackNamespace("app"));
     String labels = "\"Labels\":{\"com.docker.stack.namespace\":\"app\"}";
     assertEquals(
         List.of(
@@ -527,7 +529,7 @@ class StackConversionTest {
           assertThrows(
               ComposeError.class,
               () ->
-                  new StackResourceRequests(
+                  new StackResourceRequestBuilder(
                           project("secrets: {s: {" + pair[0] + "}}"), new StackNamespace("app"))
                       .secrets());
       assertTrue(String.valueOf(error.getMessage()).contains(pair[1]), error.getMessage());

@@ -250,7 +250,7 @@ class ConvergenceTest {
   void interruptMessageListsOnlyUnfinishedServices() {
     ConvergenceWaiter.WatchedService web = new ConvergenceWaiter.WatchedService("1", "web");
     ConvergenceWaiter.WatchedService db = new ConvergenceWaiter.WatchedService("2", "db");
-    UnconvergedServices waits = new UnconvergedServices(List.of(web, db));
+    UnconvergedServiceTracker waits = new UnconvergedServiceTracker(List.of(web, db));
     waits.ended(web);
     assertEquals(
         "\n"

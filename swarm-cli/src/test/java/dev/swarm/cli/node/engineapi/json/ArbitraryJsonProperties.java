@@ -30,7 +30,8 @@ class ArbitraryJsonProperties {
   void mutatedServiceSpecIsParsedOrRejectedAsAnInvalidRequest(@ForAll long seed) {
     Random random = new Random(seed);
     ObjectNode spec =
-        ServiceJsonMappings.SERVICE_SPEC.write(new RandomMessages(seed, 0.8).serviceSpec());
+        ServiceJsonMappings.SERVICE_SPEC.write(
+            new RandomProtobufGenerator(seed, 0.8).serviceSpec());
     damage(random, spec);
     readOrRefused(ServiceJsonMappings.SERVICE_SPEC, spec);
   }

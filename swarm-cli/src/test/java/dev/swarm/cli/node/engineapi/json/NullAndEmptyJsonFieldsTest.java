@@ -74,7 +74,7 @@ class NullAndEmptyJsonFieldsTest {
   private static List<Body> bodies() {
     List<Body> bodies = new ArrayList<>();
     for (int seed = 0; seed < SEEDS; seed++) {
-      RandomMessages random = new RandomMessages(seed, 1);
+      RandomProtobufGenerator random = new RandomProtobufGenerator(seed, 1);
       bodies.add(body(ServiceJsonMappings.SERVICE_SPEC, random.serviceSpec()));
       bodies.add(body(NodeJsonMappings.NODE_SPEC, random.message(NodeSpec.getDefaultInstance())));
       bodies.add(

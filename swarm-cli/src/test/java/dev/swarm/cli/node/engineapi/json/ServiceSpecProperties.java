@@ -22,7 +22,7 @@ class ServiceSpecProperties {
 
   @Property(tries = 300)
   void serviceSpecSurvivesJsonRoundTrip(@ForAll long seed) throws JsonProcessingException {
-    ServiceSpec spec = new RandomMessages(seed, 0.6).serviceSpec();
+    ServiceSpec spec = new RandomProtobufGenerator(seed, 0.6).serviceSpec();
     JsonInput json = throughText(ServiceJsonMappings.SERVICE_SPEC.write(spec));
     assertEquals(spec, ServiceJsonMappings.SERVICE_SPEC.read(json));
     assertEquals(List.of(), json.unknownFields());
@@ -32,7 +32,7 @@ class ServiceSpecProperties {
   void jsonIsUnchangedAfterParsingAndWritingAgain(@ForAll long seed)
       throws JsonProcessingException {
     JsonNode first =
-        ServiceJsonMappings.SERVICE_SPEC.write(new RandomMessages(seed, 1).serviceSpec());
+        ServiceJsonMappings.SERVICE_SPEC.write(new RandomProtobufGenerator(seed, 1).serviceSpec());
     JsonInput again = throughText(first);
     assertEquals(
         MAPPER.writeValueAsString(first),
@@ -43,7 +43,7 @@ class ServiceSpecProperties {
   /** A new protobuf field without a JSON mapping would be dropped silently. */
   @Example
   void everyContainerSpecFieldHasAJsonMapping() throws JsonProcessingException {
-    ContainerSpec full = new RandomMessages(1, 1).containerSpec();
+    ContainerSpec full = new RandomProtobufGenerator(1, 1).containerSpec();
     Set<String> lost = new TreeSet<>();
     for (FieldDescriptor field : ContainerSpec.getDescriptor().getFields()) {
       ContainerSpec without = full.toBuilder().clearField(field).build();

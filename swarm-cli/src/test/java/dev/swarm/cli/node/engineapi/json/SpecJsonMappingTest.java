@@ -254,9 +254,9 @@ class SpecJsonMappingTest {
   void timestampsAreClampedToYear9999AndPaddedToNineDigits() {
     assertEquals(
         "9999-12-31T23:59:59Z",
-        TimeFormats.rfc3339(Timestamp.newBuilder().setSeconds(Long.MAX_VALUE).build()));
+        ApiTimeFormatter.rfc3339(Timestamp.newBuilder().setSeconds(Long.MAX_VALUE).build()));
     assertEquals(
         "1970-01-01T00:00:00.000000007Z",
-        TimeFormats.rfc3339Padded(Timestamp.newBuilder().setNanos(7).build()));
+        ApiTimeFormatter.rfc3339Padded(Timestamp.newBuilder().setNanos(7).build()));
   }
 }

@@ -1,0 +1,86 @@
+package dev.swarm.cli.client.command.backup;
+
+import dev.swarm.cli.client.command.framework.CommandContext;
+import dev.swarm.core.port.Reason;
+import dev.swarm.core.text.TextDecoder;
+import dev.swarm.host.DurableFiles;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/** Reads backup encryption keys from files or standard input, and saves new keys. */
+final class BackupKeyStore {
+  /** The HTTP header that carries the backup encryption key. */
+  static final String HEADER = "Swarm-Backup-Key";
+
+  private static final int BYTES_MAX = 4096;
+
+  private BackupKeyStore() {}
+
+  static InputStream open(Path file) throws IOException {
+    try {
+      return Files.newInputStream(file);
+    } catch (NoSuchFileException e) {
+      throw new IOException("no such file: " + file, e);
+    } catch (IOException e) {
+      throw new IOException(file + " cannot be read: " + Reason.of(e), e);
+    }
+  }
+
+  /** Reads the key from a file. The daemon validates it. */
+  static String read(Path file) throws IOException {
+    try (InputStream in = open(file)) {
+      String key = TextDecoder.firstNonBlankLine(in, file.toString(), BYTES_MAX);
+      if (key.isEmpty()) {
+        throw new IOException("no key found in " + file);
+      }
+      return key;
+    }
+  }
+
+  /** Reads the key from standard input, with a prompt on a terminal. */
+  static String ask(CommandContext commandContext) throws IOException {
+    if (commandContext.clientEnvironment().terminal()) {
+      commandContext.print("Enter the backup key: ");
+    }
+    String key =
+        TextDecoder.firstNonBlankLine(
+            commandContext.clientEnvironment().in(), "the key", BYTES_MAX);
+    if (key.isEmpty()) {
+      throw new IOException(
+          "the backup key is required: enter it on standard input, or use --key-file");
+    }
+    return key;
+  }
+
+  /**
+   * Durably writes the key to a file that only its owner can read. Call before saving the backup.
+   */
+  static void store(Path file, String key) throws IOException {
+    try {
+      DurableFiles.replace(file, (key + "\n").getBytes(StandardCharsets.UTF_8));
+    } catch (IOException e) {
+      throw new IOException("cannot write the key to " + file + ": " + Reason.of(e), e);
+    }
+  }
+
+  /** Returns the message that tells the user how to store a new key. */
+  static String advice(String key, Optional<Path> file) {
+    return file.map(
+            kept ->
+                "A new encryption key was saved to "
+                    + kept
+                    + ". The backup cannot be restored without this key: store a copy elsewhere,"
+                    + " separately from the backups.\n")
+        .orElse(
+            "The key is shown only once, and the backup cannot be restored without it. Store it"
+                + " separately from the backup:\n\n"
+                + "    "
+                + key
+                + "\n");
+  }
+}

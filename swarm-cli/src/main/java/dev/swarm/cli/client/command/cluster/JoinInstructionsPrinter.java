@@ -1,0 +1,66 @@
+package dev.swarm.cli.client.command.cluster;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.swarm.cli.client.command.framework.CommandContext;
+import dev.swarm.cli.http.RequestTarget;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Prints the {@code swarm join} command that adds another machine, and lists the managers to join.
+ */
+public final class JoinInstructionsPrinter {
+  private JoinInstructionsPrinter() {}
+
+  /**
+   * Prints the join command with the swarm's standard token for the role.
+   *
+   * @param role {@code worker} or {@code manager}
+   */
+  static void print(CommandContext commandContext, String nodeId, String role) throws IOException {
+    JsonNode tokens = commandContext.swarm().path("JoinTokens");
+    print(
+        commandContext,
+        nodeId,
+        role,
+        tokens.path(role.equals("worker") ? "Worker" : "Manager").asText());
+  }
+
+  private static void print(CommandContext commandContext, String nodeId, String role, String token)
+      throws IOException {
+    JsonNode manager = commandContext.node(nodeId).path("ManagerStatus");
+    if (manager.isObject()) {
+      commandContext.print(
+          "To add a "
+              + role
+              + " to this swarm, run the following command:\n\n    swarm join --token "
+              + token
+              + " "
+              + manager.path("Addr").asText()
+              + "\n\n");
+    }
+  }
+
+  /** Prints the join command with the given token and this node's address. */
+  static void printWithToken(CommandContext commandContext, String role, String token)
+      throws IOException {
+    print(commandContext, commandContext.nodeReference("self"), role, token);
+  }
+
+  /**
+   * Returns the addresses of the managers that are not marked unreachable, with this node first.
+   */
+  public static List<String> managers(CommandContext commandContext) throws IOException {
+    String self = commandContext.info().path("Swarm").path("NodeID").asText();
+    List<String> addresses = new ArrayList<>();
+    for (JsonNode node : commandContext.api().get(RequestTarget.of("nodes"))) {
+      JsonNode manager = node.path("ManagerStatus");
+      if (manager.isObject() && !manager.path("Reachability").asText().equals("unreachable")) {
+        boolean own = node.path("ID").asText().equals(self);
+        addresses.add(own ? 0 : addresses.size(), manager.path("Addr").asText());
+      }
+    }
+    return addresses;
+  }
+}

@@ -1,0 +1,38 @@
+package dev.swarm.cli.client.command.cluster;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.swarm.cli.client.command.framework.CommandContext;
+import dev.swarm.cli.http.DaemonErrorException;
+import dev.swarm.cli.http.DockerCommandRewriter;
+import java.io.IOException;
+
+/** Rewrites the daemon's errors to tell the user that this node is still joining a swarm. */
+final class PendingJoinErrorRewriter {
+  private PendingJoinErrorRewriter() {}
+
+  /**
+   * Returns an error that says this node is still joining, if that explains a join timeout or an
+   * "already part of a swarm" error. Otherwise returns {@code e}.
+   */
+  static IOException explained(CommandContext commandContext, DaemonErrorException e)
+      throws IOException {
+    String message = String.valueOf(e.getMessage());
+    boolean timedOut = message.contains("will continue in the background");
+    if (!timedOut && !message.contains("already part of a swarm")) {
+      return e;
+    }
+    JsonNode swarm = commandContext.info().path("Swarm");
+    if (!swarm.path("LocalNodeState").asText().equals("pending")) {
+      return e;
+    }
+    String error = DockerCommandRewriter.of(swarm.path("Error").asText());
+    return new IOException(
+        (timedOut
+                ? "this node has not joined the swarm yet"
+                : "this node is already joining a swarm")
+            + (error.isEmpty() ? "" : " (" + error + ")")
+            + (timedOut ? " and keeps trying in the background" : "")
+            + ": run 'swarm info' to check progress, or 'swarm leave' to cancel",
+        e);
+  }
+}

@@ -1,0 +1,94 @@
+package dev.swarm.cli.client.command.compose;
+
+import dev.swarm.cli.client.command.compose.YamlValue.Mapping;
+import dev.swarm.cli.client.command.compose.YamlValue.Scalar;
+import dev.swarm.cli.client.command.compose.YamlValue.ScalarType;
+import dev.swarm.cli.client.command.flag.TextSplitter;
+import dev.swarm.cli.client.command.flag.UsageError;
+import dev.swarm.cli.client.command.spec.EnvVariableReader;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+
+/** Merges the variables from a Compose service's {@code env_file} into its {@code environment}. */
+final class ComposeEnvFileResolver {
+  private static final MappingSchema LONG =
+      new MappingSchema()
+          .field("path", ComposeValueSchemas.TEXT)
+          .field("required", ComposeValueSchemas.BOOLEAN)
+          .ignored("format");
+
+  /** The schema of {@code env_file}: one file or a list, normalized to a list of mappings. */
+  static final ComposeSchema SCHEMA =
+      ComposeValueSchemas.oneOr(ComposeValueSchemas.list(ComposeEnvFileResolver::entry));
+
+  private final Path folder;
+  private final Map<String, String> variables;
+
+  /** Creates a reader that resolves relative paths against {@code folder}. */
+  ComposeEnvFileResolver(Path folder, Map<String, String> variables) {
+    this.folder = folder;
+    this.variables = variables;
+  }
+
+  private static YamlValue entry(YamlValue yamlValue, ComposeWarnings composeWarnings) {
+    if (yamlValue instanceof Scalar) {
+      return Mapping.empty(yamlValue.place())
+          .with("path", ComposeValueSchemas.TEXT.read(yamlValue, composeWarnings));
+    }
+    Mapping file = LONG.read(yamlValue, composeWarnings);
+    if (file.get("path").isEmpty()) {
+      throw file.place().error("\"path:\" is missing");
+    }
+    return file;
+  }
+
+  /**
+   * Returns the service with all its variables in {@code environment}, and without {@code
+   * env_file}.
+   */
+  Mapping resolve(Mapping service) throws IOException {
+    if (service.get("env_file").isEmpty() && service.get("environment").isEmpty()) {
+      return service;
+    }
+    Mapping all = Mapping.empty(service.place().member("environment"));
+    for (YamlValue file : service.items("env_file")) {
+      all = withFile(all, (Mapping) file);
+    }
+    for (var entry : service.child("environment").entries().entrySet()) {
+      all = all.with(entry.getKey(), own(entry.getKey(), (Scalar) entry.getValue()));
+    }
+    return service.without("env_file").with("environment", all);
+  }
+
+  private Mapping withFile(Mapping all, Mapping file) throws IOException {
+    Scalar name = file.scalar("path").orElseThrow();
+    Path path = folder.resolve(name.text());
+    boolean required = file.get("required").isEmpty() || file.on("required");
+    if (!required && !Files.exists(path)) {
+      return all;
+    }
+    Mapping result = all;
+    try {
+      for (String line : new EnvVariableReader(variables).read(path)) {
+        TextSplitter.Pair pair = TextSplitter.pair(line);
+        Scalar value = Scalar.text(name.place(), pair.value());
+        result = result.with(pair.key(), own(pair.key(), value));
+      }
+    } catch (UsageError e) {
+      throw name.place().error(String.valueOf(e.getMessage()));
+    }
+    return result;
+  }
+
+  /**
+   * Fills in a missing or empty value from the client's environment, if the variable is set there.
+   */
+  private Scalar own(String name, Scalar value) {
+    String own = variables.get(name);
+    return value.text().isEmpty() && own != null
+        ? new Scalar(value.place(), ScalarType.TEXT, own, true)
+        : value;
+  }
+}

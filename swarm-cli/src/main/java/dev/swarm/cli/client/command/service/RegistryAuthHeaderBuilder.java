@@ -1,0 +1,49 @@
+package dev.swarm.cli.client.command.service;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.swarm.cli.http.Json;
+import dev.swarm.host.registry.Credentials;
+import dev.swarm.host.registry.DockerConfig;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/** Builds the request header with the user's credentials for an image's registry. */
+public final class RegistryAuthHeaderBuilder {
+  private RegistryAuthHeaderBuilder() {}
+
+  /** Returns the header, or no header if the user has no credentials for the registry. */
+  public static Map<String, String> header(String image, Map<String, String> environment)
+      throws IOException {
+    return header(config(environment).find(image));
+  }
+
+  private static Map<String, String> header(Optional<Credentials> credentials) {
+    return credentials.map(found -> Map.of(Credentials.HEADER, found.encoded())).orElse(Map.of());
+  }
+
+  /** Like {@link #header(String, Map)}, but runs no credential helper, which might prompt. */
+  static Map<String, String> headerWithoutHelpers(String image, Map<String, String> environment)
+      throws IOException {
+    return header(config(environment).findWithoutHelpers(image));
+  }
+
+  private static DockerConfig config(Map<String, String> environment) {
+    return DockerConfig.ofUser(environment, text -> fields(Json.parse(text)));
+  }
+
+  private static Map<String, Object> fields(JsonNode object) throws IOException {
+    if (!object.isObject()) {
+      throw new IOException("not a JSON object");
+    }
+    Map<String, Object> fields = new HashMap<>();
+    for (Map.Entry<String, JsonNode> field : object.properties()) {
+      JsonNode value = field.getValue();
+      if (value.isObject() || value.isTextual()) {
+        fields.put(field.getKey(), value.isObject() ? fields(value) : value.asText());
+      }
+    }
+    return fields;
+  }
+}

@@ -1,0 +1,34 @@
+package dev.swarm.cli.client.command.service;
+
+import dev.swarm.cli.client.command.service.ConvergenceWaiter.WatchedService;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+/**
+ * Tracks the services that a command is waiting to converge. Thread-safe, because the Ctrl-C hook
+ * reads it.
+ */
+final class UnconvergedServiceTracker {
+  private final List<WatchedService> open;
+
+  UnconvergedServiceTracker(List<WatchedService> services) {
+    open = new CopyOnWriteArrayList<>(services);
+  }
+
+  void ended(WatchedService service) {
+    open.remove(service);
+  }
+
+  /** Returns the message to print if the user interrupts the wait. */
+  String interruptMessage() {
+    StringBuilder text = new StringBuilder("\n");
+    for (WatchedService service : open) {
+      text.append("Service ")
+          .append(service.name())
+          .append(" continues in the background; run 'swarm service ps ")
+          .append(service.name())
+          .append("' to check its progress.\n");
+    }
+    return text.toString();
+  }
+}

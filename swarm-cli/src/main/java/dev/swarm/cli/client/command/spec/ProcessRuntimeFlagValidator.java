@@ -1,0 +1,93 @@
+package dev.swarm.cli.client.command.spec;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.swarm.cli.client.command.flag.ParsedFlags;
+import dev.swarm.cli.client.command.flag.UsageError;
+import java.util.List;
+
+/**
+ * Validates the flags of services that use the process runtime, whose tasks are host processes
+ * instead of containers.
+ */
+final class ProcessRuntimeFlagValidator {
+  static final String NAME = "process";
+
+  /** Flags that apply only to containers. */
+  private static final List<String> CONTAINER_ONLY =
+      List.of(
+          "cap-add",
+          "cap-drop",
+          "config",
+          "config-add",
+          "config-rm",
+          "container-label",
+          "container-label-add",
+          "container-label-rm",
+          "credential-spec",
+          "dns",
+          "dns-add",
+          "dns-option",
+          "dns-option-add",
+          "dns-option-rm",
+          "dns-rm",
+          "dns-search",
+          "dns-search-add",
+          "dns-search-rm",
+          "entrypoint",
+          "group",
+          "group-add",
+          "group-rm",
+          "health-cmd",
+          "health-interval",
+          "health-retries",
+          "health-start-interval",
+          "health-start-period",
+          "health-timeout",
+          "host",
+          "host-add",
+          "host-rm",
+          "hostname",
+          "init",
+          "isolation",
+          "log-driver",
+          "log-opt",
+          "memory-swap",
+          "memory-swappiness",
+          "mount",
+          "mount-add",
+          "mount-rm",
+          "network",
+          "network-add",
+          "network-rm",
+          "no-healthcheck",
+          "oom-score-adj",
+          "read-only",
+          "secret",
+          "secret-add",
+          "secret-rm",
+          "sysctl",
+          "sysctl-add",
+          "sysctl-rm",
+          "tty",
+          "ulimit",
+          "ulimit-add",
+          "ulimit-rm",
+          "user",
+          "with-registry-auth");
+
+  private ProcessRuntimeFlagValidator() {}
+
+  static boolean is(JsonNode template) {
+    return template.path("Runtime").asText().equals(NAME);
+  }
+
+  /** Throws {@link UsageError} if a container-only flag was given. */
+  static void check(ParsedFlags parsedFlags) {
+    for (String name : parsedFlags.names()) {
+      if (CONTAINER_ONLY.contains(name)) {
+        throw UsageError.conflict(
+            "--" + name + " needs a container and cannot be used with the process runtime");
+      }
+    }
+  }
+}

@@ -1,0 +1,44 @@
+package dev.swarm.cli.client.command.task;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.swarm.cli.client.command.framework.CommandContext;
+import dev.swarm.cli.client.command.framework.ObjectNameCache;
+import dev.swarm.core.text.Printable;
+import dev.swarm.core.text.StatusWarnings;
+import java.util.HashSet;
+import java.util.Set;
+
+/** Prints each distinct warning in the statuses of current tasks to standard error. */
+public final class TaskWarningPrinter {
+  private static final int LINES_MAX = 50;
+  private static final Set<String> RETIRED = Set.of("shutdown", "remove");
+
+  private final CommandContext commandContext;
+  private final ObjectNameCache objectNameCache;
+  private final Set<String> printed = new HashSet<>();
+
+  public TaskWarningPrinter(CommandContext commandContext, ObjectNameCache objectNameCache) {
+    this.commandContext = commandContext;
+    this.objectNameCache = objectNameCache;
+  }
+
+  /** Prints the warnings of {@code tasks} that this object has not printed before. */
+  public void print(Iterable<JsonNode> tasks) {
+    for (JsonNode task : tasks) {
+      if (RETIRED.contains(task.path("DesiredState").asText())) {
+        continue;
+      }
+      for (String warning : StatusWarnings.in(task.path("Status").path("Message").asText())) {
+        String line =
+            "Warning: service %s on node %s: %s"
+                .formatted(
+                    objectNameCache.service(task.path("ServiceID").asText()),
+                    objectNameCache.node(task.path("NodeID").asText()),
+                    warning);
+        if (printed.size() < LINES_MAX && printed.add(line)) {
+          commandContext.warn(Printable.of(line));
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,56 @@
+package dev.swarm.cli.client.render;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.swarm.core.text.Printable;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/** Builds multi-line text for the terminal and sanitizes control characters in it. */
+final class TerminalTextBuilder {
+  private final StringBuilder out = new StringBuilder();
+
+  TerminalTextBuilder line(String text) {
+    out.append(safe(text)).append('\n');
+    return this;
+  }
+
+  /** Appends text and keeps its line breaks, as PEM data requires. */
+  TerminalTextBuilder raw(String text) {
+    out.append(Printable.lines(text)).append('\n');
+    return this;
+  }
+
+  TerminalTextBuilder lineIf(boolean condition, String text) {
+    return condition ? line(text) : this;
+  }
+
+  /** Appends {@code label} and the value, unless the value is missing or empty. */
+  TerminalTextBuilder lineIf(String label, JsonNode value) {
+    String text = value.isMissingNode() || value.isNull() ? "" : value.asText();
+    return lineIf(!text.isEmpty(), label + text);
+  }
+
+  /** Appends a heading and its entries sorted by key, unless there are no entries. */
+  TerminalTextBuilder map(String head, JsonNode entries, String before, String between) {
+    if (entries.isEmpty()) {
+      return this;
+    }
+    line(head);
+    Map<String, String> sorted = new TreeMap<>();
+    entries.properties().forEach(e -> sorted.put(e.getKey(), e.getValue().asText()));
+    sorted.forEach((key, value) -> line(before + key + (value.isEmpty() ? "" : between + value)));
+    return this;
+  }
+
+  /** Sanitizes control characters except tabs, which the layout uses. */
+  private static String safe(String text) {
+    return Arrays.stream(text.split("\t", -1)).map(Printable::of).collect(Collectors.joining("\t"));
+  }
+
+  @Override
+  public String toString() {
+    return out.toString();
+  }
+}

@@ -1,0 +1,37 @@
+package dev.swarm.cli.node.dashboard;
+
+import dev.swarm.core.port.IdSource;
+import java.util.Optional;
+
+/**
+ * Issues single-use sign-in links for the dashboard. Only the newest link is valid. Thread-safe.
+ */
+public final class OneTimeLinkAuth implements AuthMethod {
+  static final String PATH = "/enter";
+
+  private final IdSource ids;
+  private Optional<String> open = Optional.empty();
+
+  public OneTimeLinkAuth(IdSource ids) {
+    this.ids = ids;
+  }
+
+  /**
+   * Returns a new sign-in link and invalidates the previous one. It uses 127.0.0.1, because another
+   * local user could listen on a different address of {@code localhost}.
+   */
+  public synchronized String next(int port) {
+    String key = ids.next();
+    open = Optional.of(key);
+    return "http://127.0.0.1:" + port + PATH + "?key=" + key;
+  }
+
+  /** Returns whether {@code key} belongs to the valid link, and if so invalidates the link. */
+  synchronized boolean take(String key) {
+    boolean fits = open.filter(key::equals).isPresent();
+    if (fits) {
+      open = Optional.empty();
+    }
+    return fits;
+  }
+}

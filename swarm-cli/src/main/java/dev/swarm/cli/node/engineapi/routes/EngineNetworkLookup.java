@@ -1,0 +1,101 @@
+package dev.swarm.cli.node.engineapi.routes;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.swarm.cli.node.engineapi.http.ApiErrorException;
+import dev.swarm.cli.node.engineapi.http.QueryFilters;
+import dev.swarm.cli.node.engineapi.proxy.LocalEngineClient;
+import dev.swarm.core.model.Network;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Queries the local container engine's networks, and identifies those that implement swarm
+ * networks.
+ */
+final class EngineNetworkLookup {
+  /** The shortest prefix accepted as a network ID; a shorter one could be a network's name. */
+  private static final int SHORT_ID = 12;
+
+  private final LocalEngineClient engine;
+
+  EngineNetworkLookup(LocalEngineClient engine) {
+    this.engine = engine;
+  }
+
+  /** Returns the ID of the swarm network that this engine network implements, if any. */
+  static Optional<String> swarmId(JsonNode local) {
+    String id = local.path("Labels").path(Network.ID_LABEL).asText();
+    return id.isEmpty() ? Optional.empty() : Optional.of(id);
+  }
+
+  /**
+   * If this engine network implements a swarm network, gives it the swarm's ID, scope and driver.
+   */
+  static JsonNode asSwarmNetwork(JsonNode local) {
+    Optional<String> id = swarmId(local);
+    if (id.isEmpty()) {
+      return local;
+    }
+    ObjectNode out = local.deepCopy();
+    ObjectNode labels = out.withObject("/Labels");
+    out.put("Id", id.get()).put("Scope", "swarm");
+    out.put("Driver", labels.path(Network.DRIVER_LABEL).asText());
+    labels.remove(List.of(Network.ID_LABEL, Network.NODE_LABEL, Network.DRIVER_LABEL));
+    return out;
+  }
+
+  /** Finds an engine network by its name, its engine ID or its swarm network's ID. */
+  Optional<JsonNode> find(String name) {
+    try {
+      return Optional.of(engine.get("/networks/" + escaped(name)));
+    } catch (ApiErrorException e) {
+      if (e.status() != 404) {
+        throw e;
+      }
+      return swarmInstances().stream()
+          .filter(local -> swarmId(local).filter(id -> isId(name, id)).isPresent())
+          .findFirst()
+          .map(local -> engine.get("/networks/" + escaped(local.path("Name").asText())));
+    }
+  }
+
+  /** Whether {@code text} is the full or the short form of a swarm network's id. */
+  static boolean isId(String text, String id) {
+    return id.equals(text) || (text.length() >= SHORT_ID && id.startsWith(text));
+  }
+
+  /** Lists the engine networks that implement swarm networks. */
+  List<JsonNode> swarmInstances() {
+    return labelled(Network.ID_LABEL).valueStream().toList();
+  }
+
+  private JsonNode labelled(String label) {
+    return engine.get(
+        "/networks?filters=" + new QueryFilters(Map.of("label", List.of(label))).encoded());
+  }
+
+  Optional<JsonNode> localInstanceOf(String id) {
+    JsonNode found = labelled(Network.ID_LABEL + "=" + id);
+    return found.isEmpty()
+        ? Optional.empty()
+        : Optional.of(engine.get("/networks/" + escaped(found.path(0).path("Name").asText())));
+  }
+
+  JsonNode container(String name) {
+    return engine.get("/containers/" + escaped(name) + "/json");
+  }
+
+  void disconnect(String network, String container) {
+    ObjectNode body = JsonNodeFactory.instance.objectNode().put("Container", container);
+    var _ = engine.post("/networks/" + escaped(network) + "/disconnect", body);
+  }
+
+  static String escaped(String text) {
+    return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
+  }
+}

@@ -1,0 +1,57 @@
+package dev.swarm.cli.node.engineapi.routes;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Stores a container's aliases on an overlay network in the endpoint's driver options. The engine
+ * must not see them as aliases, because its resolver would answer with local containers only.
+ */
+final class NetworkAliasRewriter {
+  /** The prefix of the driver options that hold aliases; an index follows it. */
+  private static final String OPTION = "dev.swarm.alias.";
+
+  private NetworkAliasRewriter() {}
+
+  /** Moves the aliases of an endpoint in a request to its driver options. */
+  static void hide(ObjectNode endpoint) {
+    JsonNode aliases = endpoint.path("Aliases");
+    endpoint.remove("Aliases");
+    for (int i = 0; i < aliases.size(); i++) {
+      ObjectNode options =
+          endpoint.get("DriverOpts") instanceof ObjectNode given
+              ? given
+              : endpoint.putObject("DriverOpts");
+      options.put(OPTION + i, aliases.path(i).asText());
+    }
+  }
+
+  /** Moves the aliases of an inspected endpoint back to where clients expect them. */
+  static void show(ObjectNode endpoint) {
+    if (!(endpoint.get("DriverOpts") instanceof ObjectNode options) || !options.has(OPTION + 0)) {
+      return;
+    }
+    List<JsonNode> aliases = new ArrayList<>();
+    for (int i = 0; options.has(OPTION + i); i++) {
+      aliases.add(options.remove(OPTION + i));
+    }
+    if (options.isEmpty()) {
+      endpoint.putNull("DriverOpts");
+    }
+    Set<JsonNode> all = new LinkedHashSet<>(aliases);
+    endpoint.path("Aliases").forEach(all::add);
+    endpoint.putArray("Aliases").addAll(all);
+    // Docker lists the container's name, then its aliases, then its ID and host name.
+    if (endpoint.get("DNSNames") instanceof ArrayNode engines && !engines.isEmpty()) {
+      Set<JsonNode> names = new LinkedHashSet<>(List.of(engines.get(0)));
+      names.addAll(aliases);
+      engines.forEach(names::add);
+      endpoint.putArray("DNSNames").addAll(names);
+    }
+  }
+}

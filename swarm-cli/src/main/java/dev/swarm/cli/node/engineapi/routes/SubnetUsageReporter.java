@@ -1,0 +1,37 @@
+package dev.swarm.cli.node.engineapi.routes;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import docker.swarmkit.v1.GetNetworkRequest;
+import docker.swarmkit.v1.GetNetworkResponse;
+import java.math.BigInteger;
+import java.util.TreeSet;
+
+/** The {@code Status} field of network inspect, which reports the address usage of each subnet. */
+final class SubnetUsageReporter {
+  private static final int SINCE_API_MINOR = 52;
+
+  private SubnetUsageReporter() {}
+
+  /**
+   * Adds {@code Status} to a network's JSON, if the API version has it and the leader reports
+   * subnets.
+   */
+  static void add(ObjectNode network, int apiMinor, SwarmClient swarm) {
+    if (apiMinor < SINCE_API_MINOR) {
+      return;
+    }
+    GetNetworkResponse usage =
+        swarm
+            .control()
+            .getNetwork(
+                GetNetworkRequest.newBuilder().setNetworkId(network.path("Id").asText()).build());
+    for (String subnet : new TreeSet<>(usage.getAddressesInUseMap().keySet())) {
+      long available = usage.getAddressesAvailableOrDefault(subnet, 0);
+      network
+          .withObject("/Status/IPAM/Subnets")
+          .putObject(subnet)
+          .put("IPsInUse", usage.getAddressesInUseOrThrow(subnet))
+          .put("DynamicIPsAvailable", new BigInteger(Long.toUnsignedString(available)));
+    }
+  }
+}

@@ -1,0 +1,115 @@
+package dev.swarm.cli.release;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.swarm.cli.e2e.lab.LoopbackNode;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+
+/**
+ * The Engine API objects recorded from an earlier release, for comparison with those that the
+ * current version reports from the same data directory.
+ *
+ * @param kinds the objects by route and ID
+ */
+record ReleasedApiObjectsFixture(Map<String, Map<String, JsonNode>> kinds) {
+  private static final List<String> ROUTES =
+      List.of("swarm", "nodes", "services", "tasks", "networks", "secrets", "configs");
+
+  /** A new leader marks all nodes Unknown, and may raise the cluster's feature level. */
+  private static final Pattern REWRITTEN =
+      Pattern.compile(
+          "(swarm|nodes)/\\w+/(Version|UpdatedAt|FeatureLevel|Status/State|Status/Message)");
+
+  /** A task's reason is rendered from its stored cause. These are the causes' current texts. */
+  private static final Map<String, String> REWORDED =
+      Map.of("the service asks for it", "required by the service");
+
+  static ReleasedApiObjectsFixture read(Path directory) throws IOException {
+    Map<String, Map<String, JsonNode>> kinds = new TreeMap<>();
+    for (String route : ROUTES) {
+      kinds.put(
+          route, byId(new ObjectMapper().readTree(directory.resolve(route + ".json").toFile())));
+    }
+    // The manager's agent describes the machine that it runs on now.
+    kinds.get("nodes").values().stream()
+        .filter(node -> node.has("ManagerStatus"))
+        .forEach(node -> ((ObjectNode) node).remove("Description"));
+    for (JsonNode task : kinds.get("tasks").values()) {
+      if (REWORDED.containsKey(task.path("Reason").asText())) {
+        ((ObjectNode) task).put("Reason", REWORDED.get(task.path("Reason").asText()));
+      }
+      // The scheduler rewrites why a task is pending, because the nodes are Unknown after a start.
+      if (task.at("/Status/State").asText().equals("pending")) {
+        ((ObjectNode) task).remove(List.of("Version", "UpdatedAt"));
+        ((ObjectNode) task.get("Status")).remove(List.of("Err", "Timestamp"));
+      }
+    }
+    return new ReleasedApiObjectsFixture(kinds);
+  }
+
+  Set<String> ids(String route) {
+    return kinds.get(route).keySet();
+  }
+
+  ReleasedApiObjectsFixture withoutManagers() {
+    Map<String, JsonNode> workers = new TreeMap<>(kinds.get("nodes"));
+    workers.values().removeIf(node -> node.has("ManagerStatus"));
+    Map<String, Map<String, JsonNode>> rest = new TreeMap<>(kinds);
+    rest.put("nodes", workers);
+    return new ReleasedApiObjectsFixture(rest);
+  }
+
+  /**
+   * Lists the recorded values that {@code manager} lacks or reports differently. It may add fields.
+   */
+  List<String> differences(LoopbackNode manager) throws IOException {
+    List<String> differences = new ArrayList<>();
+    for (String route : ROUTES) {
+      Map<String, JsonNode> actual = byId(manager.ask(route));
+      kinds
+          .get(route)
+          .forEach(
+              (id, object) -> {
+                if (actual.containsKey(id)) {
+                  compare(route + "/" + id, object, actual.get(id), differences);
+                } else {
+                  differences.add(route + "/" + id + " is missing");
+                }
+              });
+    }
+    return differences;
+  }
+
+  private static void compare(
+      String path, JsonNode expected, JsonNode actual, List<String> differences) {
+    if (REWRITTEN.matcher(path).matches()) {
+      return;
+    }
+    if (expected.isObject() && actual.isObject()) {
+      expected.forEachEntry(
+          (key, value) -> compare(path + "/" + key, value, actual.path(key), differences));
+    } else if (expected.isArray() && actual.isArray() && expected.size() == actual.size()) {
+      for (int i = 0; i < expected.size(); i++) {
+        compare(path + "/" + i, expected.get(i), actual.get(i), differences);
+      }
+    } else if (!expected.toString().equals(actual.toString())) {
+      differences.add(path + " was " + expected + " and is " + actual);
+    }
+  }
+
+  private static Map<String, JsonNode> byId(JsonNode reply) {
+    Map<String, JsonNode> objects = new TreeMap<>();
+    for (JsonNode object : reply.isArray() ? reply : List.of(reply)) {
+      objects.put(object.path(object.has("ID") ? "ID" : "Id").asText(), object);
+    }
+    return objects;
+  }
+}

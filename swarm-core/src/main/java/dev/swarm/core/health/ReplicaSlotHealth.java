@@ -1,0 +1,179 @@
+package dev.swarm.core.health;
+
+import dev.swarm.core.model.Node;
+import dev.swarm.core.model.RestartDelay;
+import dev.swarm.core.model.Service;
+import dev.swarm.core.model.Slot;
+import dev.swarm.core.model.Task;
+import dev.swarm.core.model.TaskState;
+import dev.swarm.core.store.Snapshot;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+/** Derives the health of one replica slot of a service from the slot's tasks. */
+final class ReplicaSlotHealth {
+  /** How long a slot may lack a running task: enough for a pull and a first health check. */
+  private static final Duration START_GRACE = Duration.ofMinutes(1);
+
+  private static final int CRASH_LOOP_FAILURES = 3;
+  private static final Duration CRASH_LOOP_WINDOW = Duration.ofMinutes(10);
+
+  private final Snapshot state;
+  private final Service service;
+  private final Slot slot;
+  private final Instant now;
+
+  /** The slot's tasks, oldest first. */
+  private final List<Task> tasks;
+
+  /** The newest task that should run, now or after a delay. */
+  private final Optional<Task> current;
+
+  ReplicaSlotHealth(Snapshot state, Service service, Slot slot, Instant now) {
+    this.state = state;
+    this.service = service;
+    this.slot = slot;
+    this.now = now;
+    tasks = state.tasksIn(service.id(), slot);
+    current = tasks.stream().filter(Task::isRunnable).reduce((_, newer) -> newer);
+  }
+
+  /** Whether the slot should have a running task. A task that completed by design needs none. */
+  boolean isDesired() {
+    if (slot instanceof Slot.OnNode onNode) {
+      // A global service is not short of replicas because a node is unavailable.
+      Node node = state.nodes().get(onNode.node());
+      if (node == null || node.isDown() || node.isDrained()) {
+        return false;
+      }
+    }
+    return current.isPresent() || hasGivenUp();
+  }
+
+  boolean isRunning() {
+    return tasks.stream()
+        .anyMatch(
+            task ->
+                task.isRunnable()
+                    && task.state() == TaskState.RUNNING
+                    && downSince(task).isEmpty());
+  }
+
+  /** Whether the slot has lacked a running task for longer than a normal start takes. */
+  boolean isOverdue() {
+    if (isRunning()) {
+      return false;
+    }
+    return current.isPresent()
+        ? !vacantSince(current.get()).plus(START_GRACE).isAfter(now)
+        : hasGivenUp();
+  }
+
+  /** Whether the last task failed and the restart policy allows no further attempt. */
+  private boolean hasGivenUp() {
+    if (current.isPresent() || tasks.isEmpty()) {
+      return false;
+    }
+    Task last = tasks.getLast();
+    return hasFailed(last) && last.desired() != TaskState.REMOVE;
+  }
+
+  private Instant vacantSince(Task wanted) {
+    if (wanted.state() == TaskState.RUNNING) {
+      return downSince(wanted).orElse(now);
+    }
+    if (wanted.attempt().hasRun()) {
+      return wanted.endedAt();
+    }
+    if (wanted.attempt().restart() && wanted.attempt().failures() == 0) {
+      // The pause after a successful run is intended, however long it is.
+      return RestartDelay.dueAt(wanted);
+    }
+    Instant since = wanted.meta().createdAt();
+    for (Task earlier : tasks.subList(0, tasks.indexOf(wanted)).reversed()) {
+      if (earlier.attempt().hasRun()) {
+        break;
+      }
+      since = earlier.meta().createdAt();
+    }
+    return since;
+  }
+
+  private Optional<Instant> downSince(Task task) {
+    return state.nodes().find(task.node()).filter(Node::isDown).map(node -> node.status().since());
+  }
+
+  boolean isCrashLooping() {
+    if (current.isEmpty() || current.get().state() == TaskState.COMPLETE) {
+      return false;
+    }
+    // The failure count works with any task history limit. The history also shows tasks that
+    // crash only after minutes, or exit with status 0 immediately.
+    return RestartDelay.failuresAfter(current.get(), now) >= CRASH_LOOP_FAILURES
+        || historyShowsCrashLoop(current.get());
+  }
+
+  private boolean historyShowsCrashLoop(Task wanted) {
+    List<Task> crashes =
+        tasks.stream()
+            .filter(this::hasCrashed)
+            .filter(task -> task.endedAt().isAfter(now.minus(CRASH_LOOP_WINDOW)))
+            .filter(task -> task.template().runsLike(wanted.template()))
+            .toList();
+    if (crashes.size() < CRASH_LOOP_FAILURES) {
+      return false;
+    }
+    if (wanted.state() != TaskState.RUNNING) {
+      return true;
+    }
+    // The loop has ended when a task outlives its predecessors by a clear margin.
+    Duration longestRun =
+        crashes.stream()
+            .map(task -> task.attempt().ranFor())
+            .max(Comparator.naturalOrder())
+            .orElseThrow();
+    Duration uptime = Duration.between(wanted.runningSince(), now);
+    return uptime.compareTo(RestartDelay.HEALTHY.plus(longestRun.multipliedBy(2))) < 0;
+  }
+
+  /**
+   * Whether the task failed, or exited early. An early exit with a long restart delay counts as a
+   * periodic task instead.
+   */
+  private boolean hasCrashed(Task task) {
+    return hasFailed(task)
+        || (task.state() == TaskState.COMPLETE
+            && !service.mode().isJob()
+            && task.attempt().ranFor().compareTo(RestartDelay.HEALTHY) < 0
+            && task.template().policy().restart().delay().compareTo(RestartDelay.HEALTHY) < 0);
+  }
+
+  private static boolean hasFailed(Task task) {
+    return task.state() == TaskState.FAILED || task.state() == TaskState.REJECTED;
+  }
+
+  /** The best available explanation of why the slot has no stable running task. */
+  String reason() {
+    if (current.flatMap(this::downSince).isPresent()) {
+      return "the task's node is down";
+    }
+    for (Task task : tasks.reversed()) {
+      if (!task.status().err().isEmpty()) {
+        return task.status().err();
+      }
+      if (hasCrashed(task)) {
+        return "the task exited with status " + task.status().run().exitCode();
+      }
+      if (task.attempt().hasRun() && !task.isRunnable()) {
+        break; // Older errors were followed by a successful start.
+      }
+    }
+    return current
+        .map(task -> "the task is " + task.state().name().toLowerCase(Locale.ROOT))
+        .orElse("");
+  }
+}

@@ -1,0 +1,122 @@
+package dev.swarm.core.kernel;
+
+import dev.swarm.core.model.ServiceId;
+import dev.swarm.core.network.IpAddress;
+import dev.swarm.core.network.Ipv4;
+import dev.swarm.core.network.NetworkChange;
+import dev.swarm.core.network.NetworkEndpoint;
+import dev.swarm.core.network.NetworkNode;
+import dev.swarm.core.network.NetworkService;
+import dev.swarm.core.network.NetworkState;
+import dev.swarm.core.network.PublishedPort;
+import dev.swarm.core.store.Table;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * Selects the addresses, ports and services that a network change can affect. These are the changed
+ * objects and all that share a service, address or port with one. It may select too many, but never
+ * too few.
+ */
+final class ChangeImpactFilter {
+  private final Set<Ipv4> addresses;
+  private final Set<Integer> ports;
+  private final Set<ServiceId> services = new HashSet<>();
+
+  /**
+   * Computes the affected objects.
+   *
+   * @param both the network before and after the change
+   * @param addresses the addresses of local containers that were attached or detached
+   * @param ports the ports that local containers or other programs took or released
+   */
+  ChangeImpactFilter(
+      List<NetworkState> both, NetworkChange change, Set<Ipv4> addresses, Set<Integer> ports) {
+    this.addresses = new HashSet<>(addresses);
+    this.ports = new HashSet<>(ports);
+    services.addAll(change.services().keySet());
+    both.forEach(state -> changed(state, change));
+    both.forEach(this::addServiceAddressesAndPorts);
+    both.forEach(this::addOverlappingServices);
+  }
+
+  private void changed(NetworkState state, NetworkChange change) {
+    change.endpoints().keySet().forEach(task -> state.endpoints().find(task).ifPresent(this::add));
+    if (!change.nodes().isEmpty()) {
+      change.nodes().keySet().stream()
+          .flatMap(node -> state.nodes().find(node).flatMap(NetworkNode::address).stream())
+          .forEach(addresses::add);
+      state.endpoints().stream()
+          .filter(endpoint -> change.nodes().containsKey(endpoint.node()))
+          .forEach(this::add);
+    }
+  }
+
+  private void add(NetworkEndpoint endpoint) {
+    addresses.add(endpoint.address());
+    if (!endpoint.service().equals(ServiceId.NONE)) {
+      services.add(endpoint.service());
+    }
+  }
+
+  private void addServiceAddressesAndPorts(NetworkState state) {
+    for (ServiceId id : services) {
+      NetworkService service = state.services().get(id);
+      if (service != null) {
+        service.virtualIp().ifPresent(addresses::add);
+        service.ports().forEach(port -> ports.add(port.published()));
+      }
+    }
+  }
+
+  private void addOverlappingServices(NetworkState state) {
+    if (isEmpty()) {
+      return;
+    }
+    state.services().stream()
+        .filter(
+            service ->
+                service.virtualIp().filter(addresses::contains).isPresent()
+                    || service.ports().stream()
+                        .map(PublishedPort::published)
+                        .anyMatch(ports::contains))
+        .forEach(service -> services.add(service.id()));
+  }
+
+  private boolean isEmpty() {
+    return addresses.isEmpty() && ports.isEmpty() && services.isEmpty();
+  }
+
+  /**
+   * Returns the network reduced to the affected objects.
+   *
+   * @param dataPaths the addresses of nodes that must be kept on all networks
+   */
+  NetworkState in(NetworkState state, Set<IpAddress> dataPaths) {
+    if (isEmpty()) {
+      return new NetworkState(
+          state.shape(),
+          Table.empty(),
+          Table.empty(),
+          only(state.nodes(), node -> dataPaths.contains(node.tunnelEndpoint())));
+    }
+    return new NetworkState(
+        state.shape(),
+        only(
+            state.endpoints(),
+            endpoint ->
+                addresses.contains(endpoint.address()) || services.contains(endpoint.service())),
+        only(state.services(), service -> services.contains(service.id())),
+        state.nodes());
+  }
+
+  private static <K, V> Table<K, V> only(Table<K, V> all, Predicate<V> wanted) {
+    Table.Builder<K, V> some = Table.<K, V>empty().edit();
+    all.entries().stream()
+        .filter(entry -> wanted.test(entry.getValue()))
+        .forEach(entry -> some.put(entry.getKey(), entry.getValue()));
+    return some.build();
+  }
+}

@@ -1,0 +1,305 @@
+package dev.swarm.core.kernel;
+
+import dev.swarm.core.kernel.Namespace.LinkAddress;
+import dev.swarm.core.kernel.Namespace.MarkRule;
+import dev.swarm.core.kernel.Namespace.Neighbour;
+import dev.swarm.core.kernel.Namespace.Route;
+import dev.swarm.core.kernel.Namespace.RouteKey;
+import dev.swarm.core.model.ServiceId;
+import dev.swarm.core.network.Ipv4;
+import dev.swarm.core.network.Ipv4Prefix;
+import dev.swarm.core.network.MacAddress;
+import dev.swarm.core.network.NetworkEndpoint;
+import dev.swarm.core.network.NetworkNode;
+import dev.swarm.core.network.NetworkService;
+import dev.swarm.core.network.PublishedPort;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * Adds the routing mesh to the desired state of the ingress namespace. The entry node, which a
+ * client contacts, routes packets to the task's node with the client's address unchanged. A
+ * conntrack mark routes replies back through the entry node, which reverses the NAT.
+ */
+final class IngressNamespaceBuilder {
+  private static final Ipv4Prefix ANYWHERE = Ipv4Prefix.of("0.0.0.0/0");
+  private static final int FIRST_TABLE = 1000;
+  private static final int MARKS = 1 << 16; // conntrack zones have 16 bits
+
+  private final SortedNetworkMembers members;
+  private final NodeFacts facts;
+  private final Namespace.Builder into;
+
+  private IngressNamespaceBuilder(
+      SortedNetworkMembers members, NodeFacts facts, Namespace.Builder into) {
+    this.members = members;
+    this.facts = facts;
+    this.into = into;
+  }
+
+  static void add(SortedNetworkMembers members, NodeFacts facts, Namespace.Builder into) {
+    IngressNamespaceBuilder ingress = new IngressNamespaceBuilder(members, facts, into);
+    ingress.uplink();
+    ingress.addTaskNeighbours();
+    ingress.addReturnRoutes();
+    into.tables.put(KernelNames.TABLE, ingress.table());
+    IngressIsolation.addBridged(ingress.nativeNodes(), into);
+  }
+
+  private void uplink() {
+    into.links.put(
+        KernelNames.INNER_UPLINK,
+        Link.of(new Link.Uplink(KernelNames.HOST_UPLINK, KernelState.HOST), IngressVethConfig.MTU));
+    into.addresses.add(
+        new LinkAddress(
+            KernelNames.INNER_UPLINK, IngressVethConfig.prefix(IngressVethConfig.INNER_ADDRESS)));
+    into.routes.put(
+        new RouteKey(RouteKey.MAIN, ANYWHERE),
+        new Route(IngressVethConfig.HOST_ADDRESS, KernelNames.INNER_UPLINK));
+  }
+
+  /**
+   * Adds ARP entries that send a remote task's packets to its node's bridge. Docker Engine nodes
+   * cannot route such packets, so their tasks are addressed directly.
+   */
+  private void addTaskNeighbours() {
+    if (members.own().isEmpty()) {
+      return; // a device without addresses has no neighbours
+    }
+    for (NetworkNode node : members.others()) {
+      node.address()
+          .ifPresent(
+              address ->
+                  into.neighbours.put(
+                      new Neighbour(KernelNames.BRIDGE, address), MacAddress.of(address)));
+    }
+    for (NetworkEndpoint endpoint : members.endpoints()) {
+      if (!members.isHere(endpoint)) {
+        members
+            .nodeOf(endpoint)
+            .flatMap(
+                node ->
+                    node.stock() ? Optional.of(endpoint.mac()) : node.address().map(MacAddress::of))
+            .ifPresent(
+                mac ->
+                    into.neighbours.put(
+                        new Neighbour(KernelNames.BRIDGE, endpoint.address()), mac));
+      }
+    }
+  }
+
+  private void addReturnRoutes() {
+    if (members.own().isEmpty()) {
+      return; // without its own address, this node cannot route to other nodes
+    }
+    for (NetworkNode node : entryNodes()) {
+      node.address()
+          .ifPresent(
+              address -> {
+                int mark = mark(address);
+                into.rules.add(new MarkRule(mark, FIRST_TABLE + mark));
+                into.routes.put(
+                    new RouteKey(FIRST_TABLE + mark, ANYWHERE),
+                    new Route(address, KernelNames.BRIDGE));
+              });
+    }
+  }
+
+  /** Returns the other nodes that run the Swarm daemon. */
+  private List<NetworkNode> entryNodes() {
+    return members.others().stream().filter(node -> !node.stock()).toList();
+  }
+
+  /**
+   * Returns a node's firewall mark: its address's offset in the subnet, which is stable while flows
+   * last.
+   */
+  private int mark(Ipv4 address) {
+    int offset = members.state().shape().withLength(address).offset(address);
+    return Math.max(1, Math.floorMod(offset, MARKS));
+  }
+
+  private NftTable table() {
+    NftTableBuilder table = new NftTableBuilder();
+    SortedMap<String, String> marks = new TreeMap<>();
+    for (NetworkNode node : entryNodes()) {
+      node.address()
+          .ifPresent(
+              address ->
+                  marks.put(MacAddress.of(address).toString(), Integer.toString(mark(address))));
+    }
+    table.map("marks", "type ether_addr : mark", marks);
+    table.map("zones", "typeof ether saddr : ct zone", marks);
+    // A client may use one source port towards two entry nodes, so each entry node gets its own
+    // zone.
+    table.chain(
+        "zone",
+        NftTableBuilder.RAW,
+        List.of("iifname \"br0\" ct original zone set ether saddr map @zones"));
+    table.chain(
+        "back",
+        NftTableBuilder.MANGLE,
+        List.of(
+            "iifname \"br0\" ct direction original ct mark 0 ct mark set ether saddr map @marks",
+            "iifname \"br0\" ct direction reply ct mark != 0 meta mark set ct mark"));
+    table.chain("pre", NftTableBuilder.DESTINATION, arriving());
+    table.set("stock", "ipv4_addr", stock());
+    table.chain("post", NftTableBuilder.SOURCE, sources());
+    table.set("nodes", "ipv4_addr", nativeNodes());
+    table.set("host_only", "inet_proto . inet_service", hostOnlyPorts());
+    IngressIsolation.addRouted(members, table);
+    DnsPortRules.add(members, table);
+    ports(table);
+    return table.build();
+  }
+
+  /**
+   * Returns the rules that route packets from the host or from Docker Engine nodes to published
+   * ports. DNS queries from tasks and other Swarm daemons must not match a published port 53.
+   */
+  private List<String> arriving() {
+    List<String> rules = new ArrayList<>();
+    String port = " meta l4proto . th dport ";
+    rules.add("iifname \"up0\"" + port + "vmap @ports");
+    members
+        .own()
+        .ifPresent(
+            own -> {
+              String fromDocker =
+                  "%s ip daddr %s ip saddr != @nodes%s!= @host_only"
+                      .formatted(IngressIsolation.FROM_TUNNEL, own, port);
+              rules.add(fromDocker + port + "vmap @here");
+              rules.add(fromDocker + port + "vmap @ports");
+            });
+    return rules;
+  }
+
+  /** Returns the ingress addresses of the other nodes that run the Swarm daemon. */
+  private SortedMap<String, String> nativeNodes() {
+    SortedMap<String, String> addresses = new TreeMap<>();
+    entryNodes().stream()
+        .flatMap(node -> node.address().stream())
+        .forEach(address -> addresses.put(address.toString(), ""));
+    return addresses;
+  }
+
+  /** Ports that clients can reach only through this host: in host mode, or on one address. */
+  private SortedMap<String, String> hostOnlyPorts() {
+    SortedMap<String, String> ports = new TreeMap<>();
+    members.services().stream()
+        .flatMap(service -> service.ports().stream())
+        .filter(port -> port.hostAddress().isPresent())
+        .forEach(port -> ports.put(NftTableBuilder.key(port), ""));
+    LocalPort.byKey(facts.localPorts()).keySet().forEach(key -> ports.put(key, ""));
+    return ports;
+  }
+
+  /**
+   * Returns the addresses of tasks on Docker Engine nodes, whose replies would bypass this node.
+   */
+  private SortedMap<String, String> stock() {
+    SortedMap<String, String> addresses = new TreeMap<>();
+    members.endpoints().stream()
+        .filter(this::isStock)
+        .forEach(endpoint -> addresses.put(endpoint.address().toString(), ""));
+    return addresses;
+  }
+
+  private boolean isStock(NetworkEndpoint endpoint) {
+    return members.nodeOf(endpoint).filter(NetworkNode::stock).isPresent();
+  }
+
+  private List<String> sources() {
+    List<String> rules = new ArrayList<>();
+    members
+        .own()
+        .ifPresent(
+            own -> rules.add("oifname \"br0\" ip daddr @stock ct status dnat snat to " + own));
+    for (Ipv4Prefix subnet : members.state().shape().subnets()) {
+      members
+          .own()
+          .ifPresent(
+              own ->
+                  // The task would reply to a client in this subnet directly, bypassing the NAT.
+                  rules.add(
+                      "oifname \"br0\" ip saddr "
+                          + subnet.subnet()
+                          + " ct status dnat snat to "
+                          + own));
+      rules.add(
+          "oifname \"up0\" ip saddr "
+              + subnet.subnet()
+              + " ct direction original snat to "
+              + IngressVethConfig.INNER_ADDRESS);
+    }
+    return rules;
+  }
+
+  /**
+   * Adds the load balancing chains of the published ports. Traffic from another node prefers a
+   * local task, which prevents forwarding loops under Docker Engine managers.
+   */
+  private void ports(NftTableBuilder table) {
+    SortedMap<String, String> ports = new TreeMap<>();
+    SortedMap<String, String> here = new TreeMap<>();
+    Map<ServiceId, List<NetworkEndpoint>> serving = members.serving();
+    for (NetworkService service : members.services()) {
+      List<NetworkEndpoint> endpoints = serving.getOrDefault(service.id(), List.of());
+      for (PublishedPort port : service.ports()) {
+        String word = port.transport().word();
+        String chain = word + "_" + port.published();
+        ports.put(NftTableBuilder.key(port), "goto " + chain);
+        table.chain(chain, backends(port, targets(port, endpoints)));
+        List<NetworkEndpoint> local = endpoints.stream().filter(members::isHere).toList();
+        if (!local.isEmpty() && endpoints.stream().anyMatch(this::isStock)) {
+          here.put(NftTableBuilder.key(port), "goto here_" + chain);
+          table.chain("here_" + chain, backends(port, targets(port, local)));
+        }
+      }
+    }
+    for (LocalPort local : LocalPort.byKey(facts.localPorts()).values()) {
+      PublishedPort port = local.port();
+      String word = port.transport().word();
+      String chain = word + "_" + port.published();
+      ports.put(NftTableBuilder.key(port), "goto " + chain);
+      here.remove(NftTableBuilder.key(port));
+      table.chain(chain, backends(port, List.of(local.address() + " . " + port.target())));
+    }
+    table.map("ports", "type inet_proto . inet_service : verdict", ports);
+    table.map("here", "type inet_proto . inet_service : verdict", here);
+  }
+
+  /**
+   * Returns the address and port of each reachable backend. Docker Engine tasks use the published
+   * port.
+   */
+  private List<String> targets(PublishedPort port, List<NetworkEndpoint> endpoints) {
+    return endpoints.stream()
+        .filter(
+            endpoint ->
+                members.isHere(endpoint)
+                    || members
+                        .nodeOf(endpoint)
+                        .filter(node -> node.stock() || node.address().isPresent())
+                        .isPresent())
+        .map(
+            endpoint ->
+                endpoint.address() + " . " + (isStock(endpoint) ? port.published() : port.target()))
+        .toList();
+  }
+
+  private static List<String> backends(PublishedPort port, List<String> targets) {
+    if (targets.isEmpty()) {
+      return List.of();
+    }
+    String protocol = "meta l4proto " + port.transport().word() + " ";
+    return List.of(
+        targets.size() == 1
+            ? protocol + "dnat to " + targets.get(0).replace(" . ", ":")
+            : protocol + "dnat ip addr . port to " + NftTableBuilder.oneOf(targets));
+  }
+}

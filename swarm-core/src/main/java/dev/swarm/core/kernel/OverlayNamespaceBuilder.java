@@ -1,0 +1,143 @@
+package dev.swarm.core.kernel;
+
+import dev.swarm.core.kernel.Namespace.LinkAddress;
+import dev.swarm.core.kernel.Namespace.Neighbour;
+import dev.swarm.core.network.Ipv4;
+import dev.swarm.core.network.Ipv4Prefix;
+import dev.swarm.core.network.MacAddress;
+import dev.swarm.core.network.NetworkEndpoint;
+import dev.swarm.core.network.NetworkNode;
+import dev.swarm.core.network.NetworkShape;
+import dev.swarm.core.network.NetworkState;
+import java.util.OptionalInt;
+
+/**
+ * Builds the desired state of an overlay network's namespace: a bridge with the node's address,
+ * whose ports are the containers' veth pairs and a VXLAN device. All forwarding entries are static.
+ */
+final class OverlayNamespaceBuilder {
+
+  private final SortedNetworkMembers members;
+  private final NodeFacts facts;
+  private final Namespace.Builder into = new Namespace.Builder();
+
+  private OverlayNamespaceBuilder(NetworkState state, NodeFacts facts) {
+    this.members = SortedNetworkMembers.of(state, facts.node());
+    this.facts = facts;
+  }
+
+  static Namespace of(NetworkState state, NodeFacts facts) {
+    OverlayNamespaceBuilder made = new OverlayNamespaceBuilder(state, facts);
+    NetworkShape shape = state.shape();
+    // The ingress network needs no bridge filtering, because replies to clients are routed.
+    made.into.settings.putAll(Settings.network(facts.settings(), !shape.ingress()));
+    made.links(shape);
+    made.addresses(shape);
+    made.others();
+    made.ports(shape);
+    made.oversizedPackets(shape);
+    if (shape.ingress()) {
+      IngressNamespaceBuilder.add(made.members, facts, made.into);
+    } else {
+      VipLoadBalancingRules.add(made.members, facts.filtersBridges(), made.into);
+    }
+    return made.into.build();
+  }
+
+  private int mtu(NetworkShape shape) {
+    return facts.mtuOf(shape);
+  }
+
+  /**
+   * Returns a bridge port's MTU, which also fits the larger packets of containers from earlier
+   * releases.
+   */
+  private int portMtu(NetworkShape shape) {
+    return shape.mtu().orElse(mtu(shape));
+  }
+
+  private void oversizedPackets(NetworkShape shape) {
+    if (portMtu(shape) > mtu(shape) && members.own().isPresent()) {
+      into.tables.put(
+          KernelNames.BRIDGE_TABLE,
+          FragmentationRules.table(mtu(shape), portMtu(shape), MacAddress.of(members.own().get())));
+    }
+  }
+
+  private void links(NetworkShape shape) {
+    Link bridge = Link.of(new Link.Bridge(), mtu(shape));
+    into.links.put(
+        KernelNames.BRIDGE,
+        members.own().map(own -> bridge.withMac(MacAddress.of(own))).orElse(bridge));
+    into.links.put(
+        KernelNames.TUNNEL,
+        Link.of(new Link.Vxlan(shape.vxlan(), facts.localAddress(), facts.vxlanPort()), mtu(shape))
+            .withMaster(KernelNames.BRIDGE)
+            .withPort(Link.Port.TUNNEL));
+  }
+
+  private void addresses(NetworkShape shape) {
+    members
+        .own()
+        .ifPresent(
+            own -> into.addresses.add(new LinkAddress(KernelNames.BRIDGE, shape.withLength(own))));
+    members
+        .state()
+        .services()
+        .values()
+        .forEach(
+            service ->
+                service
+                    .virtualIp()
+                    .ifPresent(
+                        ip ->
+                            into.addresses.add(
+                                new LinkAddress(KernelNames.BRIDGE, Ipv4Prefix.alone(ip)))));
+  }
+
+  private void others() {
+    for (NetworkNode node : members.others()) {
+      node.address().ifPresent(address -> other(address, MacAddress.of(address), node));
+    }
+    for (NetworkEndpoint endpoint : members.endpoints()) {
+      if (!members.isHere(endpoint)) {
+        members.nodeOf(endpoint).ifPresent(node -> other(endpoint.address(), endpoint.mac(), node));
+      }
+    }
+  }
+
+  private void other(Ipv4 address, MacAddress mac, NetworkNode node) {
+    // A VXLAN device has one address family, and the kernel rejects entries of the other.
+    if (!node.isReachable() || !node.tunnelEndpoint().sameFamily(facts.dataPath())) {
+      return;
+    }
+    into.neighbours.put(new Neighbour(KernelNames.TUNNEL, address), mac);
+    into.bridge.put(mac, KernelNames.TUNNEL);
+    into.tunnel.put(mac, node.tunnelEndpoint());
+  }
+
+  /**
+   * Adds the local containers' veth pairs. Must follow {@link #others}, so that they override
+   * remote entries.
+   */
+  private void ports(NetworkShape shape) {
+    facts
+        .portsOn(shape.id())
+        .forEach(
+            (address, suffix) -> {
+              String name = KernelNames.PORT_PREFIX + suffix;
+              MacAddress mac = MacAddress.of(address);
+              into.links.put(
+                  name,
+                  Link.of(
+                          new Link.Veth(
+                              KernelNames.PEER_PREFIX + suffix, OptionalInt.of(mtu(shape))),
+                          portMtu(shape))
+                      .withMaster(KernelNames.BRIDGE)
+                      .withPort(Link.Port.CONTAINER));
+              into.neighbours.remove(new Neighbour(KernelNames.TUNNEL, address));
+              into.tunnel.remove(mac);
+              into.bridge.put(mac, name);
+            });
+  }
+}

@@ -1,0 +1,41 @@
+package dev.swarm.core.loop;
+
+import dev.swarm.core.plan.Key;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.stream.Stream;
+
+/** The reconcile keys that await processing, queued by state changes or by a full resync. */
+final class PendingReconcileQueue {
+  private final LinkedHashSet<Key> woken = new LinkedHashSet<>();
+  private Iterator<Key> sweep = Collections.emptyIterator();
+  private boolean sweepNext;
+
+  boolean isEmpty() {
+    return woken.isEmpty() && !sweep.hasNext();
+  }
+
+  void add(Key key) {
+    woken.add(key);
+  }
+
+  /** Starts a full resync of {@code all}, replacing any unfinished one. */
+  void sweep(Stream<Key> all) {
+    sweep = all.iterator();
+  }
+
+  /**
+   * Removes the next key; there must be one. Changed keys alternate with resync keys, so that a
+   * large resync does not delay users.
+   */
+  Key poll() {
+    sweepNext = !sweepNext;
+    return sweep.hasNext() && (sweepNext || woken.isEmpty()) ? sweep.next() : woken.removeFirst();
+  }
+
+  void clear() {
+    woken.clear();
+    sweep = Collections.emptyIterator();
+  }
+}

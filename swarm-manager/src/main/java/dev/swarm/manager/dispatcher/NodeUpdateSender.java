@@ -1,0 +1,66 @@
+package dev.swarm.manager.dispatcher;
+
+import dev.swarm.core.model.NodeId;
+import dev.swarm.core.port.EventLoop;
+import dev.swarm.core.port.StreamReceiver;
+import dev.swarm.core.store.Delta;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.v1.NodeUpdate;
+import java.util.List;
+
+/**
+ * Sends network state and permissions to stop tasks to nodes that run the Swarm daemon. Confined to
+ * the dispatcher's event loop.
+ */
+final class NodeUpdateSender {
+  private final NetworkStatePublisher feeds = new NetworkStatePublisher();
+  private final TaskDrainTracker taskDrainTracker;
+
+  NodeUpdateSender(EventLoop events) {
+    taskDrainTracker = new TaskDrainTracker(events, feeds);
+  }
+
+  void committed(Snapshot snapshot, List<Delta> deltas) {
+    feeds.committed(snapshot, deltas);
+    taskDrainTracker.committed(snapshot, deltas);
+  }
+
+  /** Opens a stream that sends the node's networks, then its tasks, then changes to both. */
+  NodeUpdateStream follow(
+      AgentSession session,
+      SentAssignmentsTracker assignments,
+      Snapshot snapshot,
+      StreamReceiver<NodeUpdate> receiver) {
+    NodeUpdateStream feed = new NodeUpdateStream(session.node, receiver, feeds::upToDate);
+    session.startAssignments(assignments, feed);
+    feeds.open(snapshot, feed);
+    feed.next(assignments.complete(snapshot));
+    taskDrainTracker.opened(snapshot, session.node);
+    return feed;
+  }
+
+  void resume(NodeUpdateStream feed) {
+    if (feed.isOpen()) {
+      feeds.resume(feed);
+    }
+  }
+
+  /**
+   * Records that the node has applied the network updates up to {@code index}.
+   *
+   * @return false if the node has no stream or that index was not sent
+   */
+  boolean applied(NodeId node, long index) {
+    NodeUpdateStream feed = feeds.get(node);
+    if (feed == null || !feed.applied(index)) {
+      return false;
+    }
+    taskDrainTracker.scheduleCheck();
+    return true;
+  }
+
+  void clear() {
+    feeds.clear();
+    taskDrainTracker.clear();
+  }
+}

@@ -1,0 +1,270 @@
+package dev.swarm.manager.raft;
+
+import dev.swarm.core.port.ReplicatedLog.Peer;
+import dev.swarm.host.DurableFiles;
+import dev.swarm.manager.raft.LogSegmentVerifier.ReadablePrefix;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
+import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+
+/** Inspects and repairs Ratis's log segments and voter list on disk, while Ratis is not running. */
+final class RaftLogFileInspector {
+  private static final Pattern OPEN = Pattern.compile("log_inprogress_(\\d+)");
+  private static final Pattern CLOSED = Pattern.compile("log_(\\d+)-(\\d+)");
+  private static final String VOTERS = "raft-meta.conf";
+
+  private final Path storage;
+  private final UUID group;
+  private final Path current;
+
+  /**
+   * @param storage Ratis's storage directory; may be absent
+   */
+  RaftLogFileInspector(Path storage, UUID group) {
+    this.storage = storage;
+    this.group = group;
+    this.current = storage.resolve(group.toString()).resolve("current");
+  }
+
+  static UUID group(String clusterId) {
+    return UUID.nameUUIDFromBytes(("swarm " + clusterId).getBytes(StandardCharsets.UTF_8));
+  }
+
+  /** Returns whether a log segment or a voter list is stored. */
+  boolean exist() throws IOException {
+    return Files.exists(current.resolve(VOTERS)) || !segments().isEmpty();
+  }
+
+  /** Throws if the directory contains another cluster's log. */
+  void checkCluster() throws IOException {
+    if (!Files.isDirectory(storage)) {
+      return;
+    }
+    try (Stream<Path> entries = Files.list(storage)) {
+      for (Path entry : entries.toList()) {
+        if (Files.isDirectory(entry) && !entry.endsWith(group.toString())) {
+          throw new IOException(storage + " contains the Raft log of another cluster: " + entry);
+        }
+      }
+    }
+  }
+
+  /**
+   * Verifies every entry, truncates a torn write, and returns the last entry. Also fsyncs the
+   * segments: a killed process's writes may be only in the page cache, but Ratis acknowledges all
+   * that it reads as durable.
+   */
+  LastEntry check() throws IOException {
+    LastEntry last = new LastEntry(0, -1);
+    for (Segment segment : segments()) {
+      LastEntry inSegment = LogSegmentVerifier.check(segment.file(), segment.open());
+      DurableFiles.force(segment.file());
+      last = inSegment.index() < 0 ? last : inSegment;
+    }
+    return last;
+  }
+
+  /**
+   * Deletes the log segments before a gap, if a Raft snapshot covers the gap. An interrupted purge
+   * leaves such a gap, because Ratis deletes newest first.
+   *
+   * @param covered the snapshot's last entry; -1 without a snapshot
+   */
+  void dropCovered(long covered) throws IOException {
+    List<Segment> all = segments();
+    for (int i = all.size() - 1; i > 0; i--) {
+      long start = all.get(i).start();
+      if (start != all.get(i - 1).end() + 1 && start <= covered + 1) {
+        for (Segment old : all.subList(0, i)) {
+          Files.delete(old.file());
+        }
+        DurableFiles.force(current);
+        return;
+      }
+    }
+  }
+
+  /**
+   * A range of permanently lost Raft entries.
+   *
+   * @param last the newest entry known to have existed
+   */
+  record LostEntries(long first, long last) {}
+
+  /**
+   * Keeps the readable prefix of the log, and moves all segments from the first damage or gap
+   * onward to {@code aside}. Used for force-new-cluster, when no other copy exists.
+   *
+   * @param covered the last entry that a snapshot covers; -1 without one
+   * @return the entries that are now in neither the log nor the snapshot
+   */
+  Optional<LostEntries> setAsideDamaged(Path aside, long covered) throws IOException {
+    List<Segment> all = segments();
+    long next = all.isEmpty() ? 0 : Math.min(all.getFirst().start(), covered + 1);
+    for (int i = 0; i < all.size(); i++) {
+      Segment segment = all.get(i);
+      if (segment.start() != next) {
+        return setAside(all.subList(i, all.size()), aside, next, covered);
+      }
+      try {
+        next =
+            Math.max(
+                    LogSegmentVerifier.check(segment.file(), segment.open()).index(), segment.end())
+                + 1;
+      } catch (IOException damaged) {
+        ReadablePrefix readablePrefix = LogSegmentVerifier.readable(segment.file());
+        long first = readablePrefix.last().index() < 0 ? next : readablePrefix.last().index() + 1;
+        Optional<LostEntries> lost = setAside(all.subList(i, all.size()), aside, first, covered);
+        if (readablePrefix.last().index() >= 0) {
+          byte[] whole = Files.readAllBytes(aside.resolve(segment.file().getFileName()));
+          DurableFiles.replace(
+              current.resolve("log_inprogress_" + segment.start()),
+              Arrays.copyOf(whole, readablePrefix.bytes()));
+        }
+        return lost;
+      }
+    }
+    return Optional.empty();
+  }
+
+  private Optional<LostEntries> setAside(List<Segment> files, Path aside, long first, long covered)
+      throws IOException {
+    DurableFiles.createDirectory(aside);
+    long last = first;
+    for (Segment segment : files.reversed()) {
+      last =
+          Math.max(
+              last, Math.max(segment.end(), LogSegmentVerifier.readable(segment.file()).newest()));
+      Files.move(
+          segment.file(),
+          aside.resolve(segment.file().getFileName()),
+          StandardCopyOption.REPLACE_EXISTING);
+    }
+    DurableFiles.force(aside);
+    DurableFiles.force(current);
+    return last <= covered
+        ? Optional.empty()
+        : Optional.of(new LostEntries(Math.max(first, covered + 1), last));
+  }
+
+  /**
+   * Throws if the log has a gap.
+   *
+   * @param covered the last entry that a snapshot covers; -1 without one
+   */
+  void requireAll(long covered) throws IOException {
+    long next = -1;
+    for (Segment segment : segments()) {
+      long expected = next < 0 ? Math.min(segment.start(), covered + 1) : next;
+      if (segment.start() != expected) {
+        throw new IOException(
+            "entries %d to %d of the Raft log are missing in %s: remove this manager's state and join the node to the swarm again"
+                .formatted(expected, segment.start() - 1, current));
+      }
+      next = segment.end() + 1;
+    }
+  }
+
+  /** Deletes all segments. Call only if a snapshot covers them. */
+  void drop() throws IOException {
+    for (Segment segment : segments()) {
+      Files.delete(segment.file());
+    }
+    if (Files.isDirectory(current)) {
+      DurableFiles.force(current);
+    }
+  }
+
+  /**
+   * The term and index of the last entry in a log or segment.
+   *
+   * @param index -1 if there is no entry
+   */
+  record LastEntry(long term, long index) {}
+
+  /**
+   * Returns whether the stored voter list has only {@code peerId}. A hint: the log may be newer.
+   */
+  boolean isOnlyVoter(String peerId) throws IOException {
+    Path file = current.resolve(VOTERS);
+    if (!Files.exists(file)) {
+      return false;
+    }
+    try (InputStream in = Files.newInputStream(file)) {
+      RaftConfigurationProto voters = LogEntryProto.parseFrom(in).getConfigurationEntry();
+      return voters.getOldPeersCount() == 0
+          && voters.getPeersCount() == 1
+          && voters.getPeers(0).getId().toStringUtf8().equals(peerId);
+    }
+  }
+
+  /**
+   * Stores a voter list with only {@code self}, which overrides all lists in the log.
+   *
+   * @param last the log's last entry
+   */
+  void makeOnlyVoter(Peer self, LastEntry last) throws IOException {
+    var voters =
+        RaftConfigurationProto.newBuilder()
+            .addPeers(
+                RaftPeerProto.newBuilder()
+                    .setId(ByteString.copyFromUtf8(self.id()))
+                    .setAddress(self.address()));
+    LogEntryProto entry =
+        LogEntryProto.newBuilder()
+            .setTerm(last.term())
+            .setIndex(last.index() + 1)
+            .setConfigurationEntry(voters)
+            .build();
+    DurableFiles.replace(current.resolve(VOTERS), entry.toByteArray());
+  }
+
+  /**
+   * One file of Raft log entries.
+   *
+   * @param end the last entry's index; equals {@code start} for an open segment
+   */
+  private record Segment(Path file, long start, long end, boolean open) {}
+
+  private List<Segment> segments() throws IOException {
+    if (!Files.isDirectory(current)) {
+      return List.of();
+    }
+    try (Stream<Path> files = Files.list(current)) {
+      return files
+          .flatMap(file -> segment(file).stream())
+          .sorted(Comparator.comparingLong(Segment::start))
+          .toList();
+    }
+  }
+
+  private static Optional<Segment> segment(Path file) {
+    String name = file.getFileName().toString();
+    Matcher open = OPEN.matcher(name);
+    Matcher closed = CLOSED.matcher(name);
+    if (open.matches()) {
+      long start = Long.parseLong(open.group(1));
+      return Optional.of(new Segment(file, start, start, true));
+    }
+    return closed.matches()
+        ? Optional.of(
+            new Segment(
+                file, Long.parseLong(closed.group(1)), Long.parseLong(closed.group(2)), false))
+        : Optional.empty();
+  }
+}

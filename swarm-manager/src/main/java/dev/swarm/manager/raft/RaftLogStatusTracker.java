@@ -1,0 +1,66 @@
+package dev.swarm.manager.raft;
+
+import dev.swarm.core.port.ReplicatedLog.Leadership;
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+
+/** Tracks a Raft log's status: the current leader, and whether the log has failed or stopped. */
+final class RaftLogStatusTracker implements RatisStateMachineAdapter.Listener {
+  static final Leadership NO_LEADER = new Leadership("", 0, false);
+
+  private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
+  private final CompletableFuture<Void> ended = new CompletableFuture<>();
+  private volatile Leadership announced = NO_LEADER;
+  private volatile boolean expected;
+
+  /** Completes with the first failure that stopped the log. */
+  CompletableFuture<Throwable> failure() {
+    return failure;
+  }
+
+  /** Completes when the log stops; exceptionally if it failed. */
+  CompletableFuture<Void> end() {
+    return ended;
+  }
+
+  /** Returns the leadership that was last reported to the state machine. */
+  Leadership announced() {
+    return announced;
+  }
+
+  /** Marks the log's next stop as expected, after a close or this manager's removal. */
+  void expectEnd() {
+    expected = true;
+  }
+
+  @Override
+  public void failed(Throwable cause) {
+    announced = NO_LEADER;
+    failure.complete(cause);
+  }
+
+  @Override
+  public boolean stopped() {
+    return failure.isDone();
+  }
+
+  @Override
+  public void ended(boolean votes) {
+    announced = NO_LEADER;
+    if (votes && !expected) {
+      failed(
+          new IOException(
+              "the Raft library stopped unexpectedly; see the daemon log for the cause"));
+    }
+    if (failure.isDone()) {
+      ended.completeExceptionally(failure.join());
+    } else {
+      ended.complete(null);
+    }
+  }
+
+  @Override
+  public void leads(Leadership leadership) {
+    announced = failure.isDone() ? NO_LEADER : leadership;
+  }
+}

@@ -1,0 +1,202 @@
+package dev.swarm.manager.dispatcher;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.swarm.core.model.Node;
+import dev.swarm.core.model.NodeId;
+import dev.swarm.core.model.TaskState;
+import dev.swarm.core.network.NetworkEndpoint;
+import dev.swarm.core.network.NetworkView;
+import dev.swarm.core.network.UpdateReader;
+import dev.swarm.core.network.ViewChange;
+import dev.swarm.core.port.Cancellable;
+import dev.swarm.core.port.StreamReceiver;
+import dev.swarm.v1.AppliedRequest;
+import dev.swarm.v1.FollowRequest;
+import dev.swarm.v1.NodeUpdate;
+import docker.swarmkit.v1.AssignmentsMessage;
+import docker.swarmkit.v1.NodeDescription;
+import docker.swarmkit.v1.SessionMessage;
+import docker.swarmkit.v1.SessionRequest;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Simulates a node that runs the Swarm daemon, and asserts that its updates are consistent and in
+ * order.
+ */
+final class FakeNodeUpdateReceiver implements StreamReceiver<NodeUpdate> {
+  final NodeId node;
+  private final DispatcherFixture world;
+  private final String addr;
+  private UpdateReader reader = new UpdateReader();
+  private Optional<FakeAgent> agent = Optional.empty();
+  private Dispatcher.Following stream = NONE;
+  String session = "";
+  NetworkView view = NetworkView.EMPTY;
+  final Set<String> withdrawn = new TreeSet<>();
+  final List<NodeUpdate> messages = new ArrayList<>();
+  boolean busy;
+  boolean follows = true;
+  String closed = "";
+
+  private static final Dispatcher.Following NONE =
+      new Dispatcher.Following() {
+        @Override
+        public void resume() {}
+
+        @Override
+        public void cancel() {}
+      };
+
+  FakeNodeUpdateReceiver(DispatcherFixture world, NodeId node, String addr) {
+    this.world = world;
+    this.node = node;
+    this.addr = addr;
+  }
+
+  static NodeDescription description() {
+    NodeDescription.Builder description = NodeDescription.newBuilder();
+    description
+        .getEngineBuilder()
+        .addPluginsBuilder()
+        .setType(Node.NETWORK_PLUGIN)
+        .setName(Node.OVERLAY_AS_TOLD);
+    description
+        .getEngineBuilder()
+        .addPluginsBuilder()
+        .setType(Node.RUNTIME_PLUGIN)
+        .setName("container");
+    return description.build();
+  }
+
+  FakeNodeUpdateReceiver connect() {
+    SessionRequest.Builder request = SessionRequest.newBuilder().setDescription(description());
+    Cancellable _ =
+        world.dispatcher.session(
+            node,
+            addr,
+            request.build(),
+            new StreamReceiver<SessionMessage>() {
+              @Override
+              public void next(SessionMessage message) {
+                session = message.getSessionId();
+              }
+
+              @Override
+              public void closed(String cause) {}
+            });
+    world.time.pass(DispatcherFixture.SOON);
+    follow();
+    return this;
+  }
+
+  /** Reopens the stream, which resends the full state. */
+  void follow() {
+    stream.cancel();
+    reader = new UpdateReader();
+    agent = Optional.empty();
+    closed = "";
+    view = NetworkView.EMPTY;
+    stream =
+        world.dispatcher.follow(
+            node, FollowRequest.newBuilder().setSessionId(session).build(), this);
+    world.time.pass(DispatcherFixture.SOON);
+  }
+
+  void busy(boolean now) {
+    busy = now;
+    if (!busy) {
+      stream.resume();
+      world.time.pass(DispatcherFixture.SOON);
+    }
+  }
+
+  void stop() {
+    stream.cancel();
+    world.time.pass(DispatcherFixture.SOON);
+  }
+
+  @Override
+  public boolean isReady() {
+    return !busy;
+  }
+
+  @Override
+  public void next(NodeUpdate message) {
+    assertTrue(!busy, "it has no room");
+    messages.add(message);
+    switch (message.getUpdateCase()) {
+      case NETWORKS -> reader.take(message.getNetworks()).ifPresent(this::apply);
+      case ASSIGNMENTS -> take(message.getAssignments());
+      case WITHDRAWN -> withdrawn.addAll(message.getWithdrawn().getTaskIdsList());
+      case UPDATE_NOT_SET -> throw new AssertionError("nothing is said");
+    }
+  }
+
+  private void take(AssignmentsMessage message) {
+    if (agent.isEmpty()) {
+      agent = Optional.of(FakeAgent.of(message));
+    } else {
+      agent.get().take(message);
+    }
+    // A task that should run must already have an endpoint on each of its networks.
+    for (var change : message.getChangesList()) {
+      var task = change.getAssignment().getTask();
+      if (change.getAssignment().hasTask()
+          && task.getDesiredState().getNumber() <= TaskState.RUNNING.number()) {
+        task.getNetworksList()
+            .forEach(
+                place ->
+                    assertTrue(
+                        endpoints(place.getNetwork().getId()).stream()
+                            .anyMatch(at -> at.task().value().equals(task.getId())),
+                        () -> task.getId() + " is not on " + view));
+      }
+    }
+  }
+
+  List<NetworkEndpoint> endpoints(String network) {
+    return view.networks().containsKey(network)
+        ? List.copyOf(view.networks().get(network).endpoints().values())
+        : List.of();
+  }
+
+  private void apply(ViewChange change) {
+    assertTrue(change.index() >= view.index(), "it went back");
+    view = view.apply(change);
+    assertIs(world.view(node, change.index()));
+    if (follows) {
+      apply(change.index());
+    }
+  }
+
+  void apply(long index) {
+    var _ =
+        world.dispatcher.applied(
+            node, AppliedRequest.newBuilder().setSessionId(session).setIndex(index).build());
+  }
+
+  void assertIs(NetworkView wanted) {
+    assertEquals(wanted.networks().keySet(), view.networks().keySet());
+    assertTrue(ViewChange.between(wanted, view).networks().isEmpty(), () -> wanted + "\n" + view);
+    assertTrue(ViewChange.between(view, wanted).networks().isEmpty());
+  }
+
+  void assertUpToDate() {
+    assertIs(world.view(node, world.snapshot().index()));
+  }
+
+  Set<String> tasks() {
+    return agent.orElseThrow().tasks.keySet();
+  }
+
+  @Override
+  public void closed(String cause) {
+    closed = cause;
+  }
+}

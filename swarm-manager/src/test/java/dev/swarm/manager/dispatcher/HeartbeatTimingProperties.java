@@ -1,0 +1,89 @@
+package dev.swarm.manager.dispatcher;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.time.Duration;
+import net.jqwik.api.Example;
+import net.jqwik.api.ForAll;
+import net.jqwik.api.Property;
+import net.jqwik.api.constraints.IntRange;
+
+class HeartbeatTimingProperties {
+  private static final int NODES_MAX = 1_000_000;
+  private static final long CUT_MILLIS = 2300;
+  private static final long CUT_STOCK_MILLIS = 3400;
+
+  private static HeartbeatTiming adapted(int nodes) {
+    return HeartbeatTiming.of(nodes, Duration.ZERO);
+  }
+
+  private static HeartbeatTiming asked(int millis) {
+    return HeartbeatTiming.of(10, Duration.ofMillis(millis));
+  }
+
+  @Property
+  void totalHeartbeatRateStaysWithinLimit(@ForAll @IntRange(max = NODES_MAX) int nodes) {
+    long beatsMilli = nodes * 1000L;
+    long budget = HeartbeatTiming.BEATS_A_SECOND_MAX * adapted(nodes).period().toMillis();
+    assertTrue(beatsMilli <= budget, () -> nodes + " nodes: " + adapted(nodes));
+  }
+
+  @Property
+  void periodIsShortestWithin300MsFloorAndTotalHeartbeatRateCap(
+      @ForAll @IntRange(max = NODES_MAX) int nodes) {
+    Duration period = adapted(nodes).period();
+    assertTrue(period.toMillis() >= 300, period::toString);
+    Duration shorter = period.minusMillis(1);
+    boolean tooOften = nodes * 1000L > HeartbeatTiming.BEATS_A_SECOND_MAX * shorter.toMillis();
+    assertTrue(shorter.toMillis() < 300 || tooOften, period::toString);
+  }
+
+  @Property
+  void configuredPeriodOverridesAdaptivePeriod(
+      @ForAll @IntRange(max = NODES_MAX) int nodes,
+      @ForAll @IntRange(min = 1, max = 600_000) int millis) {
+    Duration asked = Duration.ofMillis(millis);
+    HeartbeatTiming plan = HeartbeatTiming.of(nodes, asked);
+    assertEquals(asked, plan.period());
+    assertEquals(HeartbeatTiming.of(0, asked), plan);
+  }
+
+  @Property
+  void timeoutsGrowWithTheCluster(
+      @ForAll @IntRange(max = NODES_MAX) int a, @ForAll @IntRange(max = NODES_MAX) int b) {
+    assertOrdered(adapted(Math.min(a, b)), adapted(Math.max(a, b)));
+  }
+
+  @Property
+  void timeoutsGrowWithThePeriod(
+      @ForAll @IntRange(min = 1, max = 10_000) int a,
+      @ForAll @IntRange(min = 1, max = 10_000) int b) {
+    assertOrdered(asked(Math.min(a, b)), asked(Math.max(a, b)));
+  }
+
+  private static void assertOrdered(HeartbeatTiming less, HeartbeatTiming more) {
+    assertTrue(less.period().compareTo(more.period()) <= 0);
+    assertTrue(less.timeout().compareTo(more.timeout()) <= 0);
+    assertTrue(less.dockerEngineTimeout().compareTo(more.dockerEngineTimeout()) <= 0);
+  }
+
+  @Property
+  void timeoutCoversShortPartitionAndOneLostHeartbeat(
+      @ForAll @IntRange(min = 1, max = 600_000) int millis) {
+    HeartbeatTiming plan = asked(millis);
+    long beats = millis > 1000 ? 2L * millis : millis;
+    assertTrue(plan.timeout().toMillis() > beats + CUT_MILLIS);
+    assertTrue(plan.dockerEngineTimeout().toMillis() > beats + CUT_STOCK_MILLIS);
+    assertTrue(plan.dockerEngineTimeout().compareTo(plan.timeout()) > 0);
+  }
+
+  @Example
+  void smallClusterDetectsFailureWithinThreeSeconds() {
+    HeartbeatTiming plan = adapted(100);
+    assertEquals(Duration.ofMillis(300), plan.period());
+    assertTrue(
+        plan.timeout().plus(HeartbeatTimeoutChecker.CHECK_INTERVAL).compareTo(Duration.ofSeconds(3))
+            < 0);
+  }
+}

@@ -1,0 +1,134 @@
+package dev.swarm.manager.raft;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.swarm.core.port.StateMachine.SnapshotRule;
+import dev.swarm.manager.raft.RaftOptions.Start;
+import dev.swarm.manager.raft.RaftTestCluster.Manager;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class RaftSnapshotTest {
+  @TempDir Path directory = Path.of("");
+
+  @Test
+  void snapshotIsTakenAtTheEntryLimitAndUsedOnRestart() throws IOException {
+    try (var raftTestCluster =
+        new RaftTestCluster(directory, o -> o.withSnapshots(10, 1 << 30, 2, 0))) {
+      Manager one = raftTestCluster.bootstrap("one");
+      for (int i = 0; i < 105; i++) {
+        one.propose("entry " + i);
+      }
+      eventually("a snapshot", () -> snapshots(raftTestCluster).size() > 0);
+      raftTestCluster.stop("one");
+      assertTrue(snapshots(raftTestCluster).size() <= 2, snapshots(raftTestCluster).toString());
+      Manager again = raftTestCluster.start("one", Start.RESTART);
+      again.stateMachine().awaitLeading();
+      assertEquals(1, again.stateMachine().restores());
+      assertEquals(RatisLogTest.numbered(0, 105), again.stateMachine().entries());
+    }
+  }
+
+  @Test
+  void snapshotIntervalAndRetentionFromStateMachineOverrideDefaults() throws IOException {
+    try (var raftTestCluster =
+        new RaftTestCluster(directory, o -> o.withSnapshots(1 << 30, 1 << 30, 1, 0))) {
+      Manager one = raftTestCluster.bootstrap("one");
+      one.stateMachine().setRule(new SnapshotRule(5, 2));
+      List<String> proposed = new ArrayList<>();
+      eventually(
+          "three snapshots",
+          () -> {
+            proposed.add("entry " + proposed.size());
+            one.propose(proposed.getLast());
+            return snapshots(raftTestCluster).size() == 3;
+          });
+      one.stateMachine().setRule(new SnapshotRule(5, 0));
+      eventually(
+          "one snapshot",
+          () -> {
+            proposed.add("entry " + proposed.size());
+            one.propose(proposed.getLast());
+            return snapshots(raftTestCluster).size() == 1;
+          });
+      raftTestCluster.stop("one");
+      Manager again = raftTestCluster.start("one", Start.RESTART);
+      again.stateMachine().awaitLeading();
+      assertEquals(proposed, again.stateMachine().entries());
+    }
+  }
+
+  @Test
+  void snapshotAtTheByteLimitKeepsTheLogSmall() throws IOException {
+    try (var raftTestCluster =
+        new RaftTestCluster(directory, o -> o.withSnapshots(1 << 30, 1 << 20, 1, 0))) {
+      Manager one = raftTestCluster.bootstrap("one");
+      List<String> proposed = new ArrayList<>();
+      for (int i = 0; i < 60; i++) {
+        proposed.add(i + "x".repeat(500_000));
+        one.propose(proposed.getLast());
+      }
+      eventually("a small log", () -> logBytes(raftTestCluster) < 12 << 20);
+      raftTestCluster.stop("one");
+      Manager again = raftTestCluster.start("one", Start.RESTART);
+      again.stateMachine().awaitLeading();
+      assertEquals(1, again.stateMachine().restores());
+      assertEquals(proposed, again.stateMachine().entries());
+    }
+  }
+
+  @Test
+  void partialSnapshotFileIsDeletedOnStartup() throws IOException {
+    try (var raftTestCluster =
+        new RaftTestCluster(directory, o -> o.withSnapshots(10, 1 << 30, 1, 0))) {
+      Path half = raftTestCluster.home("one").resolve("snapshots");
+      Files.createDirectories(half);
+      Files.writeString(half.resolve("snapshot-1-2.written.tmp"), "half");
+      raftTestCluster.bootstrap("one").propose("entry");
+      assertEquals(List.of(), list(half));
+    }
+  }
+
+  private static List<Path> snapshots(RaftTestCluster raftTestCluster) {
+    return list(raftTestCluster.home("one").resolve("snapshots"));
+  }
+
+  private static long logBytes(RaftTestCluster raftTestCluster) {
+    try (Stream<Path> files = Files.walk(raftTestCluster.home("one").resolve("raft"))) {
+      long sum = 0;
+      for (Path file : files.filter(Files::isRegularFile).toList()) {
+        sum += file.toFile().length();
+      }
+      return sum;
+    } catch (IOException | java.io.UncheckedIOException e) {
+      return Long.MAX_VALUE; // A file was deleted during the scan.
+    }
+  }
+
+  private static List<Path> list(Path directory) {
+    try (Stream<Path> files = Files.list(directory)) {
+      return files.toList();
+    } catch (IOException e) {
+      throw new AssertionError(e);
+    }
+  }
+
+  private static void eventually(String what, BooleanSupplier condition) {
+    Object nobody = new Object();
+    for (int tries = 0; tries < 600; tries++) {
+      if (condition.getAsBoolean()) {
+        return;
+      }
+      RaftTestCluster.waitALittle(nobody);
+    }
+    throw new AssertionError("no " + what);
+  }
+}

@@ -1,0 +1,30 @@
+package dev.swarm.worker.engine.docker;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.Optional;
+
+/** Looks up images in the engine's store. Calls block and throw if the engine is unavailable. */
+record LocalImageFinder(EngineApi api) {
+  boolean has(String image) {
+    return api.find("/images/" + image + "/json").isPresent();
+  }
+
+  /**
+   * Returns a reference to a local image with this manifest digest. The engine finds a digest only
+   * under the repository from which it was pulled, not under a mirror's name.
+   */
+  Optional<String> withDigest(String digest) {
+    for (JsonNode image : api.find("/images/json").orElseGet(EngineApi.JSON::missingNode)) {
+      for (JsonNode reference : image.path("RepoDigests")) {
+        if (reference.asText().endsWith("@" + digest)) {
+          return Optional.of(reference.asText());
+        }
+      }
+      // The containerd image store uses the manifest digest as the id.
+      if (image.path("Id").asText().equals(digest)) {
+        return Optional.of(digest);
+      }
+    }
+    return Optional.empty();
+  }
+}

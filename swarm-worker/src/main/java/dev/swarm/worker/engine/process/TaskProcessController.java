@@ -1,0 +1,221 @@
+package dev.swarm.worker.engine.process;
+
+import dev.swarm.worker.engine.EngineException;
+import docker.swarmkit.v1.Task;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.ReentrantLock;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Prepares, starts, stops and removes the process of one task. Methods block. Callers must hold the
+ * lock to prepare, start, stop or remove.
+ */
+final class TaskProcessController {
+  private static final Logger LOG = LoggerFactory.getLogger(TaskProcessController.class);
+  private static final Duration START_TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration KILL_MAX = Duration.ofSeconds(10);
+  private static final Duration FLUSH_MAX = Duration.ofSeconds(5);
+  private static final int KILLED = 137;
+
+  private final ReentrantLock lock = new ReentrantLock();
+  private final ProcessEngineContext host;
+  private final TaskDirectory directory;
+  private final ProcessLog log;
+  private final ProcessCleanupBackoff processCleanupBackoff = new ProcessCleanupBackoff();
+  private volatile boolean cancelled;
+  private volatile boolean finished;
+
+  TaskProcessController(ProcessEngineContext host, TaskDirectory directory, ProcessLog log) {
+    this.host = host;
+    this.directory = directory;
+    this.log = log;
+  }
+
+  ReentrantLock lock() {
+    return lock;
+  }
+
+  TaskDirectory directory() {
+    return directory;
+  }
+
+  ProcessLog log() {
+    return log;
+  }
+
+  /** Makes all later attempts to prepare or start the task fail. */
+  void cancel() {
+    cancelled = true;
+  }
+
+  private void refuseIfCancelled() {
+    if (cancelled) {
+      throw new EngineException("the task was stopped before its process started");
+    }
+  }
+
+  void prepare(ProcessCommand processCommand) throws IOException, InterruptedException {
+    refuseIfCancelled();
+    if (!processCommand.directory().isEmpty()
+        && !host.supervisor().isDirectory(processCommand.directory())) {
+      throw new EngineException(
+          "cannot use the task's working directory: no such directory on this node: "
+              + processCommand.directory());
+    }
+    host.provision(directory);
+  }
+
+  void start(Task task, ProcessCommand processCommand) throws IOException, InterruptedException {
+    refuseIfCancelled();
+    if (directory.shim().isEmpty()) {
+      host.requireUser(directory);
+      Optional<String> obstacle = host.supervisor().accessError(processCommand, directory);
+      if (obstacle.isPresent()) {
+        throw new EngineException(obstacle.get());
+      }
+      host.supervisor().start(task, processCommand, directory, host.groups());
+      awaitStart();
+    }
+  }
+
+  private void awaitStart() throws InterruptedException {
+    long start = host.clock().nanoTime();
+    while (directory.child().isEmpty() && directory.exitCode().isEmpty()) {
+      if (host.clock().nanoTime() - start > START_TIMEOUT.toNanos()) {
+        throw new EngineException("the task's process did not start");
+      }
+      Thread.sleep(5);
+    }
+  }
+
+  /** Moves a batch of output into the log. Returns whether there may be more. */
+  boolean takeOutput() throws IOException {
+    return !finished && directory.exists() && log.pump();
+  }
+
+  /** Returns whether the process has exited and the caller must now call {@link #sweep}. */
+  boolean beginSweep() {
+    return !finished
+        && directory.exitCode().isPresent()
+        && processCleanupBackoff.begin(host.clock().nanoTime());
+  }
+
+  /**
+   * Kills an exited task's leftover processes, whose open output streams may block the supervisor.
+   * Schedules a retry if one survives.
+   */
+  void sweep() {
+    try {
+      host.leftoverKiller().end(directory);
+      killStuckSupervisor();
+    } catch (IOException e) {
+      if (processCleanupBackoff.failed(host.clock().nanoTime())) {
+        LOG.warn(
+            "cannot clean up the processes left behind by the task in directory {}, retrying: {}",
+            directory,
+            e.getMessage());
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /** Kills the supervisor of an exited task if an unknown process keeps its streams open. */
+  private void killStuckSupervisor() throws IOException, InterruptedException {
+    Optional<ProcessIdentity> shim = directory.shim().filter(ProcessIdentity::isAlive);
+    if (shim.isPresent() && !gone(shim.get(), FLUSH_MAX) && directory.exitCode().isPresent()) {
+      host.supervisor().signal("KILL", -shim.get().pid());
+    }
+  }
+
+  /**
+   * Cleans up and flushes the log after the supervisor has exited.
+   *
+   * @return an error if no exit code was recorded, otherwise an empty string
+   */
+  String settle() throws IOException, InterruptedException {
+    host.leftoverKiller().end(directory);
+    finish();
+    if (directory.exitCode().isPresent()) {
+      return "";
+    }
+    // The supervisor was killed, or the host lost power.
+    directory.writeExit(KILLED);
+    return "the task's process exited, but no exit code was recorded";
+  }
+
+  private void finish() throws IOException {
+    log.finish();
+    finished = true;
+  }
+
+  void stop(ProcessCommand processCommand) throws IOException, InterruptedException {
+    if (directory.exists()) {
+      end(processCommand.signal(), processCommand.grace());
+      finish();
+    }
+  }
+
+  private void end(String signal, Duration grace) throws IOException, InterruptedException {
+    Optional<ProcessIdentity> shim = directory.shim().filter(ProcessIdentity::isAlive);
+    Optional<ProcessIdentity> child = directory.child().filter(ProcessIdentity::isAlive);
+    if (shim.isPresent() && child.isPresent()) {
+      host.supervisor().signal(signal, child.get().pid());
+      gone(shim.get(), grace);
+    }
+    host.leftoverKiller().end(directory);
+    killStuckSupervisor();
+    if (shim.isPresent() && !gone(shim.get(), KILL_MAX)) {
+      throw new EngineException("the task's process did not exit after being killed");
+    }
+  }
+
+  private static boolean gone(ProcessIdentity process, Duration within)
+      throws InterruptedException {
+    try {
+      process.gone().get(within.toNanos(), TimeUnit.NANOSECONDS);
+      return true;
+    } catch (TimeoutException e) {
+      return false;
+    } catch (ExecutionException e) {
+      throw new EngineException("cannot wait for the task's process to exit", e);
+    }
+  }
+
+  void remove() throws IOException, InterruptedException {
+    if (!directory.exists()) {
+      return;
+    }
+    end("KILL", KILL_MAX);
+    finished = true;
+    if (directory.group().isPresent()) {
+      TaskCgroupManager.remove(directory.group().get());
+    }
+    directory.delete();
+    host.removeUnusedCgroup();
+  }
+
+  /** Returns whether the task has ended and all its output is in the log. */
+  boolean isComplete() {
+    if (finished || !directory.exists()) {
+      return true;
+    }
+    Optional<ProcessIdentity> shim = directory.shim();
+    if (shim.isEmpty() || shim.get().isAlive()) {
+      return false;
+    }
+    try {
+      log.finish();
+    } catch (IOException e) {
+      LOG.debug(
+          "cannot read the remaining output of the process task in directory {}", directory, e);
+    }
+    return true;
+  }
+}

@@ -1,0 +1,93 @@
+package dev.swarm.worker.network;
+
+import dev.swarm.core.kernel.Batch;
+import dev.swarm.core.kernel.KernelState;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Configures iptables and firewalld to forward the routing mesh's traffic. A failure is logged, and
+ * retried at the next periodic check. Not thread-safe.
+ */
+final class FirewallForwardingConfigurer {
+  private static final Logger LOG = LoggerFactory.getLogger(FirewallForwardingConfigurer.class);
+  private static final String IP_FORWARD = "net.ipv4.ip_forward";
+
+  private final KernelPrograms programs;
+  private final IptablesFilterTable table;
+  private final FirewalldZoneAssigner zone;
+  private boolean owesDropPolicy;
+  private List<String> lastFailures = List.of();
+
+  FirewallForwardingConfigurer(KernelPrograms programs) {
+    this.programs = programs;
+    this.table = new IptablesFilterTable(programs, "iptables");
+    this.zone = new FirewalldZoneAssigner(programs);
+  }
+
+  /**
+   * Records whether the batches turn on IP forwarding. If so, the daemon must set the FORWARD
+   * policy to DROP, because Docker Engine then does not.
+   */
+  void beforeApply(List<Batch> batches) throws KernelException {
+    for (Batch batch : batches) {
+      if (batch.namespace().equals(KernelState.HOST) && batch.lines().contains(IP_FORWARD + "=1")) {
+        ProcessResult current = programs.run(List.of("sysctl", "-n", IP_FORWARD), "");
+        owesDropPolicy |= current.out().strip().equals("0");
+      }
+    }
+  }
+
+  /** Adds missing firewall rules, restores their order and assigns the firewalld zone. */
+  void allow() {
+    List<String> failures = new ArrayList<>();
+    try {
+      installRules();
+    } catch (KernelException e) {
+      failures.add(String.valueOf(e.getMessage()));
+    }
+    try {
+      zone.assign();
+    } catch (KernelException e) {
+      failures.add(String.valueOf(e.getMessage()));
+    }
+    if (!failures.isEmpty() && !failures.equals(lastFailures)) {
+      LOG.warn(
+          "the firewall may block published ports and their tasks' outbound traffic: {}",
+          String.join("; ", failures));
+    }
+    lastFailures = failures;
+  }
+
+  private void installRules() throws KernelException {
+    Optional<IptablesForwardRules> rules = table.list().map(IptablesForwardRules::new);
+    if (rules.isEmpty()) {
+      return;
+    }
+    table.apply(rules.get().install());
+    // The policy would cut off the containers of an engine that does not use iptables.
+    if (owesDropPolicy && rules.get().isEngineActive()) {
+      table.apply(List.of("-P FORWARD DROP"));
+      owesDropPolicy = false;
+    }
+  }
+
+  /** Removes the firewall rules and the firewalld zone assignment. */
+  void forbid() {
+    try {
+      table.apply(
+          table
+              .list()
+              .map(IptablesForwardRules::new)
+              .map(IptablesForwardRules::remove)
+              .orElse(List.of()));
+      zone.release();
+    } catch (KernelException e) {
+      LOG.debug(
+          "cannot remove the firewall rules for a deleted network interface: {}", e.getMessage());
+    }
+  }
+}
