@@ -23,7 +23,9 @@ public final class Waits {
     try {
       return stage.toCompletableFuture().get(timeout.toMillis(), TimeUnit.MILLISECONDS);
     } catch (TimeoutException e) {
-      throw new IOException(failure + " within " + timeout.toSeconds() + " s", e);
+      // The timeout can be the remainder of a deadline that has already passed.
+      String limit = timeout.toSeconds() > 0 ? " within " + timeout.toSeconds() + " s" : " in time";
+      throw new IOException(failure + limit, e);
     } catch (ExecutionException | CompletionException e) {
       Throwable cause = e.getCause() == null ? e : e.getCause();
       throw new IOException(failure + ": " + cause.getMessage(), cause);
