@@ -33,8 +33,8 @@ public final class TaskViews {
   }
 
   /**
-   * Converts a task to its API message. An empty error field is filled with the reason for a wait,
-   * restart or shutdown.
+   * Converts a task to its API message. An empty error field is filled if the task waits for a Down
+   * node, a previous task or a restart, or if its node went down or was removed.
    */
   static docker.swarmkit.v1.Task wire(Task task, Snapshot snapshot) {
     docker.swarmkit.v1.Task.Builder told =
