@@ -120,14 +120,14 @@ final class FailoverBugInjector {
       return;
     }
     try {
-      Object watch = field(dispatcher, "watch").get(dispatcher);
-      Field timeouts = field(watch, "timeouts");
+      Object detector = field(dispatcher, "failureDetector").get(dispatcher);
+      Field timeouts = field(detector, "timeouts");
       if (simulation.hasBug(InjectedBug.FIXED_TIMEOUTS)) {
         Constructor<?> constructor = timeouts.getType().getDeclaredConstructor();
         constructor.setAccessible(true);
-        timeouts.set(watch, constructor.newInstance());
+        timeouts.set(detector, constructor.newInstance());
       } else {
-        field(timeouts.get(watch), "now").set(timeouts.get(watch), Duration.ZERO);
+        field(timeouts.get(detector), "now").set(timeouts.get(detector), Duration.ZERO);
       }
     } catch (ReflectiveOperationException e) {
       throw new IllegalStateException("the dispatcher's timeouts cannot be changed", e);
