@@ -15,7 +15,8 @@ import java.util.TreeSet;
  * connections from the same port for two minutes.
  *
  * <p>Established TCP connections must survive a short partition, so they are deleted only once the
- * task has ended. Their next packet then gets a reset.
+ * task has ended. Their next packet then gets a reset. Closed connections are left to expire: a
+ * busy task has thousands, and deleting them would delay the node's next change.
  */
 public final class GoneBackends {
   private GoneBackends() {}
@@ -37,7 +38,7 @@ public final class GoneBackends {
                   for (String end : List.of("--reply-src ", "--orig-src ")) {
                     commands.add(
                         new KernelCommand.DeleteFlows(
-                            facts.namespaceOf(id), "-p tcp " + end + address));
+                            facts.namespaceOf(id), "-p tcp --state ESTABLISHED " + end + address));
                   }
                 }
               }

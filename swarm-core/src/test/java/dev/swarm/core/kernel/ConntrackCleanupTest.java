@@ -90,8 +90,8 @@ class ConntrackCleanupTest {
             .noneMatch(DeleteFlows.class::isInstance));
     assertEquals(
         List.of(
-            new DeleteFlows(BACK, "-p tcp --reply-src 10.0.1.6"),
-            new DeleteFlows(BACK, "-p tcp --orig-src 10.0.1.6")),
+            new DeleteFlows(BACK, "-p tcp --state ESTABLISHED --reply-src 10.0.1.6"),
+            new DeleteFlows(BACK, "-p tcp --state ESTABLISHED --orig-src 10.0.1.6")),
         GoneBackends.between(missing, ended, facts()));
     assertEquals(
         List.of(), GoneBackends.between(ended, view(network(1, remote.tombstone())), facts()));

@@ -18,18 +18,19 @@ import org.slf4j.LoggerFactory;
  */
 final class ConntrackCleanup {
   private static final Logger LOG = LoggerFactory.getLogger(ConntrackCleanup.class);
-  private static final Duration WAIT_MAX = Duration.ofSeconds(2);
   private static final int QUEUED_BATCHES_MAX = 1_000;
   private static final int USAGE_ERROR = 2;
 
   private final KernelPrograms programs;
+  private final Duration waitMax;
   private final Deque<Batch> queue = new ArrayDeque<>();
   private boolean draining;
   private volatile boolean supportsLoadFile = true;
   private volatile boolean failing;
 
-  ConntrackCleanup(KernelPrograms programs) {
+  ConntrackCleanup(KernelPrograms programs, Duration waitMax) {
     this.programs = programs;
+    this.waitMax = waitMax;
   }
 
   /**
@@ -48,7 +49,7 @@ final class ConntrackCleanup {
       draining = true;
     }
     CompletableFuture<Boolean> drained = programs.runAsync(this::drain);
-    drained.completeOnTimeout(false, WAIT_MAX.toMillis(), TimeUnit.MILLISECONDS).join();
+    drained.completeOnTimeout(false, waitMax.toMillis(), TimeUnit.MILLISECONDS).join();
   }
 
   private boolean drain() {

@@ -2,6 +2,7 @@ package dev.swarm.worker.network;
 
 import dev.swarm.core.kernel.Batch;
 import dev.swarm.core.kernel.KernelState;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -12,9 +13,9 @@ public final class KernelWriter {
   private final KernelPrograms programs;
   private final ConntrackCleanup conntrack;
 
-  public KernelWriter(KernelPrograms programs) {
+  public KernelWriter(KernelPrograms programs, Duration conntrackWait) {
     this.programs = programs;
-    this.conntrack = new ConntrackCleanup(programs);
+    this.conntrack = new ConntrackCleanup(programs, conntrackWait);
   }
 
   /** Runs all batches and throws the first failure. Conntrack batches run last and never fail. */

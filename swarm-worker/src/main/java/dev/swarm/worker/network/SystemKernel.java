@@ -6,6 +6,7 @@ import dev.swarm.core.kernel.Namespace;
 import dev.swarm.core.kernel.NodeFacts;
 import dev.swarm.core.kernel.Settings;
 import dev.swarm.core.network.NetworkView;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -18,6 +19,9 @@ import java.util.Set;
  * Also configures iptables and firewalld to forward routing mesh traffic.
  */
 public final class SystemKernel implements NetworkKeeper.Kernel {
+  /** Far below the 2 s that a stopping task waits for all nodes to apply their next change. */
+  private static final Duration CONNTRACK_WAIT = Duration.ofMillis(300);
+
   private static final String PROBE =
       """
       add table ip swarm_probe
@@ -38,7 +42,7 @@ public final class SystemKernel implements NetworkKeeper.Kernel {
   public SystemKernel(KernelPrograms programs) {
     this.programs = programs;
     this.reader = new KernelReader(programs);
-    this.writer = new KernelWriter(programs);
+    this.writer = new KernelWriter(programs, CONNTRACK_WAIT);
     this.firewallForwardingConfigurer = new FirewallForwardingConfigurer(programs);
     this.encryption = new OverlayEncryption(programs);
   }

@@ -7,6 +7,7 @@ import dev.swarm.core.kernel.KernelState;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -25,7 +26,8 @@ class KernelWriterTest {
   private KernelWriter writer(String conntrack, ExecutorService pipes) {
     String script = "cd \"$0\"; echo \"$*\" >> calls; [ $1 = conntrack ] || exit 0; " + conntrack;
     return new KernelWriter(
-        new KernelPrograms(List.of("sh", "-c", script, directory.toString()), pipes));
+        new KernelPrograms(List.of("sh", "-c", script, directory.toString()), pipes),
+        Duration.ofSeconds(2));
   }
 
   private List<String> calls() throws IOException {
