@@ -49,7 +49,7 @@ public final class AddressBook {
     return drawn;
   }
 
-  /** Whether {@code address} is in one of the network's subnets, free or not. */
+  /** Whether {@code address} is in one of the network's subnets. */
   public boolean covers(Network network, String address) {
     return page(network).pool.covers(address);
   }

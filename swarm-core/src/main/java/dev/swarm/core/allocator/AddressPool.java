@@ -18,8 +18,7 @@ final class AddressPool {
   /**
    * The allocatable addresses of one subnet, from {@code first} to {@code last} inclusive.
    *
-   * @param kept the addresses that are never allocated: the gateway and the user's reserved
-   *     addresses
+   * @param kept the gateway and the user's reserved addresses, which are never allocated
    */
   private record SubnetRange(Subnet subnet, BigInteger first, BigInteger last, Set<String> kept) {
     private Optional<String> next(Addresses taken) {

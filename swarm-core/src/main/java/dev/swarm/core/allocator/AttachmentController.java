@@ -17,7 +17,8 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Reconciles each node's own addresses on overlay networks when tasks, networks or nodes change.
+ * The controller that allocates and releases the IP address that a node itself has on each overlay
+ * network.
  */
 public final class AttachmentController implements Controller<AttachmentsKey> {
   /** Identifies the node whose network attachments are reconciled. */

@@ -38,10 +38,12 @@ public record NetworkPlan(docker.swarmkit.v1.Network object, Optional<String> re
   static final int VXLAN_ID_MAX = (1 << 24) - 1;
   private static final String IPAM_DEFAULT = "default";
 
-  /** The option for round-robin allocation. SwarmKit adds it if there are other IPAM options. */
+  /**
+   * The IPAM option for round-robin address allocation. SwarmKit adds it if other IPAM options are
+   * set.
+   */
   private static final String IPAM_SERIAL = "com.docker.network.ipam.serial";
 
-  /** Returns the spec of the default ingress network, which carries routing mesh traffic. */
   public static NetworkSpec ingress() {
     NetworkSpec.Builder spec = NetworkSpec.newBuilder().setIngress(true);
     spec.getAnnotationsBuilder().setName("ingress");

@@ -41,7 +41,6 @@ public final class TaskNetworks {
   private final Set<NodeId> heldBack;
   private final Set<NodeId> heldByName;
 
-  /** The nodes, with the attachments that they got in this scheduling pass. */
   private final Map<NodeId, Node> nodes = new HashMap<>();
 
   /**
@@ -75,7 +74,8 @@ public final class TaskNetworks {
   }
 
   /**
-   * Resolves a template's networks. All allocations of one scheduling pass must share {@code book}.
+   * Looks up a task template's networks. One scheduling pass must use a single address allocator,
+   * {@code book}.
    */
   public static TaskNetworks of(Snapshot snapshot, TaskTemplate template, AddressBook book) {
     List<NetworkAttachmentConfig> wanted = template.spec().getNetworksList();
@@ -116,14 +116,16 @@ public final class TaskNetworks {
     return nodes;
   }
 
-  /** Whether the networks share a subnet or VXLAN ID, which happens only on explicit request. */
+  /**
+   * Whether the networks overlap in a subnet or VXLAN ID. Only user-specified values can overlap.
+   */
   private static boolean clash(Network gone, Network network) {
     return NetworkPlan.subnets(gone)
             .anyMatch(one -> NetworkPlan.subnets(network).anyMatch(one::overlaps))
         || gone.vxlanIds().stream().anyMatch(network.vxlanIds()::contains);
   }
 
-  /** Whether the template has no network other than ingress. */
+  /** Whether the tasks use no network other than ingress. */
   public boolean isEmpty() {
     return named.isEmpty();
   }
@@ -183,12 +185,12 @@ public final class TaskNetworks {
     return NetworkReach.of(snapshot, List.of(network)).includes(node);
   }
 
-  /** Returns the restriction on eligible nodes; empty if there is no overlay network. */
+  /** Returns which kinds of node can reach the overlay networks; empty if there are none. */
   public Optional<NetworkReach> reach() {
     return reach;
   }
 
-  /** The nodes that may run the tasks; empty if no network is encrypted. */
+  /** Returns which kinds of node may use the encrypted networks; empty if none is encrypted. */
   public Optional<EncryptionSupport> encryption() {
     return encryption;
   }
@@ -197,20 +199,18 @@ public final class TaskNetworks {
     return encryption.isEmpty() || encryption.get().includes(node);
   }
 
-  /** Whether a task on {@code node} could reach the networks' other tasks. */
   public boolean reaches(Node node) {
     return reach.isEmpty() || reach.get().includes(node);
   }
 
-  /** Whether one of the networks has no free address. */
   public boolean isFull() {
     return named.stream()
         .anyMatch(network -> network.spansNodes() && !book.orElseThrow().has(network, 1));
   }
 
   /**
-   * Whether both Docker Engine and the Swarm daemon, with or without gossip, may still use the
-   * networks.
+   * Whether the overlay networks still accept every kind of node: Docker Engine, and the Swarm
+   * daemon with or without gossip.
    */
   public boolean isOpen() {
     return reach.equals(Optional.of(NetworkReach.OPEN));

@@ -15,7 +15,7 @@ import java.util.SequencedMap;
  * @param facts the fields by name, in order; without line feeds
  */
 public record BackupHead(SequencedMap<String, String> facts) {
-  /** The name of the header field that holds the backup's timestamp. */
+  /** The header field with the backup's timestamp. */
   public static final String TAKEN = "Taken";
 
   public static final String SWARM = "Swarm";

@@ -67,7 +67,7 @@ public record Try(String self, int needed, Question question, Map<String, Heard>
   }
 
   /**
-   * Returns the round with a response added.
+   * Returns the Paxos round after a response. A quorum of promises starts phase 2.
    *
    * @param asked the request that was answered; a response to an earlier request is ignored
    */

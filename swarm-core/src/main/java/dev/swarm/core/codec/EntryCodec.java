@@ -39,7 +39,6 @@ public final class EntryCodec {
 
   /** Changes converted to the protobuf messages of a Raft entry. */
   public record Encoded(List<dev.swarm.log.v1.Change> changes) {
-    /** Returns the encoded size of these changes. */
     public int bytes() {
       return changes.stream().mapToInt(Encoded::bytes).sum();
     }
@@ -57,7 +56,8 @@ public final class EntryCodec {
     }
 
     /**
-     * Returns only the changes that carry input from users or nodes; only these can fail to decode.
+     * Returns the changes that carry input from users or nodes. Other changes cannot fail to
+     * decode.
      */
     public Encoded objects() {
       return new Encoded(changes.stream().filter(Encoded::isObject).toList());

@@ -13,7 +13,7 @@ import java.util.function.Function;
 public final class Checks {
   public static final Optional<Rejection> OK = Optional.empty();
 
-  /** Ten years: longer than any real setting, and far from overflowing time arithmetic. */
+  /** The longest duration that a spec may set: ten years, which cannot overflow time arithmetic. */
   private static final long DURATION_SECONDS_MAX = 10L * 365 * 24 * 3600;
 
   private static final int NANOS_PER_SECOND = 1_000_000_000;

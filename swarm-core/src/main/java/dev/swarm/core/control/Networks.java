@@ -26,7 +26,6 @@ public final class Networks {
         .findAny();
   }
 
-  /** Whether the service publishes a port on the routing mesh. */
   public static boolean publishesToIngress(ServiceSpec spec) {
     return spec.getEndpoint().getPortsList().stream()
         .anyMatch(port -> port.getPublishMode() == PortConfig.PublishMode.INGRESS);

@@ -17,14 +17,14 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Handles requests for both secrets and configs. Only their labels can be updated, and they cannot
- * be removed while a service uses them.
+ * Handles API requests for Docker secrets and configs. Only labels can be updated, and an object
+ * that a service uses cannot be removed.
  *
- * @param kind the differences between secrets and configs
+ * @param kind selects secrets or configs
  */
 public record PayloadControl<T extends Payload<T>>(PayloadKind<T> kind) {
 
-  /** Validates and creates the secret or config {@code asked}, which has no ID yet. */
+  /** Validates and creates a secret or config. {@code asked} has no ID yet. */
   public <R> Decision<R> create(boolean hasSpec, T asked, Function<T, R> reply) {
     String noun = kind.noun();
     Optional<Rejection> wrong =

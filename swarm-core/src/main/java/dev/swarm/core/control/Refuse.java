@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Builds the rejections of control requests. Messages stay on one line, even with hostile user
+ * Builds the errors that reject API requests. Messages stay on one line, even with hostile user
  * input.
  */
 public final class Refuse {
@@ -47,7 +47,10 @@ public final class Refuse {
         : of(Kind.NOT_FOUND, what + " " + id + " not found");
   }
 
-  /** Rejects with {@code wrong} if present; otherwise returns the supplied decision. */
+  /**
+   * Returns a handler that rejects the request if {@code wrong} is present; otherwise the supplied
+   * handler.
+   */
   public static <R> Decision<R> unless(Optional<Rejection> wrong, Supplier<Decision<R>> decision) {
     return wrong
         .<Decision<R>>map(rejection -> (draft, context) -> Verdict.reject(rejection))

@@ -29,7 +29,7 @@ public record ImageReference(
   private static final String SHA256 = "sha256:";
   private static final int DIGEST_HEX_LENGTH = 64;
 
-  /** Splits any text without validating it; {@link #toString} returns the same text. */
+  /** Splits an image reference without validating it; {@link #toString} returns the same text. */
   public static ImageReference parse(String text) {
     int at = text.indexOf('@');
     Optional<String> digest = at < 0 ? Optional.empty() : Optional.of(text.substring(at + 1));

@@ -33,7 +33,6 @@ public final class LocalOverlays {
         .toList();
   }
 
-  /** Returns the UDP port of the overlay networks. */
   public static Optional<Integer> dataPathPort(Host host) {
     return namespaces(host)
         .flatMap(

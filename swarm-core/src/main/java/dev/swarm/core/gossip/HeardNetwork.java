@@ -20,7 +20,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Merges one network's gossiped endpoints into the state that the managers sent. Immutable.
+ * Combines two sources for one overlay network's state: the managers and gossip between nodes.
+ * Immutable.
  *
  * <p>While a manager is connected, gossip adds only the data path addresses and container names
  * that Docker Engine does not report. Otherwise gossip also adds and disables remote endpoints.
@@ -57,8 +58,8 @@ public final class HeardNetwork {
   }
 
   /**
-   * Returns the managers' state {@code told}, completed with gossiped details of Docker Engine
-   * nodes.
+   * Returns the network state from the managers, {@code told}, plus what gossip reports about
+   * Docker Engine nodes.
    */
   public NetworkState beside(NetworkState told) {
     Table.Builder<TaskId, NetworkEndpoint> endpoints = told.endpoints().edit();
@@ -135,7 +136,7 @@ public final class HeardNetwork {
     return byAddress.getOrDefault(address, List.of()).stream();
   }
 
-  /** Returns the data path address that gossip gives for the node's own overlay address. */
+  /** Returns the node's data path address, found in gossip by the node's overlay address. */
   private Optional<IpAddress> hostOf(NetworkNode node) {
     return node.address()
         .flatMap(own -> at(own).findFirst())

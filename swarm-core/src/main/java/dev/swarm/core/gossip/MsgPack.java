@@ -7,9 +7,9 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * A decoded MessagePack map, in the original format that memberlist uses, with one type for text
- * and bytes. Only a dozen types are needed. The maintained MessagePack library uses unsafe memory
- * access, which newer JVMs warn about and will forbid.
+ * A decoded MessagePack map from a gossip message. It uses the old format, with one type for text
+ * and bytes. The MessagePack library is avoided: only a dozen types are needed, and it uses unsafe
+ * memory access, which newer JVMs will forbid.
  *
  * @param fields the values by name, each a Long, a Boolean or a byte[]
  */

@@ -75,7 +75,8 @@ final class NetworkDbTables implements NetworkMemberships.Watcher {
   private final Map<String, BroadcastQueue> broadcasts = new HashMap<>();
 
   /**
-   * This member's tombstones on networks that it left, kept in case it rejoins before peers notice.
+   * This member's deleted entries on networks that it left, kept in case it rejoins before peers
+   * notice.
    */
   private final Map<String, Map<RowKey, Row>> left = new HashMap<>();
 
@@ -85,7 +86,6 @@ final class NetworkDbTables implements NetworkMemberships.Watcher {
   /** The networks that have been bulk-synced, or that have no other member. */
   private final Set<String> syncedNetworks = new HashSet<>();
 
-  /** The last result of {@link #news}. */
   private final SortedMap<String, List<TableRow>> lastReported = new TreeMap<>();
 
   private final Set<String> changed = new HashSet<>();
@@ -204,7 +204,7 @@ final class NetworkDbTables implements NetworkMemberships.Watcher {
         .toList();
   }
 
-  /** Records that a push/pull sync has delivered the network memberships. */
+  /** Records that a full state sync with a peer has delivered who is on which network. */
   void met() {
     metSomebody = true;
   }

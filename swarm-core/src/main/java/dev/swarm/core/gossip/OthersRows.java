@@ -30,9 +30,9 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 
 /**
- * Adds other nodes' gossiped endpoints to a network's local state, for managers that send no remote
- * endpoints. Local state overrides gossip. All peers are treated as Docker Engine nodes, because
- * gossip does not give the kind of node.
+ * Adds remote endpoints, learned by gossip, to a node's overlay network state when the managers do
+ * not send them. Local state overrides gossip. All peers are treated as Docker Engine nodes,
+ * because gossip does not give the kind of node.
  */
 public final class OthersRows {
   // IDs become nftables names, and gossiped values are untrusted.
@@ -158,7 +158,10 @@ public final class OthersRows {
         && own.shape().subnets().stream().anyMatch(subnet -> subnet.contains(address));
   }
 
-  /** Adds the endpoint of a service entry and returns its address; empty if its host is unknown. */
+  /**
+   * Adds the endpoint that a gossiped service entry describes and returns its address; empty if its
+   * host is unknown.
+   */
   private Optional<Ipv4> named(TableRow row) {
     ServiceRow said;
     try {

@@ -25,9 +25,9 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Builds the NetworkDB entries that this node gossips: its overlay addresses and its containers'
- * addresses and DNS names. Docker Engine mishandles updated entries, so a key is never reused for
- * another endpoint or after a restart.
+ * Builds the entries that this node gossips in Docker's NetworkDB: its overlay addresses and its
+ * containers' addresses and DNS names. Docker Engine mishandles updated entries, so a key is never
+ * reused for another endpoint or after a restart.
  */
 public final class OwnRows {
   private static final String NO_ADDRESS = "<nil>";

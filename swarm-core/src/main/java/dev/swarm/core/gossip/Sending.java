@@ -15,7 +15,6 @@ public sealed interface Sending {
   /** A TCP request, whose reply must be passed to {@link GossipMember#answered}. */
   record Asking(MemberAddress to, Message message) implements Sending {}
 
-  /** The queue of outgoing messages. */
   final class Outbox {
     private List<Sending> waiting = new ArrayList<>();
 

@@ -144,7 +144,6 @@ final class SwimMembership {
         .map(member -> member.address);
   }
 
-  /** Returns up to {@code count} random live or suspected members. */
   List<String> randomMembers(int count) {
     List<String> names = new ArrayList<>();
     others.values().stream().filter(Member::isLive).forEach(member -> names.add(member.name));
@@ -326,8 +325,8 @@ final class SwimMembership {
   }
 
   /**
-   * Declares a suspect dead after its timeout, but pings it once more first. This member may have
-   * missed a refutation, which the suspect would not repeat for an old incarnation.
+   * Declares a suspected member dead after its timeout, but pings it once more first. The suspect
+   * may have refuted the suspicion in a lost message, and would not repeat that.
    */
   private void expireSuspect(Member suspect, long now) {
     if (suspect.lastQuestion.isEmpty()) {

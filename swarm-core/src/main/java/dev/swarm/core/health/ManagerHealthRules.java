@@ -18,7 +18,7 @@ final class ManagerHealthRules {
 
   private ManagerHealthRules() {}
 
-  /** Adds the manager's problems. Without a {@code quorum}, checks only its disk space. */
+  /** Adds the manager's problems. If the cluster has no {@code quorum}, checks only disk space. */
   static void judge(
       ManagerHealth manager, HealthFacts facts, boolean quorum, List<String> problems) {
     String who = "manager " + manager.name();

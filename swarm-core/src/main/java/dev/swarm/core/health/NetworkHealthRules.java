@@ -5,8 +5,8 @@ import java.util.List;
 /** Reports an overlay network that is nearly out of addresses or overlaps a host's network. */
 final class NetworkHealthRules {
   /**
-   * 1/20 of the addresses should be free: a rolling update allocates new ones before it releases
-   * old ones.
+   * A network is reported if at most 1/20 of its addresses are free, because rolling updates need
+   * spare ones.
    */
   private static final int FREE_FRACTION = 20;
 

@@ -42,7 +42,10 @@ final class ReplicaSlotHealth {
     current = tasks.stream().filter(Task::isRunnable).reduce((_, newer) -> newer);
   }
 
-  /** Whether the slot should have a running task. A task that completed by design needs none. */
+  /**
+   * Whether the slot should have a running task. False if its task completed and needs no restart,
+   * or a global service's node is unavailable.
+   */
   boolean isDesired() {
     if (slot instanceof Slot.OnNode onNode) {
       // A global service is not short of replicas because a node is unavailable.
@@ -63,7 +66,6 @@ final class ReplicaSlotHealth {
                     && downSince(task).isEmpty());
   }
 
-  /** Whether the slot has lacked a running task for longer than a normal start takes. */
   boolean isOverdue() {
     if (isRunning()) {
       return false;
@@ -73,7 +75,6 @@ final class ReplicaSlotHealth {
         : hasGivenUp();
   }
 
-  /** Whether the last task failed and the restart policy allows no further attempt. */
   private boolean hasGivenUp() {
     if (current.isPresent() || tasks.isEmpty()) {
       return false;

@@ -12,9 +12,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The health of one service. All counts are numbers of slots.
+ * The health of one service. All counts are numbers of replica slots.
  *
- * @param desired slots that should have a running task; excludes tasks that completed by design
+ * @param desired slots that should have a running task; excludes tasks that completed normally
  * @param running slots with a running task on a node that is not Down
  * @param overdue slots without a running task for a minute, or with no restart attempts left;
  *     always 0 for a job
@@ -71,7 +71,7 @@ public record ServiceHealth(
         || status.getState() == UpdateState.ROLLBACK_PAUSED;
   }
 
-  /** Whether a slot is overdue, so that fewer replicas run than desired. */
+  /** Whether a replica has been missing for too long, or has no restart attempts left. */
   public boolean isBelowReplicas() {
     return overdue > 0;
   }

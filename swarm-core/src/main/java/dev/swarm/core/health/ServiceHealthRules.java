@@ -7,7 +7,8 @@ final class ServiceHealthRules {
   private ServiceHealthRules() {}
 
   /**
-   * Adds the service's problems; {@code explained} counts missing tasks that are already reported.
+   * Adds the service's problems. {@code explained} is the number of its tasks already reported as
+   * pending or on a Down node.
    */
   static void judge(ServiceHealth service, long explained, List<String> problems) {
     String name = service.name();

@@ -4,7 +4,10 @@ import dev.swarm.core.kernel.Batch.Tool;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Groups kernel commands into as few tool invocations as their order allows. */
+/**
+ * Groups network configuration commands into as few runs of {@code ip}, {@code nft} and other tools
+ * as their order allows.
+ */
 public final class Batches {
   /** The line limit that keeps each invocation short. Atomic nftables batches are exempt. */
   private static final int LINES_MAX = 20_000;

@@ -13,9 +13,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * A node's network state before and after a change, reduced to the objects that the change can
- * affect. The reduced pair yields the same kernel commands as the full pair, so one task change
- * among thousands is cheap.
+ * The input for an incremental kernel update: a node's network state before and after a change,
+ * with unaffected objects left out. It yields the same kernel commands as the full states, so one
+ * task change among thousands is cheap.
  */
 public record ChangedParts(NetworkView before, NetworkView after) {
 

@@ -67,7 +67,6 @@ public record DesiredIpsec(
         keys);
   }
 
-  /** Whether the node has no encrypted network. */
   public boolean isEmpty() {
     return vxlanIds.isEmpty();
   }
@@ -91,8 +90,9 @@ public record DesiredIpsec(
   }
 
   /**
-   * The change from {@code have} to this configuration. Without keys, the existing associations and
-   * policies remain, so traffic continues when the daemon restarts while no manager is reachable.
+   * Returns the IPsec commands that turn {@code have} into this configuration. Without keys,
+   * existing associations and policies remain, so traffic continues if the daemon restarts while no
+   * manager is reachable.
    */
   public Change from(XfrmState have) {
     Set<String> blocked =

@@ -65,8 +65,8 @@ public final class GoneBackends {
   }
 
   /**
-   * Whether a backend keeps its conntrack entries: true while draining, false once it turns
-   * unhealthy or is gone.
+   * Whether a backend keeps its conntrack entries. It loses them if it is gone, or turns unhealthy
+   * without draining.
    */
   private static boolean lives(NetworkState state, NetworkEndpoint before) {
     NetworkEndpoint now = state.endpoints().get(before.task());

@@ -21,9 +21,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Adds the routing mesh to the desired state of the ingress namespace. The entry node, which a
- * client contacts, routes packets to the task's node with the client's address unchanged. A
- * conntrack mark routes replies back through the entry node, which reverses the NAT.
+ * Builds the routing mesh configuration of the ingress network namespace. The node that a client
+ * contacts forwards packets to the task's node, keeping the client's address. A conntrack mark
+ * routes replies back through the first node, which reverses the NAT.
  */
 final class IngressNamespaceBuilder {
   private static final Ipv4Prefix ANYWHERE = Ipv4Prefix.of("0.0.0.0/0");
@@ -63,8 +63,8 @@ final class IngressNamespaceBuilder {
   }
 
   /**
-   * Adds ARP entries that send a remote task's packets to its node's bridge. Docker Engine nodes
-   * cannot route such packets, so their tasks are addressed directly.
+   * Adds ARP entries that send packets for a remote task to the bridge on the task's node. Docker
+   * Engine nodes cannot route such packets, so their tasks are addressed directly.
    */
   private void addTaskNeighbours() {
     if (members.own().isEmpty()) {
@@ -115,8 +115,8 @@ final class IngressNamespaceBuilder {
   }
 
   /**
-   * Returns a node's firewall mark: its address's offset in the subnet, which is stable while flows
-   * last.
+   * Returns the firewall mark that identifies a node: the offset of its address in the subnet,
+   * which is stable.
    */
   private int mark(Ipv4 address) {
     int offset = members.state().shape().withLength(address).offset(address);
@@ -187,7 +187,10 @@ final class IngressNamespaceBuilder {
     return addresses;
   }
 
-  /** Ports that clients can reach only through this host: in host mode, or on one address. */
+  /**
+   * Returns the ports that are not open across the routing mesh: host-mode ports and those bound to
+   * one host IP.
+   */
   private SortedMap<String, String> hostOnlyPorts() {
     SortedMap<String, String> ports = new TreeMap<>();
     members.services().stream()

@@ -64,7 +64,6 @@ public final class IpsecRules {
         chain("postrouting", 300, List.of(vxlan + "rt ipsec missing counter drop")));
   }
 
-  /** Returns the nftables table for an encrypted network's namespace. */
   public static Table overlay() {
     String tunnel = "\"" + KernelNames.TUNNEL + "\" ";
     return table(

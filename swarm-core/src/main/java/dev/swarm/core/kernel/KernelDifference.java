@@ -65,7 +65,7 @@ public final class KernelDifference {
     fresh.settings.put(key, value);
   }
 
-  /** Drops the veth ends that disappear together with a deleted namespace. */
+  /** Removes from the tracked state the veth devices whose peer is in a deleted namespace. */
   private void forgetUplinksTo(String namespace) {
     have.replaceAll(
         (_, there) -> {
@@ -145,7 +145,7 @@ public final class KernelDifference {
                         }));
   }
 
-  /** Records a device in the state that it has right after creation. */
+  /** Adds a newly created device, with its initial settings, to the tracked kernel state. */
   private void made(String namespace, String name, Link as) {
     put(namespace, name, fresh(as));
     if (as.kind() instanceof Link.Uplink uplink) {

@@ -71,10 +71,13 @@ public record Link(
     /** The kernel's defaults, also used for a device without a bridge. */
     public static final Port NONE = new Port(true, true, false);
 
-    /** A container's port: static forwarding, with hairpin so that a task can reach itself. */
+    /**
+     * The flags of a container's bridge port: no learning or flooding, and hairpin so that a task
+     * can reach itself.
+     */
     public static final Port CONTAINER = new Port(false, false, true);
 
-    /** The VXLAN port: static forwarding only. */
+    /** The flags of the VXLAN device's bridge port: no learning or flooding. */
     public static final Port TUNNEL = new Port(false, false, false);
   }
 

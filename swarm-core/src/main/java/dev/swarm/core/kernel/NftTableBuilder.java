@@ -24,7 +24,6 @@ final class NftTableBuilder {
     sets.put(name, new NftSet(false, "type " + type, elements));
   }
 
-  /** Adds a set whose element type is that of an nftables expression. */
   void setOf(String name, String expression, SortedMap<String, String> elements) {
     sets.put(name, new NftSet(false, "typeof " + expression, elements));
   }
@@ -37,7 +36,6 @@ final class NftTableBuilder {
     chains.put(name, NftChain.of(Optional.of(hook), rules));
   }
 
-  /** Adds a chain without a hook, as a jump target. */
   void chain(String name, List<String> rules) {
     chains.put(name, NftChain.of(Optional.empty(), rules));
   }

@@ -67,8 +67,8 @@ final class NftUpdatePlanner {
   }
 
   /**
-   * Whether the table can be updated in place: no hook or set kind differs, and there is no surplus
-   * set.
+   * Whether the nftables table can be updated in place: no chain changes its hook, and no set is
+   * removed or changes between set and map.
    */
   private static boolean canBecome(NftTable have, NftTable want) {
     boolean sets =

@@ -13,8 +13,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The node-local inputs to the desired kernel state, such as addresses, MTU and attached
- * containers.
+ * The local settings from which a node computes its kernel network configuration, such as
+ * addresses, MTU and attached containers.
  *
  * @param dataPath the data path address that other nodes know
  * @param localAddress the source address of VXLAN packets; differs from {@code dataPath} behind NAT
@@ -75,7 +75,10 @@ public record NodeFacts(
         tellsStock);
   }
 
-  /** Describes a node that gossips and has no {@code localPorts} or {@code heldPorts}. */
+  /**
+   * Describes a node that gossips, with no node-only published ports and no ports that it failed to
+   * bind.
+   */
   public NodeFacts(
       NodeId node,
       IpAddress dataPath,
@@ -152,8 +155,8 @@ public record NodeFacts(
   }
 
   /**
-   * Returns all old and new port numbers in {@code localPorts} and {@code heldPorts}; empty if
-   * neither set changed.
+   * Returns the numbers of this node's own published ports and its unbindable ports, both here and
+   * in {@code later}; empty if they are unchanged.
    */
   Set<Integer> portsRetaken(NodeFacts later) {
     Set<Integer> changed = new HashSet<>();

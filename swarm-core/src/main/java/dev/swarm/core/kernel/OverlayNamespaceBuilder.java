@@ -117,8 +117,8 @@ final class OverlayNamespaceBuilder {
   }
 
   /**
-   * Adds the local containers' veth pairs. Must follow {@link #others}, so that they override
-   * remote entries.
+   * Adds the local containers' veth pairs. Call it after {@link #others}, so that local forwarding
+   * entries replace remote ones.
    */
   private void ports(NetworkShape shape) {
     facts

@@ -9,8 +9,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Computes differences between sorted maps or sets. Maps are compared in one pass in natural key
- * order, because they often have ten thousand entries and one difference.
+ * Computes differences between sorted maps or sets. Maps are compared in one pass, in natural key
+ * order, because they often have ten thousand entries.
  */
 final class SortedMapDiffer {
   private SortedMapDiffer() {}
@@ -54,7 +54,6 @@ final class SortedMapDiffer {
     }
   }
 
-  /** Looks up keys in ascending order with a single iterator. */
   private static final class Cursor<K extends Comparable<K>, V> {
     private final Iterator<Map.Entry<K, V>> rest;
     private Map.@Nullable Entry<K, V> next;

@@ -63,8 +63,8 @@ final class VipLoadBalancingRules {
   }
 
   /**
-   * Rejects datagrams for a VIP without backends before conntrack confirms their flow. Otherwise
-   * the sender would keep an untranslated entry alive, and never reach a later backend.
+   * Returns a rule that rejects UDP to a VIP without backends. Otherwise conntrack would record the
+   * flow without NAT, and the sender would never reach a later backend.
    */
   private static List<String> withoutBackend(SortedNetworkMembers members) {
     String vip = members.own().map(own -> "ip daddr != " + own + " ").orElse("");

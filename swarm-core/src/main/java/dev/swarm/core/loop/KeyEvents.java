@@ -4,7 +4,10 @@ import dev.swarm.core.plan.Key;
 import dev.swarm.core.plan.Plan;
 import dev.swarm.core.store.Snapshot;
 
-/** A listener for reconciliation results (planned, failed, recovered), used for the daemon log. */
+/**
+ * A listener that is notified when a controller plans changes, throws or recovers. Used for the
+ * daemon log.
+ */
 public interface KeyEvents {
   /**
    * Reports that a plan was added to the next Raft entry.

@@ -6,7 +6,10 @@ import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.stream.Stream;
 
-/** The reconcile keys that await processing, queued by state changes or by a full resync. */
+/**
+ * A queue of the objects that controllers must reconcile, filled by state changes or by a full
+ * resync.
+ */
 final class PendingReconcileQueue {
   private final LinkedHashSet<Key> woken = new LinkedHashSet<>();
   private Iterator<Key> sweep = Collections.emptyIterator();
@@ -26,8 +29,8 @@ final class PendingReconcileQueue {
   }
 
   /**
-   * Removes the next key; there must be one. Changed keys alternate with resync keys, so that a
-   * large resync does not delay users.
+   * Removes the next key; there must be one. Keys of changed objects alternate with those of a full
+   * resync, so that the resync does not delay users.
    */
   Key poll() {
     sweepNext = !sweepNext;

@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * Formats a plan and its causes as one log line, such as {@code slot 2 of service web: 1 marked for
- * shutdown, 1 created (node drained: n1)}.
+ * Formats a controller's actions and their causes as one log line, such as {@code slot 2 of service
+ * web: 1 marked for shutdown, 1 created (node drained: n1)}.
  */
 public final class PlanSummary {
   private static final int CAUSES_MAX = 4;

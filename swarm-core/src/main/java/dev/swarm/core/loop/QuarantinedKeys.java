@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Tracks reconcile keys that are quarantined because their controller threw. Each is retried with
- * exponential backoff, and whenever its object changes.
+ * Tracks the objects whose controller threw while reconciling them. Each is retried with
+ * exponential backoff, and whenever it changes.
  */
 final class QuarantinedKeys {
   private static final Backoff DELAYS = new Backoff(Duration.ofSeconds(1), Duration.ofMinutes(5));
@@ -22,7 +22,6 @@ final class QuarantinedKeys {
     return List.copyOf(delays.keySet());
   }
 
-  /** Records a failure and returns the retry time. */
   Instant retryAt(Key key, Instant now) {
     Duration delay = delays.merge(key, DELAYS.first(), (last, first) -> DELAYS.after(last));
     return now.plus(delay);

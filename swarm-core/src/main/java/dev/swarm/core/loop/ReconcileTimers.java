@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.PriorityQueue;
 
 /**
- * Tracks when each reconcile key is next due. Timers are not persisted, because reconciling a key
- * recomputes its timer.
+ * Tracks when each object must next be reconciled. Timers are not persisted, because reconciling an
+ * object recomputes its timer.
  */
 final class ReconcileTimers {
   private record Timer(Instant at, Key key, long number) implements Comparable<Timer> {

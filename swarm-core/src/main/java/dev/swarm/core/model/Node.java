@@ -37,12 +37,11 @@ public record Node(
   public static final String NETWORK_PLUGIN = "Network";
 
   /**
-   * The network plugin of a node that runs the Swarm daemon and gets overlay state from the
-   * managers.
+   * The network plugin name advertised by a Swarm daemon that gets overlay state from the managers.
    */
   public static final String OVERLAY_AS_TOLD = "swarm-overlay";
 
-  /** The network plugin of a node whose Swarm daemon joins Docker Engine's gossip. */
+  /** The network plugin name advertised by a Swarm daemon that joins Docker Engine's gossip. */
   public static final String GOSSIP = "swarm-gossip";
 
   /** The network plugin advertised by a node that can encrypt overlay traffic. */
@@ -54,7 +53,7 @@ public record Node(
   /** The runtime plugin name that a node advertises while its container engine is unresponsive. */
   public static final String ENGINE_AWAY = "engine-away";
 
-  /** The network plugin of a Docker Engine node that supports overlay networks. */
+  /** The network plugin name advertised by a Docker Engine with overlay support. */
   public static final String OVERLAY = "overlay";
 
   private static final String DEFAULT_TAG = ":latest";

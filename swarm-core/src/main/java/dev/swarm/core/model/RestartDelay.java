@@ -13,7 +13,7 @@ public final class RestartDelay {
   /** The cap on the backoff; only the policy's own delay may be longer. */
   public static final Duration MAX = Duration.ofMinutes(5);
 
-  /** The base of the backoff if the policy's delay is shorter. */
+  /** The smallest delay that the backoff doubles, used if the restart policy's delay is shorter. */
   private static final Duration STEP_MIN = Duration.ofMillis(500);
 
   /** The run time that counts as healthy if the policy sets no window. */

@@ -102,7 +102,7 @@ public record Task(
     return isRunnable() && holdsAddresses();
   }
 
-  /** Whether the dispatcher sends the task to its node. */
+  /** Whether the task is assigned to a node, and so is sent to that node's agent. */
   public boolean isDispatched() {
     return !node.isNone() && !state().isBefore(TaskState.ASSIGNED);
   }

@@ -25,8 +25,8 @@ public final class InterfaceName {
   }
 
   /**
-   * Returns {@code name} without its final 0, which Docker Engine appends as an index; empty if
-   * that is impossible.
+   * Returns the prefix from which Docker Engine builds this interface name by appending 0; empty if
+   * there is none.
    */
   public static Optional<String> prefix(String name) {
     return isValid(name) && name.length() > 1 && name.endsWith("0")

@@ -35,7 +35,7 @@ public record Ipv4(int bits) implements IpAddress, Comparable<Ipv4> {
         .orElseThrow(() -> new IllegalArgumentException("not an IPv4 address: " + text));
   }
 
-  /** Parses the octet between two indexes. Returns -1 unless it is a decimal from 0 to 255. */
+  /** Parses an octet; returns -1 unless it is a decimal from 0 to 255. */
   private static int number(String text, int from, int to) {
     if (to <= from || to - from > 3 || (to - from > 1 && text.charAt(from) == '0')) {
       return -1;

@@ -56,7 +56,10 @@ public record NetworkEndpoint(
         task, address, given, node, service, names, aliases, draining, false);
   }
 
-  /** Returns the marker that keeps this endpoint's address after its task has ended. */
+  /**
+   * Returns a placeholder for this endpoint after its task has ended, with only the task ID and
+   * addresses.
+   */
   public NetworkEndpoint tombstone() {
     return new NetworkEndpoint(
         task, address, given, NodeId.NONE, ServiceId.NONE, List.of(), List.of(), false, false);

@@ -88,8 +88,8 @@ final class NetworkStateExtractor {
   }
 
   /**
-   * Returns a task's endpoint; empty unless it is dispatched, holds an address on the network, and
-   * its node is not Down.
+   * Returns a task's endpoint. Empty if the task is unassigned, has no address on the network, or
+   * is on a Down or removed node.
    */
   static Optional<NetworkEndpoint> endpoint(Snapshot snapshot, String network, TaskId id) {
     Optional<Task> holder =
@@ -226,8 +226,8 @@ final class NetworkStateExtractor {
   }
 
   /**
-   * Returns the node's entry; empty unless it has an address or tasks on the network. An
-   * unresponsive node keeps its entry, because it may still be running.
+   * Returns the node's addresses for the network; empty if it has no address or task there. An
+   * unresponsive node is included, because it may still be running.
    */
   static Optional<NetworkNode> node(Snapshot snapshot, String network, NodeId id) {
     Optional<Node> node = snapshot.nodes().find(id);

@@ -46,7 +46,6 @@ public record NetworkStates(long index, Table<String, NetworkState> networks) {
     }
   }
 
-  /** Builds all network states by scanning the whole cluster state. */
   public static NetworkStates of(Snapshot snapshot) {
     DirtyObjects dirtyObjects = new DirtyObjects();
     dirtyObjects.networks.addAll(snapshot.networks().keys());
@@ -185,7 +184,6 @@ public record NetworkStates(long index, Table<String, NetworkState> networks) {
     return ids;
   }
 
-  /** The IDs of the objects to recompute, by network. */
   private static final class DirtyObjects {
     final SortedSet<String> networks = new TreeSet<>();
     final Map<String, SortedSet<TaskId>> tasks = new TreeMap<>();

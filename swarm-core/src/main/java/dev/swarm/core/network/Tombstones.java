@@ -14,8 +14,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Adds a {@linkplain NetworkEndpoint#tombstone tombstone} to a node's networks for each task that
- * has ended, so that the kernel resets TCP connections to that task.
+ * Remembers the overlay addresses of ended tasks as {@linkplain NetworkEndpoint#tombstone
+ * tombstones}, so that the kernel resets TCP connections to them.
  *
  * <p>An endpoint also disappears while its node is Down, and may return after a partition. A
  * missing endpoint therefore counts as ended only if it was shutting down, if another task has
@@ -54,8 +54,8 @@ public final class Tombstones {
   }
 
   /**
-   * Records the networks' latest state and adds a marker endpoint for each ended task. Unchanged
-   * networks keep their identity.
+   * Returns the networks with a placeholder endpoint for each task seen to have ended. Unchanged
+   * networks are the same instances.
    */
   public NetworkView addTo(NetworkView view) {
     networks.keySet().retainAll(view.networks().keySet());
@@ -166,8 +166,8 @@ public final class Tombstones {
     }
 
     /**
-     * Recomputes the network state with its tombstones. Evicts only tombstones that a caller has
-     * seen, so that each causes its TCP reset.
+     * Rebuilds the network state with placeholders for ended tasks. Drops surplus placeholders only
+     * after they were returned once, so that each causes its TCP reset.
      */
     private NetworkState rebuild() {
       while (ended.size() > PER_NETWORK_MAX && wasReturned(ended.firstEntry().getValue())) {

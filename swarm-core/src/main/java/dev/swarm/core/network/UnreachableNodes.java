@@ -37,7 +37,7 @@ public final class UnreachableNodes {
     }
   }
 
-  /** Returns one target for each other node that runs a backend. */
+  /** Returns the nodes to probe: the other nodes that run a load balancer backend. */
   public static List<Target> targets(NetworkView view, NodeId self) {
     SortedMap<NodeId, Target> targets = new TreeMap<>();
     view.networks().values().stream()

@@ -11,7 +11,7 @@ import java.util.Optional;
 
 /**
  * Delays rescheduling when many nodes fail together, since the likely cause is the network or this
- * manager. Each Down node stores the end of this hold, so it still applies when other nodes return.
+ * manager. Each Down node stores when the delay ends, so it still applies when other nodes return.
  */
 public final class MassFailure {
   /** How long rescheduling waits after the last node of a mass failure went Down. */
@@ -36,14 +36,13 @@ public final class MassFailure {
     return derived.isAfter(stored) ? derived : stored;
   }
 
-  /** Whether the node went Down as part of a mass failure. */
   static boolean includes(Snapshot snapshot, Node node) {
     return hasStoredHold(node) || wentTogether(snapshot, node);
   }
 
   /**
-   * Returns the node with the end of the rescheduling hold in its status; empty if no update is
-   * needed.
+   * Returns the node with the end of its mass-failure rescheduling delay recorded; empty if no
+   * update is needed.
    */
   static Optional<Node> withStoredHold(Snapshot snapshot, Node node, Instant now) {
     Instant until = derivedHold(snapshot);
@@ -59,7 +58,7 @@ public final class MassFailure {
         : Optional.empty();
   }
 
-  /** Computes the end of the rescheduling hold from the nodes that are Down now. */
+  /** Computes until when a mass failure delays rescheduling, from the nodes that are Down now. */
   static Instant derivedHold(Snapshot snapshot) {
     Instant last = snapshot.massDownAt();
     return last.equals(Instant.MIN) ? last : last.plus(GRACE);

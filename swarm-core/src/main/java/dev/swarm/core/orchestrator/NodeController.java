@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 
 /** The controller that reconciles each node's tasks, including those left by removed nodes. */
 public final class NodeController implements Controller<NodeKey> {
-  /** The reconcile key for one node and its tasks. */
+  /** The work queue key for one node and its tasks. */
   public record NodeKey(NodeId node) implements Key {
     @Override
     public String describe(Snapshot snapshot) {

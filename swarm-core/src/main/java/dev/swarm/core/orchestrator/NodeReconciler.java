@@ -22,7 +22,10 @@ import java.util.List;
  * tasks whose reservations no longer fit.
  */
 public final class NodeReconciler {
-  /** How long a node is Down before its tasks are orphaned, unless they still wait for it. */
+  /**
+   * How long a node is Down before its tasks are marked ORPHANED. Service tasks that should still
+   * run are exempt.
+   */
   static final Duration ORPHANED_AFTER = Duration.ofHours(24);
 
   private NodeReconciler() {}

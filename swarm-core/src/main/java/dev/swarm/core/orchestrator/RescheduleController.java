@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  * Rescheduler}.
  */
 public final class RescheduleController implements Controller<RescheduleKey> {
-  /** The reconcile key for a service's replicas on Down nodes. */
+  /** The work queue key for a service's replicas on Down nodes. */
   public record RescheduleKey(ServiceId service) implements Key {
     @Override
     public String describe(Snapshot snapshot) {

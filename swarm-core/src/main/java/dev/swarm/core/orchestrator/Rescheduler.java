@@ -79,8 +79,8 @@ final class Rescheduler {
   }
 
   /**
-   * Proposes a replacement for {@code task} if all runnable tasks of its slot are due for
-   * rescheduling.
+   * Builds a replacement for {@code task} if all active tasks of its slot are due to leave their
+   * Down nodes.
    */
   private Optional<Task> propose(Task task) {
     Slot slot = task.slot();
@@ -116,7 +116,10 @@ final class Rescheduler {
             TaskStatus.of(TaskState.PENDING, now, "")));
   }
 
-  /** Adds a placement from the scheduler's dry run to the plan, ignoring scheduling errors. */
+  /**
+   * Adds a node assignment or node update from the scheduler's dry run to the plan. Ignores
+   * scheduling errors.
+   */
   private void adopt(Command command) {
     if (command instanceof Command.Make(Change.AssignTask assign, Cause _)) {
       Optional.ofNullable(moves.get(assign.id())).ifPresent(move -> carryOut(move, assign));

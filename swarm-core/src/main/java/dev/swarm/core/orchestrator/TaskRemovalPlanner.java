@@ -14,7 +14,6 @@ import dev.swarm.core.store.Snapshot;
 final class TaskRemovalPlanner {
   private TaskRemovalPlanner() {}
 
-  /** Deletes the task if no agent runs it; otherwise marks it for removal. */
   static void add(Snapshot snapshot, Task task, Cause cause, Plan.Builder plan) {
     if (isGone(snapshot, task)) {
       plan.add(Command.remove(task.id(), cause));

@@ -2,7 +2,7 @@ package dev.swarm.core.pki;
 
 /**
  * Defines the gRPC header by which a node declares, when it requests a certificate, that it can be
- * a manager. Docker Engine does not send it, and its Raft protocol is incompatible.
+ * a manager. Docker Engine cannot be one, because its Raft protocol is incompatible.
  */
 public final class ManagerProgram {
   /** The name of the ASCII metadata header. */

@@ -10,7 +10,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Passes nodes that meet the service's placement constraints. */
+/** A scheduler filter for nodes that meet the service's placement constraints. */
 final class ConstraintFilter implements Filter.Selecting {
   private static final int NAMED_MAX = 3;
 

@@ -78,7 +78,9 @@ public final class Filters {
     return filters.admit(node) && filters.admit(new Room(node, tasks.load(), service.id()));
   }
 
-  /** Whether the node passes the attribute filters; if not, counts the rejection. */
+  /**
+   * Whether the node passes all filters other than capacity checks; if not, counts the rejection.
+   */
   public boolean admit(Node node) {
     int refusing = firstRefusing(node);
     if (refusing < 0) {

@@ -3,7 +3,7 @@ package dev.swarm.core.placement;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeCondition;
 
-/** Keeps tasks that need an overlay network off nodes that report a failed data plane. */
+/** Keeps tasks that need an overlay network off nodes that failed to configure their networks. */
 final class OverlayFailureFilter implements Filter.OfNode {
   @Override
   public boolean concerns(Needs needs) {

@@ -47,7 +47,7 @@ final class PluginFilter implements Filter.OfNode {
     return "missing plugin on %d node%s";
   }
 
-  /** Lists the missing plugins, except network drivers, which users cannot fix. */
+  /** Adds the names of missing plugins to the error message, except network drivers. */
   @Override
   public String explain(int nodes, Supplier<Stream<Node>> which, Needs needs) {
     String missing =

@@ -6,8 +6,7 @@ import docker.swarmkit.v1.PluginDescription;
 
 /**
  * Passes nodes that support the task's runtime. A Docker Engine node advertises no runtimes and
- * runs containers. A global service has no task on a node without its runtime, because that task
- * could never start.
+ * runs containers. A global service gets no task on other nodes, where it could never start.
  */
 final class RuntimeFilter implements Filter.Selecting {
   @Override
@@ -16,8 +15,8 @@ final class RuntimeFilter implements Filter.Selecting {
   }
 
   /**
-   * Ignores engine outages, so that the node keeps its tasks; {@link ResponsiveEngineFilter} blocks
-   * new ones.
+   * Whether the node supports the runtime. An engine outage is ignored here, so that the node keeps
+   * its tasks.
    */
   @Override
   public boolean selects(Node node, TaskPolicy policy) {

@@ -29,7 +29,6 @@ public sealed interface Command {
   record Create(
       ServiceId service, Slot slot, NodeId node, TaskState desired, Attempt attempt, boolean late)
       implements Command {
-    /** Creates a task with no preceding failures. */
     public Create(ServiceId service, Slot slot, NodeId node, TaskState desired, Cause cause) {
       this(service, slot, node, desired, Attempt.first(cause), false);
     }
@@ -55,7 +54,7 @@ public sealed interface Command {
    */
   record Draw(Drawing drawing, Cause cause) implements Command {}
 
-  /** Computes changes from the snapshot, the time and a source of random IDs. */
+  /** Computes changes from the cluster state, the time and a source of random IDs. */
   @FunctionalInterface
   interface Drawing {
     List<Change> draw(Snapshot snapshot, Instant now, IdSource ids);
@@ -96,7 +95,7 @@ public sealed interface Command {
     return new Make(Change.AdvanceTask.desire(task, desired), Cause.Plain.DUE);
   }
 
-  /** Moves a delayed task to PENDING, so that it is scheduled. */
+  /** Moves a task to PENDING after its restart delay, so that it is scheduled. */
   static Command release(TaskId task, TaskState desired, Instant now) {
     TaskStatus status = TaskStatus.of(TaskState.PENDING, now, "pending task scheduling");
     return new Make(

@@ -7,11 +7,11 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * A level-triggered reconciler for one kind of object. It lists its reconcile keys, maps state
- * changes to keys, and plans the commands for each key. Implementations are stateless and
- * deterministic, and are registered in {@code loop.Controllers}.
+ * A Kubernetes-style controller for one kind of object. It maps state changes to work queue keys,
+ * and plans the commands that reconcile each key. Implementations are stateless and deterministic,
+ * and are registered in {@code loop.Controllers}.
  *
- * @param <K> the reconcile key type
+ * @param <K> the key type
  */
 public interface Controller<K extends Key> {
   /** Returns the key type, which no other controller may use. */

@@ -6,8 +6,9 @@ import dev.swarm.core.store.Snapshot;
 import java.time.Instant;
 
 /**
- * A request handler that runs on the control loop and sees all earlier changes, including
- * uncommitted ones. It must not block, and may run more than once.
+ * A request handler that accepts or rejects a change to the cluster state. It runs on the leader's
+ * control loop and sees all earlier changes, even uncommitted ones. It must not block, and may run
+ * more than once.
  */
 @FunctionalInterface
 @PublicApi
@@ -15,9 +16,9 @@ public interface Decision<R> {
   Verdict<R> decide(Snapshot draft, Context context);
 
   /**
-   * The inputs of a decision other than the snapshot.
+   * The inputs of a request handler other than the cluster state.
    *
-   * @param index the version that objects changed by this decision will have
+   * @param index the version that objects changed by this request will have
    * @param ids generates IDs for new objects
    */
   record Context(Instant now, long index, IdSource ids) {}

@@ -5,16 +5,18 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A controller's result for one reconcile key: the commands to run, and when to reconcile again.
+ * The result of reconciling one object: the commands to run, and when to reconcile again.
  *
  * @param commands to carry out, in order
  * @param wakeAt when to reconcile again even if nothing changes; {@link Instant#MAX} for never
- * @param more whether the plan was truncated, so that the key must be requeued immediately
+ * @param more whether the plan was truncated, so that the object must be requeued immediately
  */
 public record Plan(List<Command> commands, Instant wakeAt, boolean more) {
   public static final Plan NOTHING = new Plan(List.of(), Instant.MAX, false);
 
-  /** Limits the size of a control loop iteration and of a Raft entry. */
+  /**
+   * The most commands per plan, which limits the size of a control loop iteration and a Raft entry.
+   */
   public static final int COMMANDS_MAX = 5_000;
 
   public static Builder builder() {

@@ -24,8 +24,8 @@ public interface Requests {
   }
 
   /**
-   * Runs the decision and, if it accepts the request, commits its changes. Fails with {@link
-   * Rejection.RejectedException} if the request is rejected or this manager is not the leader.
+   * Runs a request handler and commits its changes. Fails with {@link Rejection.RejectedException}
+   * if the request is rejected or this manager is not the leader.
    */
   <R> CompletionStage<R> submit(Decision<R> decision);
 }

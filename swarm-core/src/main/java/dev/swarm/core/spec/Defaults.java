@@ -31,7 +31,8 @@ public final class Defaults {
   public static final int TASK_HISTORY_LIMIT = 5;
 
   /**
-   * The heartbeat period. Managers treat this value as "adaptive"; see docs/design/architecture.md.
+   * The default heartbeat period. If a spec has this value, managers adapt the period to the
+   * cluster's size.
    */
   public static final Duration HEARTBEAT_PERIOD = Duration.ofSeconds(5);
 

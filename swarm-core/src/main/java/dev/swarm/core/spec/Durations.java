@@ -12,7 +12,7 @@ public final class Durations {
   private static final Instant FIRST = Instant.parse("0001-01-01T00:00:00Z");
   private static final Instant LAST = Instant.parse("9999-12-31T23:59:59.999999999Z");
 
-  /** Ten thousand years, protobuf's limit. */
+  /** The longest protobuf duration: ten thousand years. */
   private static final long SECONDS_MAX = 315_576_000_000L;
 
   private static final int NANOS_MAX = 999_999_999;

@@ -36,7 +36,7 @@ public final class HostAddresses {
    * @param protocol empty for every protocol
    */
   public record Entry(int published, String protocol, String address) {
-    /** Whether this entry applies to {@code port} by number. */
+    /** Whether this entry names the port's published number and matches its protocol. */
     public boolean names(PortConfig port) {
       return published != 0
           && published == port.getPublishedPort()
@@ -93,7 +93,6 @@ public final class HostAddresses {
     return port.toBuilder().setHostIp(isAll(address) ? "" : address).build();
   }
 
-  /** Whether any port is bound to a specific host address. */
   public static boolean anyIn(List<PortConfig> ports) {
     return ports.stream().anyMatch(port -> !port.getHostIp().isEmpty());
   }

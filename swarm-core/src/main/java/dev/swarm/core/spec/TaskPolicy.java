@@ -55,7 +55,7 @@ public record TaskPolicy(
 
   private static final int GENERIC_MAX = Integer.MAX_VALUE / 2;
 
-  /** A policy without host addresses. */
+  /** Creates a policy for tasks that publish no port on a specific host IP. */
   public TaskPolicy(
       long nanoCpus,
       long memoryBytes,

@@ -2,7 +2,10 @@ package dev.swarm.core.store;
 
 import dev.swarm.core.model.ServiceId;
 
-/** A mutable builder for a table whose entries are grouped by service. Empty groups are dropped. */
+/**
+ * A mutable builder for a two-level immutable map, keyed first by service ID. Empty groups are
+ * dropped.
+ */
 final class GroupedTableBuilder<K, V> {
   private final Table.Builder<ServiceId, Table<K, V>> groups;
 

@@ -22,7 +22,9 @@ import java.util.Set;
 public record Rotation(String subnet, int vxlanId, int port) {
   public static final Rotation START = new Rotation("", 0, 0);
 
-  /** Advances the cursors for a new network. User-specified values do not move them. */
+  /**
+   * Records a new network's subnet and VXLAN ID as the last allocated, unless the user chose them.
+   */
   Rotation after(Network made) {
     var spec = made.object().getSpec();
     String given = subnet;
@@ -37,7 +39,7 @@ public record Rotation(String subnet, int vxlanId, int port) {
     return new Rotation(given, id.orElse(vxlanId), port);
   }
 
-  /** Advances the port cursor for a created or updated service. */
+  /** Records the last port allocated to a created or updated service. */
   Rotation after(Optional<Service> before, Service made) {
     Set<NodePort> known = new HashSet<>();
     before.ifPresent(

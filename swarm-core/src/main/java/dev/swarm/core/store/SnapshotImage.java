@@ -37,7 +37,6 @@ public record SnapshotImage(
     Rotation rotation,
     List<VolumeNode> volumeNodes) {
 
-  /** Creates the contents without volume locations. */
   public SnapshotImage(
       long index,
       Instant at,

@@ -22,7 +22,10 @@ public final class VolumeNodes {
         .or(() -> lastHolder(snapshot.tasksIn(service, slot)).map(Task::node));
   }
 
-  /** Returns the task that is the only record of the volume's node, and so must not be pruned. */
+  /**
+   * Returns the task that must not be pruned because nothing else records which node holds the
+   * slot's volume.
+   */
   public static Optional<Task> onlyEvidence(Snapshot snapshot, ServiceId service, Slot slot) {
     return recorded(snapshot, service, slot).isPresent()
         ? Optional.empty()

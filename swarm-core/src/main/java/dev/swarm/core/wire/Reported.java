@@ -56,7 +56,9 @@ public final class Reported {
             ports(told.ports()));
   }
 
-  /** Copies the port status without unknown protobuf fields. */
+  /**
+   * Copies a reported port status up to a size limit, dropping invalid ports and unknown fields.
+   */
   private static PortStatus ports(PortStatus told) {
     PortStatus.Builder kept = PortStatus.newBuilder();
     int bytes = 0;

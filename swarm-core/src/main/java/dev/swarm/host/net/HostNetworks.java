@@ -45,7 +45,6 @@ public final class HostNetworks {
     return of(interfaceAddresses(), routes);
   }
 
-  /** Lists the networks from interface addresses and {@code /proc/net/route} lines. */
   static List<String> of(List<String> addresses, List<String> routeTable) {
     List<Subnet> networks = new ArrayList<>();
     addresses.stream().sorted().flatMap(text -> Subnet.parse(text).stream()).forEach(networks::add);

@@ -45,8 +45,8 @@ public final class Blacklist {
   }
 
   /**
-   * Returns the latest possible expiry of the node's certificates: at least one certificate
-   * lifetime from now, because a backup may lack the newest.
+   * Returns when all of the node's certificates will have expired; empty if unknown. It is at least
+   * one certificate lifetime from now, because a restored backup may lack the newest certificate.
    */
   private static Optional<Instant> expiry(Cluster cluster, Node node, Instant now) {
     if (node.issued().until().equals(Instant.EPOCH)) {

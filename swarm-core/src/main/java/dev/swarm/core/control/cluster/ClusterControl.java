@@ -36,7 +36,6 @@ public final class ClusterControl {
 
   private ClusterControl() {}
 
-  /** Validates the spec of a new cluster. */
   public static Optional<Rejection> refusalOf(ClusterSpec spec) {
     return ClusterSpecValidator.check(true, spec);
   }

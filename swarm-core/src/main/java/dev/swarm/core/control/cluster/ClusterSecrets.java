@@ -12,7 +12,6 @@ import docker.swarmkit.v1.RootRotation;
 public interface ClusterSecrets {
   String joinToken(RootCA root);
 
-  /** Generates an autolock unlock key. */
   ByteString unlockKey();
 
   /**

@@ -12,7 +12,8 @@ public final class ExternalAuthorities {
   private ExternalAuthorities() {}
 
   /**
-   * Returns the external CA URLs for the current signing root; empty if the cluster signs locally.
+   * Returns the URLs of the external CAs for the root CA that now signs certificates; empty if
+   * managers sign.
    */
   public static List<URI> of(CAConfig config, RootCA root) {
     ByteString signing = RootRotations.signing(root);
@@ -28,8 +29,8 @@ public final class ExternalAuthorities {
   }
 
   /**
-   * Whether the external CA signs for the root {@code cert}. The CA's root defaults to {@code
-   * usual}.
+   * Whether the external CA signs for the root certificate {@code cert}. A CA that names no root
+   * signs for {@code usual}.
    */
   private static boolean signsFor(ExternalCA authority, ByteString cert, ByteString usual) {
     return authority.getCaCert().isEmpty()

@@ -34,8 +34,8 @@ public final class HeartbeatPeriods {
   }
 
   /**
-   * Returns how long a node that still uses the former heartbeat period may wait before its next
-   * heartbeat: between zero and that period, even if the clock was set back.
+   * Returns how much longer a node may still use the former heartbeat period. At most one such
+   * period, even if the clock was set back.
    */
   public static Duration remaining(Cluster cluster, Instant now) {
     Duration former = Durations.toJava(cluster.getFormerHeartbeatPeriod());

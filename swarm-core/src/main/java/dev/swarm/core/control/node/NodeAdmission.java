@@ -18,7 +18,6 @@ import java.util.List;
 public final class NodeAdmission {
   private NodeAdmission() {}
 
-  /** Adds a joining node with its first certificate. */
   public static Decision<NodeId> join(
       NodeId id, NodeRole role, Availability availability, Certificate certificate) {
     NodeSpec spec =

@@ -23,7 +23,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 
-/** Marks nodes Ready, Down, Disconnected or Unknown for the dispatcher. */
+/** Builds the state changes that mark nodes Ready, Down, Disconnected or Unknown. */
 public final class NodeDecisions {
   private static final String WITHOUT_ENGINE =
       "the container engine of this node does not respond: the node gets no new tasks until the"
@@ -123,8 +123,8 @@ public final class NodeDecisions {
   }
 
   /**
-   * Marks nodes Down. If they and the {@code suspects} would add up to a mass failure, delays
-   * rescheduling until the suspects time out.
+   * Marks nodes Down. If the {@code suspects} failing too would make it a mass failure,
+   * rescheduling waits until their heartbeats time out.
    *
    * @param suspects other nodes with overdue heartbeats, and the time left until each is Down
    */

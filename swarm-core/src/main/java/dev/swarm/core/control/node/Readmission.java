@@ -24,7 +24,7 @@ import java.util.Optional;
  * certificate and the time, so it expires by itself and is invalid after use.
  */
 public final class Readmission {
-  /** A token is valid until the end of the next interval of this length. */
+  /** The length of a time window. A token is valid in the window of its issue and in the next. */
   public static final Duration PERIOD = Duration.ofMinutes(15);
 
   private Readmission() {}

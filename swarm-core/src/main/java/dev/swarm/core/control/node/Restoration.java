@@ -14,16 +14,18 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Restores a cluster from a backup. Object versions start a new generation, so that no version
- * issued after the backup is reused. Orchestration is {@link Snapshot#holdsStill paused} until the
- * operator confirms that all surviving nodes have reconnected, because until then it is unknown
- * which tasks run where.
+ * Restores a cluster from a backup. Object versions jump ahead, so that no version issued after the
+ * backup is reused. Orchestration is {@link Snapshot#holdsStill paused} until the operator confirms
+ * that all surviving nodes have reconnected, because until then it is unknown which tasks run
+ * where.
  */
 public final class Restoration {
-  /** The low bits of an object version; the higher bits count restores. */
+  /**
+   * The number of low bits of an object version that count changes; the higher bits count restores.
+   */
   private static final int GENERATION_BITS = 40;
 
-  /** Changes per Raft entry: each takes about 200 bytes of its 2 MiB. */
+  /** The most changes per Raft entry: each takes about 200 bytes of the entry's 2 MiB. */
   private static final int CHANGES_MAX = 4000;
 
   private static final String AWAITED = "has not reconnected since the swarm was restored";
@@ -64,7 +66,7 @@ public final class Restoration {
    */
   public record Unknown(NodeId node, Returned.Told task, String reason) {}
 
-  /** Returns the tasks that will be stopped after {@link #finish}. */
+  /** Returns the running tasks that the backup lacks and that cannot be kept after the restore. */
   public static List<Unknown> unknown(Snapshot snapshot, List<Returned> nodes) {
     Snapshot later = after(snapshot, gone(snapshot, nodes, snapshot.at()), snapshot.at());
     List<Unknown> unknown = new ArrayList<>();

@@ -54,7 +54,8 @@ public record Returned(NodeId node, List<Told> tasks) {
   }
 
   /**
-   * Orphans the recorded tasks that the node no longer has, so that they are replaced immediately.
+   * Returns changes that mark tasks ORPHANED if the node no longer has them, so that they are
+   * replaced immediately.
    */
   List<Change> gone(Snapshot snapshot, Instant now) {
     Set<TaskId> there = new HashSet<>();
@@ -125,7 +126,8 @@ public record Returned(NodeId node, List<Told> tasks) {
   }
 
   /**
-   * Returns the changes that adopt {@code task} into its slot and shut down the slot's other tasks.
+   * Returns the changes that record {@code task} in the restored state and shut down other tasks in
+   * its slot.
    */
   List<Change> takeOver(Snapshot snapshot, Told task) {
     Slot slot = task.slot() == 0 ? new Slot.OnNode(node) : new Slot.Replica(task.slot());

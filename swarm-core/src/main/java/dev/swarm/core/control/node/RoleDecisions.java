@@ -54,7 +54,7 @@ public final class RoleDecisions {
     return votes && !isManager && !leads ? Step.LEAVE_LOG : Step.NOTHING;
   }
 
-  /** Rejects a node that may not become a voter now. */
+  /** Rejects a node's entry into the Raft group unless its actual and desired roles are manager. */
   public static Optional<Rejection> refusalToEnter(Snapshot snapshot, NodeId id) {
     boolean isToBeManager =
         snapshot

@@ -8,7 +8,8 @@ public final class Roles {
   private Roles() {}
 
   /**
-   * Sets the node's role. A re-promoted node is asked to renew its invalidated manager certificate.
+   * Sets the node's role. A node promoted again after a demotion is asked to renew its old manager
+   * certificate, which is no longer valid.
    */
   public static Node with(Node node, NodeRole role) {
     boolean again = role == NodeRole.MANAGER && node.certificate().getRole() == NodeRole.MANAGER;

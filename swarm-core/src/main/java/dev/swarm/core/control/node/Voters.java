@@ -5,7 +5,7 @@ import dev.swarm.core.model.NodeId;
 
 /** Queries the Raft group's voting members, to validate role changes. Must not block. */
 public interface Voters {
-  /** The membership of a single manager that no other can join. */
+  /** For a standalone manager without a Raft group: every query returns false. */
   Voters ALONE =
       new Voters() {
         @Override

@@ -117,8 +117,8 @@ final class HostAddressValidator {
   }
 
   /**
-   * Rejects host addresses until all managers support them; older ones would open the port on every
-   * address.
+   * Rejects ports bound to one host IP until all managers support that. Older managers would open
+   * the port on every address.
    */
   static Optional<Rejection> supported(List<PortConfig> ports, Snapshot snapshot) {
     return snapshot.featureLevel() < FeatureLevel.HOST_ADDRESSES && HostAddresses.anyIn(ports)

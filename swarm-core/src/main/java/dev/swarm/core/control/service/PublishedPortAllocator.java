@@ -43,7 +43,7 @@ final class PublishedPortAllocator {
     this.last = last;
   }
 
-  /** The ports of all services but {@code self}. */
+  /** Indexes the published ports of all services except {@code self}. */
   static PublishedPortAllocator besides(ServiceId self, Snapshot snapshot) {
     PublishedPortAllocator taken = new PublishedPortAllocator(snapshot.rotation().port());
     for (Service service : snapshot.services().values()) {

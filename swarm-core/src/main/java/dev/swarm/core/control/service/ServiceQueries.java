@@ -118,8 +118,8 @@ public final class ServiceQueries {
   }
 
   /**
-   * Counts the tasks of a job's current run. For a global job, the desired count excludes completed
-   * tasks, because clients add them.
+   * Counts the tasks of a job's current run. For a global job, {@code desired} excludes completed
+   * tasks, because clients add those to the total.
    */
   private static ServiceStatus jobStatus(ServiceId job, long desired, List<Task> now) {
     return ServiceStatus.newBuilder()

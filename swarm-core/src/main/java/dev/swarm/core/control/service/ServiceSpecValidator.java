@@ -16,7 +16,7 @@ import java.util.function.Predicate;
 
 /** Validates a service spec on its own, without regard to the cluster state. */
 final class ServiceSpecValidator {
-  /** Small enough that the current and previous spec fit into one Raft entry. */
+  /** The size limit of a spec, so that the current and previous spec fit into one Raft entry. */
   static final int SPEC_BYTES_MAX = 500 << 10;
 
   static final long REPLICAS_MAX = 1_000_000;
@@ -24,7 +24,6 @@ final class ServiceSpecValidator {
 
   private ServiceSpecValidator() {}
 
-  /** Validates the whole spec of a new service. */
   static Optional<Rejection> check(boolean present, ServiceSpec spec) {
     return check(present, spec, Optional.empty());
   }

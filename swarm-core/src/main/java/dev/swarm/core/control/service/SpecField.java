@@ -19,12 +19,18 @@ import java.util.function.Predicate;
  * @param stored empty when the service is being created
  */
 record SpecField<T>(T requested, Optional<T> stored) {
-  /** Selects a field, or several fields that one rule reads together. */
+  /**
+   * Narrows the requested and the stored value to one field, or to several that are validated
+   * together.
+   */
   <F> SpecField<F> at(Function<T, F> field) {
     return new SpecField<>(field.apply(requested), stored.map(field));
   }
 
-  /** Treats every value as changed unless the stored value meets {@code condition}. */
+  /**
+   * Drops the stored value unless it meets {@code condition}, so that the requested value is
+   * validated in full.
+   */
   SpecField<T> comparedOnlyIf(Predicate<T> condition) {
     return new SpecField<>(requested, stored.filter(condition));
   }

@@ -21,7 +21,10 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Looks up and names tasks, and converts them to API messages with explanations for users. */
+/**
+ * Looks up tasks, builds their names, and converts them to API messages that explain why a task
+ * waits or stopped.
+ */
 public final class TaskViews {
   private TaskViews() {}
 
@@ -106,7 +109,10 @@ public final class TaskViews {
         .format(due.plusMillis(999).atOffset(ZoneOffset.UTC));
   }
 
-  /** Describes the next restart, time first, because clients show only 30 characters. */
+  /**
+   * Describes the task's next restart. The time comes first, because clients show only 30
+   * characters.
+   */
   private static String nextTry(Task task) {
     String when = time(RestartDelay.dueAt(task), task.meta().createdAt());
     int failures = task.attempt().failures();
