@@ -61,11 +61,13 @@ final class GrpcServers implements AutoCloseable {
   }
 
   /**
-   * @param services leader-only services, served in-process and on the port
-   * @param log the Raft service, served on the port only
-   * @param calls authorizes calls and ends them when the caller loses its permission
+   * Starts the in-process server and, if configured, the TCP server.
+   *
+   * @param services leader-only services, served by both
+   * @param log the Raft service, served over TCP only
+   * @param calls authorizes calls, and ends those that lose permission
    * @param edge limits incoming connections and messages
-   * @param portCalls runs the calls that arrive on the port
+   * @param portCalls runs the TCP calls
    * @throws IOException with a user-facing message if the port is in use
    */
   static GrpcServers open(

@@ -44,8 +44,8 @@ final class LeadershipHandler implements CommitListener {
   private volatile boolean closed;
 
   /**
-   * @param events runs the retries of calls that wait for a leader
-   * @param fault notified if a new leader's first commit fails
+   * Creates a handler that retries waiting calls on {@code events}, and notifies {@code fault} if a
+   * new leader's first commit fails.
    */
   LeadershipHandler(
       Requests requests,

@@ -398,7 +398,6 @@ public final class Manager implements AutoCloseable {
     return ended.minimalCompletionStage();
   }
 
-  /** Returns whether this manager is currently the leader. */
   public boolean leads() {
     return leadershipHandler.serves();
   }
@@ -631,7 +630,7 @@ public final class Manager implements AutoCloseable {
     return new ThreadEventLoop(name, fault -> contain(name, fault));
   }
 
-  /** Handles an exception from an event loop task. The manager continues unless it is fatal. */
+  /** Logs an exception from an event loop task, or stops the manager if it is fatal. */
   private void contain(String loop, Throwable fault) {
     if (Faults.endsTheManager(fault)) {
       stopAfterFatalError(fault);

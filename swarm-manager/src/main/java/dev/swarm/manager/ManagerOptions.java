@@ -68,7 +68,8 @@ public record ManagerOptions(
   }
 
   /**
-   * @param advertise {@code host:port}
+   * Returns on-disk options, with {@code advertise} as {@code host:port}.
+   *
    * @deprecated pass a {@link HostPort}
    */
   @Deprecated
@@ -196,9 +197,7 @@ public record ManagerOptions(
   /** Callback that re-encrypts a manager's other secrets on disk, such as its private key. */
   @FunctionalInterface
   public interface Sealing {
-    /**
-     * @param key the new unlock key; empty if autolock is off
-     */
+    /** Re-encrypts the secrets with {@code key}, which is empty if autolock is off. */
     void seal(Optional<UnlockKey> key) throws IOException;
   }
 }

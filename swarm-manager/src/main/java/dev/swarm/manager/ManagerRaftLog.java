@@ -46,7 +46,6 @@ final class ManagerRaftLog implements AutoCloseable {
   private final ReplicatedLog log;
   private final Optional<DiskLog> shared;
 
-  /** The components of an on-disk Raft log. */
   private record DiskLog(
       RatisLog log,
       DataKeys keys,

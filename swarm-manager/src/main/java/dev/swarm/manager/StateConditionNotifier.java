@@ -21,9 +21,7 @@ final class StateConditionNotifier implements CommitListener {
   private final List<Waiter> waiters = new CopyOnWriteArrayList<>();
   private volatile boolean closed;
 
-  /**
-   * @param executor completes the futures, so that callbacks do not run on the Raft log's thread
-   */
+  /** Creates a notifier that completes futures on {@code executor}, off the Raft log's thread. */
   StateConditionNotifier(Supplier<Snapshot> current, Executor executor) {
     this.current = current;
     this.executor = executor;

@@ -39,7 +39,6 @@ record ManagerCount(int reachable, int all) {
     }
   }
 
-  /** Whether the cluster would lose its quorum if this manager left. */
   boolean losesQuorumWithoutOne() {
     return reachable - 1 <= all / 2;
   }

@@ -208,7 +208,7 @@ final class Supervisor<T> implements AutoCloseable {
     component.ended(started).whenComplete((done, failure) -> ended(started, failure));
   }
 
-  /** Resets the backoff after an instance has run for a while. */
+  /** Resets the backoff once an instance has run a while. */
   private synchronized void resetBackoff(T started) {
     if (running.equals(Optional.of(started))) {
       retry = RETRIES.first();
@@ -242,7 +242,10 @@ final class Supervisor<T> implements AutoCloseable {
     retry = RETRIES.after(retry);
   }
 
-  /** Ends a start or stop, and runs any reconciliation that was requested meanwhile. */
+  /**
+   * Marks a start or stop as finished, then runs any check requested meanwhile or retries a
+   * failure.
+   */
   private synchronized void finishStep(Optional<Exception> failure) {
     boolean interrupted = Thread.interrupted() || stepCancelled;
     thread = Optional.empty();

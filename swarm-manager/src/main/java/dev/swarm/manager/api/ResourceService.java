@@ -20,9 +20,7 @@ public final class ResourceService extends ResourceAllocatorGrpc.ResourceAllocat
   private final Requests requests;
   private final Supplier<NodeId> caller;
 
-  /**
-   * @param caller returns the calling node, or {@link NodeId#NONE}
-   */
+  /** Creates the service. {@code caller} returns the calling node, or {@link NodeId#NONE}. */
   public ResourceService(Requests requests, Supplier<NodeId> caller) {
     this.requests = requests;
     this.caller = caller;

@@ -46,7 +46,9 @@ final class WatchFilter {
   }
 
   /**
-   * @throws IllegalArgumentException if an entry is invalid, with a message for the client
+   * Parses a watch request's entries.
+   *
+   * @throws IllegalArgumentException if one is invalid, with a message for the client
    */
   static WatchFilter parse(List<WatchEntry> wire) {
     if (wire.size() > ENTRIES_MAX) {

@@ -21,7 +21,9 @@ interface WatchSelector {
   boolean holds(Object object);
 
   /**
-   * @throws IllegalArgumentException if the selector is unsupported for objects of {@code kind}
+   * Parses a selector.
+   *
+   * @throws IllegalArgumentException if objects of {@code kind} do not support it
    */
   static WatchSelector parse(String kind, SelectBy by) {
     if ((OF_TASKS.contains(by.getByCase()) && !kind.equals("task"))

@@ -28,7 +28,8 @@ public final class WatchService extends WatchGrpc.WatchImplBase
   private volatile boolean closed;
 
   /**
-   * @param executor builds and sends messages, off the Raft log's thread
+   * Creates a service that builds and sends messages on {@code executor}, off the Raft log's
+   * thread.
    */
   public WatchService(Executor executor) {
     this.executor = executor;

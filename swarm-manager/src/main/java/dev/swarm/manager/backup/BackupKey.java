@@ -15,7 +15,6 @@ public final class BackupKey {
     this.bytes = bytes;
   }
 
-  /** Generates a random key. */
   public static BackupKey create(SecureRandom random) {
     byte[] bytes = new byte[KEY_BYTES];
     random.nextBytes(bytes);
@@ -23,7 +22,9 @@ public final class BackupKey {
   }
 
   /**
-   * @throws IllegalArgumentException if the key is malformed; the message omits {@code text}
+   * Parses a key's text form.
+   *
+   * @throws IllegalArgumentException if it is malformed; the message omits {@code text}
    */
   public static BackupKey parse(String text) {
     String key = text.strip();

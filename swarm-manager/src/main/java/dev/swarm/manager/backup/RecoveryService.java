@@ -27,8 +27,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /**
- * The leader's gRPC service for backup and recovery: read index, restore status and completion, and
- * node readmission.
+ * The leader's gRPC service for backups and restores. It supplies the Raft read index, reports and
+ * completes a restore, and readmits nodes.
  */
 public final class RecoveryService extends RecoveryGrpc.RecoveryImplBase {
   private final Requests requests;
@@ -36,7 +36,7 @@ public final class RecoveryService extends RecoveryGrpc.RecoveryImplBase {
   private final Supplier<CompletionStage<List<Returned>>> returned;
 
   /**
-   * @param returned supplies the connected nodes and the tasks that they report
+   * Creates the service. {@code returned} supplies the connected nodes and their reported tasks.
    */
   public RecoveryService(
       Requests requests, ReplicatedLog log, Supplier<CompletionStage<List<Returned>>> returned) {

@@ -66,7 +66,8 @@ public final class CertificateIssuer {
   private record CachedAuthority(RootCA root, CertificateAuthority authority) {}
 
   /**
-   * @param validity overrides the cluster spec, to allow lifetimes under an hour
+   * Creates an issuer without external CAs. {@code validity} overrides the cluster's certificate
+   * lifetime, even below an hour.
    */
   public CertificateIssuer(
       Requests requests,
@@ -87,8 +88,8 @@ public final class CertificateIssuer {
   }
 
   /**
-   * @param outside signs certificates if the cluster spec lists external CAs
-   * @param blocking runs the calls to the external CA
+   * Creates an issuer that calls {@code outside}, on {@code blocking}, if the cluster uses external
+   * CAs.
    */
   public CertificateIssuer(
       Requests requests,

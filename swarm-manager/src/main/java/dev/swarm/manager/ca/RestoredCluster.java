@@ -27,7 +27,8 @@ import java.time.Instant;
  */
 public record RestoredCluster(Snapshot state, NodeIdentity identity) {
   /**
-   * @param kept the state from the backup
+   * Builds a cluster from the backed-up state {@code kept}.
+   *
    * @throws CredentialException if the backup has no usable CA, with a user-facing message
    */
   public static RestoredCluster of(Snapshot kept, IdSource ids, SecureRandom random, Instant now)

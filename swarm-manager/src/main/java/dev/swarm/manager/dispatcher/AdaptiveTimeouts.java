@@ -78,8 +78,8 @@ final class AdaptiveTimeouts {
   }
 
   /**
-   * Records a late heartbeat. Also raises the manager's overload score if several nodes, and over a
-   * third of {@code sessions}, are late.
+   * Records a late heartbeat. If several nodes and over a third of all sessions are late, also
+   * counts this manager as overloaded.
    */
   void late(NodeId node, int sessions) {
     scoreOf(node).raise(1, DELAY_SCORE_MAX);

@@ -27,9 +27,7 @@ final class AgentChangeBuffer {
   private Snapshot snapshot = Snapshot.EMPTY; // guarded by this
   private List<Delta> deltas = new ArrayList<>(); // guarded by this
 
-  /**
-   * @param sessions task changes are buffered only for nodes with a session
-   */
+  /** Creates a buffer that keeps task changes only for nodes with a session. */
   AgentChangeBuffer(AgentSessions sessions) {
     this.sessions = sessions;
   }
@@ -50,7 +48,10 @@ final class AgentChangeBuffer {
       List<Delta> deltas,
       Snapshot snapshot) {}
 
-  /** Discards the buffer, continues from {@code now} and makes every agent register again. */
+  /**
+   * Discards the buffered changes, restarts from the cluster state {@code now} and makes every
+   * agent register again.
+   */
   synchronized void begin(Snapshot now) {
     Changes _ = take();
     snapshot = now;

@@ -110,8 +110,8 @@ final class AgentSession {
   }
 
   /**
-   * Adds {@code counted} to the time since the last heartbeat, or resets that time if a heartbeat
-   * arrived. Returns the result.
+   * Updates and returns the time since the last heartbeat: zero if one arrived, otherwise increased
+   * by {@code counted}.
    */
   Duration advanceHeartbeatAge(Duration counted) {
     return setHeartbeatAge(beats == beatsSeen ? heartbeatAge.plus(counted) : Duration.ZERO);

@@ -41,18 +41,14 @@ final class DisconnectedNodes {
     }
   }
 
-  /**
-   * @param probes runs host probes, which may block
-   */
+  /** Creates a tracker that runs the blocking host probes on {@code probes}. */
   DisconnectedNodes(EventLoop events, HostProbe probe, Executor probes) {
     this.events = events;
     this.probe = probe;
     this.probes = probes;
   }
 
-  /**
-   * @param since the time since the node disconnected
-   */
+  /** Starts the grace period of a node that disconnected {@code since} ago. */
   void begin(Node node, Duration since) {
     Duration left = LENGTH_MAX.minus(since.isNegative() ? Duration.ZERO : since);
     all.put(node.id(), new GracePeriod(node.status().addr(), left));

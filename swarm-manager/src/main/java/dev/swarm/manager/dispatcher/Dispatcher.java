@@ -66,7 +66,8 @@ public final class Dispatcher implements CommitListener {
   private static final Logger LOG = LoggerFactory.getLogger(Dispatcher.class);
 
   /**
-   * How long a Docker Engine node's session lists gossip peers. The node contacts them immediately.
+   * How long session messages advertise gossip peers to a Docker Engine node, which contacts them
+   * immediately.
    */
   static final Duration ADVERTISE_PEERS_FOR = Duration.ofSeconds(5);
 
@@ -94,9 +95,11 @@ public final class Dispatcher implements CommitListener {
   private volatile HeartbeatTiming plan = HeartbeatTiming.of(1, Duration.ZERO);
 
   /**
-   * @param managers the addresses agents may connect to; never empty while this manager leads
-   * @param probes runs host probes, which may block
-   * @param ears reports when heartbeats that have already arrived are processed
+   * Creates a dispatcher.
+   *
+   * @param managers the addresses for agents; never empty on the leader
+   * @param probes runs blocking host probes
+   * @param ears signals when all received heartbeats are processed
    */
   public Dispatcher(
       ControlLoop control,

@@ -60,9 +60,7 @@ public final class HeardBeats implements CommitListener {
     this.clock = clock;
   }
 
-  /**
-   * @param sentAtMillis the send time by the node's clock; 0 if unknown
-   */
+  /** Records a heartbeat. {@code sentAtMillis} is by the node's clock; 0 if unknown. */
   void heard(NodeId node, long sentAtMillis) {
     long lag = sentAtMillis == 0 ? UNKNOWN_LAG : clock.now().toEpochMilli() - sentAtMillis;
     heard.compute(

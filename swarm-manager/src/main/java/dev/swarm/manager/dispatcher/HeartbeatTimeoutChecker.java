@@ -65,9 +65,9 @@ final class HeartbeatTimeoutChecker {
   }
 
   /**
-   * Returns heartbeat ages, minus timeout extensions, for the next leader. Omits nodes that need
-   * the full time to register: those that run Docker Engine, lost their forwarding manager or still
-   * use a longer period.
+   * Returns each node's time since its last heartbeat, minus its timeout extension, for the next
+   * leader. Omits nodes that need longer to register: those that run Docker Engine, lost their
+   * forwarding manager or still use a longer heartbeat period.
    */
   static Map<NodeId, Duration> agesForNextLeader(
       Collection<AgentSession> sessions,
@@ -109,7 +109,7 @@ final class HeartbeatTimeoutChecker {
     return session.isRelayLost() ? timeout.plus(REGISTER_WITHIN) : timeout;
   }
 
-  /** Subtracts {@code part} from {@code whole}, but not below zero. */
+  /** Subtracts, but not below zero. */
   static Duration less(Duration whole, Duration part) {
     return whole.compareTo(part) > 0 ? whole.minus(part) : Duration.ZERO;
   }

@@ -44,7 +44,7 @@ final class NetworkUpdateCache {
       end = update(last);
     }
 
-    /** Returns the last message, marked as the end of the update to {@code index}. */
+    /** Returns a network update's final message, stamped with Raft index {@code index}. */
     NodeUpdate end(long index) {
       if (end.getNetworks().getIndex() != index) {
         end = update(last.toBuilder().setIndex(index).build());

@@ -68,9 +68,11 @@ final class NodeFailureDetector {
   private @Nullable Cancellable ticks;
 
   /**
-   * @param plan supplies the current heartbeat timeouts
-   * @param probes runs host probes, which may block
-   * @param backlog reports when heartbeats that have already arrived are processed
+   * Creates a detector.
+   *
+   * @param plan supplies the heartbeat timeouts
+   * @param probes runs blocking host probes
+   * @param backlog signals when all received heartbeats are processed
    */
   NodeFailureDetector(
       ControlLoop control,
@@ -349,7 +351,7 @@ final class NodeFailureDetector {
     return !node.description().getHostname().isEmpty();
   }
 
-  /** The timeout extension for nodes not yet registered with this leader. */
+  /** Extra time before a node that has not registered with this leader is marked Down. */
   private Duration awaitedExtension() {
     return timeouts.extension().plus(formerPeriod);
   }

@@ -9,8 +9,8 @@ import dev.swarm.v1.NodeUpdate;
 import java.util.List;
 
 /**
- * Sends network state and permissions to stop tasks to nodes that run the Swarm daemon. Confined to
- * the dispatcher's event loop.
+ * Sends network state to nodes that run the Swarm daemon, and tells them when a drained task may
+ * stop. Confined to the dispatcher's event loop.
  */
 final class NodeUpdateSender {
   private final NetworkStatePublisher feeds = new NetworkStatePublisher();

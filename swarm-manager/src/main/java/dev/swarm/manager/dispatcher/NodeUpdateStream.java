@@ -32,7 +32,8 @@ final class NodeUpdateStream implements StreamReceiver<AssignmentsMessage> {
   private boolean open = true;
 
   /**
-   * @param beforeTasks sends pending network updates, which the assignments may depend on
+   * Creates a stream. {@code beforeTasks} sends pending network updates, which assignments may
+   * depend on.
    */
   NodeUpdateStream(
       NodeId node, StreamReceiver<NodeUpdate> receiver, Consumer<NodeUpdateStream> beforeTasks) {
@@ -99,10 +100,7 @@ final class NodeUpdateStream implements StreamReceiver<AssignmentsMessage> {
     return Collections.unmodifiableSortedSet(stale);
   }
 
-  /**
-   * Sends the messages {@code news}, and records {@code now} as the network states sent to the
-   * node.
-   */
+  /** Sends network updates, and records {@code now} as the state that the node will then have. */
   void sendNetworks(long index, SortedMap<String, NetworkState> now, Collection<NodeUpdate> news) {
     sentNetworks.keySet().removeAll(stale);
     sentNetworks.putAll(now);
@@ -125,7 +123,10 @@ final class NodeUpdateStream implements StreamReceiver<AssignmentsMessage> {
     return true;
   }
 
-  /** Returns the index that the node has applied, or {@link Long#MAX_VALUE} if it is up to date. */
+  /**
+   * Returns the Raft index of the node's last applied update, or {@link Long#MAX_VALUE} if it is up
+   * to date.
+   */
   long appliedUpTo() {
     return stale.isEmpty() && appliedIndex == sentIndex ? Long.MAX_VALUE : appliedIndex;
   }

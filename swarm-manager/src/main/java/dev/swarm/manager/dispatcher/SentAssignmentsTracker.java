@@ -40,9 +40,7 @@ final class SentAssignmentsTracker {
 
   private record SentTask(TaskState desired, List<String> secrets, List<String> configs) {}
 
-  /**
-   * @param unsendable receives each invalid task that must not be sent, with the reason
-   */
+  /** Creates a tracker that reports invalid tasks to {@code unsendable} instead of sending them. */
   SentAssignmentsTracker(NodeId node, BiConsumer<TaskId, String> unsendable) {
     this.node = node;
     this.unsendable = unsendable;

@@ -16,8 +16,8 @@ final class SessionMessageBuilder {
   private SessionMessageBuilder() {}
 
   /**
-   * @param managers the addresses agents may connect to
-   * @param advertisesPeers whether to add gossip peers, as managers with weight 0
+   * Builds a node's session message. {@code advertisesPeers} adds gossip peers to the manager list,
+   * with weight 0.
    */
   static SessionMessage of(
       Snapshot snapshot,

@@ -29,7 +29,9 @@ public final class SilencesAsked implements CommitListener {
   private volatile boolean leading;
 
   /**
-   * @param ask queries the leader; its stage completes or fails within a few seconds
+   * Creates a poller.
+   *
+   * @param ask queries the leader; completes or fails within seconds
    * @param told receives each answer, on any thread
    */
   public SilencesAsked(

@@ -126,7 +126,7 @@ final class TaskDrainTracker {
             .toList());
   }
 
-  /** Returns the index that all connected nodes on the network have applied. */
+  /** Returns the highest Raft index that all connected nodes on the network have applied. */
   private long minAppliedIndex(String network) {
     long least = Long.MAX_VALUE;
     for (NodeId node : feeds.nodesOn(network)) {

@@ -63,7 +63,8 @@ final class ConnectionLimiter {
   }
 
   /**
-   * @param nodeAddresses the last known addresses of the cluster's nodes; queried every few seconds
+   * Creates a limiter that polls {@code nodeAddresses} every few seconds for the members'
+   * addresses.
    */
   ConnectionLimiter(
       ConnectionLimits connectionLimits, Supplier<Set<String>> nodeAddresses, Clock clock) {
@@ -94,9 +95,7 @@ final class ConnectionLimiter {
   }
 
   sealed interface Admission {
-    /**
-     * @param waitNanos the delay before the connection may be read
-     */
+    /** An accepted connection, which may be read after {@code waitNanos}. */
     record Admitted(ConnectionPermit permit, long waitNanos) implements Admission {}
 
     record Refused(String why) implements Admission {}

@@ -42,8 +42,8 @@ public final class Edge {
   private final ReceivedMessages received;
 
   /**
-   * @param nodeAddresses the last known IP addresses of the cluster's nodes, which do not queue
-   *     behind unknown clients; queried at most every few seconds
+   * Creates the limits. Clients at {@code nodeAddresses}, which is polled at most every few
+   * seconds, do not queue behind unknown clients.
    */
   public Edge(Supplier<Set<String>> nodeAddresses, Clock clock, RemoteLog log) {
     this(ConnectionLimits.DEFAULT, nodeAddresses, clock, log);

@@ -40,9 +40,7 @@ public final class LineBudget {
   /** Receives the number of suppressed lines at the end of a window. */
   @FunctionalInterface
   public interface Summary {
-    /**
-     * @param more the number of suppressed lines of {@code source}
-     */
+    /** Reports that {@code more} log lines of {@code source} were suppressed. */
     void leftOut(String source, long more);
   }
 
@@ -51,9 +49,7 @@ public final class LineBudget {
     return new LineBudget(Ticker.systemTicker(), Scheduler.systemScheduler(), summary);
   }
 
-  /**
-   * @param scheduler expires windows while no lines are logged
-   */
+  /** Creates a log rate limiter whose {@code scheduler} ends idle time windows. */
   public LineBudget(Ticker ticker, Scheduler scheduler, Summary summary) {
     this.summary = summary;
     inAll = windows(ticker, scheduler, this::allOver);

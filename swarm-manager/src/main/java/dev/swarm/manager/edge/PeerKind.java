@@ -22,11 +22,11 @@ enum PeerKind {
   MANAGER(new TrafficLimits(200_000, 6_000_000, 600_000, 1000, 60_000, 60_000_000, Long.MAX_VALUE));
 
   /**
-   * @param callsAtOnce concurrently open streams
-   * @param calls new streams per minute
-   * @param resets stream resets per minute
-   * @param frames frames per minute, except non-empty DATA frames
-   * @param bytes decrypted bytes per minute
+   * The traffic limits of one connection: {@code callsAtOnce} open streams, and the other counts
+   * per minute.
+   *
+   * @param frames all frames except non-empty DATA frames
+   * @param bytes decrypted bytes
    */
   record TrafficLimits(
       int callsAtOnce, int calls, int resets, int settings, int pings, int frames, long bytes) {}

@@ -12,9 +12,7 @@ public final class RemoteLog {
 
   private final LineBudget budget = LineBudget.real(RemoteLog::summary);
 
-  /**
-   * @param deed the text that follows "client ADDRESS " in the warning
-   */
+  /** Logs the warning "client {@code address} {@code deed}", if the rate limit allows. */
   public void note(String address, String deed) {
     if (budget.admits(address)) {
       LOG.warn("client {} {}", address, deed);

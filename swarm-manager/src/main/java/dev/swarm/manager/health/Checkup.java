@@ -62,10 +62,10 @@ public final class Checkup {
   private volatile Optional<HealthReport> last = Optional.empty();
 
   /**
-   * @param self this manager's node ID
-   * @param dial opens a channel to another manager, which this class shuts down
-   * @param leader a channel to the current leader
-   * @param blocking runs blocking work, with one thread per task
+   * Creates a health checker on the manager with node ID {@code self}.
+   *
+   * @param dial opens a channel to another manager; this class shuts it down
+   * @param blocking runs blocking work, one thread per task
    */
   public Checkup(
       ReplicatedLog log,

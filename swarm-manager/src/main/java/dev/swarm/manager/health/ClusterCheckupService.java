@@ -31,7 +31,7 @@ import java.util.function.Supplier;
  * and node heartbeat data.
  */
 public final class ClusterCheckupService extends ClusterCheckupGrpc.ClusterCheckupImplBase {
-  /** A no-op entry. Its sequence number 0 never matches, so all managers skip it. */
+  /** A no-op Raft entry: its sequence number 0 is never valid, so all managers skip it. */
   private static final byte[] NOTHING =
       EntryCodec.encode(FeatureLevel.FIRST, 0, Instant.EPOCH, List.of());
 
@@ -41,9 +41,11 @@ public final class ClusterCheckupService extends ClusterCheckupGrpc.ClusterCheck
   private final Supplier<List<String>> setAside;
 
   /**
+   * Creates the service.
+   *
    * @param beats each node's last heartbeat
    * @param silences each node's time since its last heartbeat, for the next leader
-   * @param setAside describes the objects that are quarantined after an internal error
+   * @param setAside describes the objects quarantined after an internal error
    */
   public ClusterCheckupService(
       ReplicatedLog log,

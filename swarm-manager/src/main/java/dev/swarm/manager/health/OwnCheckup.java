@@ -51,9 +51,10 @@ public final class OwnCheckup {
       CompletableFuture<CheckManagerResponse> answer, Leadership under, long atNanos) {}
 
   /**
-   * @param leader a channel to the current leader, on the same path as client requests
+   * Creates a health checker.
+   *
+   * @param leader the channel that client requests also use
    * @param directory the Raft log directory; empty for an in-memory log
-   * @param blocking runs blocking work
    */
   public OwnCheckup(
       ReplicatedLog log, Channel leader, Optional<Path> directory, Clock clock, Executor blocking) {

@@ -3,7 +3,7 @@ package dev.swarm.manager.log;
 import dev.swarm.core.PublicApi;
 
 /**
- * The unlock key under its former name.
+ * A deprecated alias of the key that unlocks a manager when autolock is on.
  *
  * @deprecated use {@link dev.swarm.manager.raft.storage.UnlockKey}
  */
@@ -11,9 +11,7 @@ import dev.swarm.core.PublicApi;
 @SuppressWarnings("SameNameButDifferent") // the released name is the purpose of this class
 @PublicApi
 public final class UnlockKey extends dev.swarm.manager.raft.storage.UnlockKey {
-  /**
-   * @param key 32 bytes; copied
-   */
+  /** Copies a 32-byte key. */
   public UnlockKey(byte[] key) {
     super(key);
   }

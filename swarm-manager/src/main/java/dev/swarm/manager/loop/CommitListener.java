@@ -12,7 +12,7 @@ import java.util.List;
  */
 public interface CommitListener {
   /**
-   * @param deltas the changes that produced {@code snapshot}, in order
+   * Called after a commit, with the new cluster state and the changes that produced it, in order.
    */
   void committed(Snapshot snapshot, List<Delta> deltas);
 

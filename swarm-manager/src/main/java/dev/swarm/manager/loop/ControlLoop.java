@@ -43,10 +43,7 @@ import org.slf4j.LoggerFactory;
 public final class ControlLoop implements Requests {
   private static final Logger LOG = LoggerFactory.getLogger(ControlLoop.class);
 
-  /**
-   * The loop stops adding API requests at this Raft entry size, and controller changes at {@link
-   * #KEYS_UNTIL_BYTES}.
-   */
+  /** The Raft entry size at which no more API requests are added. */
   private static final int REQUESTS_UNTIL_BYTES = 512 << 10;
 
   private static final int KEYS_UNTIL_BYTES = 768 << 10;

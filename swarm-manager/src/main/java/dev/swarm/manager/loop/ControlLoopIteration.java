@@ -33,7 +33,10 @@ final class ControlLoopIteration {
     replies.add(() -> reply(reply, answer));
   }
 
-  /** Defers a rejection until the commit, because the conflicting change may still fail. */
+  /**
+   * Defers a request's rejection until the commit, because a change that it conflicts with may
+   * still fail.
+   */
   void refuse(CompletableFuture<?> reply, RejectedException why) {
     asked.add(reply);
     replies.add(() -> reply.completeExceptionally(why));

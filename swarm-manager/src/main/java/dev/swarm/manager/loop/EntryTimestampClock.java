@@ -18,9 +18,7 @@ final class EntryTimestampClock {
     lastNanos = clock.nanoTime();
   }
 
-  /**
-   * @param newest the timestamp of the latest Raft entry
-   */
+  /** Returns the next Raft entry's timestamp, never before {@code newest}, the latest entry's. */
   Instant now(Instant newest) {
     long nanos = clock.nanoTime();
     Instant slow = later(newest, last.plusNanos((nanos - lastNanos) / 2));

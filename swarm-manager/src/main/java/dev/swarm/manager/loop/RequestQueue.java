@@ -36,8 +36,8 @@ final class RequestQueue {
   private record PendingRequest<R>(Decision<R> decision, CompletableFuture<R> reply) {}
 
   /**
-   * @param committed supplies the state from which replies are built
-   * @param effects receives the changes that each request causes
+   * Creates a queue that builds replies from {@code committed} and passes each request's changes to
+   * {@code effects}.
    */
   RequestQueue(Faults faults, Supplier<Snapshot> committed, BiConsumer<Snapshot, Delta> effects) {
     this.faults = faults;
@@ -74,7 +74,7 @@ final class RequestQueue {
     waiting.clear();
   }
 
-  /** Processes requests in order until the entry reaches {@code bytesMax}. */
+  /** Processes requests in order until the next Raft entry reaches {@code bytesMax}. */
   void decide(ControlLoopIteration controlLoopIteration, int bytesMax) {
     while (!waiting.isEmpty() && controlLoopIteration.draft().bytes() < bytesMax) {
       PendingRequest<?> pendingRequest = waiting.poll();

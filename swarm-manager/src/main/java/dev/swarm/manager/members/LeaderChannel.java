@@ -24,8 +24,8 @@ public final class LeaderChannel implements AutoCloseable {
   private @Nullable ManagedChannel channel;
 
   /**
-   * @param self this manager's node ID
-   * @param dial opens a connection to a manager; this object shuts it down
+   * Creates the channel of manager {@code self}. It shuts down the connections that {@code dial}
+   * opens.
    */
   public LeaderChannel(ReplicatedLog log, String self, Function<Peer, ManagedChannel> dial) {
     this.log = log;

@@ -38,8 +38,10 @@ public final class LeaderGate implements ServerInterceptor {
   private final Set<PendingCall<?, ?>> held = ConcurrentHashMap.newKeySet();
 
   /**
-   * @param leader supplies a channel to the leader if that is another manager; called per call
-   * @param events runs the timeouts of held calls
+   * Creates the interceptor.
+   *
+   * @param leader supplies, per call, a channel if another manager leads
+   * @param events times out calls that wait for a leader
    */
   public LeaderGate(BooleanSupplier leads, Supplier<Optional<Channel>> leader, EventLoop events) {
     this.leads = leads;
@@ -82,12 +84,12 @@ public final class LeaderGate implements ServerInterceptor {
         : leader.get().map(channel -> GrpcCallProxy.start(call, headers, channel));
   }
 
-  /** Retries the held calls. Call when the leader may have changed. */
+  /** Retries the calls that wait for a leader. Call when the leader may have changed. */
   public void retryPending() {
     held.forEach(PendingCall::tryToBegin);
   }
 
-  /** Rejects all held calls. */
+  /** Rejects all calls that wait for a leader. */
   public void close() {
     held.forEach(PendingCall::refuse);
   }

@@ -36,9 +36,8 @@ public final class LevelKeeper implements CommitListener {
   private boolean asking; // on the event loop
 
   /**
-   * @param self this manager's node ID
-   * @param known the highest level that this manager supports
-   * @param ask fetches the highest level that another manager supports
+   * Creates the upgrader on manager {@code self}, which supports feature levels up to {@code
+   * known}. {@code ask} fetches another manager's highest level.
    */
   public LevelKeeper(
       ReplicatedLog log,

@@ -23,9 +23,7 @@ public final class LogVoters implements Voters {
   private final ReplicatedLog log;
   private final boolean shared;
 
-  /**
-   * @param shared whether other managers can join the Raft log
-   */
+  /** Creates a view of {@code log}, which other managers can join if {@code shared}. */
   public LogVoters(ReplicatedLog log, boolean shared) {
     this.log = log;
     this.shared = shared;

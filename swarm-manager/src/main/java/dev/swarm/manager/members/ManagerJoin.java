@@ -47,9 +47,7 @@ public final class ManagerJoin {
   private final Function<Peer, ManagedChannel> dial;
   private final Clock clock;
 
-  /**
-   * @param managers supplies the managers' addresses before each round of attempts
-   */
+  /** Creates a joiner that rereads {@code managers} before each round of attempts. */
   public ManagerJoin(
       Peer self,
       Supplier<List<String>> managers,

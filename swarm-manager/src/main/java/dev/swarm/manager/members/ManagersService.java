@@ -52,8 +52,8 @@ public final class ManagersService extends ManagersGrpc.ManagersImplBase {
   private final Function<Peer, CompletionStage<Void>> enter;
 
   /**
-   * @param keys supplies the Raft log's encryption keys
-   * @param enter makes a manager a voter; see {@link RoleKeeper#enter}
+   * Creates the service. {@code keys} supplies the Raft log's encryption keys; {@code enter} adds a
+   * voter.
    */
   public ManagersService(
       Requests requests,

@@ -30,7 +30,9 @@ final class PendingCall<Q, R> {
   private final Queue<Consumer<ServerCall.Listener<Q>>> early = new ArrayDeque<>();
 
   /**
-   * @param begin starts the call if there is a leader; runs in the caller's context
+   * Holds a call.
+   *
+   * @param begin starts the call, in the caller's context, if there is a leader
    * @param over notified when the call is no longer held
    */
   PendingCall(

@@ -51,8 +51,8 @@ public final class RoleKeeper implements CommitListener {
   private record PendingJoin(Peer peer, CompletableFuture<Void> done) {}
 
   /**
-   * @param self this manager's node ID
-   * @param membersChanged runs on the event loop after a manager joins or leaves the Raft group
+   * Creates the role reconciler of manager {@code self}. {@code membersChanged} runs on the event
+   * loop after the Raft voters change.
    */
   public RoleKeeper(
       ReplicatedLog log,

@@ -41,9 +41,7 @@ public final class UnlockKeySync implements CommitListener {
   private boolean current; // on the event loop
   private boolean halfDone; // on the event loop; a re-encryption failed partway
 
-  /**
-   * @param inForce the key that currently encrypts the files
-   */
+  /** Starts from {@code inForce}, the key that now encrypts the secret files. */
   public UnlockKeySync(EventLoop events, Optional<UnlockKey> inForce, Seal seal) {
     this.events = events;
     this.seal = seal;

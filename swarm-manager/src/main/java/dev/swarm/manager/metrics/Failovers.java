@@ -31,7 +31,7 @@ public final class Failovers implements CommitListener {
   private boolean leads;
 
   /**
-   * @param silence returns the time since a node's last heartbeat, if there was one
+   * Creates the recorder. {@code silence} returns the time since a node's last heartbeat, if any.
    */
   public Failovers(Measures measures, Clock clock, Function<NodeId, Optional<Duration>> silence) {
     this.measures = measures;

@@ -31,7 +31,6 @@ public final class Measured {
     this.clock = clock;
   }
 
-  /** Returns whether metrics are enabled. */
   public boolean isOn() {
     return measures != Measures.NONE;
   }

@@ -14,9 +14,7 @@ final class TimedReplicatedLog implements ReplicatedLog {
   private final LongConsumer committed;
   private final Clock clock;
 
-  /**
-   * @param committed called after each commit with the time of its proposal, by {@code clock}
-   */
+  /** Wraps {@code log}, and passes each committed proposal's start time to {@code committed}. */
   TimedReplicatedLog(ReplicatedLog log, LongConsumer committed, Clock clock) {
     this.log = log;
     this.committed = committed;

@@ -17,8 +17,8 @@ final class TimedStateMachine implements StateMachine {
   private final Clock clock;
 
   /**
-   * @param applied receives the size of each entry
-   * @param written called after each snapshot write with its start time, by {@code clock}
+   * Wraps {@code machine}. {@code applied} gets each entry's size; {@code written} gets each
+   * finished snapshot write's start time.
    */
   TimedStateMachine(StateMachine machine, IntConsumer applied, LongConsumer written, Clock clock) {
     this.machine = machine;

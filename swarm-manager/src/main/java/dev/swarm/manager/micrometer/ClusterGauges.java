@@ -30,14 +30,12 @@ public final class ClusterGauges implements MeterBinder {
   private final Supplier<Optional<Manager>> manager;
   private volatile TaskCounts tasks = TaskCounts.of(Snapshot.EMPTY);
 
-  /**
-   * @param manager returns the running manager, if any
-   */
+  /** Creates gauges for the running manager, if any. */
   public ClusterGauges(Supplier<Optional<Manager>> manager) {
     this.manager = manager;
   }
 
-  /** Task counts by state, cached per snapshot for all task gauges. */
+  /** Task counts by state, computed once per cluster state for all task gauges. */
   private record TaskCounts(Snapshot of, long[] byState) {
     static TaskCounts of(Snapshot state) {
       long[] counts = new long[TaskState.values().length];

@@ -59,9 +59,7 @@ final class FastFailover {
   private Timestamp askedAt = Timestamp.currentTime();
   private Timestamp connectedAt = Timestamp.currentTime();
 
-  /**
-   * @param timeoutMin the minimum election timeout
-   */
+  /** Creates the monitor for a minimum election timeout of {@code timeoutMin}. */
   FastFailover(
       RaftServer server,
       RaftServer.Division division,

@@ -270,7 +270,10 @@ final class FollowerReplicator extends LogAppenderBase {
     return Math.max(0, pauseMillis - pausedSince.elapsedTimeMs());
   }
 
-  /** Records the follower's response time immediately, and queues the reply for this appender. */
+  /**
+   * When a follower replies, records the time immediately and queues the handling for the
+   * replication thread.
+   */
   private <R> void onReply(
       CompletableFuture<R> future, Runnable first, Consumer<R> handle, Consumer<Throwable> fail) {
     CompletableFuture<R> _ =

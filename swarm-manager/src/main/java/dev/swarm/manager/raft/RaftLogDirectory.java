@@ -56,8 +56,9 @@ final class RaftLogDirectory implements AutoCloseable {
   }
 
   /**
-   * @throws IOException if the directory is in use, is damaged, belongs to another cluster, or does
-   *     not suit the start mode
+   * Locks and validates the Raft log directory.
+   *
+   * @throws IOException if it is in use, damaged, another cluster's, or wrong for the start mode
    */
   static RaftLogDirectory open(RaftOptions options, Sealer sealer) throws IOException {
     DurableFiles.createDirectory(options.directory());

@@ -32,9 +32,7 @@ final class RaftLogFileInspector {
   private final UUID group;
   private final Path current;
 
-  /**
-   * @param storage Ratis's storage directory; may be absent
-   */
+  /** Creates an inspector of Ratis's storage directory, which may be absent. */
   RaftLogFileInspector(Path storage, UUID group) {
     this.storage = storage;
     this.group = group;

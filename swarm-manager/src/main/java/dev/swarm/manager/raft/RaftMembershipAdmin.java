@@ -29,9 +29,7 @@ final class RaftMembershipAdmin {
   private final Duration timeout;
   private final Duration transferTimeout;
 
-  /**
-   * @param transferTimeout how long a candidate gets to take over before the next is tried
-   */
+  /** Creates an admin that gives each candidate {@code transferTimeout} to take over leadership. */
   RaftMembershipAdmin(
       RaftServer server,
       RaftServer.Division division,

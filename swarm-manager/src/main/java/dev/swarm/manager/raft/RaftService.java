@@ -39,8 +39,8 @@ final class RaftService extends RaftGrpc.RaftImplBase {
   private final CatchUpTracker catchUpTracker;
 
   /**
-   * @param server empty before the log has started and after it was closed
-   * @param catchUpTracker receives the leader's commit index
+   * Creates the service. {@code server} is empty unless the log runs; {@code catchUpTracker} gets
+   * the leader's commit index.
    */
   RaftService(
       String clusterId,
@@ -97,8 +97,8 @@ final class RaftService extends RaftGrpc.RaftImplBase {
   }
 
   /**
-   * Returns the leader's uncapped commit index; {@code leaderCommit} is capped at the receiver's
-   * last entry.
+   * Returns the leader's real commit index. The {@code leaderCommit} field is capped at the
+   * follower's last entry.
    */
   static long committed(AppendEntriesRequestProto append) {
     return append.getCommitInfosList().stream()

@@ -68,8 +68,10 @@ final class RaftTransport implements RaftServerRpc {
   private final Map<String, Timestamp> answeredAt = new ConcurrentHashMap<>();
 
   /**
-   * @param candidate runs when this manager requests a vote, and so knows no leader
-   * @param removed runs when another manager reports that this one is no longer a voter
+   * Creates a transport.
+   *
+   * @param candidate runs when this manager requests a vote, so knows no leader
+   * @param removed runs when a peer reports that this manager is no longer a voter
    */
   RaftTransport(
       Peer self,

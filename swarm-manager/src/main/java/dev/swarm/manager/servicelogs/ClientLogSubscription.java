@@ -68,7 +68,7 @@ final class ClientLogSubscription {
     return options.getFollow();
   }
 
-  /** Returns whether the subscription needs no more messages from agents. */
+  /** Whether the subscription needs no more logs from agents. */
   boolean isOver() {
     return ending.isPresent();
   }
@@ -77,7 +77,7 @@ final class ClientLogSubscription {
     return services.contains(task.serviceId().value()) || tasks.contains(task.id().value());
   }
 
-  /** Returns the selected nodes and the nodes of the selected tasks. */
+  /** Returns the selected nodes, and the nodes of the selected tasks and services. */
   Set<NodeId> match(Snapshot snapshot) {
     Set<NodeId> nodes = new TreeSet<>();
     selector.getNodeIdsList().forEach(id -> nodes.add(new NodeId(id)));

@@ -25,9 +25,8 @@ public final class LogBrokerService extends LogBrokerGrpc.LogBrokerImplBase {
   private final Function<Rejection, Status> statuses;
 
   /**
-   * @param callerNodeId returns the calling node, or {@link NodeId#NONE}; called at the start of a
-   *     call
-   * @param statuses maps rejections to gRPC statuses
+   * Creates the service. At the start of a call, {@code callerNodeId} returns the calling node or
+   * {@link NodeId#NONE}.
    */
   public LogBrokerService(
       LogBroker broker, Supplier<NodeId> callerNodeId, Function<Rejection, Status> statuses) {

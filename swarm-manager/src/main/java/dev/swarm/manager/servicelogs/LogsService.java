@@ -15,9 +15,6 @@ public final class LogsService extends LogsGrpc.LogsImplBase {
   private final LogBroker broker;
   private final Function<Rejection, Status> statuses;
 
-  /**
-   * @param statuses maps rejections to gRPC statuses
-   */
   public LogsService(LogBroker broker, Function<Rejection, Status> statuses) {
     this.broker = broker;
     this.statuses = statuses;

@@ -29,7 +29,6 @@ final class SubscriptionRegistry {
   private final Map<String, NodeLogRequest> asked = new HashMap<>();
   private final Map<NodeId, StreamReceiver<SubscriptionMessage>> listeners = new HashMap<>();
 
-  /** The number of open subscriptions. */
   final AtomicInteger subscribed = new AtomicInteger();
 
   SubscriptionRegistry(IdSource ids, Supplier<Snapshot> snapshots) {
@@ -157,7 +156,7 @@ final class SubscriptionRegistry {
     return Optional.ofNullable(asked.get(id));
   }
 
-  /** Returns whether {@code id} identifies the open request to that node. */
+  /** Returns whether the log request {@code part} is still open under {@code id}. */
   boolean isCurrent(String id, NodeLogRequest part) {
     return asked.get(id) == part;
   }

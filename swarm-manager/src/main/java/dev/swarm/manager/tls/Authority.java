@@ -43,8 +43,10 @@ public final class Authority {
   private final Map<String, Access> services;
 
   /**
-   * @param standing looks up a certificate of this cluster in this manager's current state. Called
-   *     for each call on gRPC's threads, so it must not block
+   * Creates an authorizer.
+   *
+   * @param standing looks up a certificate in this manager's cluster state; runs per call on gRPC's
+   *     threads, so must not block
    * @param ownServices the access levels of additional services, by full service name
    */
   public Authority(
@@ -62,9 +64,7 @@ public final class Authority {
   public sealed interface Verdict {
     record Granted(Caller caller) implements Verdict {}
 
-    /**
-     * @param sentence the error message for the caller
-     */
+    /** The call is rejected with the error message {@code sentence}. */
     record Denied(String sentence) implements Verdict {}
 
     /**

@@ -26,9 +26,7 @@ public final class CallerAddress implements ServerInterceptor {
 
   private final String own;
 
-  /**
-   * @param own this manager's advertised host
-   */
+  /** Creates an interceptor for a manager that advertises the host {@code own}. */
   public CallerAddress(String own) {
     this.own = own;
   }

@@ -25,15 +25,15 @@ public final class ManagerChannels {
   private final Optional<Executor> lookups;
 
   /**
-   * @param loops NIO event loops, owned by the caller
-   * @param callbacks where replies are delivered
+   * Creates a factory that uses the caller's NIO {@code loops} and delivers replies on {@code
+   * callbacks}.
    */
   public ManagerChannels(IdentityHolder identity, EventLoopGroup loops, Executor callbacks) {
     this(identity, loops, callbacks, Optional.empty());
   }
 
   /**
-   * @param lookups resolves host names; if empty, gRPC's shared thread pool does
+   * Creates a factory that resolves host names on {@code lookups}, or else on gRPC's shared pool.
    */
   public ManagerChannels(
       IdentityHolder identity,

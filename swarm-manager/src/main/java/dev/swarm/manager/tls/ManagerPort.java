@@ -8,10 +8,7 @@ import io.netty.handler.ssl.SslContext;
 import java.net.SocketAddress;
 import java.util.concurrent.TimeUnit;
 
-/**
- * Configures the gRPC server on the manager's port (2377 by default), which workers and managers
- * connect to.
- */
+/** Configures the gRPC server on the manager's cluster port (2377 by default). */
 public final class ManagerPort {
   private static final int HANDSHAKE_SECONDS_MAX = 10;
 

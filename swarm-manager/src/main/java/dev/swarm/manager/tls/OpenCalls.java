@@ -37,7 +37,8 @@ public final class OpenCalls implements ServerInterceptor, CommitListener {
   private final Map<String, Set<RevocableStream<?, ?>>> streams = new ConcurrentHashMap<>();
 
   /**
-   * @param executor checks and closes streams, off the Raft log's thread
+   * Creates an interceptor that checks and closes streams on {@code executor}, off the Raft log's
+   * thread.
    */
   public OpenCalls(Authority authority, Executor executor) {
     this.authority = authority;

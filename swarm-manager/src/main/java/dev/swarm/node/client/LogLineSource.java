@@ -43,8 +43,8 @@ final class LogLineSource
   private boolean requested;
 
   /**
-   * After a reconnection, lines before this time are skipped if their stream has delivered none
-   * yet.
+   * After a reconnection, a task's stdout or stderr that has delivered no line yet skips lines
+   * older than this.
    */
   private Instant tailStart = Instant.MIN;
 

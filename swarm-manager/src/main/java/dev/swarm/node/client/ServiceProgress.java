@@ -60,7 +60,7 @@ record ServiceProgress(
     return new ServiceProgress(service, tasks, upToDate, unavailable);
   }
 
-  /** Returns why {@code requested} cannot converge without a new update. */
+  /** Returns why the rollout of {@code requested} has failed permanently, if it has. */
   Optional<String> failure(ServiceSpec requested) {
     UpdateStatus update = service.getUpdateStatus();
     boolean updateFailed =

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
+/** Formats tasks' states and errors for exception messages. */
 final class TaskErrorFormatter {
   private static final int LINES_MAX = 10;
 

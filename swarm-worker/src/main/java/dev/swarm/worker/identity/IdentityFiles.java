@@ -63,9 +63,7 @@ public final class IdentityFiles {
     }
   }
 
-  /**
-   * Whether the certificate's private key is only in the encrypted temporary file, after a crash.
-   */
+  /** Whether a crash left the certificate's private key only in the encrypted temporary file. */
   private boolean needsEncryptedPendingKey(byte[] key) throws IOException, CredentialException {
     Optional<byte[]> pending = read(KEY + NEXT);
     if (pending.isEmpty() || !PrivateKeys.isEncrypted(pending.get())) {

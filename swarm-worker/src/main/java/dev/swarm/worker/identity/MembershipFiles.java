@@ -23,7 +23,8 @@ public final class MembershipFiles implements AutoCloseable {
   }
 
   /**
-   * Creates a writer for the identity {@code stored} on disk, whose keys {@code unlock} encrypts.
+   * Creates a writer. {@code stored} is the identity now on disk, and {@code unlock} encrypts its
+   * key.
    */
   public MembershipFiles(
       NodeDirectory directory, NodeIdentity stored, Optional<KeyPassphrase> unlock) {
@@ -60,8 +61,8 @@ public final class MembershipFiles implements AutoCloseable {
   }
 
   /**
-   * Whether storing {@code renewed} requires fetching the unlock key. False for an encrypted Raft
-   * log, whose key only the running manager may change.
+   * Whether storing a renewed certificate needs the unlock key fetched first. False if the Raft log
+   * is already encrypted, as only the running manager may change its key.
    */
   private synchronized boolean needsClusterKey(NodeIdentity renewed) {
     return renewed.role() == NodeRole.MANAGER

@@ -43,7 +43,10 @@ public record AddressDefaults(String listen, String advertise) {
         listenText, advertised, NodeAddresses.dataPath(dataPathAddr, advertised), List.of());
   }
 
-  /** Changes the addresses of a member. An empty advertise or data path address keeps its value. */
+  /**
+   * Changes a member's addresses. An empty advertise address is kept. An empty data path address is
+   * kept too, unless the advertise address changes.
+   */
   public static NodeDirectory.State change(
       NodeDirectory.State before, String listenText, String advertiseAddr, String dataPathAddr) {
     requireSpecific(advertiseAddr, dataPathAddr);

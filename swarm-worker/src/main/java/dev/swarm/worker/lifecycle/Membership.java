@@ -195,7 +195,7 @@ public final class Membership implements AutoCloseable {
     return new GrpcAgentLink(() -> channels.open(to, identity), () -> channels.open(to, identity));
   }
 
-  /** Replaces this node's own address with that of another manager, if there is one. */
+  /** Returns {@code address}, or another manager's if {@code address} is this node's own. */
   private String preferRemote(String address) {
     return address.equals(state.advertise())
         ? state.managerAddresses().stream()

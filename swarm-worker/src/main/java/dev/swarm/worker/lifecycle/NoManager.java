@@ -8,9 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/**
- * Replaces the manager in programs without the manager module, and reports a promotion as an error.
- */
+/** A stub manager for worker-only programs, which reports a promotion as an error. */
 public record NoManager(ManagerRole.Context context) implements ManagerRole {
   private static final String PROMOTED =
       "this node has the manager role, but its program can only run a worker: demote the node, or"

@@ -29,8 +29,8 @@ final class FirewallForwardingConfigurer {
   }
 
   /**
-   * Records whether the batches turn on IP forwarding. If so, the daemon must set the FORWARD
-   * policy to DROP, because Docker Engine then does not.
+   * Notes whether these commands turn on IP forwarding. If so, the daemon must set the FORWARD
+   * policy to DROP, as Docker Engine then does not.
    */
   void beforeApply(List<Batch> batches) throws KernelException {
     for (Batch batch : batches) {

@@ -26,8 +26,8 @@ import java.util.stream.Collectors;
  */
 final class GossipMerger {
   /**
-   * The time without a manager before gossip takes over. Longer than an election plus gossip's
-   * delay.
+   * The time without a manager before gossip alone supplies endpoint changes. Exceeds an election
+   * plus gossip's delay.
    */
   static final Duration ALONE_AFTER = Duration.ofSeconds(5);
 

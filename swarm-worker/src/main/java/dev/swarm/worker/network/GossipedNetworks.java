@@ -26,8 +26,8 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /**
- * Builds this node's network state when its managers run Docker Engine: local endpoints come from
- * the assigned tasks, and remote ones from gossip. Used only from the worker's event loop.
+ * Builds this node's overlay network state if its managers run Docker Engine. Local endpoints come
+ * from the assigned tasks, and remote ones from gossip. Used only from the worker's event loop.
  */
 public final class GossipedNetworks {
   /**

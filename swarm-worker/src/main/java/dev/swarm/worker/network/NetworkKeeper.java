@@ -79,14 +79,15 @@ public final class NetworkKeeper implements AutoCloseable {
     void apply(List<Batch> batches) throws KernelException;
 
     /**
-     * Called before each change, even one without commands. A failure cancels the change.
+     * Called before each reconciliation of the kernel, even one without commands. A failure cancels
+     * it.
      *
      * @param audit whether the kernel may have been changed externally
      */
     default void beforeChange(NetworkView view, NodeFacts facts, boolean audit)
         throws KernelException {}
 
-    /** Called after a change's commands have succeeded. */
+    /** Called after a reconciliation has changed the kernel successfully, or needed no change. */
     default void afterChange(NetworkView view, NodeFacts facts, boolean audit)
         throws KernelException {}
 

@@ -89,7 +89,6 @@ final class NetworkStateFile {
     return latest.view() != written.view();
   }
 
-  /** Writes any unsaved network state to disk. */
   synchronized void write() {
     if (latest.equals(written)) {
       return;

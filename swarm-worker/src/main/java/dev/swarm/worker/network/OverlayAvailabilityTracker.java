@@ -34,7 +34,7 @@ final class OverlayAvailabilityTracker {
   private volatile String reason = "";
   private volatile Runnable listener = () -> {};
 
-  /** Uses {@code probe}, which returns why nftables does not work, or an empty string. */
+  /** Creates a tracker. {@code probe} returns why nftables does not work, or "". */
   OverlayAvailabilityTracker(EventLoop loop, Supplier<String> probe) {
     this.loop = loop;
     this.probe = probe;

@@ -96,7 +96,7 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
   }
 
   /**
-   * Adopts the existing container attachments and starts serving the engine. The kernel is
+   * Adopts existing containers' attachments and starts serving plugin calls. The kernel is
    * unchanged until then.
    *
    * @param connect connects the network plugin and returns its existing attachments
@@ -118,7 +118,7 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
     loop.schedule(NetworkKeeper.AUDIT_EVERY, this::checkUnderlay);
   }
 
-  /** Reapplies the state if the host interface's address or MTU has changed. */
+  /** Reconfigures the kernel if the host interface's address or MTU has changed. */
   private synchronized void checkUnderlay() {
     if (appliedUnderlay.filter(applied -> !applied.equals(findUnderlay(dataPath()))).isPresent()
         && !now.view().networks().isEmpty()) {
@@ -127,7 +127,10 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
     loop.schedule(NetworkKeeper.AUDIT_EVERY, this::checkUnderlay);
   }
 
-  /** Reapplies the state if a blocked port became free, or if gossip's availability changed. */
+  /**
+   * Reconfigures the kernel if a blocked published port became free or gossip's availability
+   * changed.
+   */
   private void lookAtPorts() {
     synchronized (this) {
       boolean otherwise = !now.view().networks().isEmpty() && toldStock != watcher.tellsStock();

@@ -19,7 +19,9 @@ import java.util.Set;
  * Also configures iptables and firewalld to forward routing mesh traffic.
  */
 public final class SystemKernel implements NetworkKeeper.Kernel {
-  /** Far below the 2 s that a stopping task waits for all nodes to apply their next change. */
+  /**
+   * The wait for conntrack deletions. Far below the 2 s that a stopping task waits for other nodes.
+   */
   private static final Duration CONNTRACK_WAIT = Duration.ofMillis(300);
 
   private static final String PROBE =

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * statuses stay pending for the next session. Confined to the event loop.
  */
 public final class StatusReporter {
-  /** Keeps a batch far below the manager's 4 MiB message limit. */
+  /** Statuses per batch; far below the manager's 4 MiB message limit. */
   static final int BATCH_MAX = 200;
 
   private final EventLoop loop;

@@ -142,8 +142,8 @@ public final class FormerIdentities implements AutoCloseable {
   }
 
   /**
-   * Registers unknown node IDs that own overlay networks, but only if the engine calls this
-   * daemon's plugin. Otherwise they may belong to another daemon.
+   * Records unknown node IDs that own overlay networks, for cleanup. Does so only if the engine
+   * calls this daemon's plugin, as they may otherwise be another daemon's.
    */
   private void registerOverlayOwners() throws IOException {
     if (overlays.isEmpty()) {

@@ -105,7 +105,10 @@ public final class NodeRuntime implements AutoCloseable {
         docker.registryConfig().map(dir -> new NodeCredentials(dir, System.getenv())));
   }
 
-  /** The cleanup of earlier node identities; empty without an engine or a plugin directory. */
+  /**
+   * Creates the cleaner of resources left by this host's former node IDs; empty without an engine
+   * or plugin directory.
+   */
   public Optional<FormerIdentities> formerIdentities(
       String nodeId, SecureRandom random, ThreadFactory threads) {
     if (docker.socket().isEmpty() || docker.pluginDirectory().isEmpty()) {

@@ -205,11 +205,7 @@ public final class OverlayNetworking implements FormerIdentities.Overlays, AutoC
     return warnings;
   }
 
-  /**
-   * Starts a membership as {@code node}, and discards the networks of any earlier membership.
-   *
-   * @param address the node's advertised host
-   */
+  /** Sets this node's ID and advertised host, and discards the networks of any earlier ID. */
   public void join(NodeId node, String address) {
     plane.join(node);
     gossip.at(address);

@@ -177,7 +177,6 @@ public final class SecretFiles {
     }
   }
 
-  /** Removes everything written for {@code taskId}. */
   public void remove(String taskId) {
     try {
       // The daemon never writes secrets into another user's directory.

@@ -57,13 +57,13 @@ final class SessionTimeouts {
     return half.compareTo(HEDGE) < 0 ? half : HEDGE;
   }
 
-  /** Returns the delay between retries of an unanswered heartbeat. */
+  /** The delay between retries of an unanswered heartbeat. */
   static Duration hedgeAgainAfter(Duration period) {
     Duration first = hedgeAfter(period);
     return first.compareTo(HEDGE_AGAIN_MIN) < 0 ? HEDGE_AGAIN_MIN : first;
   }
 
-  /** Returns the maximum number of retries of an unanswered heartbeat. */
+  /** The maximum retries of an unanswered heartbeat. */
   static int hedges(Duration period) {
     return period.compareTo(FEW_NODES_PERIOD_MAX) <= 0 ? HEDGES_MAX : 1;
   }

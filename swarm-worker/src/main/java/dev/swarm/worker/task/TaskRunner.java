@@ -442,7 +442,7 @@ final class TaskRunner {
     later(step, wait, () -> take(step));
   }
 
-  /** Runs {@code next} after {@code wait}, unless another task action supersedes {@code step}. */
+  /** Runs {@code next} after {@code wait}, unless another action on the task starts first. */
   private void later(Step step, Duration wait, Runnable next) {
     busy = step;
     long mine = ++turn;

@@ -7,7 +7,7 @@ import docker.swarmkit.v1.NetworkAttachment;
 import docker.swarmkit.v1.Task;
 import docker.swarmkit.v1.TaskState;
 
-/** Builds the request that lists this node's tasks for managers that have lost task records. */
+/** Builds the report of this node's tasks for managers that were restored from a backup. */
 public final class ToldTasks {
   private ToldTasks() {}
 

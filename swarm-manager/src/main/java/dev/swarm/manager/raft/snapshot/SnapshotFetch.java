@@ -16,8 +16,8 @@ public final class SnapshotFetch {
   private final SnapshotSource source;
 
   /**
-   * @param clusterId managers of another cluster reject the download
-   * @param snapshots stores the downloaded snapshot
+   * Creates a downloader that stores into {@code snapshots}. Managers outside {@code clusterId}
+   * reject it.
    */
   public SnapshotFetch(String clusterId, Snapshots snapshots, SnapshotSource source) {
     this.clusterId = clusterId;

@@ -8,7 +8,8 @@ import java.io.IOException;
 @FunctionalInterface
 public interface SnapshotSource {
   /**
-   * @param managerId the manager to read from
+   * Reads one Raft snapshot chunk from a manager.
+   *
    * @throws IOException on timeout, or if the snapshot no longer exists
    */
   ReadSnapshotResponse read(String managerId, ReadSnapshotRequest request) throws IOException;

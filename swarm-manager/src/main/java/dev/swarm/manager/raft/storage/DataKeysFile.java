@@ -36,7 +36,9 @@ public final class DataKeysFile {
   }
 
   /**
-   * @param unlock the key that currently encrypts this manager's other secrets, if any
+   * Loads the Raft log's keys, and finishes an interrupted re-encryption.
+   *
+   * @param unlock the key that now encrypts this manager's other secrets
    * @throws LockedException if {@code unlock} cannot decrypt the file
    */
   public DataKeys load(Optional<UnlockKey> unlock) throws IOException {
@@ -58,12 +60,14 @@ public final class DataKeysFile {
     return DataKeys.isSealed(file);
   }
 
-  /** Step one: writes a second file with the new unlock key, and keeps the old file. */
+  /**
+   * Begins re-encryption: writes a second key file with the new unlock key, and keeps the old one.
+   */
   public void prepare(DataKeys keys, Optional<UnlockKey> unlock) throws IOException {
     keys.store(next, unlock, random);
   }
 
-  /** Step two: atomically replaces the old file with the new one. */
+  /** Completes re-encryption: atomically replaces the old key file. */
   public void finish() throws IOException {
     DurableFiles.publish(next, file);
   }

@@ -22,9 +22,7 @@ public final class SealedInput extends InputStream {
   private long frames;
   private boolean last;
 
-  /**
-   * @param what names the stream in exceptions
-   */
+  /** Wraps an encrypted stream, which {@code what} names in exceptions. */
   public SealedInput(InputStream in, Sealer sealer, byte[] identity, String what) {
     this.in = new DataInputStream(in);
     this.sealer = sealer;

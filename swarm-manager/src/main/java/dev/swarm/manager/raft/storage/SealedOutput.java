@@ -21,9 +21,7 @@ public final class SealedOutput extends OutputStream {
   private int filled;
   private long frames;
 
-  /**
-   * @param identity associated data that identifies the stream; decryption needs the same bytes
-   */
+  /** Wraps {@code out}. {@code identity} is associated data, which decryption needs too. */
   public SealedOutput(OutputStream out, Sealer sealer, byte[] identity) {
     this.out = new DataOutputStream(out);
     this.sealer = sealer;

@@ -21,9 +21,7 @@ public class UnlockKey {
 
   private final DataKey key;
 
-  /**
-   * @param key 32 bytes; copied
-   */
+  /** Copies a 32-byte key. */
   public UnlockKey(byte[] key) {
     this.key = new DataKey(ID, key);
   }

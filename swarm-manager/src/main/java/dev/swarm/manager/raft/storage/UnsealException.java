@@ -6,9 +6,7 @@ import java.io.IOException;
 public final class UnsealException extends IOException {
   private static final long serialVersionUID = 1L;
 
-  /**
-   * @param what names the file or log entry in the message
-   */
+  /** Creates an exception about the file or log entry {@code what}. */
   public UnsealException(String what, String why) {
     super("cannot open " + what + ": " + why);
   }

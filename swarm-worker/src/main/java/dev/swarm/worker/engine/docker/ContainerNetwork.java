@@ -35,7 +35,6 @@ public record ContainerNetwork(
     driverOptions = Map.copyOf(driverOptions);
   }
 
-  /** Creates an attachment without driver options. */
   public ContainerNetwork(
       String network,
       boolean predefined,
@@ -75,7 +74,6 @@ public record ContainerNetwork(
         network, predefined, address, resolver, nameservers, driverOptions, true);
   }
 
-  /** Whether this is Docker's built-in {@code host} network. */
   boolean isHost() {
     return predefined && network.equals("host");
   }

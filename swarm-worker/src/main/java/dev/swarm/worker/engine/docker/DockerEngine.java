@@ -165,7 +165,10 @@ public final class DockerEngine implements Engine {
         .withConditions(disk.conditions(info));
   }
 
-  /** Returns {@code offer}, or during an engine outage the last description, marked unavailable. */
+  /**
+   * Returns the engine's new description {@code offer}, or during an outage the last one, marked
+   * unavailable.
+   */
   private EngineOffer described(@Nullable EngineOffer offer, @Nullable Throwable error) {
     if (offer != null) {
       availability.answered();

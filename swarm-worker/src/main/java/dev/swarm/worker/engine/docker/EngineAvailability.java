@@ -42,7 +42,7 @@ final class EngineAvailability {
     }
   }
 
-  /** Records an unanswered engine call. Only repeated reports reveal an outage. */
+  /** Records an unanswered engine call. An outage begins only at a later such call, after 10 s. */
   void unanswered() {
     boolean gone = false;
     synchronized (this) {

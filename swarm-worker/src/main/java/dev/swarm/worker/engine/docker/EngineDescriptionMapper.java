@@ -117,7 +117,7 @@ final class EngineDescriptionMapper {
     return major(version) >= MOUNTS_IMAGES_SINCE ? List.of(TaskPolicy.IMAGE_MOUNTS) : List.of();
   }
 
-  /** Returns the major version number, or 0 if there is none. */
+  /** Returns the major version, or 0. */
   static int major(String version) {
     Matcher major = MAJOR.matcher(version);
     return major.lookingAt() ? Integer.parseInt(major.group()) : 0;

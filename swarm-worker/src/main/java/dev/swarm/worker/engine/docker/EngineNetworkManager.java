@@ -223,8 +223,8 @@ final class EngineNetworkManager {
   }
 
   /**
-   * Returns {@code name}, with the network's ID appended if it is taken. Engines reject ambiguous
-   * names.
+   * Returns a network name, with the network's ID appended if the name is taken: engines reject
+   * ambiguous names.
    */
   private String unusedName(String name, Network network) {
     for (JsonNode other : find("name", name)) {

@@ -24,7 +24,9 @@ import org.slf4j.LoggerFactory;
  * back to a local image with the same tag or digest. Concurrent tasks share one pull. Thread-safe.
  */
 final class ImagePuller {
-  /** How long tasks of an unchanged service reuse a local image before the next pull attempt. */
+  /**
+   * After a failed pull, how long an unchanged service's tasks use the local image without pulling.
+   */
   static final Duration FALLBACK_REUSE = Duration.ofSeconds(60);
 
   private static final Logger LOG = LoggerFactory.getLogger(ImagePuller.class);

@@ -24,7 +24,7 @@ record InspectedContainer(JsonNode inspected) {
     return state().path("Running").asBoolean();
   }
 
-  /** Whether the container has never been started. */
+  /** Whether the container was never started. */
   boolean isNew() {
     return state().path("Status").asText().equals("created");
   }

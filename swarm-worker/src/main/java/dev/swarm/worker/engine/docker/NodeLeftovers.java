@@ -31,8 +31,8 @@ public final class NodeLeftovers implements AutoCloseable {
   private final Executor executor;
 
   /**
-   * Takes the engine's {@code unix:///path}, and an executor with a thread for each container to
-   * stop.
+   * Creates a cleaner for the engine at {@code unix:///path}. {@code executor} needs a thread per
+   * container.
    */
   public NodeLeftovers(URI engine, Executor executor) {
     this.executor = executor;

@@ -23,8 +23,8 @@ import java.util.regex.Pattern;
  * Writes a task's secrets and configs so that its container can read them under user namespace
  * remapping and SELinux. Calls block.
  *
- * @param chcon sets SELinux labels. The engine relabels only bind mounts whose source it would
- *     recreate as a directory if missing.
+ * @param chcon sets SELinux labels. The engine could do so only for mounts whose missing source it
+ *     recreates as a directory.
  */
 record SecretMountPreparer(EngineApi api, SecretFiles secrets, ExternalCommand chcon) {
   /**

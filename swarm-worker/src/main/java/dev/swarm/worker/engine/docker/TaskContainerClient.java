@@ -30,7 +30,7 @@ final class TaskContainerClient {
     this.dns = new TaskDnsConfigurer(api, DnsDefaults.ofThisHost());
   }
 
-  /** Creates the task's container, connects it to its networks, and returns its ID. */
+  /** Creates and connects the task's container, and returns its ID. */
   String create(Task task, List<FileMount> files, List<ContainerNetwork> places) {
     String id =
         api.post(

@@ -41,8 +41,8 @@ final class TaskDnsConfigurer {
   }
 
   /**
-   * Sorts the ingress network last, so that it is connected after container creation. Keeping its
-   * address out of /etc/hosts needs the container's ID.
+   * Sorts the ingress and built-in networks last. Ingress must be connected after creation, because
+   * keeping its address out of /etc/hosts needs the container's ID.
    */
   static List<ContainerNetwork> ingressLast(Task task, List<ContainerNetwork> networks) {
     return networks.stream()

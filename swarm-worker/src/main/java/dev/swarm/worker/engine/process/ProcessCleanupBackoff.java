@@ -14,7 +14,7 @@ final class ProcessCleanupBackoff {
   private int failures;
   private long notBefore;
 
-  /** Returns true if a cleanup attempt is due, then false until {@link #failed} is called. */
+  /** Claims a cleanup attempt. Returns false if none is due or one is already claimed. */
   synchronized boolean begin(long now) {
     if (begun || (failures > 0 && now - notBefore < 0)) {
       return false;

@@ -60,7 +60,7 @@ record TaskDirectory(Path path) {
     return path.resolve(stderr ? "read.err" : "read.out");
   }
 
-  /** Creates whichever files and directories are missing for a task that runs as {@code user}. */
+  /** Creates the task's missing files and directories. */
   void create(Optional<TaskUser> user, Optional<Path> group) throws IOException {
     if (!exists()) {
       Files.createDirectory(path, OWNER);

@@ -18,6 +18,7 @@ import org.xbill.DNS.Record;
 import org.xbill.DNS.Section;
 import org.xbill.DNS.TextParseException;
 
+/** Encodes DNS responses. */
 final class DnsResponseEncoder {
   private static final int PAYLOAD = 1232;
   // A pointer to the name, type, class, time to live, length and address.

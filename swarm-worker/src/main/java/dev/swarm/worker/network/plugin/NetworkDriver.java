@@ -138,8 +138,8 @@ final class NetworkDriver {
   }
 
   /**
-   * Publishes a container's ports. Docker Engine delegates this only if this node is the
-   * container's gateway.
+   * Publishes a container's ports. Docker Engine calls this only if the container's gateway is this
+   * node.
    */
   void publish(PluginRequest call) throws KernelException {
     String id = call.id("EndpointID");
