@@ -68,7 +68,7 @@ public final class Main {
     return Math.min(at, arguments.length);
   }
 
-  /** Removes the command name, so that flags before it are passed to the command. */
+  /** Returns the arguments without the command name, which is at index {@code at}. */
   private static String[] without(String[] arguments, int at) {
     List<String> rest = new ArrayList<>(Arrays.asList(arguments));
     rest.remove(at);

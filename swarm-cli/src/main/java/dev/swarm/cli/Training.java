@@ -3,8 +3,8 @@ package dev.swarm.cli;
 import java.util.List;
 
 /**
- * Runs common client commands against the daemon at {@code arguments[0]} to train the client's AOT
- * cache. Only the build runs it.
+ * A build tool that runs common client commands, so that the JVM can record the client's
+ * ahead-of-time (AOT) cache. Its argument is a daemon's address.
  */
 final class Training {
   private static final List<List<String>> COMMANDS =

@@ -9,8 +9,8 @@ import dev.swarm.cli.http.RequestTarget;
 import java.io.IOException;
 
 /**
- * Sends common requests to the manager at {@code arguments[0]}, {@code arguments[1]} times each, to
- * train the daemon's AOT cache. Only the build runs it.
+ * A build tool that sends common API requests to a manager, so that its JVM can record an
+ * ahead-of-time (AOT) cache. Its arguments are the address and the repeat count.
  */
 final class TrainingCalls {
   private static final ObjectMapper JSON = new ObjectMapper();

@@ -29,8 +29,8 @@ public final class ArgumentAndEnvDecoder {
   public static final ArgumentAndEnvDecoder SELF = new ArgumentAndEnvDecoder(Path.of("/proc/self"));
 
   /**
-   * The prefix of the environment variables in which the launcher script saves original values.
-   * Each holds {@code =value}, or is empty if the original was unset.
+   * The name prefix under which the launcher script saves the environment variables that it
+   * overrides. The saved value is {@code =value}, or empty if the variable was unset.
    */
   private static final String SAVED = "SWARM_CALLER_";
 
@@ -39,7 +39,7 @@ public final class ArgumentAndEnvDecoder {
 
   private final Path process;
 
-  /** Creates a reader for a process's directory in procfs. */
+  /** Reads from {@code process}, a directory such as {@code /proc/self}. */
   ArgumentAndEnvDecoder(Path process) {
     this.process = process;
   }
@@ -68,9 +68,8 @@ public final class ArgumentAndEnvDecoder {
   }
 
   /**
-   * Returns the caller's variables, without the launcher's changes. Looking up a variable that is
-   * not valid UTF-8 throws {@link UncheckedIOException}; a command that does not use it is
-   * unaffected.
+   * Returns the environment as it was before the launcher script changed it. Looking up a value
+   * that is not valid UTF-8 throws {@link UncheckedIOException}.
    *
    * @param decoded the environment of the JVM
    */

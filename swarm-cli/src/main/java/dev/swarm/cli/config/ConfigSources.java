@@ -29,8 +29,8 @@ public record ConfigSources(
   private static final String YAML = ".yaml";
 
   /**
-   * Creates the sources from the {@code --config-file} value {@code named}; empty means the default
-   * file.
+   * Creates the sources. {@code named} is the {@code --config-file} value, or empty for the
+   * default.
    */
   public static ConfigSources of(
       String named, Map<String, String> environment, Map<DaemonOption, OptionValue> flags) {

@@ -155,7 +155,7 @@ public enum DaemonOption {
       "info");
 
   /**
-   * Clients use this variable, so the daemon's {@code host} option reads {@code SWARM_DAEMON_HOST}.
+   * The variable that clients read. To avoid a clash, the daemon reads {@code SWARM_DAEMON_HOST}.
    */
   private static final String CLIENTS_VARIABLE = "SWARM_HOST";
 

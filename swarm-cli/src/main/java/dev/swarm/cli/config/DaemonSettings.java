@@ -141,8 +141,8 @@ public final class DaemonSettings {
   }
 
   /**
-   * Prefixes an error message with the file or environment variable that set the first flag it
-   * mentions.
+   * Finds the first flag in an error message, and prefixes the message with the file or environment
+   * variable that set that flag.
    */
   public String withOrigin(String sentence) {
     Matcher flag = FIRST_FLAG.matcher(sentence);

@@ -9,7 +9,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 
-/** The container engine's version, mode and warnings, as input to the host checks. */
+/** The container engine's version, mode and warnings, for {@code swarm doctor}. */
 record ContainerEngineInfo(EngineChecks.Engine engine, List<String> warnings) {
   /** Queries the container engine. Returns empty if it does not answer. */
   static Optional<ContainerEngineInfo> read(Endpoint endpoint) {

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The swarm state that the local daemon reports, as input to the host checks.
+ * The swarm state that the local daemon reports, for {@code swarm doctor}.
  *
  * @param managers the managers' addresses
  * @param dataPathPort 0 unless the node is a manager

@@ -49,11 +49,7 @@ public final class HostCheckRunner {
       List<HostPort> managers,
       List<Subnet> subnets) {}
 
-  /**
-   * Runs all checks.
-   *
-   * @param daemon empty if no daemon runs on the host
-   */
+  /** Runs the checks of {@code swarm doctor}. {@code daemon} is empty if none runs on the host. */
   public static List<Finding> examine(
       Host host, Request request, Optional<DaemonSwarmStatus> daemon) {
     Optional<DaemonSwarmStatus> node = daemon.filter(DaemonSwarmStatus::member);
@@ -138,8 +134,8 @@ public final class HostCheckRunner {
   }
 
   /**
-   * Converts the daemon's warnings, which include their remedies, to findings. Skips those from the
-   * container engine.
+   * Converts the daemon's warnings to check results, except those that came from the container
+   * engine.
    */
   private static List<Finding> warnings(
       DaemonSwarmStatus daemon, Optional<ContainerEngineInfo> engine) {

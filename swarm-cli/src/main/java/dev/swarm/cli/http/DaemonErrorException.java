@@ -15,7 +15,6 @@ public final class DaemonErrorException extends IOException {
     this.status = status;
   }
 
-  /** Returns the HTTP status, 400 or higher. */
   public int status() {
     return status;
   }

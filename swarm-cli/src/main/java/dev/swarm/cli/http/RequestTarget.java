@@ -26,7 +26,6 @@ public final class RequestTarget {
     return new RequestTarget(path.toString(), false);
   }
 
-  /** Returns a copy with one more query parameter. */
   public RequestTarget with(String name, String value) {
     StringBuilder text = new StringBuilder(encoded).append(hasQuery ? '&' : '?');
     encode(name, text);

@@ -64,7 +64,7 @@ public record Flag(
     return new Flag(name, letter, kind, label, help, List.of(words), rejectsEmpty);
   }
 
-  /** Returns the name for messages, such as {@code --quiet}. */
+  /** Returns the name with dashes: {@code --quiet}. */
   public String display() {
     return "--" + name;
   }

@@ -142,7 +142,7 @@ public final class CommandDispatcher {
     return dispatch(asked);
   }
 
-  /** Prints the completion candidates for the last word, one per line, for the shell scripts. */
+  /** Prints the candidates for shell tab completion of the last word, one per line. */
   private int complete(List<String> words) {
     List<String> rest = words.size() > 1 ? globals(words) : words;
     try (ApiClient api = new ApiClient(endpoint())) {

@@ -31,7 +31,7 @@ public final class Manual {
     }
   }
 
-  /** Returns the text of every man page, keyed by file name. */
+  /** Returns each man page's text by file name. */
   static Map<String, String> pages() {
     Map<String, String> pages = new TreeMap<>();
     List<Command> commands = commands();

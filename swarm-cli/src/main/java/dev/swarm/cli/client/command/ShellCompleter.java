@@ -29,7 +29,6 @@ final class ShellCompleter {
     }
   }
 
-  /** Fetches a list of swarm objects from the daemon. */
   interface ObjectFetcher {
     JsonNode get(RequestTarget requestTarget) throws IOException;
   }

@@ -11,7 +11,7 @@ public final class ColumnAligner {
   /** The minimum column width, including the gap. */
   static final int COLUMN_WIDTH_MIN = 10;
 
-  /** Spaces between the widest cell and the next column. */
+  /** Spaces between columns. */
   static final int GAP = 3;
 
   private ColumnAligner() {}

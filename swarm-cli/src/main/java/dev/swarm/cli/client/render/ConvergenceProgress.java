@@ -33,7 +33,7 @@ public record ConvergenceProgress(
     }
   }
 
-  /** The current task and the failed tasks of one slot, or of one node for a global service. */
+  /** The current and failed tasks of one replica, or of one node for a global service. */
   private record SlotHistory(JsonNode current, List<JsonNode> failed, boolean ended) {
     static SlotHistory of(List<JsonNode> tasks) {
       JsonNode current = tasks.getFirst();
@@ -307,8 +307,7 @@ public record ConvergenceProgress(
   }
 
   /**
-   * Of two tasks in a slot, returns the one that is earlier in the task lifecycle. Compares desired
-   * states, then actual states.
+   * Returns the task that is earlier in its lifecycle, by desired state and then by actual state.
    */
   private static JsonNode current(JsonNode a, JsonNode b) {
     int order = Integer.compare(desired(a), desired(b));

@@ -59,7 +59,7 @@ public final class HumanReadableUnitFormatter {
     return number(new BigDecimal(size).round(new MathContext(4))) + BINARY.get(unit);
   }
 
-  /** Formats a decimal number without trailing zeros. */
+  /** Formats a number without trailing zeros. */
   public static String number(BigDecimal number) {
     return number.signum() == 0 ? "0" : number.stripTrailingZeros().toPlainString();
   }

@@ -20,7 +20,6 @@ public final class InfoFormatter {
 
   private InfoFormatter() {}
 
-  /** Formats the daemon's {@code /info} response. */
   public static String render(JsonNode info) {
     InfoFormatter page = new InfoFormatter();
     JsonNode swarm = info.path("Swarm");

@@ -16,11 +16,7 @@ public final class JoinTokenTable {
 
   private JoinTokenTable() {}
 
-  /**
-   * Formats one row per token.
-   *
-   * @param format the {@code --format} value; empty for the default table
-   */
+  /** Formats the tokens as a table, or with the {@code --format} value if it is not empty. */
   public static String render(Iterable<JsonNode> tokens, String format, Instant now) {
     Map<String, String> heads = new LinkedHashMap<>();
     heads.put("ID", "ID");

@@ -31,7 +31,7 @@ public final class ListFormatter {
     headers.forEach(this.headers::put);
   }
 
-  /** Returns a row with {@code fields} sorted by name, as in JSON output. */
+  /** Builds one table row as a JSON object, with its fields sorted by name. */
   public static ObjectNode row(Map<String, ?> fields) {
     ObjectNode row = Json.object();
     new TreeMap<>(fields)

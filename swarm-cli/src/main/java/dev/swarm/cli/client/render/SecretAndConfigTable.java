@@ -15,11 +15,7 @@ public final class SecretAndConfigTable {
 
   private SecretAndConfigTable() {}
 
-  /**
-   * Formats one row per secret.
-   *
-   * @param format the {@code --format} value; empty for the default table
-   */
+  /** Formats the secrets as a table, or with the {@code --format} value if it is not empty. */
   public static String secrets(Iterable<JsonNode> secrets, String format, Instant now) {
     Map<String, String> heads = heads();
     heads.put("Driver", "DRIVER");

@@ -108,8 +108,8 @@ public final class TaskTable {
   }
 
   /**
-   * Returns the text of the ERROR column. With {@code --no-trunc}, a task without an error shows
-   * why it was shut down or lacks its volume.
+   * Returns the text of the ERROR column. With {@code --no-trunc}, a task without an error may show
+   * why it was shut down or why it lacks its volume.
    */
   private String errorOf(JsonNode task) {
     String error = task.path("Status").path("Err").asText();

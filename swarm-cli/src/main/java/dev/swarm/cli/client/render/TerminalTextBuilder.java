@@ -16,7 +16,7 @@ final class TerminalTextBuilder {
     return this;
   }
 
-  /** Appends text and keeps its line breaks, as PEM data requires. */
+  /** Appends multi-line text, such as PEM data. */
   TerminalTextBuilder raw(String text) {
     out.append(Printable.lines(text)).append('\n');
     return this;

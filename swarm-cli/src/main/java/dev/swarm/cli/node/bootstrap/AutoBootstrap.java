@@ -273,7 +273,7 @@ public final class AutoBootstrap implements Closeable {
     return "";
   }
 
-  /** Logs a message unless it repeats the previous one. */
+  /** Logs a message unless it repeats the last one. */
   private void logOnce(String what) {
     if (!what.equals(lastLogged)) {
       LOG.info(what);

@@ -11,8 +11,9 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 
 /**
- * Sends one encrypted request to a peer that is forming a swarm, on a new connection. To prevent
- * replay, the request is bound to the peer's random challenge, and the response is bound to both.
+ * Sends one encrypted request to a peer during automatic swarm formation. To prevent replay, both
+ * request and response are authenticated with the peer's random challenge, and the response also
+ * with the request.
  */
 final class BootstrapClient {
   private static final int TIMEOUT_MILLIS = 3000;

@@ -14,7 +14,7 @@ import dev.swarm.v1.BootstrapVote;
 import java.io.IOException;
 import java.util.Optional;
 
-/** Converts bootstrap requests, responses and election state to and from protobuf messages. */
+/** Converts the messages and election state of automatic swarm formation to and from protobuf. */
 final class BootstrapCodec {
   private BootstrapCodec() {}
 
@@ -40,7 +40,10 @@ final class BootstrapCodec {
     };
   }
 
-  /** Encodes an election response. {@code swarm} is used only if the response reports a swarm. */
+  /**
+   * Encodes a reply to an election request. Includes {@code swarm} only if the reply says that a
+   * swarm exists.
+   */
   static BootstrapAnswer of(String machine, Answer answer, BootstrapSwarm swarm) {
     BootstrapAnswer.Builder wire = BootstrapAnswer.newBuilder().setMachine(machine);
     return switch (answer) {

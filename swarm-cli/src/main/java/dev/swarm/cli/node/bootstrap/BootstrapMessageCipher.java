@@ -11,8 +11,8 @@ import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Encrypts and authenticates bootstrap messages with AES-GCM, using a secret that all peers share.
- * Each message is bound to a context, which prevents replay.
+ * Encrypts the messages between machines that form a swarm automatically. Uses AES-GCM with a
+ * shared secret, and additional authenticated data to prevent replay.
  */
 public final class BootstrapMessageCipher {
   /** The shortest allowed secret, as long as the output of {@code openssl rand -hex 16}. */

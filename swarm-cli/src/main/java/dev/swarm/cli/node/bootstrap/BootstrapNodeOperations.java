@@ -3,7 +3,10 @@ package dev.swarm.cli.node.bootstrap;
 import dev.swarm.v1.BootstrapSwarm;
 import java.util.Optional;
 
-/** The operations on the local node that the automatic bootstrap needs. Methods may block. */
+/**
+ * The local node's operations, such as init and join, for forming a swarm automatically. Methods
+ * may block.
+ */
 public interface BootstrapNodeOperations {
   enum MembershipState {
     OUTSIDE,

@@ -19,7 +19,10 @@ import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Answers the requests of bootstrap peers: election messages, swarm discovery and promotions. */
+/**
+ * A TCP server for peers that form a swarm automatically. Answers their election, discovery and
+ * promotion requests.
+ */
 final class BootstrapServer implements Closeable {
   private static final Logger LOG = LoggerFactory.getLogger(BootstrapServer.class);
   private static final int TIMEOUT_MILLIS = 5000;

@@ -12,8 +12,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Stores this machine's bootstrap election state. Each change is written to disk before it is sent
- * to a peer. Thread-safe.
+ * Stores this machine's Paxos state for electing the peer that initializes the swarm. Each change
+ * is on disk before a peer sees it. Thread-safe.
  */
 final class ElectionStateFile {
   private final Path file;

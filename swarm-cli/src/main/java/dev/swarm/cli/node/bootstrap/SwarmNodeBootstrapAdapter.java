@@ -8,7 +8,7 @@ import dev.swarm.worker.api.LocalNodeStatus;
 import java.util.Optional;
 
 /**
- * Lets the automatic bootstrap initialize or join a swarm with a {@link SwarmNode}.
+ * Initializes or joins a swarm with a {@link SwarmNode} during automatic swarm formation.
  *
  * @param advertised the daemon's configured advertise address, which takes precedence; may be empty
  */

@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Promotes a worker that the bootstrap has chosen as a manager. */
+/** Promotes a worker to manager at its own request, during automatic swarm formation. */
 final class WorkerPromoter {
   private static final Logger LOG = LoggerFactory.getLogger(WorkerPromoter.class);
   private static final int SECONDS_MAX = 3;
@@ -22,8 +22,8 @@ final class WorkerPromoter {
   private WorkerPromoter() {}
 
   /**
-   * Promotes the node if the swarm has fewer than {@code most} managers, counting unreachable ones,
-   * which still enlarge the quorum. Failures are only logged.
+   * Promotes the node if the swarm has fewer than {@code most} managers, including unreachable
+   * ones. Failures are only logged.
    */
   static void ask(Channel leader, String nodeId, int most) {
     ControlBlockingStub control =

@@ -49,7 +49,7 @@ public final class DaemonCommand {
     this.inheritedPlugin = inheritedPlugin;
   }
 
-  /** Called by the launcher's main class. */
+  /** Runs {@code swarm daemon} and returns the exit code. Called by reflection. */
   public static int run(String[] arguments) {
     Optional<EnginePlugin> handedIn = InheritedPluginSocket.serve();
     Map<String, String> environment = ArgumentAndEnvDecoder.SELF.environment(System.getenv());

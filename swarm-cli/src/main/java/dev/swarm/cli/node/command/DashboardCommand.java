@@ -57,7 +57,7 @@ public final class DashboardCommand implements Callable<Integer> {
       description = "Port to listen on at 127.0.0.1 (default: a free port)")
   private Optional<Integer> port = Optional.empty();
 
-  /** Called by the launcher's main class. */
+  /** Runs {@code swarm dashboard} and returns the exit code. Called by reflection. */
   public static int run(String[] arguments) {
     return ServerCommandRunner.run(new DashboardCommand(), arguments);
   }

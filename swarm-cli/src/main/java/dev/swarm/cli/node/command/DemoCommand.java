@@ -48,7 +48,7 @@ public final class DemoCommand implements Callable<Integer> {
       description = "Port of the demo web server on 127.0.0.1 (default: 8080, or a free port)")
   private Optional<Integer> port = Optional.empty();
 
-  /** Called by the launcher's main class. */
+  /** Runs {@code swarm demo} and returns the exit code. Called by reflection. */
   public static int run(String[] arguments) {
     return ServerCommandRunner.run(new DemoCommand(), arguments);
   }

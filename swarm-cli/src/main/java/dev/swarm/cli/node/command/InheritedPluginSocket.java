@@ -7,8 +7,8 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Serves the network plugin socket that the daemon inherits from systemd. Docker Engine may already
- * be waiting on it, so it is served early in startup, and for 30 s after a failed start.
+ * Serves Docker Engine's network plugin requests on a socket inherited from systemd. The engine may
+ * already be waiting, so serving starts early and continues for 30 s after a failed daemon start.
  */
 final class InheritedPluginSocket {
   private static final Duration SERVE_AFTER_FAILURE = Duration.ofSeconds(30);

@@ -89,7 +89,10 @@ public final class Daemon implements AutoCloseable {
     return daemon;
   }
 
-  /** Deletes the stale API socket for tasks, so that no resumed task mounts it. */
+  /**
+   * Deletes the previous daemon's API socket for containers, so that no resumed task mounts the
+   * dead socket.
+   */
   private static void prepareTaskSocket(DaemonOptions options) throws IOException {
     if (options.engine().isEmpty()) {
       return;
@@ -109,7 +112,7 @@ public final class Daemon implements AutoCloseable {
   }
 
   /**
-   * Deletes the task socket after a failed start. Never throws, which would hide the startup error.
+   * Deletes the socket file after a failed start. Only logs errors, so as not to hide the cause.
    */
   private static void discard(TaskApiSocketFile socket) {
     try {

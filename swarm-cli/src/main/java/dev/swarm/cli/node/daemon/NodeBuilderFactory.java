@@ -14,7 +14,7 @@ import dev.swarm.worker.runtime.DockerRuntime;
 import dev.swarm.worker.runtime.EnginePlugin;
 import java.util.Optional;
 
-/** Translates the daemon's options to those of a {@link SwarmNode}. */
+/** Creates a {@link SwarmNode} builder from the daemon's options. */
 final class NodeBuilderFactory {
   private NodeBuilderFactory() {}
 

@@ -17,8 +17,8 @@ public final class OneTimeLinkAuth implements AuthMethod {
   }
 
   /**
-   * Returns a new sign-in link and invalidates the previous one. It uses 127.0.0.1, because another
-   * local user could listen on a different address of {@code localhost}.
+   * Returns a new sign-in link and invalidates the previous one. The link uses 127.0.0.1, because
+   * {@code localhost} may resolve to an address on which another user listens.
    */
   public synchronized String next(int port) {
     String key = ids.next();

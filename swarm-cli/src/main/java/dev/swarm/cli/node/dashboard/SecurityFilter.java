@@ -14,8 +14,8 @@ import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
 
 /**
- * The dashboard's first handler. Adds security headers such as Content-Security-Policy, and rejects
- * DNS rebinding (an unknown Host header) and cross-site request forgery.
+ * Adds security headers to the dashboard's responses, and rejects DNS rebinding (an unknown Host
+ * header) and cross-site request forgery.
  */
 final class SecurityFilter extends Handler.Wrapper {
   /**
@@ -45,7 +45,7 @@ final class SecurityFilter extends Handler.Wrapper {
 
   private final Predicate<String> ownNames;
 
-  /** Creates a filter that accepts the host names, without ports, that match {@code ownNames}. */
+  /** Creates a filter. {@code ownNames} tests the Host header, without its port. */
   SecurityFilter(Predicate<String> ownNames, Handler next) {
     super(next);
     this.ownNames = ownNames;

@@ -30,8 +30,10 @@ public final class Demo {
   private boolean ending;
 
   /**
+   * Creates the demo.
+   *
    * @param port the web server's port; empty to choose a free one
-   * @param engines whether to run containers on machines that are simulated with namespaces
+   * @param engines whether to run containers on simulated machines
    */
   public Demo(
       DemoPrinter demoPrinter,

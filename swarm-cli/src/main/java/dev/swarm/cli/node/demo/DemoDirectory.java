@@ -32,10 +32,7 @@ final class DemoDirectory {
     return new DemoDirectory(path, forOtherUser);
   }
 
-  /**
-   * Creates a directory with a short name, because it appears in tables and in socket paths, whose
-   * length is limited.
-   */
+  /** Creates a directory with a short name, because unix socket paths have a length limit. */
   private static Path fresh(Path parent) throws IOException {
     String name = "swarm-demo-" + ProcessHandle.current().pid();
     FileAttribute<?> owner =

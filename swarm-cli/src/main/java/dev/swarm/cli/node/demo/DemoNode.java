@@ -25,10 +25,12 @@ final class DemoNode {
   private boolean closed;
 
   /**
+   * Creates a node without starting it.
+   *
    * @param directory the demo's directory; this node's file names start with {@code name}
-   * @param listen the host:port to listen on as a manager
+   * @param listen the manager's host:port
    * @param engine the daemon flags that select the task runtime
-   * @param place wraps a command line so that it runs on the node's machine
+   * @param place wraps a command line to run on the node's machine
    */
   DemoNode(
       String name,

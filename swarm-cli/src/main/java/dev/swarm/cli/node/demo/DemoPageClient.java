@@ -15,7 +15,10 @@ record DemoPageClient(int port) {
   private static final int TIMEOUT_MILLIS = 1_000;
   private static final int LENGTH_MAX = 4_096;
 
-  /** Returns a client for the wanted port, which must be free, or else for any free port. */
+  /**
+   * Returns a client for the demo's web port: {@code wanted}, which must be free, or else any free
+   * port.
+   */
   static DemoPageClient at(Optional<Integer> wanted) throws DemoFailedException {
     if (wanted.isPresent()) {
       if (!isFree(wanted.get())) {

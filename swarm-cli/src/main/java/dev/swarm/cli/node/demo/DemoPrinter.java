@@ -21,7 +21,7 @@ public final class DemoPrinter {
     this.colours = colours;
   }
 
-  /** Prints explanatory text as shell comments. */
+  /** Prints lines as shell comments. */
   void explain(String... lines) {
     StringBuilder text = new StringBuilder("\n");
     for (String line : lines) {

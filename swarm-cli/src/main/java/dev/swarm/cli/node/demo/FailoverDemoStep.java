@@ -31,7 +31,7 @@ final class FailoverDemoStep {
   }
 
   /**
-   * Kills {@code node}, and waits until the replacement task runs and the page responds.
+   * Kills {@code node}, and waits until its task is replaced and the demo's web page responds.
    *
    * @param lost the task on {@code node}
    * @return the elapsed seconds

@@ -190,7 +190,7 @@ final class ProcessDemoScenario {
     answers.forEach(demoPrinter::line);
   }
 
-  /** Polls a local condition until it holds. Fails on a timeout or an I/O error. */
+  /** Polls until {@code condition} holds. Fails on a timeout or an I/O error. */
   private void awaitHere(String what, ClusterPoller.Condition condition)
       throws DemoFailedException, InterruptedException {
     long start = sleeper.nanoTime();

@@ -229,7 +229,7 @@ final class SimulatedMachines {
     machine.power().waitFor();
   }
 
-  /** Stops all machines and the bridge. */
+  /** Stops all simulated machines and their bridge. */
   void takeDown() throws IOException, InterruptedException {
     List<String> names;
     synchronized (this) {

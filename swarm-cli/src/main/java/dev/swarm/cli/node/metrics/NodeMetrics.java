@@ -33,8 +33,7 @@ import org.eclipse.jetty.util.NanoTime;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The Prometheus metrics of one daemon. They persist when the node's manager starts or stops.
- * Thread-safe.
+ * The Prometheus metrics of one daemon. They survive the node's promotion or demotion. Thread-safe.
  */
 public final class NodeMetrics implements AutoCloseable {
   private final PrometheusMeterRegistry registry =
@@ -103,7 +102,6 @@ public final class NodeMetrics implements AutoCloseable {
     membership = node;
   }
 
-  /** Returns the recorder for the local manager's metrics. */
   public Measures manager() {
     return manager;
   }

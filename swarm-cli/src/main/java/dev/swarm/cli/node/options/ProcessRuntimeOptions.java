@@ -18,7 +18,7 @@ import java.util.List;
  */
 public record ProcessRuntimeOptions(TaskUsers users, SystemPrograms programs) {
 
-  /** The lines of the files in {@code /etc} that assign a host's user and group IDs. */
+  /** The lines of the account files in {@code /etc}. */
   record Accounts(
       List<String> passwd, List<String> group, List<String> subuid, List<String> subgid) {
     private static Accounts ofThisHost() throws IOException {
@@ -92,8 +92,8 @@ public record ProcessRuntimeOptions(TaskUsers users, SystemPrograms programs) {
   }
 
   /**
-   * Parses an ID range and rejects overlaps with existing users and groups, which would share their
-   * permissions with a task.
+   * Parses the user ID range for tasks. Rejects overlaps with existing users and groups, whose
+   * permissions a task would gain.
    */
   private static TaskUsers range(String text, Accounts accounts) {
     TaskUsers.Range range;

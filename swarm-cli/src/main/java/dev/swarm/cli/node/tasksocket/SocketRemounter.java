@@ -32,7 +32,9 @@ public final class SocketRemounter implements AutoCloseable {
   private boolean listed;
 
   /**
-   * @param servesTasks if false, containers that mount the task socket get the engine's socket
+   * Creates the remounter.
+   *
+   * @param servesTasks whether tasks get the daemon's API socket instead of the engine's
    * @param clientSockets the daemon's other sockets
    * @param threads must create platform threads
    */
@@ -49,9 +51,9 @@ public final class SocketRemounter implements AutoCloseable {
   }
 
   /**
-   * Remounts the API sockets in containers that predate this daemon's start, and updates the task
-   * socket's permissions. Call it periodically once the daemon listens, so that failures are
-   * retried.
+   * Remounts the API sockets in containers that predate this daemon's start, and copies the Docker
+   * socket's permissions to its substitute. Call it periodically once the daemon listens, to retry
+   * failures.
    */
   public void reconcile() {
     try {
@@ -131,7 +133,7 @@ public final class SocketRemounter implements AutoCloseable {
     }
   }
 
-  /** The socket that a mount must refer to, if its source is one of this daemon's sockets. */
+  /** Returns the socket to remount, if the mount's source is one of this daemon's sockets. */
   private Optional<Path> socketOf(JsonNode mount) {
     String source = mount.path("Source").asText();
     if (TaskApiSocketFile.isPath(source, taskApiSocketFile.path())) {

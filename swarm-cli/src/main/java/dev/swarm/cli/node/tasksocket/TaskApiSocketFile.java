@@ -21,7 +21,7 @@ public record TaskApiSocketFile(Path path, Path engine) {
   private static final Path DOCKER_SOCKET = RUN.resolve("docker.sock");
   private static final String PERMISSIONS = "unix:uid,gid,mode";
 
-  /** Returns the task socket for a data directory. Its path is stable across restarts. */
+  /** Returns the socket for a daemon's data directory. Its path is stable across restarts. */
   public static TaskApiSocketFile of(Path dataDir, Path engine) {
     int daemon = dataDir.toAbsolutePath().normalize().hashCode();
     return new TaskApiSocketFile(
@@ -58,8 +58,8 @@ public record TaskApiSocketFile(Path path, Path engine) {
   }
 
   /**
-   * Creates the directory and deletes the socket of a previous daemon. From then on, the file
-   * exists only while this daemon listens on it.
+   * Creates the socket's directory and deletes a previous daemon's socket file, so that the file
+   * exists only while this daemon listens.
    */
   public void prepare() throws IOException {
     PrivateDirectory.make(directory());

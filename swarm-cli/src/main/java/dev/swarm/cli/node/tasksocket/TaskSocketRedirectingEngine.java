@@ -15,8 +15,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * An engine decorator that mounts the daemon's {@link TaskApiSocketFile} in new containers that ask
- * for the Docker socket. The stored task does not change.
+ * Wraps the container engine so that a task that mounts the Docker socket gets the daemon's API
+ * socket ({@link TaskApiSocketFile}) instead. The stored task does not change.
  */
 public final class TaskSocketRedirectingEngine extends ForwardingEngine {
   /** A container label. The value {@code false} gives the container the engine's own socket. */
@@ -35,7 +35,7 @@ public final class TaskSocketRedirectingEngine extends ForwardingEngine {
   }
 
   /**
-   * Starts the task with its Docker socket mounts redirected; the engine resolves mount sources at
+   * Starts the task with the daemon's socket substituted, because the engine resolves mounts at
    * start.
    */
   @Override

@@ -126,10 +126,7 @@ final class BackupFileStore {
     return head;
   }
 
-  /**
-   * Returns the path for a new backup in {@code directory}. File names sort by swarm ID, then by
-   * time.
-   */
+  /** Returns the path for a new backup. File names sort by swarm ID, then by time. */
   static Path pathFor(Path directory, BackupHead head) {
     String time = head.fact(BackupHead.TAKEN).replaceAll("[^0-9TZ]", "");
     return directory.resolve(beginning(head) + time + ENDING);

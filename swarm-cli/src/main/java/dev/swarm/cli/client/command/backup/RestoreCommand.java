@@ -113,8 +113,8 @@ public final class RestoreCommand {
   }
 
   /**
-   * Describes the nodes that have not reconnected and the tasks that are missing from the backup.
-   * Returns an empty string if there are none.
+   * Returns a warning that lists the nodes that have not reconnected, and the tasks that the
+   * restored swarm will stop. Empty if there are none.
    */
   private static String losses(CommandContext commandContext) throws IOException {
     Map<String, String> names = new HashMap<>();

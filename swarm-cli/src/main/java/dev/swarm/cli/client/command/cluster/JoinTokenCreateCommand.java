@@ -17,7 +17,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Implements {@code swarm join-token create}. */
+/**
+ * Implements {@code swarm join-token create}, which issues a join token that can expire or have a
+ * use limit.
+ */
 public final class JoinTokenCreateCommand {
   private static final Duration EXPIRES_DEFAULT = Duration.ofHours(24);
 

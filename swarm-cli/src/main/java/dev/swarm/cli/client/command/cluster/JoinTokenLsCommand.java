@@ -11,7 +11,9 @@ import dev.swarm.cli.terminal.Flag;
 import java.io.IOException;
 import java.util.List;
 
-/** Implements {@code swarm join-token ls}. */
+/**
+ * Implements {@code swarm join-token ls}, which lists the tokens from {@code join-token create}.
+ */
 public final class JoinTokenLsCommand {
   private JoinTokenLsCommand() {}
 

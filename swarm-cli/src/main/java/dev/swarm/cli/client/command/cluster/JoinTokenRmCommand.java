@@ -4,7 +4,7 @@ import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.http.RequestTarget;
 import java.util.List;
 
-/** Implements {@code swarm join-token rm}. */
+/** Implements {@code swarm join-token rm}, which revokes join tokens. */
 public final class JoinTokenRmCommand {
   private JoinTokenRmCommand() {}
 

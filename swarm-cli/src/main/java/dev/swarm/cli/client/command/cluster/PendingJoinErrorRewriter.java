@@ -11,8 +11,8 @@ final class PendingJoinErrorRewriter {
   private PendingJoinErrorRewriter() {}
 
   /**
-   * Returns an error that says this node is still joining, if that explains a join timeout or an
-   * "already part of a swarm" error. Otherwise returns {@code e}.
+   * If this node is still joining a swarm, replaces a join timeout or an "already part of a swarm"
+   * error with one that says so. Otherwise returns {@code e}.
    */
   static IOException explained(CommandContext commandContext, DaemonErrorException e)
       throws IOException {

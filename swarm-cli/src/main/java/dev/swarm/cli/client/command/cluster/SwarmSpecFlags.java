@@ -21,8 +21,8 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Declares and applies the cluster settings flags that {@code init}, {@code update} and {@code ca}
- * share.
+ * Declares the flags for swarm settings that {@code init}, {@code update} and {@code ca} share, and
+ * writes their values into the swarm's spec.
  */
 public final class SwarmSpecFlags {
   private static final int PEM_BYTES_MAX = 1024 * 1024;

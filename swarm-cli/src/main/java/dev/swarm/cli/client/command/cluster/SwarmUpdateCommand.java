@@ -88,9 +88,7 @@ public final class SwarmUpdateCommand {
     return Long.toString(level);
   }
 
-  /**
-   * Returns the URL path and query for a cluster update, with the version index of {@code swarm}.
-   */
+  /** Returns the request path for updating {@code swarm}, with its version in the query. */
   static RequestTarget target(JsonNode swarm) {
     return RequestTarget.of("swarm", "update")
         .with("version", swarm.path("Version").path("Index").asText());

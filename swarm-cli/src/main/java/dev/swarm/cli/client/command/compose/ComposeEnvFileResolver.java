@@ -26,7 +26,7 @@ final class ComposeEnvFileResolver {
   private final Path folder;
   private final Map<String, String> variables;
 
-  /** Creates a reader that resolves relative paths against {@code folder}. */
+  /** Resolves relative {@code env_file} paths against {@code folder}. */
   ComposeEnvFileResolver(Path folder, Map<String, String> variables) {
     this.folder = folder;
     this.variables = variables;
@@ -83,7 +83,8 @@ final class ComposeEnvFileResolver {
   }
 
   /**
-   * Fills in a missing or empty value from the client's environment, if the variable is set there.
+   * If {@code value} is empty and the client's environment sets {@code name}, returns that value
+   * instead.
    */
   private Scalar own(String name, Scalar value) {
     String own = variables.get(name);

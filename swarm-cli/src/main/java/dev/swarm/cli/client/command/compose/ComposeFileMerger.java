@@ -14,7 +14,9 @@ import java.util.Set;
  * replaced. Most lists are concatenated, but entries with the same identifying field are replaced.
  */
 final class ComposeFileMerger {
-  /** Maps a list's name to the field that identifies its entries when two lists are merged. */
+  /**
+   * For each Compose list, the field by which entries of the base and override files are matched.
+   */
   private static final Map<String, String> KEYED =
       Map.of("ports", "published", "volumes", "target", "secrets", "source", "configs", "source");
 

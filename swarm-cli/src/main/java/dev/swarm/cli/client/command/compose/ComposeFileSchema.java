@@ -87,8 +87,8 @@ final class ComposeFileSchema {
   }
 
   /**
-   * Adds the {@code name} and {@code external} keys to a schema. An external object must not set
-   * any key in {@code others}.
+   * Extends a schema with the Compose keys {@code name} and {@code external}, and rejects an
+   * external object that sets a key in {@code others}.
    */
   private static ComposeSchema external(
       String noun, MappingSchema mappingSchema, List<String> others) {

@@ -62,7 +62,9 @@ record ComposePathResolver(Path folder, Map<String, String> variables) {
         .orElse(object);
   }
 
-  /** Returns the Compose file with {@code change} applied to every entry of {@code section}. */
+  /**
+   * Applies {@code change} to each entry in a section of a Compose file, and returns the result.
+   */
   static Mapping each(Mapping file, String section, UnaryOperator<Mapping> change) {
     if (!(file.entries().get(section) instanceof Mapping all)) {
       return file;

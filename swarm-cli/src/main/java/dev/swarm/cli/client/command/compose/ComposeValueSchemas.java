@@ -159,7 +159,7 @@ final class ComposeValueSchemas {
     };
   }
 
-  /** Returns a schema that also accepts a single scalar in place of the list. */
+  /** Wraps a list schema so that a single scalar counts as a list of one. */
   static ComposeSchema oneOr(ComposeSchema list) {
     return (yamlValue, composeWarnings) ->
         list.read(

@@ -28,7 +28,7 @@ final class ComposeWarnings {
     warnings.add(warning);
   }
 
-  /** Returns the warning messages, each ending in a line feed. */
+  /** Returns the warnings, each ending in a line feed. */
   List<String> texts() {
     List<String> texts = new ArrayList<>();
     if (!unsupported.isEmpty()) {

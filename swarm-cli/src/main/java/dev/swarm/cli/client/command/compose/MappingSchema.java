@@ -32,7 +32,7 @@ final class MappingSchema implements ComposeSchema {
     return this;
   }
 
-  /** Declares harmless keys that are ignored without a warning and preserved for other tools. */
+  /** Declares Compose keys that are accepted without a warning but have no effect. */
   MappingSchema ignored(String... names) {
     for (String name : names) {
       rules.put(name, (yamlValue, key, out, composeWarnings) -> out.put(name, yamlValue));
@@ -40,7 +40,7 @@ final class MappingSchema implements ComposeSchema {
     return this;
   }
 
-  /** Declares keys that a swarm does not support. They cause a warning and are preserved. */
+  /** Declares Compose keys that swarm mode does not support. They cause a warning but are kept. */
   MappingSchema unsupported(String... names) {
     for (String name : names) {
       rules.put(

@@ -19,7 +19,7 @@ public record SourcePosition(String file, int line, int column, String path) {
     return where + (path.isEmpty() ? "" : path + ": ") + message;
   }
 
-  /** Returns this position with {@code name} appended to the path. */
+  /** Returns a copy whose YAML path ends in the key {@code name}. */
   SourcePosition member(String name) {
     return new SourcePosition(file, line, column, path.isEmpty() ? name : path + "." + name);
   }

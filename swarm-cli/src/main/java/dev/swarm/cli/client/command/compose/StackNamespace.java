@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * A stack's name, from which the names and labels of its objects are derived. A stack exists only
- * as a label on its objects.
+ * A stack's name, used to prefix and label its services, networks and other objects. The swarm
+ * stores no stack object, only these labels.
  */
 public record StackNamespace(String name) {
   private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9][a-zA-Z0-9_-]*");

@@ -11,10 +11,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Substitutes environment variables in the strings of a Compose file. Supports {@code $NAME},
- * {@code ${NAME}}, the escape {@code $$} and the shell operators {@code :-}, {@code :?} and {@code
- * :+}, with or without the colon. A default value may contain variables; if it has an invalid
- * {@code $}, it is used literally.
+ * Substitutes environment variables in a Compose file. Supports {@code $NAME}, {@code ${NAME}}, the
+ * escape {@code $$} and the shell operators {@code :-}, {@code :?} and {@code :+}, with or without
+ * the colon. Default values are expanded too, unless they contain an invalid {@code $}.
  */
 final class VariableInterpolator {
   private static final Pattern NAME = Pattern.compile("[_a-zA-Z][_a-zA-Z0-9]*");

@@ -4,7 +4,7 @@ import java.math.BigDecimal;
 import java.util.Locale;
 import java.util.Optional;
 
-/** Converts an unquoted floating-point number to the text that Docker stores for it. */
+/** Formats an unquoted YAML float as Docker does, so that {@code 1.10} becomes {@code 1.1}. */
 final class YamlFloatNormalizer {
   private static final int PLAIN_EXPONENT_MIN = -4;
   private static final int PLAIN_EXPONENT_MAX = 5;
@@ -12,7 +12,7 @@ final class YamlFloatNormalizer {
   private YamlFloatNormalizer() {}
 
   /**
-   * Returns the shortest digits of the nearest double, in the notation of Go's {@code %v}.
+   * Formats a YAML float as Go's {@code %v} would.
    *
    * @return empty if {@code text} is not a finite double, such as the commit hash {@code 12e4567}
    */

@@ -104,7 +104,7 @@ sealed interface YamlValue {
       return items(key).stream().map(item -> ((Scalar) item).text()).toList();
     }
 
-    /** Returns the mapping at {@code key} as strings. Null values become empty strings. */
+    /** Returns the mapping at {@code key} as a string map, with "" for null. */
     Map<String, String> map(String key) {
       Map<String, String> map = new LinkedHashMap<>();
       child(key).entries().forEach((name, yamlValue) -> map.put(name, ((Scalar) yamlValue).text()));

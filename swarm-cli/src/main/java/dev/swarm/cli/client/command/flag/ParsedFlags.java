@@ -25,7 +25,7 @@ public final class ParsedFlags {
     return declared.containsKey(name);
   }
 
-  /** Returns whether the user gave the flag, with any value. */
+  /** Returns whether the user gave the flag. */
   public boolean has(String name) {
     return given.containsKey(flag(name).name());
   }

@@ -64,7 +64,7 @@ public final class CommandContext {
     out().flush();
   }
 
-  /** Prints a line; always with a line feed, on every platform. */
+  /** Prints a line that ends in {@code \n} on every platform. */
   public void line(String text) {
     print(text + "\n");
   }

@@ -9,7 +9,7 @@ public final class ConfirmationPrompt {
 
   private ConfirmationPrompt() {}
 
-  /** Returns whether the user answers "y". Any other answer, or the end of input, means no. */
+  /** Returns whether the user answers "y". End of input means no. */
   public static boolean confirm(CommandContext commandContext, String question) throws IOException {
     commandContext.print(question + " [y/N] ");
     return TextDecoder.line(commandContext.clientEnvironment().in(), "the answer", ANSWER_BYTES_MAX)

@@ -50,7 +50,6 @@ final class EditConflictDetector {
     return Optional.empty();
   }
 
-  /** Returns whether the JSON value is an object or missing. */
   private static boolean isMap(JsonNode node) {
     return node.isObject() || node instanceof MissingNode;
   }

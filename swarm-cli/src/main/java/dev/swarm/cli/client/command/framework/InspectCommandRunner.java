@@ -10,7 +10,10 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Fetches and prints objects for the inspect commands of all object types. */
+/**
+ * Fetches and prints the objects for {@code node inspect}, {@code service inspect} and similar
+ * commands.
+ */
 public final class InspectCommandRunner {
   /** Fetches one object by name or ID. */
   public interface ObjectFetcher {

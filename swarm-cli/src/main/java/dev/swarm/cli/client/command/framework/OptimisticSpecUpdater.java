@@ -48,13 +48,15 @@ public record OptimisticSpecUpdater(String what, Reader reader, Edit edit, Sende
    */
   public record UpdateResult(JsonNode object, JsonNode answer) {}
 
-  /** The maximum number of attempts, enough for this many concurrent clients to succeed. */
+  /**
+   * The maximum number of attempts. At least one of the competing clients succeeds in each round.
+   */
   private static final int TRIES_MAX = 20;
 
   private static final Duration RETRY_DELAY = Duration.ofMillis(20);
 
   /**
-   * Applies the edit and sends it, with retries.
+   * Edits the object's spec and sends it to the daemon, retrying after version conflicts.
    *
    * @param first the object as already fetched
    * @throws IOException also if a concurrent change conflicts with the edit
@@ -91,7 +93,7 @@ public record OptimisticSpecUpdater(String what, Reader reader, Edit edit, Sende
   }
 
   /**
-   * Explains a version conflict in an update that cannot be retried. Returns other errors
+   * Rewords a version conflict to say that the update was not applied. Returns other errors
    * unchanged.
    */
   public static IOException explainConflict(String what, DaemonErrorException e) {

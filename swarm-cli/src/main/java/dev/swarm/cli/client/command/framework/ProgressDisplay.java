@@ -46,7 +46,7 @@ public final class ProgressDisplay {
     this.prefix = prefix;
   }
 
-  /** Returns a display that shares this output and prefixes each line with {@code name}. */
+  /** Returns a display on the same output that prefixes each line with {@code name}. */
   public ProgressDisplay of(String name) {
     return new ProgressDisplay(out, outputMode, displayedLines, name + " ");
   }
@@ -73,7 +73,7 @@ public final class ProgressDisplay {
     show(line);
   }
 
-  /** Resets the countdown {@code id}, so that its next value is printed. */
+  /** Restarts the countdown on the line labelled {@code id}, so that its next value is printed. */
   public void restart(String id) {
     countdowns.remove(id);
   }

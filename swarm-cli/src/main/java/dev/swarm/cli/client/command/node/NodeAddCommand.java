@@ -201,7 +201,7 @@ public final class NodeAddCommand {
         "Node " + name + " (" + id + ") is ready" + (manager ? " and is a manager." : "."));
   }
 
-  /** Promotes the node to manager. Runs last, because a manager's join is hard to undo. */
+  /** Promotes the new node to manager. This is the last step, because it is hard to undo. */
   private void promote() throws IOException {
     commandContext.line("Promoting the node to manager …");
     try {

@@ -53,10 +53,7 @@ final class SshSession implements Closeable {
     return session;
   }
 
-  /**
-   * Sends a line to the script's standard input, without escaping spaces, backslashes or line
-   * breaks.
-   */
+  /** Sends an unescaped line to the remote script's standard input. */
   void sendLine(String line) throws IOException {
     byte[] bytes = (line + "\n").getBytes(StandardCharsets.UTF_8);
     write(bytes, bytes.length);
@@ -119,7 +116,9 @@ final class SshSession implements Closeable {
     }
   }
 
-  /** Closes the script's input, which makes the script roll back. Returns its rollback report. */
+  /**
+   * Closes the remote script's input, which makes it undo its changes. Returns its report of them.
+   */
   String abort() throws IOException {
     closeInput();
     for (String line = from.readLine(); line != null; line = from.readLine()) {

@@ -9,8 +9,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Caches the IDs of the nodes that are not down, so that progress checks for several services share
- * one request.
+ * Caches the IDs of the nodes that are not down, so that waiting for several services needs only
+ * one node list request per poll.
  */
 final class ActiveNodeCache {
   private final CommandContext commandContext;

@@ -23,9 +23,9 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
- * Waits until a service's desired tasks have run for the monitoring period, and shows the progress.
- * Polls the daemon every 200 ms. Also stops if the tasks end permanently, the update pauses or the
- * user presses Ctrl-C.
+ * Waits, showing progress, until a service's tasks have kept running for its {@code
+ * --update-monitor} time. Polls the daemon every 200 ms. Stops early if all tasks have ended
+ * without replacement, the update pauses or the user presses Ctrl-C.
  */
 public final class ConvergenceWaiter {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
@@ -67,7 +67,10 @@ public final class ConvergenceWaiter {
       this(id, name, Optional.empty());
     }
 
-    /** Describes a service that this command updated, so that a rollback counts as a failure. */
+    /**
+     * Returns the wait target for a service that this command updated. A rollback then counts as a
+     * failure.
+     */
     public static WatchedService updated(JsonNode before, String name) {
       return new WatchedService(before.path("ID").asText(), name, Optional.of(before));
     }
@@ -294,7 +297,10 @@ public final class ConvergenceWaiter {
     return state.equals("updating") || state.equals("rollback_started");
   }
 
-  /** Returns the exit code once all tasks have ended and none has been replaced for one second. */
+  /**
+   * Handles a service whose tasks have all ended. Returns the exit code if that has lasted for one
+   * second.
+   */
   private OptionalInt handleAllTasksEnded(FinalOutcome how) {
     long since = allEndedSince.orElse(nanoTime());
     allEndedSince = Optional.of(since);

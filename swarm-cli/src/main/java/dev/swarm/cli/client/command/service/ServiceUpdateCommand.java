@@ -90,7 +90,7 @@ public final class ServiceUpdateCommand {
         .post(requestTarget, spec, RegistryAuthHeaderBuilder.header(image, environment));
   }
 
-  /** Returns the URL path and query for an update of {@code service}, with its version index. */
+  /** Returns the request path for updating {@code service}, with its version in the query. */
   public static RequestTarget target(JsonNode service) {
     return RequestTarget.of("services", service.path("ID").asText(), "update")
         .with("version", service.path("Version").path("Index").asText());

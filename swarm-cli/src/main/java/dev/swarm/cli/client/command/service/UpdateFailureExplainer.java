@@ -25,7 +25,7 @@ final class UpdateFailureExplainer {
 
   private UpdateFailureExplainer() {}
 
-  /** Returns whether the daemon's message reports a task failure rather than a user's request. */
+  /** Returns whether a service's update status message reports a task failure. */
   static boolean isCause(String message) {
     return message.contains("due to failure");
   }
@@ -52,8 +52,8 @@ final class UpdateFailureExplainer {
   }
 
   /**
-   * Describes the task that caused a completed rollback: the newest task of the rolled-back spec
-   * that ended after the update.
+   * Describes the task that caused a rollback. Picks the newest task of the failed update that has
+   * ended.
    *
    * @param before the service before the update
    * @param now the service after the rollback

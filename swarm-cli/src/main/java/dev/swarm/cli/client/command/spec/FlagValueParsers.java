@@ -11,10 +11,7 @@ import java.util.NavigableSet;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 
-/**
- * Parses and validates the values of service flags. An invalid value causes an exception with a
- * message for the user.
- */
+/** Parses and validates the values of service flags. Exceptions carry a message for the user. */
 public final class FlagValueParsers {
   private static final Pattern DOMAIN =
       Pattern.compile("[a-zA-Z0-9_](?:[a-zA-Z0-9_-]{0,62})(?:\\.[a-zA-Z0-9_-]{1,63})*\\.?");

@@ -9,9 +9,9 @@ public interface ObjectIdResolver {
   /** Returns the ID of the swarm network with the given name or ID. */
   String networkId(String name) throws IOException;
 
-  /** Returns the IDs of the named secrets that exist, by name. */
+  /** Maps secret names to IDs, omitting unknown names. */
   Map<String, String> secretIds(List<String> names) throws IOException;
 
-  /** Returns the IDs of the named configs that exist, by name. */
+  /** Maps config names to IDs, omitting unknown names. */
   Map<String, String> configIds(List<String> names) throws IOException;
 }

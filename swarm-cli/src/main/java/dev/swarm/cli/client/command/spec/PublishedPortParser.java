@@ -170,8 +170,8 @@ public final class PublishedPortParser {
   }
 
   /**
-   * Gives ports without a host IP the wildcard address, so that an update clears their old host IP.
-   * Does nothing if {@code currentSpec} has no port with a host IP.
+   * Sets the wildcard address on each port that has no host IP, so that a service update clears the
+   * old IP. Does nothing if no port in {@code currentSpec} has a host IP.
    */
   public static void markAllAddresses(Iterable<? extends JsonNode> ports, JsonNode currentSpec) {
     if (currentSpec.at("/EndpointSpec/Ports").findValue(HOST_IP) == null) {

@@ -122,7 +122,6 @@ public final class SecretAndConfigReferenceParser {
     return resolved;
   }
 
-  /** Returns the distinct names of the referenced objects. */
   public static List<String> names(Kind kind, List<ObjectNode> references) {
     return references.stream().map(r -> r.path(kind.nameField()).asText()).distinct().toList();
   }

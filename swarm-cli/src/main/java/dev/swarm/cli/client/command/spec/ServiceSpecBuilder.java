@@ -190,7 +190,8 @@ public final class ServiceSpecBuilder {
   }
 
   /**
-   * Returns a reference to a config that a credential spec uses and that is not mounted as a file.
+   * Returns a reference to the config that holds a Windows credential spec. It is not mounted as a
+   * file.
    */
   static ObjectNode runtimeConfig(String name) {
     ObjectNode reference = Json.object();

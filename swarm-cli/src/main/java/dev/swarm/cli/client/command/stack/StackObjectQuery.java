@@ -9,7 +9,7 @@ import dev.swarm.cli.http.Json;
 import dev.swarm.cli.http.RequestTarget;
 import java.io.IOException;
 
-/** Queries the daemon for the objects that carry a stack's label. */
+/** Fetches the services, networks and other objects that belong to a stack. */
 final class StackObjectQuery {
   private final CommandContext commandContext;
   private final StackNamespace stackNamespace;

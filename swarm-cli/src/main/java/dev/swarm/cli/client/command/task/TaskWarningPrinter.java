@@ -22,7 +22,7 @@ public final class TaskWarningPrinter {
     this.objectNameCache = objectNameCache;
   }
 
-  /** Prints the warnings of {@code tasks} that this object has not printed before. */
+  /** Prints the tasks' warnings, skipping those already printed. */
   public void print(Iterable<JsonNode> tasks) {
     for (JsonNode task : tasks) {
       if (RETIRED.contains(task.path("DesiredState").asText())) {

@@ -140,8 +140,8 @@ public final class ApiExchange {
   }
 
   /**
-   * Reads the body of a request that may be proxied. Returns empty if it is not a JSON object, so
-   * that the engine reports the error.
+   * Parses the body and keeps it for proxying. Returns empty if it is not a JSON object; the
+   * container engine then reports the error.
    */
   public Optional<ObjectNode> bodyForProxying() throws IOException {
     byte[] body = HttpBodyCodec.bytes(request);

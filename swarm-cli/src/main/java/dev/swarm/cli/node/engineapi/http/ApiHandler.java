@@ -22,10 +22,12 @@ public final class ApiHandler extends Handler.Wrapper {
   private final Function<Connector, List<Route>> routes;
 
   /**
-   * @param identity supplies the API versions that this daemon implements
-   * @param advertised supplies the API versions that clients may use
-   * @param routes returns the routes that a connector serves
-   * @param elsewhere handles requests that match no route
+   * Creates the handler.
+   *
+   * @param identity the API versions that this daemon implements
+   * @param advertised the API versions that clients may use
+   * @param routes returns the routes for a Jetty connector
+   * @param elsewhere handles requests without a route
    */
   public ApiHandler(
       DaemonVersionAndHostInfo identity,

@@ -32,7 +32,7 @@ public record DaemonVersionAndHostInfo(
   }
 
   /**
-   * Describes this Linux machine, with every API version that the daemon implements.
+   * Reads this Linux machine's details, with the daemon's full API version range.
    *
    * @throws IOException if {@code /proc} cannot be read
    */

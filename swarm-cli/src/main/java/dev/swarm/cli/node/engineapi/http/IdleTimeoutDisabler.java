@@ -6,8 +6,8 @@ import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
 
 /**
- * Disables a connection's idle timeout once it sends a request, because logs, events and terminals
- * may be idle for days. Until then, the timeout stops idle or slow clients from using up the
+ * Disables a connection's idle timeout after its first request, because log, event and terminal
+ * streams may be idle for days. Before that, the timeout stops idle clients from using up the
  * connection limit. With mutual TLS, only authenticated clients reach this handler.
  */
 public final class IdleTimeoutDisabler extends Handler.Wrapper {

@@ -38,7 +38,7 @@ public record JsonInput(JsonNode node, String path, ParseContext reading) {
     return new JsonInput(node, "", new ParseContext(apiMinor, new ArrayList<>()));
   }
 
-  /** Paths of fields that were not understood, at most 20. Complete once the body has been read. */
+  /** Returns the paths of up to 20 unknown fields. Call it after parsing the body. */
   public List<String> unknownFields() {
     return List.copyOf(reading.unknown());
   }

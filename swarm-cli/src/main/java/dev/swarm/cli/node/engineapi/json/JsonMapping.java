@@ -157,13 +157,13 @@ public final class JsonMapping implements JsonValueConverter {
       return this;
     }
 
-    /** Adds a nested JSON object whose fields come from this same protobuf message. */
+    /** Adds a nested JSON object that has no nested protobuf message of its own. */
     public Builder group(String json, JsonMapping jsonMapping) {
       members.add(new NestedObjectRule(json, jsonMapping));
       return this;
     }
 
-    /** Adds a step that runs after the preceding fields are read. */
+    /** Adds a validation step that runs after the earlier fields are parsed. */
     public Builder check(ReadStep readStep) {
       members.add(readStep);
       return this;

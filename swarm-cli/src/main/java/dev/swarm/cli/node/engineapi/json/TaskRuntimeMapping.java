@@ -12,8 +12,9 @@ import docker.swarmkit.v1.TaskSpec;
 import java.util.Optional;
 
 /**
- * Maps a task's runtime to and from JSON: a container or, as an API extension, a host process
- * ({@code "Runtime":"process"} with a {@code ProcessSpec}), which is stored as a generic runtime.
+ * Maps a task's runtime between protobuf and JSON. The runtime is a container or a host process.
+ * The latter is an API extension ({@code "Runtime":"process"}), stored as a SwarmKit generic
+ * runtime.
  */
 final class TaskRuntimeMapping implements JsonMapping.FieldRule {
   static final String PROCESS_KIND = "process";
@@ -103,8 +104,8 @@ final class TaskRuntimeMapping implements JsonMapping.FieldRule {
   }
 
   /**
-   * Adapts a task's JSON for the docker CLI, which reads {@code ContainerSpec.Image} without a null
-   * check. Like Docker Engine, it omits {@code Runtime} for container tasks.
+   * Gives non-container tasks a {@code ContainerSpec.Image}, which the docker CLI reads without a
+   * null check. Omits {@code Runtime} for container tasks, like Docker Engine.
    */
   static final class DockerCliTaskAdapter implements JsonMapping.FieldRule {
     @Override

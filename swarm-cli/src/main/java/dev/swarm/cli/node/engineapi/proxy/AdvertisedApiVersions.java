@@ -7,7 +7,7 @@ import java.util.Optional;
  * Computes the API version range to advertise to clients. The maximum is the container engine's, if
  * known.
  *
- * @param own supplies the daemon's own range
+ * @param own the daemon's own range
  */
 public record AdvertisedApiVersions(
     DaemonVersionAndHostInfo own, Optional<LocalEngineClient> engine) {

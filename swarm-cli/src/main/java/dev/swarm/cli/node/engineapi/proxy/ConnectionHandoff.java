@@ -4,9 +4,9 @@ import java.nio.ByteBuffer;
 import org.eclipse.jetty.util.BufferUtil;
 
 /**
- * Decides whether the daemon or the container engine owns a client's connection after a proxied
- * request. The engine keeps it after a protocol upgrade or a response without a defined end. The
- * decision is final, and further client input is held until it is made. Thread-safe.
+ * Decides whether the daemon or the container engine serves a client's connection after a proxied
+ * request. The engine keeps the connection after a protocol upgrade or a response of unknown
+ * length. Client input is buffered until the decision, which is final. Thread-safe.
  */
 final class ConnectionHandoff {
   /** Callbacks that hand a client's connection to its next owner, the daemon or the engine. */
@@ -19,7 +19,7 @@ final class ConnectionHandoff {
     /** Hands the start of the client's next request to the daemon. Called at most once. */
     void toDaemon(ByteBuffer first);
 
-    /** Hands the client's input after its request to the engine. Called at most once. */
+    /** Forwards the bytes that follow the client's request to the engine. Called at most once. */
     void toEngine(ByteBuffer first);
   }
 
@@ -40,7 +40,8 @@ final class ConnectionHandoff {
   private ByteBuffer waiting = BufferUtil.EMPTY_BUFFER;
 
   /**
-   * If {@code inputMayComeFirst}, client input before any response gives the engine the connection.
+   * If {@code inputMayComeFirst} is set and the client sends more data before any response, the
+   * container engine keeps the connection.
    */
   ConnectionHandoff(boolean inputMayComeFirst, Listener listener) {
     this.inputMayComeFirst = inputMayComeFirst;
@@ -120,7 +121,9 @@ final class ConnectionHandoff {
     flushPendingInput();
   }
 
-  /** Handles client input after the request. The caller must not reuse {@code bytes}. */
+  /**
+   * Accepts bytes that the client sent after its request. The caller must not reuse {@code bytes}.
+   */
   void clientSent(ByteBuffer bytes) {
     synchronized (this) {
       waiting = bytes;
@@ -132,8 +135,7 @@ final class ConnectionHandoff {
   }
 
   /**
-   * Handles the client's end of input after the request. Returns true if it must be propagated to
-   * the engine.
+   * Records that the client closed its output. Returns whether to forward the EOF to the engine.
    */
   boolean onClientEof() {
     synchronized (this) {

@@ -56,8 +56,10 @@ final class EngineTunnel extends AbstractConnection
   private ByteBuffer nextRequestBytes = BufferUtil.EMPTY_BUFFER;
 
   /**
+   * Creates the tunnel.
+   *
    * @param engine a connected, blocking channel, which the tunnel closes
-   * @param nextConnection creates the Jetty connection that reads the client's next request
+   * @param nextConnection creates the Jetty connection for the client's next request
    */
   EngineTunnel(
       EndPoint client,
@@ -220,8 +222,8 @@ final class EngineTunnel extends AbstractConnection
   }
 
   /**
-   * Discards client input, so that a client that sends everything first can read the engine's
-   * error.
+   * Discards client input, because some clients read the error response only after sending their
+   * whole body.
    */
   private void drain(ByteBuffer buffer) throws IOException {
     long drained = 0;
@@ -284,8 +286,8 @@ final class EngineTunnel extends AbstractConnection
   }
 
   /**
-   * Parses more response bytes and returns the new state. If the response has no defined end, or
-   * data follows it, the engine keeps the connection.
+   * Parses more response bytes and returns whether the response is complete. If it has no defined
+   * end, or data follows it, the container engine keeps the connection.
    */
   private State next(HttpMessageEndDetector reply, State before, ByteBuffer bytes)
       throws IOException {

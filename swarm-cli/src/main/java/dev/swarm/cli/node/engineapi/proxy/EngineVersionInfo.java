@@ -36,8 +36,8 @@ public record EngineVersionInfo(
   }
 
   /**
-   * Returns {@code own} with the API version range to advertise. The maximum is the engine's, so
-   * that clients can use all engine features.
+   * Returns a copy of {@code own} with the API versions to advertise. The maximum is the container
+   * engine's, so that clients can use all its features.
    */
   DaemonVersionAndHostInfo limit(DaemonVersionAndHostInfo own) {
     return own.withApi(

@@ -10,8 +10,8 @@ import org.eclipse.jetty.util.Callback;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stops Jetty from reading the body of a request or sending a response, so that the tunnel to the
- * container engine can take over the connection.
+ * A Jetty stream wrapper that neither reads the request body nor sends a response, so that the
+ * connection can be tunnelled to the container engine.
  */
 final class HijackedHttpStream implements HttpStream {
   private final HttpStream stream;

@@ -91,7 +91,7 @@ public final class UnixSocketEngineClient implements LocalEngineClient {
   }
 
   /**
-   * Queries the engine again, and keeps the old values if it does not answer, as during a restart.
+   * Refreshes the engine's version information, or keeps {@code old} if the engine does not answer.
    */
   private CachedVersionInfo renewed(Optional<EngineVersionInfo> old) {
     Optional<EngineVersionInfo> asked = ask(old.isEmpty() ? firstQueryClient : refreshClient);

@@ -14,8 +14,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Queries the local container engine's networks, and identifies those that implement swarm
- * networks.
+ * Queries the container engine's networks, and identifies those that are the local instance of a
+ * swarm network.
  */
 final class EngineNetworkLookup {
   /** The shortest prefix accepted as a network ID; a shorter one could be a network's name. */
@@ -34,7 +34,8 @@ final class EngineNetworkLookup {
   }
 
   /**
-   * If this engine network implements a swarm network, gives it the swarm's ID, scope and driver.
+   * If the engine network is a swarm network's local instance, returns a copy with that network's
+   * ID, scope and driver.
    */
   static JsonNode asSwarmNetwork(JsonNode local) {
     Optional<String> id = swarmId(local);

@@ -212,7 +212,7 @@ final class EventRoutes {
     }
   }
 
-  /** Copies the engine's events to {@code feed}, and ends it when the engine's stream ends. */
+  /** Copies the engine's events to {@code feed}, then ends the feed. */
   private void copy(LocalEngineClient.StreamingResponse reply, ClientEventQueue feed) {
     try {
       eachLine(reply, text -> feed.offer(bytes(text)));

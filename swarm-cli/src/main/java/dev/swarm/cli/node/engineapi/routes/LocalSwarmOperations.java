@@ -39,7 +39,7 @@ public interface LocalSwarmOperations {
    */
   HealthReport health();
 
-  /** Returns warning messages about this node. Never blocks. */
+  /** Returns this node's warnings. Never blocks. */
   default List<String> warnings() {
     return List.of();
   }

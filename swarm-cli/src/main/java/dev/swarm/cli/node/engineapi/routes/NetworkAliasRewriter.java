@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Stores a container's aliases on an overlay network in the endpoint's driver options. The engine
- * must not see them as aliases, because its resolver would answer with local containers only.
+ * Hides a container's overlay network aliases from the container engine by storing them as driver
+ * options. The engine's DNS would resolve them to local containers only.
  */
 final class NetworkAliasRewriter {
   /** The prefix of the driver options that hold aliases; an index follows it. */
@@ -31,7 +31,7 @@ final class NetworkAliasRewriter {
     }
   }
 
-  /** Moves the aliases of an inspected endpoint back to where clients expect them. */
+  /** Moves aliases from an endpoint's driver options back to its {@code Aliases} field. */
   static void show(ObjectNode endpoint) {
     if (!(endpoint.get("DriverOpts") instanceof ObjectNode options) || !options.has(OPTION + 0)) {
       return;

@@ -24,8 +24,8 @@ import java.util.regex.Pattern;
 
 /**
  * Attaches standalone containers to attachable swarm networks. On container create and network
- * connect, it allocates an attachment from the swarm and writes it into the request to the engine.
- * Requests for other networks are proxied unchanged.
+ * connect, it gets an IP address from the swarm and adds it to the request for the container
+ * engine. Requests for other networks are proxied unchanged.
  */
 final class NetworkAttachmentRoutes {
   private static final Set<String> BUILT_IN_NETWORKS =
@@ -96,8 +96,8 @@ final class NetworkAttachmentRoutes {
   }
 
   /**
-   * Runs {@code use}, and releases the attachments if it fails. After a 503 the outcome is unknown,
-   * so they are left to expire.
+   * Runs {@code use}, and releases the network attachments if it fails. After a 503 the outcome is
+   * unknown, so they are left to expire.
    */
   private JsonNode releasingOnFailure(List<ContainerAttachment> taken, Supplier<JsonNode> use) {
     try {
@@ -205,10 +205,7 @@ final class NetworkAttachmentRoutes {
     return endpoint.path("IPAMConfig").path("IPv4Address").asText();
   }
 
-  /**
-   * Replaces the client's network reference in a create request with the attachment's network and
-   * address.
-   */
+  /** Rewrites a container create request to use the attachment's network and IP address. */
   private static void rewriteNetwork(
       ObjectNode request, String network, ContainerAttachment place) {
     ObjectNode host = object(request, "HostConfig");

@@ -43,7 +43,10 @@ final class NetworkIdTranslator {
     }
   }
 
-  /** Adds the engine's id of each network that the {@code network} filter names by swarm id. */
+  /**
+   * Extends the {@code network} filter: for each swarm network ID in it, adds the container
+   * engine's ID for that network.
+   */
   QueryFilters forEngine(QueryFilters filters) {
     if (!filters.has(FILTER)) {
       return filters;

@@ -69,8 +69,8 @@ final class NetworkPruneRoute {
   }
 
   /**
-   * Returns the URL of the engine's prune request. It excludes swarm networks, because each is
-   * removed from the engine with its last container.
+   * Returns the URL for the container engine's prune request. It excludes swarm networks, which
+   * leave the engine with their last container.
    */
   private static String target(ApiExchange apiExchange, QueryFilters filters) {
     List<String> excluded = new ArrayList<>(filters.get("label!"));

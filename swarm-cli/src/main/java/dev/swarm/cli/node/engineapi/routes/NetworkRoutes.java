@@ -169,7 +169,10 @@ final class NetworkRoutes {
         .or(() -> byPrefix(all, name));
   }
 
-  /** Finds a swarm network by name. Without a scope, fails if a local network has the same name. */
+  /**
+   * Finds a swarm network by name. Unless {@code oneScope} is set, fails if a local network has
+   * that name too.
+   */
   private Optional<Network> byName(List<Network> all, String name, boolean oneScope) {
     Optional<Network> found = all.stream().filter(network -> isNamed(network, name)).findFirst();
     if (found.isPresent() && !oneScope && engine.isPresent()) {

@@ -76,8 +76,8 @@ final class RecoveryRoutes {
   }
 
   /**
-   * Reports whether the swarm is paused after a restore, and which unknown tasks it will stop on
-   * resuming.
+   * Reports whether orchestration is paused after a restore, and which tasks it will stop because
+   * the backup lacks them.
    */
   void describe(ApiExchange apiExchange) throws IOException {
     DescribeRestoreResponse said =

@@ -116,8 +116,8 @@ public final class RouteTable {
   }
 
   /**
-   * Starts the event watch right after {@code action}, so that a new swarm's first events are
-   * recorded.
+   * Wraps {@code action} to start watching swarm events afterwards, so that a new swarm's first
+   * events are recorded.
    */
   private static Route.Action watched(Route.Action action, SwarmEventWatcher events) {
     return apiExchange -> {

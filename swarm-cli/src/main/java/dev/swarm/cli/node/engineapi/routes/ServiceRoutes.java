@@ -42,7 +42,7 @@ import java.util.Set;
 final class ServiceRoutes {
   private static final Set<String> FILTERS = Set.of("name", "id", "label", "mode", "runtime");
 
-  /** The runtimes that are listed by default. */
+  /** The task runtimes whose services are listed by default. */
   private static final List<String> RUNTIMES = List.of("container", "process");
 
   private static final String REGISTRY_AUTH = "X-Registry-Auth";
@@ -179,9 +179,7 @@ final class ServiceRoutes {
     return reply;
   }
 
-  /**
-   * Lists the nodes, or none on error, so that an already committed service change does not fail.
-   */
+  /** Lists the nodes, or none on error, so that a committed service change still succeeds. */
   private List<Node> nodes() {
     try {
       return swarm

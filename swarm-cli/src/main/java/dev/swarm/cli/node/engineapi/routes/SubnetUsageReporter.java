@@ -6,16 +6,13 @@ import docker.swarmkit.v1.GetNetworkResponse;
 import java.math.BigInteger;
 import java.util.TreeSet;
 
-/** The {@code Status} field of network inspect, which reports the address usage of each subnet. */
+/** Adds each subnet's IP address usage to the response of network inspect. */
 final class SubnetUsageReporter {
   private static final int SINCE_API_MINOR = 52;
 
   private SubnetUsageReporter() {}
 
-  /**
-   * Adds {@code Status} to a network's JSON, if the API version has it and the leader reports
-   * subnets.
-   */
+  /** Adds the {@code Status} field to a network's JSON, from API version 1.52. */
   static void add(ObjectNode network, int apiMinor, SwarmClient swarm) {
     if (apiMinor < SINCE_API_MINOR) {
       return;

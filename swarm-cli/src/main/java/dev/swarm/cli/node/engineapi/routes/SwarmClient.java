@@ -85,7 +85,7 @@ final class SwarmClient {
     return cluster(clusters());
   }
 
-  /** Returns the cluster together with the leader's list of quarantined objects. */
+  /** Returns the cluster object, and the objects that the leader skips after internal errors. */
   ListClustersResponse clusters() {
     return control().listClusters(ListClustersRequest.getDefaultInstance());
   }

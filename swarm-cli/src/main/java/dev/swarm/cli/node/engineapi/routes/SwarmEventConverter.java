@@ -19,7 +19,7 @@ import java.util.Optional;
 public final class SwarmEventConverter {
   private final Clock clock;
 
-  /** Uses {@code clock} to time removals, because the watch stream has no time for them. */
+  /** Creates a converter. {@code clock} timestamps removal events, which arrive without a time. */
   public SwarmEventConverter(Clock clock) {
     this.clock = clock;
   }
@@ -59,7 +59,7 @@ public final class SwarmEventConverter {
     };
   }
 
-  /** Returns the event that marks a restarted watch: events just before it may be missing. */
+  /** Returns a {@code resume} event, which warns clients that events may have been missed. */
   SwarmEvent resumed() {
     return new SwarmEvent("daemon", "resume", "", Map.of(), Map.of(), clock.now());
   }

@@ -64,7 +64,9 @@ final class SystemRoutes {
     advertisedApiVersions.facts().ifPresent(facts -> copyHeaders(facts, apiExchange));
   }
 
-  /** Copies the engine's ping headers from which clients choose a builder and a platform. */
+  /**
+   * Copies the engine's {@code /_ping} headers, such as {@code Builder-Version}, to the response.
+   */
   private static void copyHeaders(EngineVersionInfo facts, ApiExchange apiExchange) {
     for (String name : List.of("Builder-Version", "Docker-Experimental", "Ostype")) {
       String value = facts.ping().get(name.toLowerCase(Locale.ROOT));

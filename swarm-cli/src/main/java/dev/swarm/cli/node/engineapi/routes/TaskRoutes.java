@@ -16,10 +16,7 @@ final class TaskRoutes {
   private static final Set<String> FILTERS =
       Set.of("name", "id", "label", "service", "node", "desired-state", "runtime", "_up-to-date");
 
-  /**
-   * The runtimes that are listed by default. Network attachments of standalone containers are
-   * excluded.
-   */
+  /** The task runtimes listed by default. Excludes standalone containers' network attachments. */
   private static final List<String> RUNTIMES = List.of("container", "process", "");
 
   private final SwarmClient swarm;
