@@ -103,7 +103,7 @@ final class LocalManager implements ManagerRole {
     try {
       Manager started = startFirst();
       if (node.state().get().managers().size() <= 1) {
-        Waits.await(started.ready(), READY_TIMEOUT, "no leader was elected");
+        Waits.await(started.ready(), READY_TIMEOUT, "the managers did not elect a leader");
       }
     } catch (IOException e) {
       LOG.warn(
@@ -140,7 +140,7 @@ final class LocalManager implements ManagerRole {
     Optional<Manager> own = running();
     if (own.isPresent() && !own.get().isReady()) {
       try {
-        Waits.await(own.get().ready(), FIRST_LEADER_TIMEOUT, "no leader was elected");
+        Waits.await(own.get().ready(), FIRST_LEADER_TIMEOUT, "the managers did not elect a leader");
       } catch (IOException e) {
         LOG.debug(
             "the swarm manager on this node is not ready for API requests yet: {}", e.getMessage());

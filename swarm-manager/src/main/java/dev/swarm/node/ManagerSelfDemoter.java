@@ -52,7 +52,8 @@ final class ManagerSelfDemoter {
       }
     } catch (StatusRuntimeException e) {
       LOG.info(
-          "while this manager was demoting itself, a request to the managers ended with: {}",
+          "a request to the managers failed while this manager was demoting itself to a"
+              + " worker: {}",
           e.getStatus().getDescription());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

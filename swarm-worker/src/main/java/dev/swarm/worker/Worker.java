@@ -240,8 +240,8 @@ public final class Worker implements AutoCloseable {
         () -> {
           pendingSeek.completeExceptionally(
               new IllegalStateException(
-                  "the attempt to connect to the given managers was cancelled by a newer request to"
-                      + " connect"));
+                  "this worker's attempt to connect to a manager was cancelled by a newer"
+                      + " connection request"));
           pendingSeek = found;
           agent.seek(addresses);
         });

@@ -40,13 +40,15 @@ public enum DaemonOption {
       Flag.value(
           "engine-plugins",
           "DIR",
-          "The engine's plugin directory, for the overlay network driver, or none"),
+          "Docker Engine's plugin directory, in which to register the overlay network"
+              + " driver, or none"),
       false,
       "/run/docker/plugins"),
   NO_TASK_SOCKET(
       Flag.toggle(
           "no-task-socket",
-          "Give services that mount the engine's socket that socket, without the swarm API"),
+          "Do not add the swarm API to the Docker socket that tasks mount; tasks get the"
+              + " plain Docker Engine socket"),
       false),
   REGISTRY_CONFIG(
       Flag.value(
@@ -86,7 +88,8 @@ public enum DaemonOption {
       Flag.list(
           "default-address-pool",
           "base=CIDR,size=BITS",
-          "Accepted for dockerd compatibility and only validated; set it on the engine"),
+          "Has no effect and is accepted for dockerd compatibility; set address pools on"
+              + " Docker Engine instead"),
       true),
   NO_GOSSIP(
       Flag.toggle(
@@ -98,22 +101,26 @@ public enum DaemonOption {
       Flag.value(
           "bootstrap-expect",
           "NUMBER",
-          "Peers needed to initialize a swarm; use all of them, or at least a majority"),
+          "Number of --bootstrap-peers required to initialize a swarm; at least a majority"),
       false),
   BOOTSTRAP_PEERS(
       Flag.list(
           "bootstrap-peers",
           "HOST[:PORT]",
-          "Bootstrap peers, including this machine; must be the same on all peers"),
+          "Addresses of the machines that form a swarm automatically, including this one;"
+              + " must be the same on all of them"),
       false),
   BOOTSTRAP_SECRET_FILE(
       Flag.value(
           "bootstrap-secret-file",
           "FILE",
-          "File with the secret that authenticates bootstrap peers"),
+          "File with the shared secret that authenticates the machines in --bootstrap-peers"),
       false),
   BOOTSTRAP_ADDR(
-      Flag.value("bootstrap-addr", "ADDRESS:PORT", "Listen address for bootstrap peers"),
+      Flag.value(
+          "bootstrap-addr",
+          "ADDRESS:PORT",
+          "Address on which to listen for the machines in --bootstrap-peers"),
       false,
       "0.0.0.0:2378"),
   HOSTNAME(
@@ -237,8 +244,8 @@ public enum DaemonOption {
         Flag.value(
                 "config-file",
                 "FILE",
-                "Configuration file; files in the directory of the same name, with .d for .yaml,"
-                    + " override it")
+                "Configuration file; for NAME.yaml, drop-in files in the directory NAME.d"
+                    + " override its options")
             .withDefault(ConfigSources.FILE);
     public static final Flag SHOW =
         Flag.toggle("show-config", "Print every option with its value and source, then exit");

@@ -57,7 +57,9 @@ public final class HostCheckRunner {
     List<Finding> findings = new ArrayList<>();
     if (request.engine().isEmpty()) {
       findings.add(
-          Finding.skipped(EngineChecks.CHECK, "a node without an engine has no overlay networks"));
+          Finding.skipped(
+              EngineChecks.CHECK,
+              "this node has no container engine, so it uses no overlay networks"));
     } else {
       findings.addAll(
           engine
@@ -73,7 +75,8 @@ public final class HostCheckRunner {
         node.isPresent()
             ? List.of(
                 Finding.skipped(
-                    PortChecks.CHECK, "the daemon is in a swarm and uses the ports itself"))
+                    PortChecks.CHECK,
+                    "this node is already in a swarm, so its own daemon uses the swarm's ports"))
             : PortChecks.of(host, ports));
     findings.addAll(subnets(host, request, node));
     findings.add(ClockChecks.synchronization(host));
@@ -108,7 +111,8 @@ public final class HostCheckRunner {
             ? node.stream().flatMap(own -> own.managers().stream()).map(HostPort::manager).toList()
             : request.managers();
     if (managers.isEmpty()) {
-      return List.of(Finding.skipped("managers", "no manager is known; name one with --manager"));
+      return List.of(
+          Finding.skipped("managers", "no manager address to test; specify one with --manager"));
     }
     List<HostPort> unreachable = managers.stream().filter(manager -> !accepts(manager)).toList();
     if (unreachable.isEmpty()) {

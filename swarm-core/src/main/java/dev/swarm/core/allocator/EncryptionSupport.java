@@ -10,14 +10,15 @@ import dev.swarm.core.store.Snapshot;
 public enum EncryptionSupport {
   /** Docker Engine nodes, and nodes that run the Swarm daemon on a kernel with IPsec. */
   CAPABLE_NODES(
-      "the task's networks are encrypted, which %d node%s cannot do: run 'swarm doctor' there"),
+      "the task needs an encrypted network, but %d node%s cannot encrypt traffic: run"
+          + " 'swarm doctor' on each for the reason"),
   /**
    * Docker Engine nodes only. An older manager could still become the leader, and would send the
    * network to Swarm daemons as unencrypted.
    */
   DOCKER_ONLY(
-      "the task's networks are encrypted, which %d 'swarm daemon' node%s cannot do until all"
-          + " managers are upgraded to feature level 6");
+      "the task needs an encrypted network, but %d 'swarm daemon' node%s cannot"
+          + " encrypt traffic until all managers are upgraded to feature level 6");
 
   private static final int LEVEL = FeatureLevel.SAFE_FAILOVER;
 

@@ -16,16 +16,17 @@ public enum NetworkReach {
   OPEN("the task's networks are not available on %d node%s"),
   /** Only nodes that run the Swarm daemon, because an attached node does not gossip. */
   AS_TOLD(
-      "the task's networks are in use on 'swarm daemon' nodes that run without network gossip,"
-          + " which %d Docker Engine node%s cannot reach"),
+      "%d Docker Engine node%s cannot join the task's networks, because 'swarm"
+          + " daemon' nodes with gossip disabled use those networks"),
   /** Only nodes that gossip, whether they run Docker Engine or the Swarm daemon. */
   BY_GOSSIP(
-      "the task's networks are in use on Docker Engine nodes, which %d 'swarm daemon' node%s"
-          + " without network gossip cannot reach"),
+      "%d 'swarm daemon' node%s with gossip disabled cannot join the task's networks,"
+          + " because Docker Engine nodes use those networks"),
   /** No node: both Docker Engine nodes and nodes without gossip are attached. */
   TORN(
-      "the task's networks are in use on Docker Engine nodes and on 'swarm daemon' nodes without"
-          + " network gossip, and %d node%s cannot reach both");
+      "%d node%s cannot join the task's networks, because two incompatible kinds of"
+          + " node use them: Docker Engine nodes and 'swarm daemon' nodes with gossip"
+          + " disabled");
 
   private final String sentence;
 

@@ -48,7 +48,8 @@ public final class NameRules {
   public static Optional<Rejection> runtime(String kind) {
     if (kind.equalsIgnoreCase("container") || kind.equalsIgnoreCase("attachment")) {
       return Checks.refuseIf(
-          true, "'" + kind + "' is reserved: a generic runtime needs another name");
+          true,
+          "'" + kind + "' is a reserved runtime name: choose another name for the custom runtime");
     }
     return Checks.refuseIf(
         !RUNTIME.matcher(kind).matches(),

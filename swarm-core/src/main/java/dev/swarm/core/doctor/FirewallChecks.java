@@ -29,7 +29,8 @@ public final class FirewallChecks {
 
   public static Finding of(Host host, List<SwarmPort> ports) {
     if (!host.isRoot()) {
-      return Finding.skipped(CHECK, "reading the firewall's rules needs root");
+      return Finding.skipped(
+          CHECK, "reading the firewall's rules needs root: run 'swarm doctor' as root");
     }
     Optional<Firewall> found =
         firewalld(host).or(() -> ufw(host)).or(() -> iptables(host)).or(() -> nftables(host));

@@ -93,8 +93,9 @@ public final class KernelChecks {
       problems.add(
           Finding.warning(
               CHECK,
-              "br_netfilter is not loaded, so tasks see the node's address instead of the client's"
-                  + " behind a VIP, and direct connections to replaced tasks are not reset",
+              "the kernel module br_netfilter is not loaded. As a result, connections through"
+                  + " a service's virtual IP lose the client's source address, and direct"
+                  + " connections to a task are not reset when the task is replaced",
               "run 'modprobe br_netfilter', add the module to /etc/modules-load.d and restart the"
                   + " daemon"));
     }
@@ -106,7 +107,7 @@ public final class KernelChecks {
   /** Checks whether the host can run tasks on networks with {@code --opt encrypted}. */
   public static Finding encryption(Host host) {
     if (!host.isRoot()) {
-      return Finding.skipped(ENCRYPTION, "testing IPsec needs root");
+      return Finding.skipped(ENCRYPTION, "testing IPsec needs root: run 'swarm doctor' as root");
     }
     for (Ipsec.Probe probe : Ipsec.probes()) {
       if (host.run(probe.command(), probe.input()).filter(Host.Output::succeeded).isEmpty()) {

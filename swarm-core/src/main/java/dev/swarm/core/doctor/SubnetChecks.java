@@ -18,7 +18,9 @@ public final class SubnetChecks {
     if (overlays.isEmpty()) {
       return List.of(
           Finding.skipped(
-              CHECK, "no overlay subnet is known; name those of an existing swarm with --subnet"));
+              CHECK,
+              "no overlay subnets to check for overlap with this host's networks; specify the"
+                  + " swarm's subnets with --subnet"));
     }
     List<Finding> problems = new ArrayList<>();
     for (Subnet overlay : overlays) {

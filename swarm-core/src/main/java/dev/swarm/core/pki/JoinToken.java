@@ -29,7 +29,8 @@ public record JoinToken(String rootDigest, String secret) {
 
   public JoinToken {
     if (!isDigest(rootDigest) || !Base36.isNumber(secret, SECRET_DIGITS)) {
-      throw new IllegalArgumentException("invalid digest or secret for a join token");
+      throw new IllegalArgumentException(
+          "cannot build a join token: the root CA digest or the secret is malformed");
     }
   }
 

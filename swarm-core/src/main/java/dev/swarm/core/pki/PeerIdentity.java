@@ -89,7 +89,9 @@ public record PeerIdentity(String clusterId, NodeRole role, String nodeId) {
       throws CredentialException {
     RDN[] named = subject.getRDNs(type);
     if (Arrays.stream(named).anyMatch(RDN::isMultiValued)) {
-      throw new CredentialException("the certificate's subject has a multi-valued RDN");
+      throw new CredentialException(
+          "the node certificate's subject has a multi-valued name component (RDN), which"
+              + " is not supported");
     }
     List<String> values =
         Arrays.stream(named)

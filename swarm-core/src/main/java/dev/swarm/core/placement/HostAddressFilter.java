@@ -20,7 +20,7 @@ final class HostAddressFilter implements Filter.OfNode {
 
   @Override
   public String sentence() {
-    return "publishing on one host address is not supported by Docker Engine or the older Swarm"
-        + " version on %d node%s";
+    return "publishing a port on a specific host IP is not supported on %d node%s (Docker"
+        + " Engine or an older Swarm version)";
   }
 }

@@ -16,7 +16,7 @@ final class NetworkConflictFilter implements Filter.OfNode {
 
   @Override
   public String sentence() {
-    return "tasks of a removed network that conflicts with this task's network have not stopped on"
-        + " %d node%s";
+    return "the task's network conflicts with a removed network, whose tasks are still"
+        + " stopping on %d node%s";
   }
 }

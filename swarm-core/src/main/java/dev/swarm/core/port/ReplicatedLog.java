@@ -88,7 +88,10 @@ public interface ReplicatedLog extends AutoCloseable {
     private final String leaderId;
 
     public NotLeaderException(String leaderId) {
-      super(leaderId.isEmpty() ? "there is no leader" : "the leader is " + leaderId);
+      super(
+          leaderId.isEmpty()
+              ? "the Raft group has no leader"
+              : "this manager is not the Raft leader; the leader is " + leaderId);
       this.leaderId = leaderId;
     }
 

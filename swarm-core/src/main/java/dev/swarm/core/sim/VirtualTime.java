@@ -126,7 +126,9 @@ public final class VirtualTime implements Clock, EventLoop {
     long until = nowNanos + span.toNanos();
     for (int ran = 0; step(until); ran++) {
       if (ran >= EVENTS_MAX) {
-        throw new IllegalStateException("the simulation did not settle: too many events");
+        throw new IllegalStateException(
+            "cannot advance the simulated clock: too many events ran; a timer may be"
+                + " rescheduling itself endlessly");
       }
     }
   }

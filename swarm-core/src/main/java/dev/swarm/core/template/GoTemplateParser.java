@@ -169,11 +169,13 @@ final class GoTemplateParser {
       return new GoTemplateExpression.Call(token.text(), arguments, token.offset());
     }
     if (piped.isPresent()) {
-      throw error(token.offset(), "a function must follow the pipe");
+      throw error(token.offset(), "a function must follow the pipe symbol in a template");
     }
     GoTemplateExpression value = operand();
     if (at < tokens.size() && startsOperand(tokens.get(at))) {
-      throw error(tokens.get(at).offset(), "unexpected argument after a value");
+      throw error(
+          tokens.get(at).offset(),
+          "unexpected argument after a value: only template functions take arguments");
     }
     return value;
   }

@@ -172,7 +172,8 @@ public final class TaskContext {
   /** Implements the template function {@code join "-" "a" "b"}, whose separator comes first. */
   private static String join(List<Object> arguments) {
     if (arguments.isEmpty() || !arguments.stream().allMatch(String.class::isInstance)) {
-      throw new IllegalArgumentException("expected a separator followed by strings");
+      throw new IllegalArgumentException(
+          "the template function join expects a separator followed by strings");
     }
     List<String> strings = arguments.stream().map(String.class::cast).toList();
     return String.join(strings.getFirst(), strings.subList(1, strings.size()));

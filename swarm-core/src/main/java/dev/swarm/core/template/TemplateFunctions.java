@@ -138,7 +138,7 @@ final class TemplateFunctions {
       return text;
     }
     if (before < 0 || after < 0 || before > 10_000 || after > 10_000) {
-      throw new IllegalArgumentException("the padding width is out of range");
+      throw new IllegalArgumentException("the template function pad needs widths from 0 to 10000");
     }
     return " ".repeat(before) + text + " ".repeat(after);
   }

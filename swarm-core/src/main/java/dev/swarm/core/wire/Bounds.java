@@ -88,12 +88,14 @@ public record Bounds(int textBytesMax, int elementsMax, Map<String, Limit> speci
   private static Optional<String> unknown(UnknownFieldSet fields) {
     if (fields.getSerializedSize() > UNKNOWN_BYTES_MAX) {
       return Optional.of(
-          "the message has %d bytes in unknown fields: at most %d are allowed"
+          "the protobuf message has %d bytes in unknown fields: at most %d are allowed"
               .formatted(fields.getSerializedSize(), UNKNOWN_BYTES_MAX));
     }
     return fields.asMap().values().stream().allMatch(field -> field.getGroupList().isEmpty())
         ? Optional.empty()
-        : Optional.of("the message has protobuf groups, which are not supported");
+        : Optional.of(
+            "the protobuf message has fields of the deprecated group type, which is not"
+                + " supported");
   }
 
   private Optional<String> problem(FieldDescriptor field, Object value) {

@@ -181,9 +181,9 @@ class NetworkAllocationTest {
     ServiceId other = clusterFixture.service(on(network("other", ""), 2));
     clusterFixture.settle();
     assertEquals(
-        "no suitable node (1 node not available for new tasks; the task's networks are in use on"
-            + " 'swarm daemon' nodes that run without network gossip, which 1 Docker Engine node"
-            + " cannot reach)",
+        "no suitable node (1 node not available for new tasks; 1 Docker Engine node"
+            + " cannot join the task's networks, because 'swarm daemon' nodes with gossip"
+            + " disabled use those networks)",
         waiting(web).getFirst().status().err());
     assertEquals(Set.of(stock), nodes(other), "ours can take none now");
 
@@ -194,9 +194,9 @@ class NetworkAllocationTest {
     clusterFixture.settle();
     assertEquals(List.of(), waiting(web));
     assertEquals(
-        "no suitable node (1 node not available for new tasks; the task's networks are in use on"
-            + " Docker Engine nodes, which 1 'swarm daemon' node without network gossip cannot"
-            + " reach)",
+        "no suitable node (1 node not available for new tasks; 1 'swarm daemon' node"
+            + " with gossip disabled cannot join the task's networks, because Docker Engine"
+            + " nodes use those networks)",
         waiting(other).getFirst().status().err());
 
     ServiceId both =
@@ -210,7 +210,12 @@ class NetworkAllocationTest {
                     .id()));
     clusterFixture.settle();
     assertTrue(
-        waiting(both).getFirst().status().err().contains("1 node cannot reach both"),
+        waiting(both)
+            .getFirst()
+            .status()
+            .err()
+            .contains(
+                "1 node cannot join the task's networks, because two incompatible kinds of node"),
         waiting(both).getFirst().status().err());
   }
 
@@ -234,8 +239,8 @@ class NetworkAllocationTest {
     ServiceId web = clusterFixture.service(on(encrypted(named("secret", "")), 2));
     clusterFixture.settle();
     assertEquals(
-        "no suitable node (the task's networks are encrypted, which 1 node cannot do: run 'swarm"
-            + " doctor' there)",
+        "no suitable node (the task needs an encrypted network, but 1 node cannot"
+            + " encrypt traffic: run 'swarm doctor' on each for the reason)",
         waiting(web).getFirst().status().err());
 
     NodeId capable = encrypting("capable");
@@ -519,8 +524,8 @@ class NetworkAllocationTest {
     ServiceId again = clusterFixture.service(on(network("net", "10.7.0.0/24"), 1));
     clusterFixture.settle();
     assertEquals(
-        "no suitable node (tasks of a removed network that conflicts with this task's network have"
-            + " not stopped on 1 node)",
+        "no suitable node (the task's network conflicts with a removed network, whose"
+            + " tasks are still stopping on 1 node)",
         clusterFixture.only(clusterFixture.liveTasks(again)).status().err());
     ServiceId other = clusterFixture.service(on(network("other", ""), 1));
     clusterFixture.settle();
@@ -545,8 +550,8 @@ class NetworkAllocationTest {
     ServiceId other = clusterFixture.service(on(network("other", ""), 1));
     clusterFixture.settle();
     assertEquals(
-        "no suitable node (tasks of a removed network that conflicts with this task's network have"
-            + " not stopped on 1 node)",
+        "no suitable node (the task's network conflicts with a removed network, whose"
+            + " tasks are still stopping on 1 node)",
         clusterFixture.only(clusterFixture.liveTasks(again)).status().err());
     assertEquals(TaskState.ASSIGNED, clusterFixture.only(clusterFixture.liveTasks(other)).state());
     clusterFixture.makeDockerEngineNode(clusterFixture.node("m"));

@@ -86,7 +86,10 @@ class MessageSizeLimitsTest {
         UnknownFieldSet.Field.newBuilder().addGroup(UnknownFieldSet.getDefaultInstance()).build();
     request.setUnknownFields(UnknownFieldSet.newBuilder().addField(999, group).build());
     assertEquals(
-        Optional.of("the message has protobuf groups, which are not supported"), problem(request));
+        Optional.of(
+            "the protobuf message has fields of the deprecated group type, which is not"
+                + " supported"),
+        problem(request));
     UnknownFieldSet.Builder much = UnknownFieldSet.newBuilder();
     for (int i = 1000; i < 1020; i++) {
       much.addField(i, few);

@@ -51,7 +51,7 @@ public final class ResourceService extends ResourceAllocatorGrpc.ResourceAllocat
   private static void refuse(StreamObserver<?> out) {
     out.onError(
         Status.PERMISSION_DENIED
-            .withDescription("this call requires a node certificate")
+            .withDescription("network attachment requests require a swarm node's TLS certificate")
             .asRuntimeException());
   }
 }

@@ -53,7 +53,10 @@ public final class WatchService extends WatchGrpc.WatchImplBase
       return;
     }
     if (watchers.size() >= WATCHERS_MAX) {
-      refuse(observer, Status.RESOURCE_EXHAUSTED, "too many clients are watching this manager");
+      refuse(
+          observer,
+          Status.RESOURCE_EXHAUSTED,
+          "cannot start a watch: too many clients are watching this manager for changes");
       return;
     }
     begin(

@@ -334,7 +334,7 @@ public final class ControlLoop implements Requests {
     try {
       return log.confirm();
     } catch (RuntimeException fault) {
-      faults.contain("cannot confirm leadership through the Raft log", fault);
+      faults.contain("this manager cannot confirm that it is still the Raft leader", fault);
       return CompletableFuture.failedFuture(fault);
     }
   }

@@ -47,7 +47,11 @@ public final class MemoryLog implements ReplicatedLog {
     try {
       executor.execute(() -> commit(entry, done));
     } catch (RejectedExecutionException e) {
-      done.completeExceptionally(new IOException("the Raft log is not running", e));
+      done.completeExceptionally(
+          new IOException(
+              "this manager's Raft log is not running: the manager has not started or has"
+                  + " shut down",
+              e));
     }
     return done;
   }
@@ -55,7 +59,10 @@ public final class MemoryLog implements ReplicatedLog {
   private void commit(byte[] entry, CompletableFuture<Void> done) {
     Optional<StateMachine> running = machine;
     if (running.isEmpty()) {
-      done.completeExceptionally(new IOException("the Raft log is not running"));
+      done.completeExceptionally(
+          new IOException(
+              "this manager's Raft log is not running: the manager has not started or has"
+                  + " shut down"));
       return;
     }
     try {
@@ -71,7 +78,10 @@ public final class MemoryLog implements ReplicatedLog {
   public CompletionStage<Void> confirm() {
     return machine.isPresent()
         ? CompletableFuture.completedFuture(null)
-        : CompletableFuture.failedFuture(new IOException("the Raft log is not running"));
+        : CompletableFuture.failedFuture(
+            new IOException(
+                "this manager's Raft log is not running: the manager has not started or has"
+                    + " shut down"));
   }
 
   @Override

@@ -45,7 +45,9 @@ final class PeerConnections implements AutoCloseable {
    */
   synchronized ManagedChannel to(String peerId, TrafficClass trafficClass) throws IOException {
     if (closed) {
-      throw new IOException("the Raft log is closed");
+      throw new IOException(
+          "cannot connect to another manager: this manager is stopping and its Raft log"
+              + " is closed");
     }
     Peer peer = peers.get(peerId);
     if (peer == null) {

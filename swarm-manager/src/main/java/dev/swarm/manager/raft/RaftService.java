@@ -129,9 +129,17 @@ final class RaftService extends RaftGrpc.RaftImplBase {
 
   private ReadSnapshotResponse piece(ReadSnapshotRequest request) throws IOException {
     if (!request.getClusterId().equals(clusterId)) {
-      throw new IOException("this manager belongs to another cluster");
+      throw new IOException(
+          "cannot send a Raft snapshot: the requesting manager belongs to another cluster");
     }
-    Snapshots stored = snapshots.get().orElseThrow(() -> new IOException("the Raft log is closed"));
+    Snapshots stored =
+        snapshots
+            .get()
+            .orElseThrow(
+                () ->
+                    new IOException(
+                        "this manager's Raft log is closed because the manager is starting or"
+                            + " stopping"));
     return SnapshotPieces.read(stored, request);
   }
 
@@ -149,7 +157,13 @@ final class RaftService extends RaftGrpc.RaftImplBase {
         observer,
         () -> {
           RaftServer raft =
-              server.get().orElseThrow(() -> new IOException("the Raft log is closed"));
+              server
+                  .get()
+                  .orElseThrow(
+                      () ->
+                          new IOException(
+                              "this manager's Raft log is closed because the manager is starting or"
+                                  + " stopping"));
           CompletableFuture<?> _ =
               call.to(raft)
                   .whenComplete(

@@ -61,7 +61,7 @@ public final class LogBrokerService extends LogBrokerGrpc.LogBrokerImplBase {
 
   private static RuntimeException anonymous() {
     return Status.UNAUTHENTICATED
-        .withDescription("this call requires a node certificate")
+        .withDescription("this service log request requires a swarm node's TLS certificate")
         .asRuntimeException();
   }
 

@@ -32,7 +32,8 @@ public final class LogQuery {
    */
   public static LogQuery tail(int lines) {
     if (lines < 0) {
-      throw new IllegalArgumentException("lines must not be negative, but is " + lines);
+      throw new IllegalArgumentException(
+          "the number of log lines must not be negative, but is " + lines);
     }
     return new LogQuery(LogSubscriptionOptions.newBuilder().setTail(-1L - lines));
   }

@@ -174,7 +174,7 @@ public final class Nodes extends SwarmObjects<Node> {
           }
           Node node = new Nodes(poll).byId(id);
           return Optional.of(
-              "its availability is %s, its state is %s, and it still has these tasks:%s"
+              "the node's availability is %s, its state is %s, and it still has these tasks:%s"
                   .formatted(
                       TaskErrorFormatter.lowerCase(node.getSpec().getAvailability()),
                       TaskErrorFormatter.lowerCase(node.getStatus().getState()),
@@ -186,17 +186,17 @@ public final class Nodes extends SwarmObjects<Node> {
     NodeStatus status = node.getStatus();
     if (status.getState() != NodeStatus.State.READY) {
       return Optional.of(
-          "its state is "
+          "the node's state is "
               + TaskErrorFormatter.lowerCase(status.getState())
               + (status.getMessage().isEmpty() ? "" : " (" + status.getMessage() + ")"));
     }
     if (node.getRole() != node.getSpec().getDesiredRole()) {
-      return Optional.of("it is still a " + TaskErrorFormatter.lowerCase(node.getRole()));
+      return Optional.of("the node is still a " + TaskErrorFormatter.lowerCase(node.getRole()));
     }
     boolean reachable =
         node.getManagerStatus().getReachability() == RaftMemberStatus.Reachability.REACHABLE;
     return node.getRole() == NodeRole.MANAGER && !reachable
-        ? Optional.of("it is not a reachable Raft member")
+        ? Optional.of("the node is not yet a reachable member of the managers' Raft group")
         : Optional.empty();
   }
 }

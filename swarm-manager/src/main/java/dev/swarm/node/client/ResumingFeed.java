@@ -96,7 +96,8 @@ final class ResumingFeed<Q, R, T> implements Feed<T> {
       @Override
       public T next() {
         if (items.isEmpty() && !hasNext()) {
-          throw new NoSuchElementException("the feed has ended");
+          throw new NoSuchElementException(
+              "no more items: the stream from the swarm manager has ended");
         }
         return items.remove();
       }
@@ -109,7 +110,7 @@ final class ResumingFeed<Q, R, T> implements Feed<T> {
       closed = true;
       ClientCall<Q, R> open = call;
       if (open != null) {
-        open.cancel("the client closed the feed", null);
+        open.cancel("the client closed its stream from the swarm manager", null);
       }
       signals.add(new Ended<>(Status.OK, true));
     }

@@ -83,7 +83,9 @@ record ServiceProgress(
     return restarts || failed.isEmpty() || isUpdating()
         ? Optional.empty()
         : Optional.of(
-            "tasks failed, and the restart policy is none" + TaskErrorFormatter.lines(failed));
+            "the service's tasks failed and will not be restarted, because the restart"
+                + " policy is none"
+                + TaskErrorFormatter.lines(failed));
   }
 
   /** Returns why the service has not converged, or empty if it has. */

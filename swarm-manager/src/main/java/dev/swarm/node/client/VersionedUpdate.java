@@ -39,13 +39,14 @@ record VersionedUpdate<T, S>(
           }
           throw new ConflictException(
               ("cannot tell whether the update of %s took effect: the response was lost, and"
-                      + " another client changed it; inspect it before you retry")
+                   + " another client changed the same object; inspect the object before you retry")
                   .formatted(subject),
               conflict);
         }
         if (deadline.isExpired()) {
           throw new ConflictException(
-              "cannot update %s: it changed during every attempt; try again".formatted(subject),
+              "cannot update %s: the object was modified concurrently during every attempt; try again"
+                  .formatted(subject),
               conflict);
         }
       }

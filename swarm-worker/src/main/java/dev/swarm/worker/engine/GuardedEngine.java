@@ -132,7 +132,7 @@ public final class GuardedEngine implements Engine {
             value -> {
               @Nullable T given = value;
               if (given == null) {
-                throw fault(what, "the engine adapter returned a null result");
+                throw fault(what, "the Engine implementation returned a null result");
               }
               return given;
             });
@@ -150,7 +150,7 @@ public final class GuardedEngine implements Engine {
     }
     return stage == null
         ? CompletableFuture.failedFuture(
-            fault(what, "the engine adapter returned null instead of a CompletionStage"))
+            fault(what, "the Engine implementation returned null instead of a CompletionStage"))
         : stage;
   }
 

@@ -124,7 +124,8 @@ public abstract class SimpleEngine implements Engine {
   @Override
   public final synchronized CompletionStage<Unit> start(Task task) {
     if (closed) {
-      return CompletableFuture.failedFuture(new EngineException("the engine is closed"));
+      return CompletableFuture.failedFuture(
+          new EngineException("cannot start the task: this node's task engine has been shut down"));
     }
     runs.computeIfAbsent(task.getId(), _ -> launch(task));
     return CompletableFuture.completedFuture(Unit.NONE);
@@ -135,7 +136,8 @@ public abstract class SimpleEngine implements Engine {
     Run run = runs.get(task.getId());
     return run == null
         ? CompletableFuture.failedFuture(
-            new EngineException("the task's thread no longer exists: the engine was restarted"))
+            new EngineException(
+                "the task's thread no longer exists: this node's task engine was restarted"))
         : run.exit().minimalCompletionStage();
   }
 
@@ -178,7 +180,10 @@ public abstract class SimpleEngine implements Engine {
     try {
       for (Run run : runs.values()) {
         if (!run.thread().join(Duration.ofNanos(deadline.timeRemaining(TimeUnit.NANOSECONDS)))) {
-          LOG.warn("thread {} ignored its interrupt and is still running", run.thread().getName());
+          LOG.warn(
+              "task thread {} ignored its interrupt and is still running after the task"
+                  + " engine shut down",
+              run.thread().getName());
         }
       }
     } catch (InterruptedException e) {

@@ -131,7 +131,8 @@ final class CertificateEnrollment {
       NodeIdentity identity = NodeIdentity.of(root, chain.toByteArray(), keys.getPrivate());
       identity.requireValidAt(clock.now());
       if (!identity.nodeId().equals(nodeId)) {
-        throw new CredentialException("the certificate was issued for another node");
+        throw new CredentialException(
+            "the certificate that this node received was issued for another node");
       }
       return identity;
     } catch (CredentialException e) {
@@ -155,7 +156,8 @@ final class CertificateEnrollment {
 
   static JoinException refusal(StatusRuntimeException e) throws InterruptedException {
     if (Thread.interrupted()) {
-      throw new InterruptedException("interrupted while waiting for the manager");
+      throw new InterruptedException(
+          "interrupted while waiting for a manager's response to a join or certificate request");
     }
     String text = sanitize(e.getStatus().getDescription());
     return switch (e.getStatus().getCode()) {

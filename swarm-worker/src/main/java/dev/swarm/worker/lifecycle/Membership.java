@@ -109,7 +109,9 @@ public final class Membership implements AutoCloseable {
             files,
             loop,
             blocking,
-            () -> reconnectAgent("the swarm manager on this node started or stopped"),
+            () ->
+                reconnectAgent(
+                    "the manager on this node started or stopped, so the agent must reconnect"),
             this::renewCertificate);
     manager = startup.manager().create(context);
     certificate =
@@ -387,7 +389,9 @@ public final class Membership implements AutoCloseable {
   }
 
   private void stopParts() {
-    registered.completeExceptionally(new IllegalStateException("the membership has ended"));
+    registered.completeExceptionally(
+        new IllegalStateException(
+            "this node left the swarm or shut down before it registered with a manager"));
     former.ifPresent(cleanup -> cleanup.close());
     certificate.schedule().close();
     worker.close();

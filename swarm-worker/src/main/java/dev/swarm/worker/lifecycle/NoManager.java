@@ -11,15 +11,16 @@ import java.util.concurrent.CompletionStage;
 /** A stub manager for worker-only programs, which reports a promotion as an error. */
 public record NoManager(ManagerRole.Context context) implements ManagerRole {
   private static final String PROMOTED =
-      "this node has the manager role, but its program can only run a worker: demote the node, or"
-          + " run it as a SwarmNode";
+      "this node has the manager role, but this application embeds only the worker"
+          + " library: demote the node, or embed the SwarmNode class instead";
 
   @Override
   public void start(Startup.Kind kind) {
     if (kind == Startup.Kind.JOIN) {
       throw new InvalidRequestException(
-          "cannot join with a manager token, because this program can only run a worker: use the"
-              + " worker token, and remove the node that this attempt created");
+          "cannot join with a manager token, because this application embeds only the"
+              + " worker library: use the worker token, and remove the node that this attempt"
+              + " created");
     }
   }
 

@@ -79,7 +79,8 @@ public final class NodeLifecycle implements AutoCloseable {
     operation.lock();
     try {
       if (phase() != NodePhase.OPENED) {
-        throw new NodeStateException("this node has already resumed, or is closed");
+        throw new NodeStateException(
+            "cannot call resume(): this node has already been started or closed");
       }
       if (directory.identity().isLocked()) {
         machine.changeTo(new NodeState.Locked());
@@ -360,7 +361,7 @@ public final class NodeLifecycle implements AutoCloseable {
       if (operation.tryLock(OPERATION_END_TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
         operation.unlock();
       } else {
-        LOG.warn("closing this node although a join, leave or init is still running");
+        LOG.warn("shutting down this node although a swarm join, leave or init is still running");
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -9,7 +9,7 @@ import java.util.function.Supplier;
 
 /** Holds a node's state, checks each transition, and runs one lifecycle operation at a time. */
 final class NodeStateMachine {
-  static final String CLOSED = "this node is closed";
+  static final String CLOSED = "this node is closed (shut down) and accepts no more operations";
 
   private final ReentrantLock operation = new ReentrantLock();
   private volatile NodeState state = new NodeState.Opened();
@@ -69,7 +69,8 @@ final class NodeStateMachine {
         throw new NodeStateException(CLOSED);
       }
       if (state instanceof NodeState.Opened) {
-        throw new NodeStateException("this node has not read its state yet: call resume() first");
+        throw new NodeStateException(
+            "this node has not loaded its saved state yet: call resume() first");
       }
       return action.get();
     } finally {

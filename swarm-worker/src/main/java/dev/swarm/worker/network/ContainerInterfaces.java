@@ -53,7 +53,9 @@ public final class ContainerInterfaces {
         }
       }
     } catch (IOException e) {
-      throw new KernelException("cannot list the processes: " + e.getMessage());
+      throw new KernelException(
+          "cannot list the host's processes to find a container's network namespace: "
+              + e.getMessage());
     }
     throw new KernelException("no container has the interface " + device);
   }

@@ -49,7 +49,7 @@ public interface DataPlane {
 
   /** Why this node cannot use encrypted networks; empty if it can. */
   default String encryptionUnsupported() {
-    return "the node's data plane does not implement encryption";
+    return "this node's network implementation does not support encrypted overlay networks";
   }
 
   /** Returns why the desired state is not in effect, or an empty string. */

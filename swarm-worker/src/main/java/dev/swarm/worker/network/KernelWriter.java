@@ -72,7 +72,10 @@ public final class KernelWriter {
               : List.of("bridge", "-n", batch.namespace(), "-force", "-batch", "-");
       case SYSCTL -> NamespaceCommandBuilder.of(batch.namespace(), "sysctl", "-q", "-p", "-");
       case NFT -> NamespaceCommandBuilder.of(batch.namespace(), "nft", "-f", "-");
-      case CONNTRACK -> throw new IllegalArgumentException("ConntrackCleanup runs these batches");
+      case CONNTRACK ->
+          throw new IllegalArgumentException(
+              "internal error: conntrack commands must be run by ConntrackCleanup, not by"
+                  + " KernelWriter");
     };
   }
 }

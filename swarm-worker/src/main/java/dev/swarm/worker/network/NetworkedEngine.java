@@ -88,7 +88,7 @@ public final class NetworkedEngine implements Engine {
           new EngineException(
               "network "
                   + encrypted.get()
-                  + " is encrypted, which this node cannot do: "
+                  + " is encrypted, but this node cannot encrypt traffic: "
                   + networks.plane().encryptionUnsupported()));
     }
     return networks.placed(task).thenCompose(_ -> engine.prepare(task, dependencies));

@@ -64,7 +64,8 @@ final class NftGeneration {
         var _ = (int) CLOSE.invokeExact(socket);
       }
     } catch (Throwable e) {
-      throw new IllegalStateException("cannot call the C library", e);
+      throw new IllegalStateException(
+          "cannot check the nftables ruleset for changes: a call to the C library failed", e);
     }
   }
 

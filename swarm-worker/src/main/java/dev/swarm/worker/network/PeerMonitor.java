@@ -132,7 +132,9 @@ final class PeerMonitor {
     }
     Set<NodeId> nodes = new TreeSet<>(unreachable.nodes());
     if (nodes.isEmpty()) {
-      LOG.info("probes no longer exclude any node from DNS and load balancing");
+      LOG.info(
+          "no node is excluded from DNS and load balancing any more for failing to answer"
+              + " on the overlay network");
     } else {
       LOG.info(
           "nodes {} do not answer on the overlay network: their tasks are left out of DNS and load"

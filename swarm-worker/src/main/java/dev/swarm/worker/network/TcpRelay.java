@@ -70,7 +70,7 @@ final class TcpRelay implements Closeable {
         replies.join();
       }
     } catch (IOException e) {
-      LOG.debug("cannot close a relayed connection: {}", e.getMessage());
+      LOG.debug("cannot close a proxied TCP connection to a published port: {}", e.getMessage());
     } finally {
       sockets.removeAll(both);
       permits.release();
@@ -111,7 +111,9 @@ final class TcpRelay implements Closeable {
     try (socket) {
       socket.setSoLinger(true, 0);
     } catch (IOException alreadyClosed) {
-      LOG.trace("cannot reset a relayed connection: {}", alreadyClosed.getMessage());
+      LOG.trace(
+          "cannot reset a proxied TCP connection to a published port: {}",
+          alreadyClosed.getMessage());
     }
   }
 

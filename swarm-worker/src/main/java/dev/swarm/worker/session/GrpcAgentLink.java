@@ -168,7 +168,7 @@ public final class GrpcAgentLink implements AgentLink {
           public void onCompleted() {
             future.completeExceptionally(
                 Status.INTERNAL
-                    .withDescription("the manager ended the call without a reply")
+                    .withDescription("the manager ended this node's gRPC call without a reply")
                     .asRuntimeException());
           }
         });
@@ -195,10 +195,10 @@ public final class GrpcAgentLink implements AgentLink {
 
           @Override
           public void onCompleted() {
-            receiver.closed("the manager ended the stream");
+            receiver.closed("the manager ended the gRPC stream to this node");
           }
         });
-    return () -> call.cancel("the stream was cancelled by this node's agent", null);
+    return () -> call.cancel("this node's agent cancelled its gRPC stream from the manager", null);
   }
 
   private static String text(Throwable error) {

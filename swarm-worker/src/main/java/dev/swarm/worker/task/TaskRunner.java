@@ -199,7 +199,7 @@ final class TaskRunner {
       withheldReport = Optional.empty();
       fail(
           new EngineException(
-              "no manager answered this node for %d s, so the task was stopped, as the label %s requires"
+              "no manager answered this node for %d s, so the task was stopped, as the service's label %s requires"
                   .formatted(limit.toSeconds(), OnDisconnect.LABEL)));
     }
   }
@@ -481,7 +481,10 @@ final class TaskRunner {
     try {
       return operation.get();
     } catch (RuntimeException fault) {
-      LOG.error("internal error in the engine while running a task operation", fault);
+      LOG.error(
+          "internal error in this node's engine while preparing, starting, stopping or"
+              + " removing a task",
+          fault);
       return CompletableFuture.failedFuture(fault);
     }
   }

@@ -134,6 +134,7 @@ final class RenderedDependencies implements Dependencies {
     if (arguments.size() == 1 && arguments.getFirst() instanceof String name) {
       return name;
     }
-    throw new IllegalArgumentException("the template function expects one string argument");
+    throw new IllegalArgumentException(
+        "the template functions secret, config and env expect one string argument");
   }
 }

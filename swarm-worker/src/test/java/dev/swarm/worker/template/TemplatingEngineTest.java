@@ -167,7 +167,8 @@ class TemplatingEngineTest {
       value = {
         "{{secret \"other\"}} | golang | secret target other not found",
         "{{config \"other\"}} | golang | config target other not found",
-        "{{secret}} | golang | the template function expects one string argument",
+        "{{secret}} | golang | the template functions secret, config and env expect one"
+            + " string argument",
         "{{.Foo}} | golang | no field \"Foo\"",
         "x | lua | unrecognized template type"
       })

@@ -30,7 +30,9 @@ public final class Daemon implements AutoCloseable {
   private final DaemonShutdownCoordinator shutdown = new DaemonShutdownCoordinator();
   private final ThreadEventLoop timers =
       new ThreadEventLoop(
-          "swarm-daemon-timers", fault -> LOG.error("internal error in a timer", fault));
+          "swarm-daemon-timers",
+          fault ->
+              LOG.error("internal error in a scheduled background job of the swarm daemon", fault));
   private final SwarmNode node;
   private final ApiServers servers;
 

@@ -30,9 +30,14 @@ final class SighupHandler {
           .getMethod("handle", signal, handler)
           .invoke(null, signal.getConstructor(String.class).newInstance("HUP"), ours);
     } catch (InvocationTargetException e) {
-      throw new IllegalStateException("this JVM does not allow a SIGHUP handler", e.getCause());
+      throw new IllegalStateException(
+          "cannot enable configuration reload: this JVM does not allow a SIGHUP handler",
+          e.getCause());
     } catch (ReflectiveOperationException e) {
-      throw new IllegalStateException("this JVM does not support signal handlers", e);
+      throw new IllegalStateException(
+          "cannot enable configuration reload on SIGHUP: this JVM does not support signal"
+              + " handlers",
+          e);
     }
   }
 }

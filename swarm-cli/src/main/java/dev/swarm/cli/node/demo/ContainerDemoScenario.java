@@ -124,11 +124,11 @@ final class ContainerDemoScenario {
     demoPrinter.explain(victim.name() + " loses power, with its engine and its containers.");
     simulatedMachines.losePower(victim.name());
     clusterPoller.await(
-        "the node was not marked Down",
+        "the manager did not mark the powered-off demo node as Down",
         DemoCluster.SETTLE_WITHIN,
         () -> "down".equals(clusterPoller.nodeStates().get(victim.name())));
     clusterPoller.await(
-        "the tasks were not rescheduled",
+        "the tasks of the powered-off demo node were not rescheduled",
         DemoCluster.SETTLE_WITHIN,
         () ->
             clusterPoller.running("shop_page").values().stream()

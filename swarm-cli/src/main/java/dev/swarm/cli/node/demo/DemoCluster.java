@@ -59,7 +59,7 @@ final class DemoCluster {
       }
     }
     join(token);
-    awaitReady("the nodes did not become ready");
+    awaitReady("the demo's nodes did not become ready");
     clientCommandRunner.run(manager, "node", "ls");
   }
 

@@ -64,7 +64,8 @@ final class DemoDirectory {
     Path file = folder.resolve("WebServer.class");
     try (InputStream code = WebServer.class.getResourceAsStream("WebServer.class")) {
       if (code == null) {
-        throw new IOException("this installation has no WebServer.class");
+        throw new IOException(
+            "the demo's web server (WebServer.class) is missing from this installation");
       }
       Files.copy(code, file);
     }

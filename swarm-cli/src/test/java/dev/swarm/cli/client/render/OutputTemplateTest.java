@@ -80,7 +80,9 @@ class OutputTemplateTest {
         Arguments.of("{{.UpdateStatus.State}}", "1:16: can't take field \"State\" of nothing"),
         Arguments.of("{{if .ID}}x", "1:12: missing {{end}}"),
         Arguments.of("{{end}}", "1:3: unexpected {{end}}"),
-        Arguments.of("{{.ID \"x\"}}", "1:7: unexpected argument after a value"),
+        Arguments.of(
+            "{{.ID \"x\"}}",
+            "1:7: unexpected argument after a value: only template functions take arguments"),
         Arguments.of("{{\"x}}", "1:3: unterminated quoted string"),
         Arguments.of("{{$y}}", "1:3: undefined variable \"$y\""),
         Arguments.of("{{upper .N}}", "1:3: error calling upper: expected string; found 3"),
@@ -88,7 +90,8 @@ class OutputTemplateTest {
             "{{upper}}", "1:3: error calling upper: wrong number of arguments: want 1, got 0"),
         Arguments.of("{{index .List 9}}", "1:3: error calling index: index out of range: 9"),
         Arguments.of("{{range .N}}{{end}}", "1:9: range can't iterate over 3"),
-        Arguments.of("{{.ID | .Name}}", "1:9: a function must follow the pipe"),
+        Arguments.of(
+            "{{.ID | .Name}}", "1:9: a function must follow the pipe symbol in a template"),
         Arguments.of("{{(.ID}}", "1:3: unclosed parenthesis"),
         Arguments.of("{{}}", "1:3: missing value"),
         Arguments.of("{{#}}", "1:3: unexpected \"#\" in an action"),

@@ -42,14 +42,17 @@ public final class RootRotations {
     ByteString cert = config.getSigningCaCert();
     ByteString key = config.getSigningCaKey();
     if (cert.isEmpty() && !key.isEmpty()) {
-      return refused("a signing CA key requires the matching root certificate");
+      return refused(
+          "cannot rotate the root CA: a CA key was given without the matching root certificate");
     }
     if (cert.isEmpty()) {
       boolean forced = config.getForceRotate() != old.getLastForcedRotation();
       return forced ? rotated(next, () -> secrets.newRoot(old)) : new Outcome.Root(next.build());
     }
     if (key.isEmpty() && !ExternalAuthorities.signFor(config, cert, ByteString.EMPTY)) {
-      return refused("a root certificate needs its key, or an external CA that signs for it");
+      return refused(
+          "cannot rotate the root CA: the new root certificate needs its private key or"
+              + " an external CA");
     }
     if (cert.equals(old.getCaCert())) {
       return new Outcome.Root(next.clearRootRotation().build());

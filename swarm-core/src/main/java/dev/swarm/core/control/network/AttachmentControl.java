@@ -89,7 +89,7 @@ public final class AttachmentControl {
   }
 
   private static String cannotEncrypt(Network network, EncryptionSupport encryption) {
-    return "cannot attach to network %s: the network is encrypted, which this node cannot do%s"
+    return "cannot attach to network %s: the network is encrypted, but this node cannot encrypt traffic%s"
         .formatted(
             network.name(),
             switch (encryption) {

@@ -69,8 +69,8 @@ public final class NetworkWarnings {
             .count();
     if (spec.getIpv6Enabled() || ipv4 < subnets.size()) {
       warnings.add(
-          "IPv6 has no effect on an overlay network: containers on native nodes get only IPv4"
-              + " addresses");
+          "IPv6 has no effect on an overlay network: containers on 'swarm daemon' nodes"
+              + " get only IPv4 addresses");
     }
     if (ipv4 == 0 && !subnets.isEmpty()) {
       warnings.add("tasks cannot start on this network: create it with an IPv4 --subnet");
@@ -81,8 +81,8 @@ public final class NetworkWarnings {
     }
     if (spec.getIngress() && spec.getInternal()) {
       warnings.add(
-          "--internal does not isolate the ingress network: tasks on native nodes use it as their"
-              + " default route");
+          "--internal does not isolate the ingress network: tasks on 'swarm daemon' nodes"
+              + " use it as their default route");
     }
     return warnings;
   }

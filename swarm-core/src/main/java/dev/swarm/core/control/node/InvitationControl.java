@@ -61,7 +61,7 @@ public final class InvitationControl {
                     Checks.refuseIf(
                         request.getNode().getAnnotations().getLabelsMap().keySet().stream()
                             .anyMatch(String::isBlank),
-                        "a label needs a name"));
+                        "a node label of the join token has an empty key"));
     return Refuse.unless(wrong, () -> (draft, context) -> create(request, secrets, draft, context));
   }
 

@@ -60,7 +60,7 @@ public final class NodeControl {
             () ->
                 Checks.refuseIf(
                     spec.getMembership() == NodeSpec.Membership.UNRECOGNIZED,
-                    "membership must be pending or accepted"));
+                    "the membership of a node must be pending or accepted"));
   }
 
   private static Verdict<UpdateNodeResponse> update(

@@ -88,7 +88,7 @@ public final class ServiceControl {
                 () ->
                     Checks.refuseIf(
                         request.getRollback() == Rollback.UNRECOGNIZED,
-                        "rollback must be none or previous"));
+                        "the rollback option of a service update must be none or previous"));
     // Validation runs here, off the control loop. Only a spec that fails needs the stored one.
     boolean valid =
         rollback || ServiceSpecValidator.check(request.hasSpec(), request.getSpec()).isEmpty();

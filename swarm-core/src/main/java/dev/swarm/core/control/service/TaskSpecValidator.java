@@ -63,7 +63,9 @@ final class TaskSpecValidator {
             () ->
                 Checks.refuseIf(
                     generic.getPayload().getTypeUrl().isEmpty(),
-                    "runtime '" + generic.getKind() + "' needs a payload with a type"));
+                    "runtime '"
+                        + generic.getKind()
+                        + "' needs a payload with a type URL in the task spec"));
   }
 
   private static Optional<Rejection> resources(ResourceRequirements required) {

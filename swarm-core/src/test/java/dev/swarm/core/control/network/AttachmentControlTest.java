@@ -136,8 +136,8 @@ class AttachmentControlTest {
     create.getSpecBuilder().getDriverConfigBuilder().setName("overlay").putOptions("encrypted", "");
     controlApiFixture.accept(NetworkControl.create(create.build()));
     assertEquals(
-        "cannot attach to network vault: the network is encrypted, which this node cannot do; run"
-            + " 'swarm doctor' for the reason",
+        "cannot attach to network vault: the network is encrypted, but this node cannot"
+            + " encrypt traffic; run 'swarm doctor' for the reason",
         controlApiFixture.reject(AttachmentControl.attach(other, request("vault"))).message());
     attach(request("vault"));
   }

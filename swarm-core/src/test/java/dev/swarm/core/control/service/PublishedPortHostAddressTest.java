@@ -163,8 +163,8 @@ class PublishedPortHostAddressTest {
     node(clusterFixture, "released", FeatureLevel.HOST_ADDRESSES - 1);
     ServiceId id = create(clusterFixture, "db", LOOPBACK);
     assertEquals(
-        "no suitable node (publishing on one host address is not supported by Docker Engine or the"
-            + " older Swarm version on 2 nodes)",
+        "no suitable node (publishing a port on a specific host IP is not supported on"
+            + " 2 nodes (Docker Engine or an older Swarm version))",
         clusterFixture.only(clusterFixture.liveTasks(id)).status().err());
 
     NodeId current = node(clusterFixture, "current", FeatureLevel.HOST_ADDRESSES);

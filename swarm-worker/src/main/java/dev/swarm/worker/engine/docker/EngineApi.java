@@ -191,7 +191,7 @@ public final class EngineApi implements AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw ApiException.unanswered(
-          "stopped waiting for the engine", "the waiting thread was interrupted");
+          "stopped waiting for Docker Engine's response", "the waiting thread was interrupted");
     } catch (ExecutionException e) {
       if (e.getCause() instanceof ApiException refusal) {
         throw refusal;
@@ -229,12 +229,13 @@ public final class EngineApi implements AutoCloseable {
       InputStream body = response.getBody();
       byte[] bytes = body == null ? new byte[0] : body.readNBytes(REPLY_BYTES_MAX + 1);
       if (bytes.length > REPLY_BYTES_MAX) {
-        throw new IOException("the response is longer than " + REPLY_BYTES_MAX + " bytes");
+        throw new IOException(
+            "Docker Engine's response is longer than " + REPLY_BYTES_MAX + " bytes");
       }
       return bytes.length == 0 ? MissingNode.getInstance() : JSON.readTree(bytes);
     } catch (IOException e) {
       throw ApiException.unanswered(
-          "cannot read the engine's response", String.valueOf(e.getMessage()));
+          "cannot read Docker Engine's response", String.valueOf(e.getMessage()));
     }
   }
 
@@ -267,7 +268,7 @@ public final class EngineApi implements AutoCloseable {
     } catch (JsonProcessingException e) {
       // Not every engine returns its errors as JSON.
     }
-    return text.isEmpty() ? "the engine returned HTTP status " + status : text;
+    return text.isEmpty() ? "Docker Engine returned HTTP status " + status : text;
   }
 
   static String escape(String value) {

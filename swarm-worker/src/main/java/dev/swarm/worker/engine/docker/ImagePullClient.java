@@ -99,7 +99,7 @@ final class ImagePullClient {
     } catch (IOException e) {
       throw new ApiException(
           ApiException.UNANSWERED,
-          "the engine closed the connection during an image pull: " + e.getMessage());
+          "Docker Engine closed the connection during an image pull: " + e.getMessage());
     }
   }
 

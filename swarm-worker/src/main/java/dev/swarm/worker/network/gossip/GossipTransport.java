@@ -266,13 +266,16 @@ final class GossipTransport implements AutoCloseable {
   public void close() {
     try (datagrams;
         server) {
-      LOG.debug("closing the gossip port of gossip member {}", name);
+      LOG.debug("closing this node's gossip port (member name {})", name);
     } catch (IOException e) {
       LOG.debug("cannot close the gossip port: {}", Reason.of(e));
     }
     try {
       if (!listening.await(LEFT_WITHIN_MILLIS, TimeUnit.MILLISECONDS)) {
-        LOG.debug("a thread is still reading from the gossip port of gossip member {}", name);
+        LOG.debug(
+            "this node's gossip port was closed, but its reader thread has not stopped yet"
+                + " (member name {})",
+            name);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -44,7 +44,7 @@ final class ContainerInterfaceNamer {
         ContainerInterfaces.rename(temporary(endpoint) + "0", endpoint.interfaceName());
       } catch (KernelException e) {
         LOG.warn(
-            "cannot name the interface of the container with address {} {}: {}",
+            "cannot rename the network interface of the container with address {} to {}: {}",
             endpoint.address(),
             endpoint.interfaceName(),
             e.getMessage());

@@ -17,8 +17,9 @@ final class IpamDriver {
   private static final String CLIENT = "docker -H unix:///var/run/swarm.sock";
 
   static final String NETWORKS_COME_FROM_THE_SWARM =
-      "networks with the driver 'swarm' must be the swarm's overlay networks: create one through"
-          + " the swarm daemon's socket, for example with '"
+      "cannot create a network with the driver 'swarm' directly in Docker Engine:"
+          + " create an overlay network through the swarm daemon's socket, for example with"
+          + " '"
           + CLIENT
           + " network create -d overlay --attachable NAME'";
 

@@ -297,7 +297,7 @@ final class ComposeServiceSchema {
     }
     Mapping limit = ULIMIT.read(yamlValue, composeWarnings);
     if (limit.get("soft").isEmpty() || limit.get("hard").isEmpty()) {
-      throw limit.place().error("both \"soft:\" and \"hard:\" are needed");
+      throw limit.place().error("a ulimit needs both \"soft:\" and \"hard:\"");
     }
     return limit;
   }

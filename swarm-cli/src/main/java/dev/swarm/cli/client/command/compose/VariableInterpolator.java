@@ -51,7 +51,7 @@ final class VariableInterpolator {
 
   private String substitute(String text, SourcePosition sourcePosition, int depth) {
     if (depth > DEPTH_MAX) {
-      throw sourcePosition.error("variables are nested too deeply");
+      throw sourcePosition.error("${...} variable substitutions are nested too deeply");
     }
     StringBuilder out = new StringBuilder();
     int at = 0;

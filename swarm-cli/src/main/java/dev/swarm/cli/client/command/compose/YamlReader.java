@@ -85,7 +85,8 @@ final class YamlReader {
     SourcePosition sourcePosition = place(node, path);
     if (++values > VALUES_MAX || depth > YamlDocumentParser.DEPTH_MAX) {
       throw sourcePosition.error(
-          "too many or too deeply nested values; do aliases refer to themselves?");
+          "the Compose file has too many or too deeply nested values; check for a YAML"
+              + " alias that refers to itself");
     }
     return switch (node) {
       case ScalarNode scalar -> scalar(scalar, sourcePosition);
@@ -111,7 +112,8 @@ final class YamlReader {
     List<Mapping> merged = new ArrayList<>();
     for (NodeTuple tuple : node.getValue()) {
       if (!(tuple.getKeyNode() instanceof ScalarNode key)) {
-        throw place(tuple.getKeyNode(), sourcePosition.path()).error("a key must be a string");
+        throw place(tuple.getKeyNode(), sourcePosition.path())
+            .error("a YAML mapping key must be a string");
       }
       YamlValue yamlValue =
           value(tuple.getValueNode(), sourcePosition.member(key.getValue()).path(), depth + 1);

@@ -74,8 +74,9 @@ final class UpdateFailureExplainer {
             .max(Comparator.comparing(task -> task.path("CreatedAt").asText()));
     return failed.isPresent()
         ? describe(commandContext, service, failed.get())
-        : "the task history has no failed task; either the task was removed because of"
-            + " --task-history-limit or another client requested the rollback";
+        : "the cause is unknown because the task history has no failed task: either"
+            + " --task-history-limit removed the failed task, or another client requested the"
+            + " rollback";
   }
 
   private static long version(JsonNode object) {

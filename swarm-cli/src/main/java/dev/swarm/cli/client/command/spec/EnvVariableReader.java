@@ -43,7 +43,7 @@ public final class EnvVariableReader {
   /** Expands {@code NAME} to {@code NAME=value} if the client's environment has that variable. */
   String complete(String word) {
     if (word.isEmpty() || word.startsWith("=")) {
-      throw new IllegalArgumentException("a variable needs a name");
+      throw new IllegalArgumentException("an environment variable needs a name, as in NAME=value");
     }
     String value = word.indexOf('=') < 0 ? clientEnvironment.get(word) : null;
     return value == null ? word : word + "=" + value;

@@ -203,7 +203,7 @@ public final class ServiceFlags {
             value(
                 "restart-delay",
                 "duration",
-                "Delay before a restart" + byDefault(Defaults.RESTART_DELAY)),
+                "Delay before a task is restarted" + byDefault(Defaults.RESTART_DELAY)),
             value(
                 "restart-max-attempts",
                 "number",

@@ -109,7 +109,7 @@ public record ScalarJsonConverter(
   public static final ScalarJsonConverter TIMESTAMP =
       new ScalarJsonConverter(
           in -> {
-            throw in.bad("timestamps cannot be set");
+            throw in.bad("timestamps cannot be set in a request, because the managers assign them");
           },
           v -> TextNode.valueOf(ApiTimeFormatter.rfc3339((Timestamp) v)),
           v -> ((Timestamp) v).equals(Timestamp.getDefaultInstance()));

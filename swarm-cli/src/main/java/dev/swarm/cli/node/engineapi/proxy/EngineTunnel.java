@@ -131,7 +131,7 @@ final class EngineTunnel extends AbstractConnection
       // A closed channel is expected after a completed exchange. Otherwise, one side has failed:
       // close the tunnel so that the other side notices.
       if (!(e instanceof ClosedChannelException && handoff.isOwnedByDaemon())) {
-        LOG.debug("a proxied connection to the engine failed: {}", e.toString());
+        LOG.debug("a client connection proxied to the container engine failed: {}", e.toString());
         getEndPoint().close(e);
       }
     } finally {
@@ -300,7 +300,8 @@ final class EngineTunnel extends AbstractConnection
       }
     }
     if (!handoff.tryAssignToEngine()) {
-      throw new IOException("the engine sent unexpected data after its reply");
+      throw new IOException(
+          "the container engine sent unexpected data after its reply to a proxied API request");
     }
     return State.ENDLESS;
   }

@@ -190,7 +190,9 @@ final class SwarmRoutes {
 
   private static int level(String text) {
     if (!text.matches("[0-9]{1,9}")) {
-      throw ApiErrorException.badRequest("featureLevel must be a number, or 0 for the newest");
+      throw ApiErrorException.badRequest(
+          "featureLevel (the version of the swarm's stored data format) must be a number,"
+              + " or 0 for the newest");
     }
     return Integer.parseInt(text);
   }

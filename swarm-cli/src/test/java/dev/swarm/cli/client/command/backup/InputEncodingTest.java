@@ -184,7 +184,7 @@ class InputEncodingTest {
         Arguments.of(SERVICE + "x-a: " + "[".repeat(20_000) + "]".repeat(20_000), deep),
         Arguments.of(SERVICE + "x-a: " + "{a: ".repeat(20_000), deep),
         Arguments.of(SERVICE + "x-a:\n" + "- ".repeat(20_000), deep),
-        Arguments.of(SERVICE + "x-a: &a {<<: *a}", "do aliases refer to themselves"),
+        Arguments.of(SERVICE + "x-a: &a {<<: *a}", "check for a YAML alias that refers to itself"),
         Arguments.of("services:\n\ta:\n\t\timage: x\n", "stdin:2:1: not valid YAML"),
         Arguments.of(SERVICE + "\tuser: b\n", "indent line 4 with spaces"),
         Arguments.of("services:\n  a:\n\timage: x\n    user: b\n", "indent line 3 with spaces"),

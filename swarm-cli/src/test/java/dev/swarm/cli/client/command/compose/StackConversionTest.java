@@ -342,7 +342,7 @@ class StackConversionTest {
         c("restart: sometimes", "unknown policy 'sometimes'", ""),
         c("command: 'a \"b'", "is never closed", ""),
         c("dns: nope", "must be an IP address, not \"nope\"", ""),
-        c("ulimits: {nofile: {soft: 1}}", "both \"soft:\" and \"hard:\" are needed", ""),
+        c("ulimits: {nofile: {soft: 1}}", "a ulimit needs both \"soft:\" and \"hard:\"", ""),
         c("mem_limit: 1g", "set resource limits using deploy.resources", ""),
         c("extends: {service: x}", "not supported in a swarm: define the service in full", ""),
         c("hostname: a\nhostname: b", "5:5: services.web.hostname: this key was already", ""),
@@ -372,7 +372,7 @@ class StackConversionTest {
         Arguments.of("services: {a: {}}", "stdin:1:15: services.a: no image"),
         Arguments.of("services: {a: x}", "services.a: must be a mapping, not a string"),
         Arguments.of("a: 1\n---\nb: 2", "stdin:3:1: a second document begins here"),
-        Arguments.of("services: {a: &x [*x]}", "do aliases refer to themselves"),
+        Arguments.of("services: {a: &x [*x]}", "check for a YAML alias that refers to itself"),
         Arguments.of("include: [x]", "pass the other file with an additional -c"),
         Arguments.of(
             "volumes: {v: {external: true, driver: x}}",

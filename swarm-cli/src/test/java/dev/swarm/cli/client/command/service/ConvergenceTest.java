@@ -386,7 +386,9 @@ class ConvergenceTest {
   void aRollbackFailsTheUpdateEvenIfTheFailedTaskIsGone() throws IOException {
     Outcome outcome =
         instantRollback("x", "null", OLD_FAILURE).run("service", "update", "--force", "x");
-    assertTrue(outcome.err().contains("rolled back: the task history has no"), outcome.err());
+    assertTrue(
+        outcome.err().contains("rolled back: the cause is unknown because the task history has no"),
+        outcome.err());
     assertEquals(1, outcome.code());
   }
 
