@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -97,8 +98,7 @@ public final class ContainerEngineProcess {
    * @return the startup time
    */
   public Duration startAgain() {
-    host.run("rm", "-f", host.disk().resolve("docker.pid").toString()).ok();
-    process = host.start(kind.command(host), Map.of(), host.log("engine"));
+    launch();
     return Poller.await(
         "the engine of " + host + " answers",
         START_LIMIT,
@@ -106,6 +106,17 @@ public final class ContainerEngineProcess {
           assertTrue(process != null && process.isAlive(), "it ended: see " + host.log("engine"));
           return quietly("version").succeeded();
         });
+  }
+
+  /** Starts the engine without waiting until it responds. */
+  public void launch() {
+    host.run("rm", "-f", host.disk().resolve("docker.pid").toString()).ok();
+    process = host.start(kind.command(host), Map.of(), host.log("engine"));
+  }
+
+  /** Returns the process ID of the running engine, as this JVM sees it. */
+  public long pid() {
+    return Objects.requireNonNull(process).children().findFirst().orElseThrow().pid();
   }
 
   private void importImage() {

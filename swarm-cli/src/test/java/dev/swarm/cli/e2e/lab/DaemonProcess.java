@@ -44,10 +44,14 @@ public final class DaemonProcess {
     return this;
   }
 
+  /** Returns the process ID of the running daemon, as this JVM sees it. */
+  public long pid() {
+    return Objects.requireNonNull(process).children().findFirst().orElseThrow().pid();
+  }
+
   /** Returns a memory field of the daemon's {@code /proc/PID/status}, such as {@code VmRSS}. */
   public long kilobytes(String kind) throws IOException {
-    long pid = Objects.requireNonNull(process).children().findFirst().orElseThrow().pid();
-    return Files.readAllLines(Path.of("/proc/" + pid + "/status")).stream()
+    return Files.readAllLines(Path.of("/proc/" + pid() + "/status")).stream()
         .filter(line -> line.startsWith(kind + ":"))
         .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")))
         .sum();
@@ -74,11 +78,7 @@ public final class DaemonProcess {
 
   /** Starts the daemon with these options, plus its data directory, socket and listen address. */
   public void start(String... options) {
-    List<String> words = new ArrayList<>(List.of(program.toString(), "daemon"));
-    words.addAll(List.of("--data-dir", data().toString(), "--host", url()));
-    words.addAll(List.of("--listen-addr", "0.0.0.0:2377"));
-    words.addAll(List.of(options));
-    process = host.start(words, environment, host.log("swarm"));
+    launch(options);
     Poller.await(
         "the daemon of " + host + " answers",
         START_LIMIT,
@@ -86,6 +86,15 @@ public final class DaemonProcess {
           assertTrue(process != null && process.isAlive(), "it ended: see " + host.log("swarm"));
           return quietly("version").succeeded();
         });
+  }
+
+  /** Like {@link #start(String...)}, but does not wait until the daemon responds. */
+  public void launch(String... options) {
+    List<String> words = new ArrayList<>(List.of(program.toString(), "daemon"));
+    words.addAll(List.of("--data-dir", data().toString(), "--host", url()));
+    words.addAll(List.of("--listen-addr", "0.0.0.0:2377"));
+    words.addAll(List.of(options));
+    process = host.start(words, environment, host.log("swarm"));
   }
 
   /** Stops the daemon with SIGTERM. Its tasks keep running. */

@@ -1,0 +1,412 @@
+package dev.swarm.cli.e2e.fleet;
+
+import dev.swarm.cli.e2e.fleet.agents.FleetStatus;
+import dev.swarm.cli.e2e.lab.ExternalCommands;
+import dev.swarm.cli.e2e.lab.Host;
+import dev.swarm.cli.e2e.lab.Poller;
+import dev.swarm.cli.e2e.lab.TestEnvironment;
+import dev.swarm.cli.http.RequestTarget;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+
+/**
+ * Runs one load against one kind of manager, measures each step and verifies its outcome. Progress
+ * comes from the agents, because polling the manager would add to its CPU time. The manager is
+ * asked only to confirm that a step has finished.
+ */
+final class FleetRun {
+  private static final String FIRST_REVISION = "REVISION=1";
+  private static final String SECOND_REVISION = "REVISION=2";
+  private static final int CONCURRENT_CLIENTS = 8;
+  private static final int LIST_CALLS = 3;
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
+
+  /** The pause between polls of the manager, as a multiple of the last poll's duration. */
+  private static final int POLL_PAUSE_FACTOR = 10;
+
+  private static final Duration POLL_PAUSE_MAX = Duration.ofSeconds(3);
+
+  private final String name;
+  private final FleetLoad load;
+  private final FleetSettings settings;
+  private final FleetReport report;
+  private final ManagerGroup managers;
+  private final AgentFleet agents;
+  private final Map<FleetStep, StepResult> results = new EnumMap<>(FleetStep.class);
+  private List<String> serviceIds = List.of();
+  private String revision = FIRST_REVISION;
+
+  private interface Action {
+    void run() throws Exception;
+  }
+
+  private interface ServiceCall<T> {
+    T call(int serviceIndex) throws IOException;
+  }
+
+  private FleetRun(
+      String name,
+      FleetLoad load,
+      FleetSettings settings,
+      FleetReport report,
+      ManagerGroup managers,
+      AgentFleet agents) {
+    this.name = name;
+    this.load = load;
+    this.settings = settings;
+    this.report = report;
+    this.managers = managers;
+    this.agents = agents;
+  }
+
+  /**
+   * Runs those of {@code steps} that the settings select. Agents always join, and tasks are always
+   * created if a selected step needs them.
+   */
+  static RunResult run(
+      String name,
+      ManagerKind kind,
+      FleetLoad load,
+      Set<FleetStep> steps,
+      FleetSettings settings,
+      FleetReport report)
+      throws Exception {
+    Set<FleetStep> selected = EnumSet.copyOf(steps);
+    selected.retainAll(settings.steps());
+    if (!EnumSet.of(FleetStep.JOIN, FleetStep.IDLE, FleetStep.DETECT).containsAll(selected)) {
+      selected.add(FleetStep.TASKS);
+    }
+    selected.add(FleetStep.JOIN);
+    report.startRun(name, load);
+    try (TestEnvironment environment = TestEnvironment.open("fleet-" + name)) {
+      try {
+        ManagerGroup managers = new ManagerGroup(environment, kind, load.managers(), settings);
+        AgentFleet agents =
+            new AgentFleet(
+                environment.host("agents"), managers.hosts(), load, settings.stateDelay());
+        return new FleetRun(name, load, settings, report, managers, agents).run(selected);
+      } finally {
+        String logs = environment.logDirectory().toString();
+        ExternalCommands.run(List.of("cp", "-r", logs, settings.output().toString()));
+      }
+    }
+  }
+
+  private RunResult run(Set<FleetStep> steps) throws Exception {
+    agents.status();
+    double initialMegabytes = managers.residentMegabytes();
+    report.note(
+        String.format(
+            Locale.ROOT,
+            "version %s, RSS without agents %.0f MB",
+            managers.api().get(RequestTarget.of("version")).path("Version").asText(),
+            initialMegabytes));
+    for (FleetStep step : steps) {
+      switch (step) {
+        case JOIN -> join();
+        case IDLE -> idle(step, settings.idle());
+        case TASKS -> createTasks();
+        case LIST -> listTasks();
+        case UPDATE -> update();
+        case HOLD -> idle(step, settings.hold());
+        case RESTART -> restart();
+        case FAILOVER -> failover();
+        case DETECT -> detectFailure();
+      }
+    }
+    return new RunResult(load, initialMegabytes, results);
+  }
+
+  private void join() throws Exception {
+    String token = managers.api().joinToken("Worker");
+    record(
+        FleetStep.JOIN,
+        measure(
+            FleetStep.JOIN,
+            () -> {
+              agents.join(managers.api().address(), token);
+              awaitConnected(Instant.EPOCH);
+            }));
+    report.note(agents.status().joinRetries() + " join attempts failed");
+    awaitReadyWorkers();
+  }
+
+  private void idle(FleetStep step, Duration time) throws Exception {
+    Map<String, Long> before = awaitReadyWorkers();
+    record(step, measure(step, () -> Poller.pause(time)));
+    Map<String, Long> after = managers.api().readyWorkers();
+    // A node that was marked Down or registered again has a new version.
+    long flapped =
+        before.entrySet().stream().filter(node -> !after.entrySet().contains(node)).count();
+    report.note(flapped + " agents flapped");
+  }
+
+  private void createTasks() throws Exception {
+    ManagerApi api = managers.api();
+    if (load.overlay()) {
+      api.createOverlay();
+    }
+    record(
+        FleetStep.TASKS,
+        measure(
+            FleetStep.TASKS,
+            () -> {
+              serviceIds = forEachService(index -> api.createService(load, index, revision));
+              awaitTasksOnAgents();
+              awaitManager("all tasks are Running", () -> api.runningTasks() == load.tasks());
+            }));
+    noteEndpoints();
+  }
+
+  private void listTasks() throws Exception {
+    List<Double> seconds = new ArrayList<>();
+    AtomicLong bytes = new AtomicLong();
+    StepResult all =
+        measure(
+            FleetStep.LIST,
+            () -> {
+              for (int call = 0; call < LIST_CALLS; call++) {
+                long start = System.nanoTime();
+                bytes.set(managers.api().downloadTasks());
+                seconds.add((System.nanoTime() - start) / 1e9);
+              }
+            });
+    record(FleetStep.LIST, all.withSeconds(seconds.stream().sorted().toList().get(LIST_CALLS / 2)));
+    report.note(
+        "wall is the median and CPU the total of these calls, %d kB each: %s"
+            .formatted(
+                bytes.get() / 1000,
+                seconds.stream().map(time -> String.format(Locale.ROOT, "%.2f s", time)).toList()));
+    verifyTasks();
+  }
+
+  private void update() throws Exception {
+    ManagerApi api = managers.api();
+    revision = SECOND_REVISION;
+    record(
+        FleetStep.UPDATE,
+        measure(
+            FleetStep.UPDATE,
+            () -> {
+              forEachService(
+                  index -> {
+                    api.updateService(serviceIds.get(index), load, index, revision);
+                    return index;
+                  });
+              awaitTasksOnAgents();
+              awaitManager(
+                  "all updates are complete", () -> api.completedUpdates() == load.services());
+            }));
+    noteEndpoints();
+    if (managers.isProfiled()) {
+      for (Host host : managers.hosts()) {
+        DaemonProfiler.writeHistogram(managers.process(host), outputFile(host, "heap.txt"));
+      }
+    }
+    verifyTasks();
+  }
+
+  private void restart() throws Exception {
+    Host manager = managers.hosts().getFirst();
+    recover(
+        FleetStep.RESTART,
+        () -> {
+          managers.kill(manager);
+          Instant killedAt = Instant.now();
+          managers.relaunch(manager);
+          awaitConnected(killedAt);
+        });
+  }
+
+  private void failover() throws Exception {
+    Host leader = managers.leader().orElseThrow();
+    recover(
+        FleetStep.FAILOVER,
+        () -> {
+          managers.kill(leader);
+          Instant killedAt = Instant.now();
+          awaitConnected(killedAt);
+          awaitManager("a new leader is elected", () -> managers.leader().isPresent());
+        });
+  }
+
+  /** Measures a manager's failure, and counts the tasks that restart during and after it. */
+  private void recover(FleetStep step, Action failure) throws Exception {
+    FleetStatus before = agents.status();
+    record(step, measure(step, failure));
+    Poller.pause(settings.observation());
+    awaitReadyWorkers();
+    awaitTasksOnAgents();
+    verifyTasks();
+    report.note(
+        "%d tasks restarted, including the following %d s"
+            .formatted(
+                agents.status().tasksStarted() - before.tasksStarted(),
+                settings.observation().toSeconds()));
+  }
+
+  /** Reports the time from an agent's last heartbeat, which is the worst case for its failure. */
+  private void detectFailure() throws Exception {
+    int agent = load.agents() - 1;
+    ManagerApi api = managers.api();
+    awaitReadyWorkers();
+    String id = api.get(RequestTarget.of("nodes", "agent-" + agent)).get("ID").asText();
+    AtomicLong downAtMillis = new AtomicLong();
+    StepResult result =
+        measure(
+            FleetStep.DETECT,
+            () -> {
+              agents.disconnect(agent);
+              Poller.await(
+                  "the disconnected agent is Down",
+                  settings.limit(),
+                  () ->
+                      api.get(RequestTarget.of("nodes", id))
+                          .at("/Status/State")
+                          .asText()
+                          .equals("down"));
+              downAtMillis.set(System.currentTimeMillis());
+            });
+    long millis = downAtMillis.get() - agents.lastHeartbeat(agent).toEpochMilli();
+    record(FleetStep.DETECT, result.withSeconds(millis / 1000.0));
+  }
+
+  private StepResult measure(FleetStep step, Action action) throws Exception {
+    if (managers.isProfiled() && step != FleetStep.RESTART) {
+      managers.hosts().forEach(host -> DaemonProfiler.start(managers.process(host)));
+    }
+    FleetStatus before = agents.status();
+    Duration generatorCpu = agents.cpuTime();
+    Duration managerCpu = managers.cpuTime();
+    long start = System.nanoTime();
+    try {
+      action.run();
+      double seconds = (System.nanoTime() - start) / 1e9;
+      FleetStatus after = agents.status();
+      return new StepResult(
+          seconds,
+          managers.cpuTime().minus(managerCpu).toMillis() / 1000.0,
+          agents.cpuTime().minus(generatorCpu).toMillis() / 1000.0,
+          managers.residentMegabytes(),
+          after.sessionsLost() - before.sessionsLost(),
+          after.tasksStarted() - before.tasksStarted(),
+          after.tasksStopped() - before.tasksStopped());
+    } finally {
+      if (managers.isProfiled()) {
+        for (Host host : managers.hosts()) {
+          DaemonProfiler.stop(managers.process(host), outputFile(host, step.label() + ".jfr"));
+        }
+      }
+    }
+  }
+
+  private Path outputFile(Host manager, String suffix) {
+    return settings.output().resolve(name + "-" + manager.name() + "-" + suffix);
+  }
+
+  private void record(FleetStep step, StepResult result) {
+    results.put(step, result);
+    report.step(step, result);
+  }
+
+  private void noteEndpoints() throws IOException {
+    if (load.overlay()) {
+      report.note(agents.status().endpointsReceived() + " endpoint records received so far");
+    }
+  }
+
+  private <T> List<T> forEachService(ServiceCall<T> call) throws Exception {
+    try (ExecutorService clients = Executors.newFixedThreadPool(CONCURRENT_CLIENTS)) {
+      List<Callable<T>> calls =
+          IntStream.range(0, load.services())
+              .<Callable<T>>mapToObj(index -> () -> call.call(index))
+              .toList();
+      List<T> replies = new ArrayList<>();
+      for (Future<T> reply : clients.invokeAll(calls)) {
+        replies.add(reply.get());
+      }
+      return replies;
+    }
+  }
+
+  private void awaitConnected(Instant since) throws IOException {
+    awaitAgents("all agents are connected", since, status -> status.connected() == load.agents());
+  }
+
+  private void awaitTasksOnAgents() throws IOException {
+    // A task has one endpoint on the overlay and one on the ingress network.
+    long endpoints = load.overlay() ? 2L * load.tasks() : 0;
+    awaitAgents(
+        "the agents run all tasks with " + revision,
+        Instant.EPOCH,
+        status ->
+            status.runsOnly(revision, load.tasks())
+                && status.statusesPending() == 0
+                && status.endpointsKnown() == endpoints);
+  }
+
+  private void awaitAgents(String what, Instant since, Predicate<FleetStatus> condition)
+      throws IOException {
+    long start = System.nanoTime();
+    for (FleetStatus status = agents.statusSince(since);
+        !condition.test(status);
+        status = agents.statusSince(since)) {
+      if (System.nanoTime() - start > settings.limit().toNanos()) {
+        throw new AssertionError("timed out waiting until " + what + ": " + status);
+      }
+      Poller.pause(POLL_INTERVAL);
+    }
+  }
+
+  /** Polls the manager, less often if the polls are expensive. */
+  private void awaitManager(String what, Callable<Boolean> condition) {
+    Poller.await(
+        what,
+        settings.limit(),
+        () -> {
+          long start = System.nanoTime();
+          boolean holds = condition.call();
+          if (!holds) {
+            long pause = POLL_PAUSE_FACTOR * (System.nanoTime() - start);
+            Poller.pause(Duration.ofNanos(Math.min(pause, POLL_PAUSE_MAX.toNanos())));
+          }
+          return holds;
+        });
+  }
+
+  /** Waits until the manager lists every agent as Ready, and returns the nodes' versions. */
+  private Map<String, Long> awaitReadyWorkers() {
+    Map<String, Long> versions = new HashMap<>();
+    awaitManager(
+        "all agents are Ready",
+        () -> {
+          versions.clear();
+          versions.putAll(managers.api().readyWorkers());
+          return versions.size() == load.agents();
+        });
+    return versions;
+  }
+
+  private void verifyTasks() {
+    awaitManager(
+        "the manager lists all tasks as Running with " + revision,
+        () -> managers.api().listRunningTasks(revision) == load.tasks());
+  }
+}

@@ -1,0 +1,65 @@
+package dev.swarm.cli.e2e.fleet;
+
+import dev.swarm.cli.e2e.lab.EngineKind;
+import dev.swarm.cli.e2e.lab.Host;
+import dev.swarm.cli.http.Endpoint;
+
+/** The two manager implementations, and how to control each on a host. */
+enum ManagerKind {
+  /** The packaged daemon. It needs no container engine, because the managers run no tasks. */
+  SWARM {
+    @Override
+    void launch(Host host, String javaOptions) {
+      host.daemon()
+          .with("SWARM_DAEMON_JAVA_OPTS", javaOptions)
+          .launch("--engine", "none", "--runtime", "process", "--process-user", "nobody");
+    }
+
+    @Override
+    void kill(Host host) {
+      host.daemon().kill();
+    }
+
+    @Override
+    ProcessHandle process(Host host) {
+      return ProcessHandle.of(host.daemon().pid()).orElseThrow();
+    }
+
+    @Override
+    Endpoint endpoint(Host host) {
+      return Endpoint.parse(host.daemon().url());
+    }
+  },
+  /** The newest Docker Engine. Only dockerd is measured, without containerd. */
+  DOCKER {
+    @Override
+    void launch(Host host, String javaOptions) {
+      host.engine().of(EngineKind.NEWER).launch();
+    }
+
+    @Override
+    void kill(Host host) {
+      host.engine().kill();
+    }
+
+    @Override
+    ProcessHandle process(Host host) {
+      return ProcessHandle.of(host.engine().pid()).orElseThrow();
+    }
+
+    @Override
+    Endpoint endpoint(Host host) {
+      return Endpoint.parse(host.engine().url());
+    }
+  };
+
+  /** Starts the manager's process without waiting until it responds. */
+  abstract void launch(Host host, String javaOptions);
+
+  /** Kills the manager's process with SIGKILL. */
+  abstract void kill(Host host);
+
+  abstract ProcessHandle process(Host host);
+
+  abstract Endpoint endpoint(Host host);
+}

@@ -1,0 +1,37 @@
+package dev.swarm.cli.e2e.fleet;
+
+/**
+ * The measurements of one step.
+ *
+ * @param seconds the wall time; for the detection step, the time since the last heartbeat
+ * @param cpuSeconds the CPU time of all live managers
+ * @param generatorCpuSeconds the CPU time of the load generator
+ * @param residentMegabytes the largest RSS of a manager at the end of the step
+ * @param sessionsLost established agent sessions that ended during the step
+ * @param tasksStarted tasks that reached Running during the step
+ * @param tasksStopped running tasks that stopped during the step
+ */
+record StepResult(
+    double seconds,
+    double cpuSeconds,
+    double generatorCpuSeconds,
+    double residentMegabytes,
+    long sessionsLost,
+    long tasksStarted,
+    long tasksStopped) {
+
+  double percentOfCore() {
+    return 100 * cpuSeconds / seconds;
+  }
+
+  StepResult withSeconds(double time) {
+    return new StepResult(
+        time,
+        cpuSeconds,
+        generatorCpuSeconds,
+        residentMegabytes,
+        sessionsLost,
+        tasksStarted,
+        tasksStopped);
+  }
+}

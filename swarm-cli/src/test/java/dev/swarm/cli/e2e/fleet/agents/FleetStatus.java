@@ -1,0 +1,33 @@
+package dev.swarm.cli.e2e.fleet.agents;
+
+import java.util.Map;
+
+/**
+ * The state of all simulated agents. Event counts are totals since the load generator started.
+ *
+ * @param connected agents that have a session, their assignments and a recent heartbeat reply
+ * @param sessionsLost established sessions that ended
+ * @param joinRetries failed attempts to obtain a certificate
+ * @param running the number of running tasks for each revision of the service spec
+ * @param tasksStarted tasks that reached Running
+ * @param tasksStopped running tasks that were shut down or unassigned
+ * @param statusesPending task statuses that SwarmKit agents have not delivered yet
+ * @param endpointsReceived endpoint records that all agents received in network updates
+ * @param endpointsKnown healthy endpoints in the first agent's view, over all its networks
+ */
+public record FleetStatus(
+    int connected,
+    long sessionsLost,
+    long joinRetries,
+    Map<String, Long> running,
+    long tasksStarted,
+    long tasksStopped,
+    long statusesPending,
+    long endpointsReceived,
+    long endpointsKnown) {
+
+  /** Returns whether exactly {@code tasks} tasks are running, all with the given revision. */
+  public boolean runsOnly(String revision, long tasks) {
+    return running.getOrDefault(revision, 0L) == tasks && tasksStarted - tasksStopped == tasks;
+  }
+}

@@ -1,0 +1,171 @@
+package dev.swarm.cli.e2e.fleet.agents;
+
+import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.core.pki.IdentityHolder;
+import dev.swarm.core.port.AgentLink;
+import dev.swarm.v1.AppliedRequest;
+import dev.swarm.v1.EndpointRecord;
+import dev.swarm.v1.NetworkPiece;
+import dev.swarm.v1.NetworkUpdate;
+import dev.swarm.v1.NodeUpdate;
+import dev.swarm.worker.report.StatusReporter;
+import dev.swarm.worker.session.Agent;
+import dev.swarm.worker.session.AgentListener;
+import dev.swarm.worker.session.GrpcAgentLink;
+import dev.swarm.worker.session.Managers;
+import docker.swarmkit.v1.AssignmentsMessage;
+import docker.swarmkit.v1.NodeDescription;
+import docker.swarmkit.v1.SubscriptionMessage;
+import io.grpc.ManagedChannel;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the Swarm daemon's own session and status reporting code with simulated tasks. It decodes
+ * and acknowledges every network update, but programs no kernel. Only the first agent keeps the
+ * endpoints, so that the benchmark can verify them. Confined to the host's event loop.
+ */
+final class NativeAgent implements Agent.Work, AgentListener {
+  /** The time that a real worker's task waits for its removal from load balancing. */
+  private static final Duration WITHDRAWAL_TIMEOUT = Duration.ofSeconds(2);
+
+  private final SimulatedHost host;
+  private final FleetCounters counters;
+  private final StatusReporter reporter;
+  private final SimulatedTasks tasks;
+  private final Agent agent;
+  private final Map<String, Set<String>> healthyTasksByNetwork = new HashMap<>();
+  private @Nullable AgentLink link;
+  private String sessionId = "";
+
+  NativeAgent(
+      SimulatedHost host,
+      IdentityHolder identity,
+      String manager,
+      FleetCounters counters,
+      Duration stateDelay) {
+    this.host = host;
+    this.counters = counters;
+    reporter = new StatusReporter(host);
+    tasks = new SimulatedTasks(host, counters, stateDelay, WITHDRAWAL_TIMEOUT, reporter::report);
+    NodeDescription description =
+        host.describe(identity.current())
+            .setProgram("simulated")
+            .setFeatureLevel(FeatureLevel.known())
+            .build();
+    agent =
+        new Agent(
+            host,
+            SimulatedHost.CLOCK,
+            new SplittableRandom(),
+            address -> {
+              Supplier<ManagedChannel> channels = () -> host.open(address, identity);
+              return new GrpcAgentLink(channels, channels);
+            },
+            new Managers(List.of(manager)),
+            () -> CompletableFuture.completedFuture(description),
+            this,
+            this);
+  }
+
+  void start() {
+    agent.start();
+  }
+
+  @Override
+  public void opened(AgentLink opened, String id, Consumer<String> failed) {
+    link = opened;
+    sessionId = id;
+    tasks.reportAll();
+    reporter.open(opened, id, failed);
+  }
+
+  @Override
+  public boolean followsNetworks() {
+    return true;
+  }
+
+  @Override
+  public String assignments(AssignmentsMessage message) {
+    tasks.apply(message);
+    host.progress().assignmentsReceived();
+    return "";
+  }
+
+  @Override
+  public String update(NodeUpdate update) {
+    if (update.hasNetworks()) {
+      networks(update.getNetworks());
+    }
+    update.getWithdrawn().getTaskIdsList().forEach(tasks::withdrawn);
+    return update.hasAssignments() ? assignments(update.getAssignments()) : "";
+  }
+
+  private void networks(NetworkUpdate update) {
+    for (NetworkPiece piece : update.getPiecesList()) {
+      counters.endpointsReceived.addAndGet(piece.getEndpointsCount());
+      if (host.index() == 0) {
+        keepEndpoints(piece);
+      }
+    }
+    if (update.getEnd() && link != null) {
+      var _ =
+          link.applied(
+              AppliedRequest.newBuilder()
+                  .setSessionId(sessionId)
+                  .setIndex(update.getIndex())
+                  .build());
+    }
+  }
+
+  private void keepEndpoints(NetworkPiece piece) {
+    Set<String> healthy =
+        healthyTasksByNetwork.computeIfAbsent(piece.getNetworkId(), _ -> new HashSet<>());
+    int before = healthy.size();
+    if (piece.getAnew() || piece.getGone()) {
+      healthy.clear();
+    }
+    piece.getRemovedTasksList().forEach(healthy::remove);
+    for (EndpointRecord endpoint : piece.getEndpointsList()) {
+      if (endpoint.getHealthy() && !endpoint.getDraining()) {
+        healthy.add(endpoint.getTaskId());
+      } else {
+        healthy.remove(endpoint.getTaskId());
+      }
+    }
+    counters.endpointsKnown.addAndGet(healthy.size() - before);
+  }
+
+  @Override
+  public void answered(long sentNanos, Instant sentAt) {
+    host.progress().heartbeatAcknowledged(sentAt);
+  }
+
+  @Override
+  public void subscription(SubscriptionMessage message) {
+    // Simulated tasks write no logs.
+  }
+
+  @Override
+  public void refused(String cause) {
+    LoadGenerator.log(host, "has no session: " + cause);
+  }
+
+  @Override
+  public void closed() {
+    link = null;
+    reporter.close();
+    host.progress().sessionEnded();
+    counters.sessionsLost.incrementAndGet();
+  }
+}
