@@ -38,6 +38,7 @@
     <protobuf.version>4.36.2</protobuf.version>
     <netty.version>4.2.17.Final</netty.version>
     <bouncycastle.version>1.87</bouncycastle.version>
+    <corretto-crypto.version>2.5.0</corretto-crypto.version>
     <caffeine.version>3.3.1</caffeine.version>
     <kotlinx-collections.version>0.4.0</kotlinx-collections.version>
     <guava.version>33.6.0-android</guava.version>
@@ -338,6 +339,8 @@
                 <!-- Only the compiler looks at these. -->
                 <ignored>org.jspecify:jspecify</ignored>
                 <ignored>org.immutables:value-annotations</ignored>
+                <!-- Loaded by name. -->
+                <ignored>software.amazon.cryptools:AmazonCorrettoCryptoProvider</ignored>
               </ignoredUnusedDeclaredDependencies>
               <ignoredNonTestScopedDependencies>
                 <!-- The scope of a test would take them from whatever needs them at run time. -->

@@ -14,6 +14,8 @@
   <properties>
     <!-- As Debian names it; the runtime in the packages is that of the machine that builds. -->
     <package.architecture>${os.arch}</package.architecture>
+    <!-- On other platforms the native library does not load, and the daemon uses the JDK's. -->
+    <corretto-crypto.classifier>linux-x86_64</corretto-crypto.classifier>
     <!-- "full" or "quick": see src/dist/Assemble.java. -->
     <distribution.mode>full</distribution.mode>
     <packages.phase>package</packages.phase>
@@ -75,6 +77,14 @@
     <dependency>
       <groupId>org.apache.ratis</groupId>
       <artifactId>ratis-thirdparty-misc</artifactId>
+    </dependency>
+    <dependency>
+      <!-- Loaded by name in core.pki.NativeCrypto. -->
+      <groupId>software.amazon.cryptools</groupId>
+      <artifactId>AmazonCorrettoCryptoProvider</artifactId>
+      <version>${corretto-crypto.version}</version>
+      <classifier>${corretto-crypto.classifier}</classifier>
+      <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>info.picocli</groupId>
@@ -483,6 +493,7 @@
       </activation>
       <properties>
         <package.architecture>arm64</package.architecture>
+        <corretto-crypto.classifier>linux-aarch_64</corretto-crypto.classifier>
       </properties>
     </profile>
   </profiles>

@@ -144,6 +144,7 @@ final class Assemble {
     Instant time = Instant.parse(arguments[2]);
     link(home.resolve("runtime"));
     shorten(home.resolve("runtime/conf/security/java.security"));
+    NativeLibraries.unpack(home);
     Jars.slim(home.resolve("lib/client"));
     Jars.slim(home.resolve("lib/daemon"));
     launcher(source.resolve("swarm"), home);
@@ -425,6 +426,8 @@ final class Assemble {
     command.addAll(
         List.of(
             word,
+            "-Djava.library.path=" + NativeLibraries.folder(home),
+            "-Dcom.amazon.corretto.crypto.provider.useExternalLib=true",
             "-cp",
             classPath(home, home.toString(), "daemon"),
             "dev.swarm.cli.Main",

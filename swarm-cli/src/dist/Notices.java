@@ -87,8 +87,8 @@ final class Notices {
     StringBuilder page =
         new StringBuilder(
             """
-            Swarm bundles the libraries below. Unused classes, debug information and native code
-            have been removed from them. The licences of the Java runtime are in runtime/legal.
+            Swarm bundles the libraries below. Unused classes, debug information and unused native
+            code have been removed from them. The licences of the Java runtime are in runtime/legal.
 
             """);
     page.append(index);

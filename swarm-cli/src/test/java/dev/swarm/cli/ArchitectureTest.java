@@ -159,6 +159,7 @@ class ArchitectureTest {
           "dev.swarm.worker.lifecycle.NodeLifecycle",
           "dev.swarm.cli.node.daemon.Daemon",
           "dev.swarm.cli.node.command.DashboardCommand",
+          "dev.swarm.cli.node.command.NativeCryptoInstaller",
           "dev.swarm.cli.node.daemon.ApiServers",
           "dev.swarm.worker.lifecycle.Membership",
           "dev.swarm.worker.runtime.OverlayNetworking",
@@ -483,6 +484,18 @@ class ArchitectureTest {
   @Test
   void onlyExemptClassesUseClocksRandomnessOrThreadsDirectly() {
     classes().should(new NoDirectClockRandomOrThreadUse()).check(CLASSES);
+  }
+
+  @Test
+  void onlyTheDaemonRegistersASecurityProvider() {
+    noClasses()
+        .that()
+        .doNotHaveSimpleName("NativeCryptoInstaller")
+        .should()
+        .dependOnClassesThat()
+        .haveFullyQualifiedName("java.security.Security")
+        .because("a library must not change the providers of the JVM that embeds it")
+        .check(CLASSES);
   }
 
   @Test

@@ -31,7 +31,6 @@ import org.bouncycastle.cert.X509v3CertificateBuilder;
 import org.bouncycastle.cert.jcajce.JcaX509ExtensionUtils;
 import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.operator.OperatorCreationException;
-import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
 /**
  * A root CA certificate with its private key, which issues node certificates. Immutable. The key is
@@ -260,9 +259,8 @@ public final class CertificateAuthority {
   private static X509Certificate sign(
       X509v3CertificateBuilder builder, PrivateKey key, SecureRandom random)
       throws IOException, CredentialException {
-    String algorithm = key.getAlgorithm().equals("RSA") ? "SHA256withRSA" : "SHA256withECDSA";
     try {
-      var signer = new JcaContentSignerBuilder(algorithm).setSecureRandom(random).build(key);
+      var signer = Signatures.signer(key, random);
       return PemCodec.certificate(builder.build(signer).getEncoded(), "the new certificate");
     } catch (OperatorCreationException e) {
       throw new IllegalStateException("cannot sign a certificate with the root CA key", e);

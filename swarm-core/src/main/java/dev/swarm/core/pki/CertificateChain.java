@@ -95,6 +95,7 @@ record CertificateChain(List<X509Certificate> certificates) {
     }
     for (X509Certificate certificate : certificates) {
       requireValidAt(certificate, at, "the certificate");
+      requireSupportedCurve(certificate, "the certificate");
       if (!SIGNATURES.contains(certificate.getSigAlgName())) {
         throw new CredentialException(
             "the certificate has an unsupported signature algorithm: "
@@ -137,6 +138,14 @@ record CertificateChain(List<X509Certificate> certificates) {
     }
     if (now.isAfter(until)) {
       throw new CredentialException(what + " expired at " + until);
+    }
+  }
+
+  static void requireSupportedCurve(X509Certificate certificate, String what)
+      throws CredentialException {
+    if (Signatures.hasUnsupportedCurve(certificate.getPublicKey())) {
+      throw new CredentialException(
+          what + " has a key on an unsupported elliptic curve: use P-256, P-384 or P-521");
     }
   }
 

@@ -11,8 +11,6 @@ import java.time.Instant;
 import java.util.List;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.operator.OperatorCreationException;
-import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
-import org.bouncycastle.operator.jcajce.JcaContentVerifierProviderBuilder;
 import org.bouncycastle.pkcs.PKCSException;
 import org.bouncycastle.pkcs.jcajce.JcaPKCS10CertificationRequest;
 import org.bouncycastle.pkcs.jcajce.JcaPKCS10CertificationRequestBuilder;
@@ -37,10 +35,7 @@ public final class CertificateRequest {
 
   public static CertificateRequest create(KeyPair keys, SecureRandom random) {
     try {
-      var signer =
-          new JcaContentSignerBuilder("SHA256withECDSA")
-              .setSecureRandom(random)
-              .build(keys.getPrivate());
+      var signer = Signatures.signer(keys.getPrivate(), random);
       var builder = new JcaPKCS10CertificationRequestBuilder(new X500Name(""), keys.getPublic());
       byte[] der = builder.build(signer).getEncoded();
       return new CertificateRequest(
@@ -55,7 +50,7 @@ public final class CertificateRequest {
    * Parses and verifies an untrusted CSR.
    *
    * @throws CredentialException if it is too large, malformed, not signed by its own key, or its
-   *     key is neither ECDSA with at least 256 bits nor RSA with 2048 to 8192
+   *     key is neither ECDSA on P-256, P-384 or P-521 nor RSA with 2048 to 8192 bits
    */
   public static CertificateRequest parse(byte[] pem) throws CredentialException {
     List<PemCodec.Block> blocks = PemCodec.parse(pem, BYTES_MAX, WHAT);
@@ -66,7 +61,7 @@ public final class CertificateRequest {
       var request = new JcaPKCS10CertificationRequest(blocks.getFirst().der());
       PublicKey key = request.getPublicKey();
       requireStrong(key);
-      if (!request.isSignatureValid(new JcaContentVerifierProviderBuilder().build(key))) {
+      if (!request.isSignatureValid(Signatures.verifier(key))) {
         throw new CredentialException(WHAT + " is not signed by its own key");
       }
       return new CertificateRequest(pem.clone(), key);
@@ -115,7 +110,7 @@ public final class CertificateRequest {
   private static void requireStrong(PublicKey key) throws CredentialException {
     boolean strong =
         switch (key) {
-          case ECPublicKey ec -> ec.getParams().getOrder().bitLength() >= 256;
+          case ECPublicKey ec -> !Signatures.hasUnsupportedCurve(ec);
           case RSAPublicKey rsa ->
               rsa.getModulus().bitLength() >= 2048 && rsa.getModulus().bitLength() <= 8192;
           default -> false;

@@ -3,11 +3,8 @@ package dev.swarm.core.pki;
 import dev.swarm.core.PublicApi;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
-import java.security.InvalidAlgorithmParameterException;
-import java.security.KeyFactory;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
-import java.security.NoSuchAlgorithmException;
 import java.security.PrivateKey;
 import java.security.Provider;
 import java.security.PublicKey;
@@ -59,10 +56,10 @@ public final class PrivateKeys {
   /** Generates an ECDSA P-256 key pair, the only type that this project creates. */
   public static KeyPair generate(SecureRandom random) {
     try {
-      KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
+      KeyPairGenerator generator = NativeCrypto.keyPairGenerator("EC");
       generator.initialize(new ECGenParameterSpec("secp256r1"), random);
       return generator.generateKeyPair();
-    } catch (NoSuchAlgorithmException | InvalidAlgorithmParameterException e) {
+    } catch (GeneralSecurityException e) {
       throw new IllegalStateException("this Java runtime has no ECDSA P-256", e);
     }
   }
@@ -163,12 +160,12 @@ public final class PrivateKeys {
   }
 
   /**
-   * Checks an EC pair with a test signature. Uses the JDK, as Bouncy Castle's curves would load 300
-   * more classes.
+   * Checks an EC pair with a test signature. Deriving the public key with Bouncy Castle would load
+   * 300 more classes.
    */
   private static boolean signsFor(PrivateKey privateKey, PublicKey publicKey) {
     try {
-      Signature ecdsa = Signature.getInstance("SHA256withECDSA");
+      Signature ecdsa = NativeCrypto.signature("SHA256withECDSA");
       ecdsa.initSign(privateKey);
       byte[] signature = ecdsa.sign();
       ecdsa.initVerify(publicKey);
@@ -182,7 +179,7 @@ public final class PrivateKeys {
       throws IOException, GeneralSecurityException {
     boolean ec =
         info.getPrivateKeyAlgorithm().getAlgorithm().equals(X9ObjectIdentifiers.id_ecPublicKey);
-    return KeyFactory.getInstance(ec ? "EC" : "RSA")
+    return NativeCrypto.keyFactory(ec ? "EC" : "RSA")
         .generatePrivate(new PKCS8EncodedKeySpec(info.getEncoded()));
   }
 

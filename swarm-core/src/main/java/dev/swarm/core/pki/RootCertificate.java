@@ -113,8 +113,10 @@ public final class RootCertificate {
       throw new CredentialException(
           WHAT + " has an unsupported signature algorithm: " + certificate.getSigAlgName());
     }
+    CertificateChain.requireSupportedCurve(certificate, WHAT);
     try {
-      certificate.verify(certificate.getPublicKey());
+      // A null provider selects the JVM's.
+      certificate.verify(certificate.getPublicKey(), NativeCrypto.provider().orElse(null));
     } catch (GeneralSecurityException e) {
       throw new CredentialException(WHAT + " is not self-signed", e);
     }

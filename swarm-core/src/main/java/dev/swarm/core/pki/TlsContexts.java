@@ -10,6 +10,12 @@ import org.jspecify.annotations.Nullable;
 
 /** TLS contexts for a machine that has no certificate yet. */
 public final class TlsContexts {
+  /**
+   * The JDK issues no session tickets if sessions last more than 7 days. A ticket would be useless,
+   * because each connection has its own context.
+   */
+  private static final int NO_TICKETS_SECONDS = 8 * 24 * 60 * 60;
+
   private TlsContexts() {}
 
   /**
@@ -33,6 +39,7 @@ public final class TlsContexts {
       SSLContext context = SSLContext.getInstance("TLS");
       KeyManager[] keyManagers = keys == null ? new KeyManager[0] : new KeyManager[] {keys};
       context.init(keyManagers, new TrustManager[] {trust}, null);
+      context.getServerSessionContext().setSessionTimeout(NO_TICKETS_SECONDS);
       return context;
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("this Java runtime has no TLS", e);

@@ -96,6 +96,7 @@ public final class DaemonCommand {
       throws InterruptedException {
     ProgramLog.setLevel(configReloader.logLevel());
     JavaLoggingBridge.bridge();
+    NativeCryptoInstaller.installInBackground();
     Daemon daemon;
     try {
       daemon = Daemon.start(options, inheritedPlugin);

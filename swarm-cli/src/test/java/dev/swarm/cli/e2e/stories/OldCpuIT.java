@@ -1,11 +1,14 @@
 package dev.swarm.cli.e2e.stories;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.cli.e2e.lab.DaemonProcess;
 import dev.swarm.cli.e2e.lab.ExternalCommands;
 import dev.swarm.cli.e2e.lab.NeedsQemu;
+import dev.swarm.cli.identity.CryptoOperations;
 import java.io.IOException;
+import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -53,6 +56,32 @@ class OldCpuIT {
   @Test
   void theDaemonStarts() {
     assertTrue(swarm("daemon", "--hostname", "westmere", "--show-config").contains("westmere"));
+  }
+
+  /** The native library selects its code by CPU features at run time. */
+  @Test
+  void nativeCryptographyWorks() throws URISyntaxException {
+    Path real = DaemonProcess.program().resolveSibling("..").normalize();
+    Path tests =
+        Path.of(CryptoOperations.class.getProtectionDomain().getCodeSource().getLocation().toURI());
+    List<String> command =
+        List.of(
+            "qemu-x86_64",
+            "-cpu",
+            "Westmere",
+            real.resolve("runtime/bin/java").toString(),
+            "-XX:+UseSerialGC",
+            "-XX:TieredStopAtLevel=1",
+            "--enable-native-access=ALL-UNNAMED",
+            "-Djava.library.path=" + real.resolve("lib/native"),
+            "-Dcom.amazon.corretto.crypto.provider.useExternalLib=true",
+            "-cp",
+            real.resolve("lib/daemon") + "/*:" + tests,
+            CryptoOperations.class.getName());
+
+    String provider = ExternalCommands.run(command, Map.of(), Duration.ofMinutes(5)).line();
+
+    assertEquals("AmazonCorrettoCryptoProvider", provider);
   }
 
   private String swarm(String... arguments) {

@@ -1,5 +1,6 @@
 package dev.swarm.manager.raft.storage;
 
+import dev.swarm.core.pki.NativeCrypto;
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
@@ -124,7 +125,7 @@ public final class Sealer {
 
   static Cipher newCipher() {
     try {
-      return Cipher.getInstance("AES/GCM/NoPadding");
+      return NativeCrypto.aesGcm();
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("AES-256-GCM is unavailable or failed in this JDK", e);
     }
