@@ -44,7 +44,14 @@ public final class DaemonCommand {
   private final Map<String, String> environment;
   private final Optional<EnginePlugin> inheritedPlugin;
 
-  private DaemonCommand(Map<String, String> environment, Optional<EnginePlugin> inheritedPlugin) {
+  /** Changes the JVM's security providers, so it does nothing unless the daemon owns the JVM. */
+  private final Runnable installProviders;
+
+  private DaemonCommand(
+      Map<String, String> environment,
+      Optional<EnginePlugin> inheritedPlugin,
+      Runnable installProviders) {
+    this.installProviders = installProviders;
     this.environment = environment;
     this.inheritedPlugin = inheritedPlugin;
   }
@@ -53,7 +60,9 @@ public final class DaemonCommand {
   public static int run(String[] arguments) {
     Optional<EnginePlugin> handedIn = InheritedPluginSocket.serve();
     Map<String, String> environment = ArgumentAndEnvDecoder.SELF.environment(System.getenv());
-    int code = ServerCommandRunner.run(new DaemonCommand(environment, handedIn).spec, arguments);
+    var command =
+        new DaemonCommand(environment, handedIn, NativeCryptoInstaller::installInBackground);
+    int code = ServerCommandRunner.run(command.spec, arguments);
     if (code != 0) {
       handedIn.ifPresent(InheritedPluginSocket::serveAfterFailedStart);
     }
@@ -65,7 +74,7 @@ public final class DaemonCommand {
   }
 
   static CommandSpec spec(Map<String, String> environment) {
-    return new DaemonCommand(environment, Optional.empty()).spec;
+    return new DaemonCommand(environment, Optional.empty(), () -> {}).spec;
   }
 
   private int call() throws Exception {
@@ -96,7 +105,7 @@ public final class DaemonCommand {
       throws InterruptedException {
     ProgramLog.setLevel(configReloader.logLevel());
     JavaLoggingBridge.bridge();
-    NativeCryptoInstaller.installInBackground();
+    installProviders.run();
     Daemon daemon;
     try {
       daemon = Daemon.start(options, inheritedPlugin);
