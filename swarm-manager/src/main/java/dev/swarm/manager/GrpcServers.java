@@ -61,7 +61,8 @@ final class GrpcServers implements AutoCloseable {
   }
 
   /**
-   * Starts the in-process server and, if configured, the TCP server.
+   * Starts the in-process server and, if configured, the TCP server. TCP connections wait until
+   * {@link #acceptConnections} is called.
    *
    * @param services leader-only services, served by both
    * @param log the Raft service, served over TCP only
@@ -97,6 +98,7 @@ final class GrpcServers implements AutoCloseable {
         loops.serve(port);
         port.executor(portCalls);
         edge.guard(port);
+        edge.holdConnections(port);
         log.ifPresent(
             service -> port.addService(edge.guard(service.bindService(), Optional.empty())));
         try {
@@ -155,6 +157,10 @@ final class GrpcServers implements AutoCloseable {
             Context.current().withValue(Caller.KEY, self), call, headers, next);
       }
     };
+  }
+
+  void acceptConnections() {
+    edge.acceptConnections();
   }
 
   List<MethodDescriptor<?, ?>> portMethods() {

@@ -260,8 +260,10 @@ public final class Manager implements AutoCloseable {
             clock,
             blocking);
     try {
-      grpcServers = serve(name);
+      GrpcServers servers = serve(name);
+      grpcServers = servers;
       log.log().start(measured.machine(control.stateMachine()));
+      acceptConnectionsWhenUseful(servers);
       log.ended().whenComplete(this::logEnded);
       blocking.execute(this::joinRaftGroup);
     } catch (IOException | RuntimeException e) {
@@ -362,6 +364,19 @@ public final class Manager implements AutoCloseable {
     Edge edge = new Edge(this::nodeAddresses, clock, new RemoteLog());
     return GrpcServers.open(
         options, localName, services, log.service(), gate, authority, calls, edge, portCalls);
+  }
+
+  /**
+   * A sole manager accepts connections only when it can serve them. Earlier, the agents' handshakes
+   * would slow down the replay of the Raft log, and the rejected agents would back off. A manager
+   * with peers needs the port for the election.
+   */
+  private void acceptConnectionsWhenUseful(GrpcServers servers) {
+    if (log.isOnlyVoter()) {
+      var _ = leadershipHandler.ready().thenRun(servers::acceptConnections);
+    } else {
+      servers.acceptConnections();
+    }
   }
 
   private Set<String> nodeAddresses() {

@@ -195,6 +195,11 @@ final class ManagerRaftLog implements AutoCloseable {
     return shared.map(DiskLog::level);
   }
 
+  /** Returns whether this manager can become the leader without any other manager. */
+  boolean isOnlyVoter() {
+    return shared.map(own -> own.log().isOnlyVoter()).orElse(true);
+  }
+
   boolean isShared() {
     return shared.isPresent();
   }
@@ -235,8 +240,12 @@ final class ManagerRaftLog implements AutoCloseable {
 
   @Override
   public void close() {
-    log.close();
-    shared.ifPresent(own -> close(own.loops()));
+    shared.ifPresentOrElse(
+        own -> {
+          own.log().stop();
+          close(own.loops());
+        },
+        log::close);
   }
 
   private static void close(EventLoopGroup loops) {

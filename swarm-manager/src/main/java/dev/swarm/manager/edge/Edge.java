@@ -5,10 +5,13 @@ import dev.swarm.core.wire.Bounds;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.netty.NettyServerBuilder;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.ServerChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
@@ -40,6 +43,7 @@ public final class Edge {
   private final RemoteLog log;
   private final InboundMemoryLimiter budgets = new InboundMemoryLimiter();
   private final ReceivedMessages received;
+  private final List<Channel> ports = new CopyOnWriteArrayList<>();
 
   /**
    * Creates the limits. Clients at {@code nodeAddresses}, which is polled at most every few
@@ -73,7 +77,7 @@ public final class Edge {
   /** Installs the connection limits on a server, which must use NIO event loops. */
   public void guard(NettyServerBuilder server) {
     server
-        .channelFactory(GuardedServerChannel::new)
+        .channelFactory(this::newPort)
         .addStreamTracerFactory(budgets)
         .maxConcurrentCallsPerConnection(PeerKind.MANAGER.allowance.callsAtOnce())
         .maxRstFramesPerWindow(RESETS_MAX, RESETS_SECONDS)
@@ -81,6 +85,25 @@ public final class Edge {
         .maxConnectionIdle(IDLE_MINUTES_MAX, TimeUnit.MINUTES)
         .keepAliveTime(KEEPALIVE_SECONDS, TimeUnit.SECONDS)
         .keepAliveTimeout(KEEPALIVE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+  }
+
+  /**
+   * Makes a guarded server leave new connections in the kernel's listen queue until {@link
+   * #acceptConnections} is called.
+   */
+  public void holdConnections(NettyServerBuilder server) {
+    server.withOption(ChannelOption.AUTO_READ, false);
+  }
+
+  /** Accepts the held connections and all later ones. Call after the server has started. */
+  public void acceptConnections() {
+    ports.forEach(port -> port.config().setAutoRead(true));
+  }
+
+  private ServerChannel newPort() {
+    var port = new GuardedServerChannel();
+    ports.add(port);
+    return port;
   }
 
   /**

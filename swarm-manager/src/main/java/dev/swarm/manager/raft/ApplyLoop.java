@@ -13,7 +13,7 @@ import java.util.function.Consumer;
  * limited by size; submitters block while the queue is full.
  */
 final class ApplyLoop implements AutoCloseable {
-  private static final int WAITING_KIB_MAX = 16 << 10;
+  private static final int WAITING_KIB_MAX = 4 << 10;
 
   /** A task for {@link #call}, which rethrows its failure to the caller. */
   interface Task {

@@ -8,16 +8,23 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
  * only an appended entry can still be committed after its proposal has failed.
  */
 final class ProposedEntryMessage implements Message {
+  private final byte[] plaintext;
   private final ByteString sealed;
   private volatile boolean appended;
 
-  ProposedEntryMessage(ByteString sealed) {
+  ProposedEntryMessage(byte[] plaintext, ByteString sealed) {
+    this.plaintext = plaintext;
     this.sealed = sealed;
   }
 
   @Override
   public ByteString getContent() {
     return sealed;
+  }
+
+  /** Returns the entry before encryption, so that the leader need not decrypt its own entry. */
+  byte[] plaintext() {
+    return plaintext;
   }
 
   void markAppended() {

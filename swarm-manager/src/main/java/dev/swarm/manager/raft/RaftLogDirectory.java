@@ -7,6 +7,7 @@ import dev.swarm.manager.raft.RaftOptions.Start;
 import dev.swarm.manager.raft.snapshot.Snapshots;
 import dev.swarm.manager.raft.storage.Sealer;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
@@ -17,6 +18,7 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.Set;
@@ -35,6 +37,11 @@ final class RaftLogDirectory implements AutoCloseable {
       Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE);
   private static final FileAttribute<Set<PosixFilePermission>> OWNER_ONLY =
       PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
+
+  /** A log that was just stopped still holds the lock; see {@link RatisLog#stop}. */
+  private static final Duration LOCK_TIMEOUT = Duration.ofSeconds(10);
+
+  private static final Duration LOCK_POLL = Duration.ofMillis(20);
 
   private static final String SNAPSHOTS = "snapshots";
   private static final String DROPPED = "dropped";
@@ -195,14 +202,30 @@ final class RaftLogDirectory implements AutoCloseable {
     // Any user who can read a file can lock it, and older versions left it world-readable.
     Files.setPosixFilePermissions(file, OWNER_ONLY.value());
     try {
-      if (channel.tryLock() != null) {
-        return channel;
+      long start = System.nanoTime();
+      while (!tryLock(channel)) {
+        if (System.nanoTime() - start > LOCK_TIMEOUT.toNanos()) {
+          throw new IOException(directory + " is in use by another manager");
+        }
+        Thread.sleep(LOCK_POLL);
       }
-    } catch (OverlappingFileLockException e) {
-      // Another log in this process holds the lock; report the same error.
+      return channel;
+    } catch (InterruptedException e) {
+      channel.close();
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("interrupted while waiting for the lock on " + directory);
+    } catch (IOException e) {
+      channel.close();
+      throw e;
     }
-    channel.close();
-    throw new IOException(directory + " is in use by another manager");
+  }
+
+  private static boolean tryLock(FileChannel channel) throws IOException {
+    try {
+      return channel.tryLock() != null;
+    } catch (OverlappingFileLockException e) {
+      return false; // Another log in this process holds the lock.
+    }
   }
 
   UUID group() {

@@ -18,7 +18,7 @@ import java.time.Duration;
  * @param proposeTimeout after this time, a proposal fails with an unknown outcome
  * @param membershipTimeout the same for membership changes, which include a new peer's catch-up
  * @param snapshots when a snapshot is taken
- * @param entriesKept how many entries before the newest snapshot are kept for slow followers
+ * @param entriesKept the maximum number of entries that compaction keeps for slow followers
  */
 public record RaftOptions(
     Path directory,

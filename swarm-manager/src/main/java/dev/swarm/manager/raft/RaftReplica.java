@@ -13,7 +13,6 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.ratis.conf.RaftProperties;
@@ -29,20 +28,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Starts, monitors and closes the Ratis server of this manager's Raft replica. */
-final class RaftReplica implements AutoCloseable {
+final class RaftReplica {
   private static final Logger LOG = LoggerFactory.getLogger(RaftReplica.class);
 
   private final RaftOptions options;
   private final Sealer sealer;
   private final RaftLogStatusTracker state;
-  private final RaftLogDirectory directory;
   private final ApplyLoop loop;
   private final RatisStateMachineAdapter machine;
   private final RaftServer server;
   private final RaftServer.Division division;
   private final RatisRequestTracker ratisRequestTracker;
   private final RaftMembershipAdmin members;
-  private final ScheduledExecutorService timer;
   private final AtomicBoolean yielding = new AtomicBoolean();
 
   private RaftReplica(
@@ -59,15 +56,12 @@ final class RaftReplica implements AutoCloseable {
     this.options = options;
     this.sealer = sealer;
     this.state = state;
-    this.directory = directory;
     this.machine = machine;
     this.loop = loop;
     this.server = server;
-    this.timer = executors.timer();
-    RaftGroupId group = RaftGroupId.valueOf(directory.group());
-    this.division = server.getDivision(group);
+    this.division = server.getDivision(RaftGroupId.valueOf(directory.group()));
     this.ratisRequestTracker =
-        new RatisRequestTracker(server, group, executors.timer(), executors.bulk());
+        new RatisRequestTracker(server, division, executors.timer(), executors.bulk());
     this.members =
         new RaftMembershipAdmin(
             server,
@@ -77,7 +71,8 @@ final class RaftReplica implements AutoCloseable {
             options.electionTimeoutMax().multipliedBy(2));
     new FastFailover(server, division, transport, options.electionTimeoutMin())
         .watch(executors.timer());
-    CompletableFuture<Void> _ = state.failure().thenAccept(cause -> stop(cause, executors));
+    CompletableFuture<Void> _ =
+        state.failure().thenAccept(cause -> stopAfterFailure(cause, executors));
     CompletableFuture<Void> _ =
         state
             .end()
@@ -117,6 +112,7 @@ final class RaftReplica implements AutoCloseable {
               loop,
               directory.snapshots(),
               keeper,
+              new RetainedEntries(options.entriesKept()),
               connections::updateAddress,
               state,
               catchUpTracker);
@@ -195,7 +191,8 @@ final class RaftReplica implements AutoCloseable {
       return CompletableFuture.failedFuture(new NotLeaderException(leadership.leaderId()));
     }
     byte[] sealed = sealer.seal(entry, RatisStateMachineAdapter.ENTRY);
-    var proposedEntryMessage = new ProposedEntryMessage(UnsafeByteOperations.unsafeWrap(sealed));
+    var proposedEntryMessage =
+        new ProposedEntryMessage(entry, UnsafeByteOperations.unsafeWrap(sealed));
     CompletableFuture<Void> result =
         ratisRequestTracker.propose(proposedEntryMessage, options.proposeTimeout());
     return result.whenComplete(
@@ -269,7 +266,7 @@ final class RaftReplica implements AutoCloseable {
    * Logs the failure, fails pending requests and closes the server, so that another manager can
    * lead.
    */
-  private void stop(Throwable cause, RaftExecutors executors) {
+  private void stopAfterFailure(Throwable cause, RaftExecutors executors) {
     LOG.error(
         "the Raft log stopped after a failure; this manager no longer accepts changes", cause);
     ratisRequestTracker.stop(cause);
@@ -278,7 +275,7 @@ final class RaftReplica implements AutoCloseable {
 
   /** Closes the Ratis server, or waits for a concurrent close to finish. */
   private synchronized void closeServer() {
-    try (LogWriterInterrupter _ = new LogWriterInterrupter(division, timer)) {
+    try {
       server.close();
     } catch (IOException e) {
       LOG.warn("the Raft library did not close cleanly", e);
@@ -286,11 +283,17 @@ final class RaftReplica implements AutoCloseable {
     state.ended(false);
   }
 
-  @Override
-  public void close() {
+  /**
+   * Closes Ratis on another thread, and blocks until Ratis has nothing left to apply or write.
+   *
+   * @return completes when Ratis has closed its files
+   */
+  CompletableFuture<Void> stop() {
     ratisRequestTracker.stop(new IOException("the Raft log is closed"));
-    closeServer();
+    Thread.Builder closer = Thread.ofPlatform().name("raft-close-" + options.self().id());
+    CompletableFuture<Void> closed = CompletableFuture.runAsync(this::closeServer, closer::start);
+    CompletableFuture.anyOf(closed, machine.closedWithIdleWriter()).join();
     loop.close();
-    directory.close();
+    return closed;
   }
 }

@@ -38,7 +38,7 @@ final class RatisConfigBuilder {
     RaftServerConfigKeys.setStorageDir(properties, List.of(storage.toFile()));
     elections(properties, options, alone);
     memory(properties);
-    disk(properties, options);
+    disk(properties);
     lifeCycle(properties);
     // A read waits until a majority has confirmed the leader.
     RaftServerConfigKeys.Read.setOption(properties, RaftServerConfigKeys.Read.Option.LINEARIZABLE);
@@ -94,7 +94,7 @@ final class RatisConfigBuilder {
     RaftServerConfigKeys.ThreadPool.setClientCached(properties, true);
   }
 
-  private static void disk(RaftProperties properties, RaftOptions options) {
+  private static void disk(RaftProperties properties) {
     RaftServerConfigKeys.Log.setSegmentSizeMax(properties, SizeInBytes.valueOf(SEGMENT_BYTES));
     RaftServerConfigKeys.Log.setPreallocatedSize(properties, SizeInBytes.valueOf(1 << 20));
     RaftServerConfigKeys.Log.setForceSyncNum(properties, 128);
@@ -106,7 +106,8 @@ final class RatisConfigBuilder {
     RaftServerConfigKeys.Log.setLogMetadataEnabled(properties, false);
     RaftServerConfigKeys.Log.setPurgeGap(properties, 1);
     RaftServerConfigKeys.Log.setPurgeUptoSnapshotIndex(properties, true);
-    RaftServerConfigKeys.Log.setPurgePreservationLogNum(properties, options.entriesKept());
+    // RetainedEntries decides which entries survive a purge.
+    RaftServerConfigKeys.Log.setPurgePreservationLogNum(properties, 0);
     // Followers are only notified and fetch the snapshot themselves. Ratis's own transfer writes
     // chunks under its lock and swaps directories without fsync.
     RaftServerConfigKeys.Log.Appender.setInstallSnapshotEnabled(properties, false);

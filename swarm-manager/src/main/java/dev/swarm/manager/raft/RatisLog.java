@@ -35,6 +35,7 @@ public final class RatisLog implements ReplicatedLog {
   private final CatchUpTracker catchUpTracker = new CatchUpTracker();
   private volatile Optional<RaftReplica> replica = Optional.empty();
   private volatile Optional<RaftLogDirectory> directory = Optional.empty();
+  private final CompletableFuture<Void> released = new CompletableFuture<>();
   private boolean closed;
 
   /**
@@ -164,6 +165,12 @@ public final class RatisLog implements ReplicatedLog {
     return replica.map(running -> running.members().all()).orElse(List.of());
   }
 
+  /** Returns whether this replica is the only voter, and no membership change is in progress. */
+  public boolean isOnlyVoter() {
+    return replica.filter(running -> running.members().isAlone()).isPresent()
+        && peers().stream().allMatch(peer -> peer.id().equals(options.self().id()));
+  }
+
   @Override
   public boolean reachable(String peerId) {
     return peerId.equals(options.self().id())
@@ -191,17 +198,35 @@ public final class RatisLog implements ReplicatedLog {
     return CompletableFuture.failedFuture(new IOException("the Raft log is not running"));
   }
 
+  /** Stops the log, and waits until its files are closed and its directory is unlocked. */
   @Override
-  public synchronized void close() {
+  public void close() {
+    stop();
+    released.join();
+  }
+
+  /**
+   * Stops the log, and waits only until its writes have finished. Ratis's idle writer thread takes
+   * up to a second longer to exit, and the directory stays locked until then. The caller may delete
+   * the directory or exit immediately; a new log on the same directory waits for the lock.
+   */
+  public synchronized void stop() {
     if (closed) {
       return;
     }
     closed = true;
     state.expectEnd();
-    replica.ifPresent(RaftReplica::close);
+    CompletableFuture<Void> ratisClosed =
+        replica.map(RaftReplica::stop).orElseGet(() -> CompletableFuture.completedFuture(null));
     replica = Optional.empty();
     connections.close();
     executors.close();
     state.ended(false);
+    var _ =
+        ratisClosed.whenComplete(
+            (_, _) -> {
+              directory.ifPresent(RaftLogDirectory::close);
+              released.complete(null);
+            });
   }
 }

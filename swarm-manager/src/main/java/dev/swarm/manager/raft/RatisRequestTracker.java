@@ -15,6 +15,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.Message;
+import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroupId;
@@ -28,10 +29,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * Submits requests to Ratis, and fails them on timeout or when the log stops. Thread-safe; requests
  * from one thread keep their order. Results complete on a separate executor: Ratis holds its locks
- * during callbacks, so calling it from one could deadlock.
+ * during callbacks, so calling it from one could deadlock. The exception is a committed proposal,
+ * which Ratis reports without holding a lock.
  */
 final class RatisRequestTracker {
   private final RaftServer server;
+  private final RaftClientAsynchronousProtocol requests;
   private final RaftGroupId group;
   private final ScheduledExecutorService timer;
   private final Executor outcomes;
@@ -45,9 +48,15 @@ final class RatisRequestTracker {
    * @param outcomes runs dependent stages, which may block
    */
   RatisRequestTracker(
-      RaftServer server, RaftGroupId group, ScheduledExecutorService timer, Executor outcomes) {
+      RaftServer server,
+      RaftServer.Division division,
+      ScheduledExecutorService timer,
+      Executor outcomes) {
     this.server = server;
-    this.group = group;
+    // The server hands each request to a pool thread and blocks until that thread has called the
+    // division. Calling the division directly saves two thread switches.
+    this.requests = division instanceof RaftClientAsynchronousProtocol direct ? direct : server;
+    this.group = division.getMemberId().getGroupId();
     this.timer = timer;
     this.outcomes = outcomes;
   }
@@ -62,13 +71,13 @@ final class RatisRequestTracker {
 
   CompletableFuture<Void> propose(ProposedEntryMessage proposedEntryMessage, Duration timeout) {
     RaftClientRequest request = request(proposedEntryMessage, RaftClientRequest.writeRequestType());
-    return track(() -> server.submitClientRequestAsync(request), proposedEntryMessage, timeout);
+    return track(() -> requests.submitClientRequestAsync(request), proposedEntryMessage, timeout);
   }
 
   /** Performs an empty linearizable read, which confirms leadership (read index). */
   CompletableFuture<Void> read(Duration timeout) {
     RaftClientRequest request = request(Message.EMPTY, RaftClientRequest.readRequestType());
-    return administer(() -> server.submitClientRequestAsync(request), timeout);
+    return administer(() -> requests.submitClientRequestAsync(request), timeout);
   }
 
   private RaftClientRequest request(Message message, RaftClientRequest.Type type) {
@@ -118,9 +127,14 @@ final class RatisRequestTracker {
       CompletableFuture<RaftClientReply> _ =
           submission
               .submit()
-              .whenCompleteAsync(
-                  (reply, failure) -> finish(result, proposedEntryMessage, reply, failure),
-                  outcomes);
+              .whenComplete(
+                  (reply, failure) -> {
+                    if (proposedEntryMessage != null && reply != null && reply.isSuccess()) {
+                      result.complete(null);
+                    } else {
+                      outcomes.execute(() -> finish(result, proposedEntryMessage, reply, failure));
+                    }
+                  });
     } catch (IOException | RuntimeException e) {
       inFlight.remove(key);
       result.completeExceptionally(e instanceof RejectedExecutionException ? closed() : e);

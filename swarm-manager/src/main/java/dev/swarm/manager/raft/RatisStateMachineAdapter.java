@@ -26,6 +26,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.storage.FileInfo;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.SnapshotInfo;
@@ -69,9 +70,12 @@ final class RatisStateMachineAdapter extends BaseStateMachine implements Snapsho
   private final ApplyLoop loop;
   private final Snapshots snapshots;
   private final SnapshotKeeper keeper;
+  private final RetainedEntries retained;
   private final Consumer<Peer> learn;
   private final Listener listener;
   private final CatchUpTracker catchUpTracker;
+  private final CompletableFuture<Void> closedWithIdleWriter = new CompletableFuture<>();
+  private volatile CompletableFuture<Long> lastPurge = CompletableFuture.completedFuture(-1L);
 
   /**
    * The newest Raft snapshot that was written or loaded. Ratis treats its entries as applied, so a
@@ -96,6 +100,7 @@ final class RatisStateMachineAdapter extends BaseStateMachine implements Snapsho
       ApplyLoop loop,
       Snapshots snapshots,
       SnapshotKeeper keeper,
+      RetainedEntries retained,
       Consumer<Peer> learn,
       Listener listener,
       CatchUpTracker catchUpTracker) {
@@ -105,6 +110,7 @@ final class RatisStateMachineAdapter extends BaseStateMachine implements Snapsho
     this.loop = loop;
     this.snapshots = snapshots;
     this.keeper = keeper;
+    this.retained = retained;
     this.learn = learn;
     this.listener = listener;
     this.catchUpTracker = catchUpTracker;
@@ -201,21 +207,35 @@ final class RatisStateMachineAdapter extends BaseStateMachine implements Snapsho
   @Override
   public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
     LogEntryProto entry = transaction.getLogEntry();
-    ByteString sealed = entry.getStateMachineLogEntry().getLogData();
+    Optional<byte[]> proposed =
+        transaction.getStateMachineContext() instanceof ProposedEntryMessage own
+            ? Optional.of(own.plaintext())
+            : Optional.empty();
     var done = new CompletableFuture<Message>();
-    loop.submit(sealed.size(), () -> apply(entry.getTerm(), entry.getIndex(), sealed, done));
+    loop.submit(entry.getSerializedSize(), () -> apply(entry, proposed, done));
     return done;
   }
 
-  private void apply(long term, long index, ByteString sealed, CompletableFuture<Message> done) {
+  /**
+   * @param proposed the entry's plaintext, if this replica proposed the entry
+   */
+  private void apply(
+      LogEntryProto entry, Optional<byte[]> proposed, CompletableFuture<Message> done) {
     if (listener.stopped()) {
       done.completeExceptionally(new IOException("the Raft log has stopped"));
       return;
     }
+    long term = entry.getTerm();
+    long index = entry.getIndex();
+    ByteString sealed = entry.getStateMachineLogEntry().getLogData();
     try {
-      machine.committed(sealer.open(sealed.toByteArray(), ENTRY, "log entry " + index));
+      machine.committed(
+          proposed.isPresent()
+              ? proposed.get()
+              : sealer.open(sealed.toByteArray(), ENTRY, "log entry " + index));
       setLastAppliedTermIndex(TermIndex.valueOf(term, index));
       catchUpTracker.applied(term, index);
+      retained.applied(index, sealed.size(), keeper.bytesBetweenSnapshots());
       keeper.applied(term, index, sealed.size(), machine, this);
       done.complete(Message.EMPTY);
     } catch (IOException | RuntimeException | Error e) {
@@ -309,7 +329,7 @@ final class RatisStateMachineAdapter extends BaseStateMachine implements Snapsho
   @Override
   public void covered(Snapshots.Stored stored) {
     inEffect = Optional.of(stored);
-    CompletableFuture<Long> _ = division().getRaftLog().purge(stored.index());
+    lastPurge = division().getRaftLog().purge(Math.min(stored.index(), retained.lastDispensable()));
   }
 
   @Override
@@ -322,10 +342,22 @@ final class RatisStateMachineAdapter extends BaseStateMachine implements Snapsho
     listener.failed(cause);
   }
 
+  /**
+   * Completes when Ratis closes this state machine, which it does just before closing the log. Does
+   * not complete if Ratis still has entries to write or segments to delete at that time.
+   */
+  CompletableFuture<Void> closedWithIdleWriter() {
+    return closedWithIdleWriter;
+  }
+
   @Override
   public void close() {
     listener.ended(
         division().getRaftConf().getCurrentPeers().stream()
             .anyMatch(peer -> peer.getId().toString().equals(self)));
+    RaftLog log = division().getRaftLog();
+    if (lastPurge.isDone() && log.getFlushIndex() == log.getNextIndex() - 1) {
+      closedWithIdleWriter.complete(null);
+    }
   }
 }

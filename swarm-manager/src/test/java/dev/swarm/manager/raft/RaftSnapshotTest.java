@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -83,6 +84,38 @@ class RaftSnapshotTest {
       assertEquals(1, again.stateMachine().restores());
       assertEquals(proposed, again.stateMachine().entries());
     }
+  }
+
+  /** The test state machine's snapshot holds all entries, so the state grows with the log. */
+  @Test
+  void snapshotIsTakenAfter8MibAndThenAfterTheSizeOfTheState() throws IOException {
+    try (var raftTestCluster = new RaftTestCluster(directory, UnaryOperator.identity())) {
+      Manager one = raftTestCluster.bootstrap("one");
+      String entry = "x".repeat(1 << 20);
+      for (int i = 0; i < 8; i++) {
+        one.propose(entry);
+      }
+      awaitSnapshotOfMib(raftTestCluster, 8);
+      // A restart ends the snapshot write, during which no other snapshot would start.
+      raftTestCluster.stop("one");
+      Manager again = raftTestCluster.start("one", Start.RESTART);
+      again.stateMachine().awaitLeading();
+      // The snapshot file is slightly larger than eight entries, so the ninth entry exceeds it.
+      for (int i = 0; i < 9; i++) {
+        again.propose(entry);
+      }
+      awaitSnapshotOfMib(raftTestCluster, 17);
+      eventually("a log without the oldest entries", () -> logBytes(raftTestCluster) < 12 << 20);
+    }
+  }
+
+  private static void awaitSnapshotOfMib(RaftTestCluster raftTestCluster, int mib) {
+    eventually(
+        "snapshot of " + mib + " MiB",
+        () ->
+            snapshots(raftTestCluster).stream()
+                .filter(file -> !file.toString().endsWith(".tmp"))
+                .anyMatch(file -> file.toFile().length() >> 20 == mib));
   }
 
   @Test

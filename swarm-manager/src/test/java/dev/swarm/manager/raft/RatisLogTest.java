@@ -15,6 +15,7 @@ import dev.swarm.core.port.ReplicatedLog.NotLeaderException;
 import dev.swarm.manager.raft.RaftOptions.Start;
 import dev.swarm.manager.raft.RaftTestCluster.Manager;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,6 +25,7 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -146,6 +148,43 @@ class RatisLogTest {
     raftTestCluster.stop("one");
     assertTrue(RatisLog.exists(raftTestCluster.home("one"), RaftTestCluster.CLUSTER));
     assertThrows(IOException.class, () -> raftTestCluster.start("one", Start.NEW_CLUSTER));
+  }
+
+  @Test
+  void logThatIsReopenedRightAfterAStopHasAllEntries() throws IOException {
+    Manager one = raftTestCluster.bootstrap("one");
+    one.propose("entry 0");
+    one.log().stop();
+    failure(one.log().propose(bytes("too late")));
+    try (RatisLog again = raftTestCluster.log("one", Start.RESTART)) {
+      var machine = new RecordingStateMachine();
+      again.start(machine);
+      machine.awaitLeading();
+      done(again.propose(bytes("entry 1")));
+      assertEquals(numbered(0, 2), machine.entries());
+    }
+  }
+
+  @Test
+  void directoryThatIsDeletedRightAfterAStopIsNotRecreated() throws IOException {
+    Manager one = raftTestCluster.bootstrap("one");
+    one.propose("entry");
+    one.log().stop();
+    RatisLog.delete(raftTestCluster.home("one"));
+    one.log().close();
+    try (Stream<Path> left = Files.list(directory)) {
+      assertEquals(List.of(), left.toList());
+    }
+  }
+
+  @Test
+  void replicaIsTheOnlyVoterUntilAnotherOneJoins() throws IOException {
+    Manager one = raftTestCluster.bootstrap("one");
+    assertTrue(one.log().isOnlyVoter());
+    Manager two = raftTestCluster.start("two", Start.JOIN);
+    assertFalse(two.log().isOnlyVoter());
+    done(one.log().addPeer(two.peer()));
+    assertFalse(one.log().isOnlyVoter());
   }
 
   @Test

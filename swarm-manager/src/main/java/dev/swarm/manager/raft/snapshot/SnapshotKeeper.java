@@ -28,6 +28,9 @@ public final class SnapshotKeeper {
    */
   private static final int FAILURES_MAX = 3;
 
+  /** Below this total entry size, a replay is too short to justify a snapshot. */
+  private static final long BYTES_MIN = 8 << 20;
+
   private final SnapshotLimits limits;
   private final Snapshots snapshots;
   private final ExecutorService executor;
@@ -69,7 +72,7 @@ public final class SnapshotKeeper {
         machine
             .snapshotRule()
             .orElseGet(() -> new SnapshotRule(limits.entries(), limits.kept() - 1));
-    boolean due = entries >= rule.entries() || bytes >= limits.bytes();
+    boolean due = entries >= rule.entries() || bytes >= bytesBetweenSnapshots();
     if (!due || writing) {
       return;
     }
@@ -83,6 +86,16 @@ public final class SnapshotKeeper {
     } catch (RejectedExecutionException e) {
       writing = false; // The log is being closed.
     }
+  }
+
+  /**
+   * Returns the total entry size that triggers a snapshot. It follows the size of the newest
+   * snapshot, so that both the replay after a restart and the cost of snapshots per logged byte
+   * stay proportionate.
+   */
+  public long bytesBetweenSnapshots() {
+    long stateBytes = snapshots.latest().map(Snapshots.Stored::sizeBytes).orElse(0L);
+    return Math.min(limits.bytes(), Math.max(BYTES_MIN, stateBytes));
   }
 
   /** Resets the counters after a snapshot was loaded. Call on the apply loop. */
@@ -99,6 +112,10 @@ public final class SnapshotKeeper {
       failures.set(0);
       outcome.covered(stored);
     } catch (IOException | RuntimeException e) {
+      if (executor.isShutdown()) {
+        LOG.debug("abandoned the Raft snapshot at entry {}: the Raft log is closing", index, e);
+        return;
+      }
       LOG.error("cannot write the Raft snapshot at entry {}", index, e);
       if (failures.incrementAndGet() >= FAILURES_MAX) {
         outcome.failed(e);

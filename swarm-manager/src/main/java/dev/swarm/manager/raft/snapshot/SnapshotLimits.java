@@ -5,7 +5,8 @@ package dev.swarm.manager.raft.snapshot;
  * override the counts.
  *
  * @param entries the number of entries that triggers a snapshot
- * @param bytes the total entry size that triggers a snapshot
+ * @param bytes the total entry size that always triggers a snapshot; a small state is written
+ *     earlier
  * @param kept how many snapshots are kept, including the newest
  */
 public record SnapshotLimits(int entries, long bytes, int kept) {
