@@ -41,6 +41,7 @@
     <corretto-crypto.version>2.5.0</corretto-crypto.version>
     <caffeine.version>3.3.1</caffeine.version>
     <kotlinx-collections.version>0.4.0</kotlinx-collections.version>
+    <pcollections.version>5.0.0</pcollections.version>
     <guava.version>33.6.0-android</guava.version>
     <ratis-thirdparty.version>1.1.0</ratis-thirdparty.version>
     <ratis.version>3.3.0</ratis.version>
@@ -145,6 +146,11 @@
         <groupId>org.jetbrains.kotlinx</groupId>
         <artifactId>kotlinx-collections-immutable-jvm</artifactId>
         <version>${kotlinx-collections.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.pcollections</groupId>
+        <artifactId>pcollections</artifactId>
+        <version>${pcollections.version}</version>
       </dependency>
       <dependency>
         <groupId>org.apache.ratis</groupId>

@@ -16,10 +16,18 @@ public sealed interface Slot extends Comparable<Slot> {
   record Replica(int number) implements Slot {
     @Override
     public int compareTo(Slot other) {
-      return switch (other) {
-        case Replica replica -> Integer.compare(number, replica.number);
-        case OnNode ignored -> -1;
-      };
+      return other instanceof Replica replica ? Integer.compare(number, replica.number) : -1;
+    }
+
+    // Written out because slots are hot map keys, and the generated methods use method handles.
+    @Override
+    public int hashCode() {
+      return number;
+    }
+
+    @Override
+    public boolean equals(Object other) {
+      return other instanceof Replica replica && replica.number == number;
     }
 
     @Override
@@ -32,10 +40,17 @@ public sealed interface Slot extends Comparable<Slot> {
   record OnNode(NodeId node) implements Slot {
     @Override
     public int compareTo(Slot other) {
-      return switch (other) {
-        case Replica ignored -> 1;
-        case OnNode onNode -> node.compareTo(onNode.node);
-      };
+      return other instanceof OnNode onNode ? node.compareTo(onNode.node) : 1;
+    }
+
+    @Override
+    public int hashCode() {
+      return node.hashCode();
+    }
+
+    @Override
+    public boolean equals(Object other) {
+      return other instanceof OnNode onNode && onNode.node.equals(node);
     }
 
     @Override

@@ -15,6 +15,7 @@ import java.util.OptionalLong;
  * @param endpoint published ports and addresses, as allocated
  * @param policy the spec, parsed
  * @param jobIteration the job run that the tasks belong to; absent if the service is not a job
+ * @param runtimeSpec the spec without the settings that {@link #runsLike} ignores
  */
 @PublicApi
 public record TaskTemplate(
@@ -24,7 +25,27 @@ public record TaskTemplate(
     TaskSpec spec,
     Endpoint endpoint,
     TaskPolicy policy,
-    OptionalLong jobIteration) {
+    OptionalLong jobIteration,
+    TaskSpec runtimeSpec) {
+  /** Creates a template, deriving {@code runtimeSpec} from {@code spec}. */
+  public TaskTemplate(
+      ServiceId serviceId,
+      long specVersion,
+      Annotations service,
+      TaskSpec spec,
+      Endpoint endpoint,
+      TaskPolicy policy,
+      OptionalLong jobIteration) {
+    this(
+        serviceId,
+        specVersion,
+        service,
+        spec,
+        endpoint,
+        policy,
+        jobIteration,
+        runtimeSettings(spec));
+  }
 
   public static TaskTemplate of(
       ServiceId serviceId,
@@ -44,7 +65,8 @@ public record TaskTemplate(
 
   /** Returns a copy for the given job iteration. */
   public TaskTemplate withJobIteration(OptionalLong iteration) {
-    return new TaskTemplate(serviceId, specVersion, service, spec, endpoint, policy, iteration);
+    return new TaskTemplate(
+        serviceId, specVersion, service, spec, endpoint, policy, iteration, runtimeSpec);
   }
 
   /** Returns the desired state of a started task: COMPLETE for a job, otherwise RUNNING. */
@@ -57,9 +79,11 @@ public record TaskTemplate(
    * and registry credentials.
    */
   public boolean runsLike(TaskTemplate other) {
+    // Protobuf messages cache their hash codes, so different specs are rejected in constant time.
     return this == other
         || (jobIteration.equals(other.jobIteration)
-            && runtimeSettings(spec).equals(runtimeSettings(other.spec))
+            && runtimeSpec.hashCode() == other.runtimeSpec.hashCode()
+            && runtimeSpec.equals(other.runtimeSpec)
             && endpoint.getSpec().equals(other.endpoint.getSpec())
             && endpoint.getPortsList().equals(other.endpoint.getPortsList()));
   }
@@ -92,6 +116,9 @@ public record TaskTemplate(
   // A placement change alone restarts nothing: tasks that no longer fit their node are moved
   // separately.
   private static TaskSpec runtimeSettings(TaskSpec spec) {
+    if (!spec.hasPlacement() && !spec.getContainer().hasPullOptions()) {
+      return spec;
+    }
     TaskSpec.Builder settings = spec.toBuilder().clearPlacement();
     if (spec.getContainer().hasPullOptions()) {
       settings.getContainerBuilder().clearPullOptions();

@@ -19,6 +19,7 @@ import dev.swarm.core.spec.RestartPolicy;
 import dev.swarm.core.store.SlotTasks;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoppingTasks;
+import dev.swarm.core.store.UpdateRules;
 import dev.swarm.core.store.VolumeNodes;
 import java.time.Duration;
 import java.time.Instant;
@@ -251,7 +252,7 @@ public final class SlotReconciler {
         continue;
       }
       if (tasks.subList(0, i).stream().anyMatch(Task::isRunnable)) {
-        return; // an update in progress stops it first, see Updater
+        return; // an update in progress stops it first, see RollingUpdater
       }
       Instant startAt = ReplacementStartGate.startAt(snapshot, service, held);
       if (startAt.isAfter(now)) {
@@ -309,14 +310,14 @@ public final class SlotReconciler {
   }
 
   /**
-   * During an update, returns the slot's newest task that {@link RollingUpdater#failed} counts as a
+   * During an update, returns the slot's newest task that {@link UpdateRules#failed} counts as a
    * failure. The update needs that task to count failures.
    */
   private static Optional<Task> newestUpdateFailure(Service service, List<Task> tasks) {
     boolean updating = service.isUpdating();
     return tasks.stream()
         .filter(task -> updating)
-        .filter(task -> RollingUpdater.failed(service, task))
+        .filter(task -> UpdateRules.failed(service, task))
         .reduce((older, newer) -> newer);
   }
 

@@ -6,7 +6,6 @@ import dev.swarm.core.allocator.TaskNetworks;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Service;
-import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskId;
 import dev.swarm.core.model.TaskStatus;
@@ -19,6 +18,7 @@ import dev.swarm.core.spec.TaskPolicy;
 import dev.swarm.core.store.NodeTasks;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoppingTasks;
+import dev.swarm.core.store.Table;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -174,7 +174,8 @@ final class BatchScheduler {
   }
 
   private List<CandidateNode> candidates(Filters filters) {
-    Map<NodeId, Integer> leaving = leaving();
+    // Spreading ignores the tasks that an update will replace.
+    Table<NodeId, Integer> leaving = snapshot.tasksOf(service.id()).leaving();
     long specVersion = service.template().specVersion();
     List<CandidateNode> fit = new ArrayList<>();
     for (NodeTasks tasks : snapshot.tasksOn().values()) {
@@ -196,20 +197,5 @@ final class BatchScheduler {
         fit.stream().filter(candidateNode -> candidateNode.node().carriesOverlaysAsTold()).toList();
     boolean apart = nativeNodes.stream().anyMatch(one -> NetworkReach.isAlone(one.node()));
     return apart ? nativeNodes : fit;
-  }
-
-  /** Counts per node the tasks that an update will replace, which spreading ignores. */
-  private Map<NodeId, Integer> leaving() {
-    Map<NodeId, Integer> counts = new HashMap<>();
-    for (Slot slot : snapshot.tasksOf(service.id()).outdated().keys()) {
-      for (Task task : snapshot.tasksIn(service.id(), slot)) {
-        if (task.isRunnable()
-            && task.occupiesNode()
-            && !task.template().runsLike(service.template())) {
-          counts.merge(task.node(), 1, Integer::sum);
-        }
-      }
-    }
-    return counts;
   }
 }

@@ -76,7 +76,8 @@ final class NodeTasksBuilder {
     }
   }
 
-  private static <K> void add(Table.Builder<K, Integer> counts, K key, int more) {
+  /** Adds {@code more} to the key's count, and removes the key if its count becomes 0. */
+  static <K> void add(Table.Builder<K, Integer> counts, K key, int more) {
     Integer before = counts.get(key);
     int next = (before == null ? 0 : before) + more;
     if (next == 0) {

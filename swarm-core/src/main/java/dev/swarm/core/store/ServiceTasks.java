@@ -1,6 +1,7 @@
 package dev.swarm.core.store;
 
 import dev.swarm.core.PublicApi;
+import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.TaskId;
 
@@ -13,6 +14,9 @@ import dev.swarm.core.model.TaskId;
  * @param unscheduled tasks that wait for a node
  * @param numbers the slot numbers in use
  * @param completed the number of runnable tasks that have completed
+ * @param running the number of runnable tasks that were last reported running
+ * @param leaving per node, the number of assigned tasks that an update will replace
+ * @param update the progress of the current rolling update
  */
 @PublicApi
 public record ServiceTasks(
@@ -22,7 +26,10 @@ public record ServiceTasks(
     Table<Slot, Slot> outdated,
     Table<TaskId, TaskId> unscheduled,
     SlotNumbers numbers,
-    int completed) {
+    int completed,
+    int running,
+    Table<NodeId, Integer> leaving,
+    UpdateProgress update) {
   public static final ServiceTasks EMPTY =
       new ServiceTasks(
           Table.empty(),
@@ -32,4 +39,26 @@ public record ServiceTasks(
           Table.empty(),
           SlotNumbers.NONE,
           0);
+
+  /** Creates an index without running or leaving tasks, and without an update in progress. */
+  public ServiceTasks(
+      Table<Slot, SlotTasks> slots,
+      Table<Slot, Slot> runnable,
+      Table<Slot, Slot> resting,
+      Table<Slot, Slot> outdated,
+      Table<TaskId, TaskId> unscheduled,
+      SlotNumbers numbers,
+      int completed) {
+    this(
+        slots,
+        runnable,
+        resting,
+        outdated,
+        unscheduled,
+        numbers,
+        completed,
+        0,
+        Table.empty(),
+        UpdateProgress.NONE);
+  }
 }

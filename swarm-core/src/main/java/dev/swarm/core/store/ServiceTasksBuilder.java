@@ -1,17 +1,26 @@
 package dev.swarm.core.store;
 
+import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.TaskId;
+import java.util.ArrayList;
+import java.util.List;
 
 /** A mutable builder for the index of one service's tasks. */
 final class ServiceTasksBuilder {
   final Table.Builder<Slot, SlotTasks> slots;
   final Table.Builder<Slot, Slot> runnable;
   final Table.Builder<Slot, Slot> resting;
-  final Table.Builder<Slot, Slot> outdated;
+  Table.Builder<Slot, Slot> outdated;
   final Table.Builder<TaskId, TaskId> unscheduled;
   final SlotNumbers.Edit numbers;
   int completed;
+  int running;
+  Table.Builder<NodeId, Integer> leaving;
+  private UpdateProgress update;
+
+  /** The slots whose update progress must be derived again; may contain duplicates. */
+  final List<Slot> stale = new ArrayList<>();
 
   ServiceTasksBuilder(ServiceTasks base) {
     slots = base.slots().edit();
@@ -21,6 +30,9 @@ final class ServiceTasksBuilder {
     unscheduled = base.unscheduled().edit();
     numbers = new SlotNumbers.Edit(base.numbers());
     completed = base.completed();
+    running = base.running();
+    leaving = base.leaving().edit();
+    update = base.update();
   }
 
   SlotTasks slot(Slot slot) {
@@ -58,6 +70,27 @@ final class ServiceTasksBuilder {
     }
   }
 
+  /** Empties the indexes of tasks with an old spec. */
+  void clearOutdated() {
+    outdated = Table.<Slot, Slot>empty().edit();
+    leaving = Table.<NodeId, Integer>empty().edit();
+  }
+
+  void clearUpdate() {
+    update = UpdateProgress.NONE;
+    stale.clear();
+  }
+
+  /** Derives the update progress of the {@link #stale} slots again. */
+  void refreshUpdate(SlotProgressClassifier classifier) {
+    UpdateProgress.Builder next = new UpdateProgress.Builder(update);
+    for (Slot slot : stale) {
+      next.put(slot, classifier.classify(slot, slot(slot).tasks()));
+    }
+    update = next.build();
+    stale.clear();
+  }
+
   ServiceTasks build() {
     return new ServiceTasks(
         slots.build(),
@@ -66,6 +99,9 @@ final class ServiceTasksBuilder {
         outdated.build(),
         unscheduled.build(),
         numbers.build(),
-        completed);
+        completed,
+        running,
+        leaving.build(),
+        update);
   }
 }

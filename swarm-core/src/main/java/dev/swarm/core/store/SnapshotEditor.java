@@ -299,9 +299,7 @@ final class SnapshotEditor {
     } else if (old != null && old.mode().isGlobal()) {
       globals.remove(made.id());
     }
-    if (old != null && old.template() != made.template()) {
-      tasks.findOutdated(made);
-    }
+    tasks.serviceChanged(made.id(), old, made);
     changedServices.add(changed(old, made));
   }
 
@@ -312,7 +310,7 @@ final class SnapshotEditor {
       globals.remove(id);
       volumeNodes.removeAll(id);
       addresses.service(old, null);
-      tasks.forgetOutdated(id);
+      tasks.serviceChanged(id, old, null);
       changedServices.add(changed(old, null));
     }
   }

@@ -18,9 +18,10 @@ import org.jspecify.annotations.Nullable;
 public final class Table<K, V> {
   private static final Table<?, ?> EMPTY = new Table<>(ExtensionsKt.persistentHashMapOf());
 
-  private final PersistentMap<K, V> map;
+  private final Map<K, V> map;
 
-  private Table(PersistentMap<K, V> map) {
+  /** Wraps {@code map}, which must be a {@link PersistentMap} if the table is ever edited. */
+  Table(Map<K, V> map) {
     this.map = map;
   }
 
@@ -89,7 +90,7 @@ public final class Table<K, V> {
 
     private PersistentMap.Builder<K, V> edits() {
       if (edits == null) {
-        edits = base.map.builder();
+        edits = ((PersistentMap<K, V>) base.map).builder();
       }
       return edits;
     }

@@ -11,7 +11,6 @@ import dev.swarm.core.model.TaskTemplate;
 import dev.swarm.core.store.Delta.Changed;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -85,12 +84,16 @@ final class TaskIndex {
     return onDownNodes.build();
   }
 
-  /** Updates the index of replicas on Down nodes after a node went Down or returned. */
+  /** Updates the indexes that depend on whether {@code node} is Down. */
   void downChanged(NodeId node) {
     for (TaskId id : tasksOn(node).tasks.build().keys()) {
       Task task = tasks.get(id);
       if (task != null) {
         indexOnDownNode(task, down.contains(node));
+        Service service = services.get(task.serviceId());
+        if (service != null && service.isUpdating()) {
+          tasksOf(service.id()).stale.add(task.slot());
+        }
       }
     }
   }
@@ -109,9 +112,13 @@ final class TaskIndex {
   private void close(ServiceId id, ServiceTasksBuilder edit) {
     if (edit.slots.isEmpty()) {
       tasksOf.remove(id);
-    } else {
-      tasksOf.put(id, edit.build());
+      return;
     }
+    if (!edit.stale.isEmpty()) {
+      Service service = Objects.requireNonNull(services.get(id));
+      edit.refreshUpdate(new SlotProgressClassifier(service, tasks, down));
+    }
+    tasksOf.put(id, edit.build());
   }
 
   private void close(NodeId id, NodeTasksBuilder edit) {
@@ -142,46 +149,42 @@ final class TaskIndex {
     return open;
   }
 
-  /** Recomputes which slots have tasks with an outdated spec. */
-  void findOutdated(Service service) {
-    ServiceTasks index = tasksOf(service.id()).build();
-    if (index.slots().isEmpty()) {
-      return; // no tasks means no index, as in a state restored from a Raft snapshot
+  /** Updates the indexes that depend on a service; null stands for its creation or removal. */
+  void serviceChanged(ServiceId id, @Nullable Service before, @Nullable Service after) {
+    ServiceTasksBuilder index = tasksOf(id);
+    index.clearUpdate();
+    if (after == null) {
+      index.clearOutdated();
+      return;
     }
-    Map<TaskTemplate, Boolean> current = new IdentityHashMap<>();
-    Table.Builder<Slot, Slot> outdated = Table.<Slot, Slot>empty().edit();
-    for (Map.Entry<Slot, SlotTasks> slot : index.slots().entries()) {
-      for (TaskId id : slot.getValue().tasks()) {
+    if (after.isUpdating()) {
+      index.stale.addAll(index.slots.build().keys());
+    }
+    if (before == null || before.template() != after.template()) {
+      index.clearOutdated();
+      findOutdated(after, index);
+    }
+  }
+
+  private void findOutdated(Service service, ServiceTasksBuilder index) {
+    for (SlotTasks slot : index.slots.build().values()) {
+      for (TaskId id : slot.tasks()) {
         Task task = tasks.get(id);
-        if (task != null
-            && task.isRunnable()
-            && (!current.computeIfAbsent(task.template(), service.template()::runsLike)
-                || service.template().hasNewCredentialsFor(task))) {
-          outdated.put(slot.getKey(), slot.getKey());
+        if (task != null && task.isRunnable() && !service.template().isCurrent(task)) {
+          index.outdated.put(task.slot(), task.slot());
+          countLeaving(index, service, task, 1);
         }
       }
     }
-    putOutdated(service.id(), index, outdated.build());
   }
 
-  private void putOutdated(ServiceId id, ServiceTasks index, Table<Slot, Slot> outdated) {
-    openServices.put(
-        id,
-        new ServiceTasksBuilder(
-            new ServiceTasks(
-                index.slots(),
-                index.runnable(),
-                index.resting(),
-                outdated,
-                index.unscheduled(),
-                index.numbers(),
-                index.completed())));
-  }
-
-  void forgetOutdated(ServiceId id) {
-    ServiceTasks index = tasksOf(id).build();
-    if (!index.outdated().isEmpty()) {
-      putOutdated(id, index, Table.empty());
+  private static void countLeaving(
+      ServiceTasksBuilder index, Service service, @Nullable Task task, int sign) {
+    if (task != null
+        && task.isRunnable()
+        && task.occupiesNode()
+        && !task.template().runsLike(service.template())) {
+      NodeTasksBuilder.add(index.leaving, task.node(), sign);
     }
   }
 
@@ -219,7 +222,16 @@ final class TaskIndex {
         waiting.remove(service);
       }
     }
-    index.completed += (hasCompleted(after) ? 1 : 0) - (hasCompleted(before) ? 1 : 0);
+    index.completed += count(after, TaskState.COMPLETE) - count(before, TaskState.COMPLETE);
+    index.running += count(after, TaskState.RUNNING) - count(before, TaskState.RUNNING);
+    Service current = services.get(service);
+    if (current != null) {
+      countLeaving(index, current, before, -1);
+      countLeaving(index, current, after, 1);
+      if (current.isUpdating()) {
+        index.stale.add(either.slot());
+      }
+    }
     boolean wasRunnable = before != null && before.isRunnable();
     boolean isRunnable = after != null && after.isRunnable();
     if (wasRunnable != isRunnable) {
@@ -237,8 +249,9 @@ final class TaskIndex {
     }
   }
 
-  private static boolean hasCompleted(@Nullable Task task) {
-    return task != null && task.isRunnable() && task.state() == TaskState.COMPLETE;
+  /** Returns 1 if the task is runnable and in {@code state}, and otherwise 0. */
+  private static int count(@Nullable Task task, TaskState state) {
+    return task != null && task.isRunnable() && task.state() == state ? 1 : 0;
   }
 
   private boolean anyRunnable(SlotTasks slot) {

@@ -216,6 +216,9 @@ class SnapshotProperties {
     assertEquals(
         tasks.stream().filter(t -> t.isRunnable() && t.state() == TaskState.COMPLETE).count(),
         index.completed());
+    assertEquals(
+        tasks.stream().filter(t -> t.isRunnable() && t.state() == TaskState.RUNNING).count(),
+        index.running());
     Service service = snapshot.services().get(id);
     if (service != null) {
       assertEquals(
@@ -226,6 +229,12 @@ class SnapshotProperties {
                   .map(Task::slot)
                   .toList()),
           keys(index.outdated()));
+      assertEquals(
+          tasks.stream()
+              .filter(task -> task.isRunnable() && task.occupiesNode())
+              .filter(task -> !service.template().runsLike(task.template()))
+              .collect(Collectors.toMap(Task::node, _ -> 1, Integer::sum)),
+          SnapshotToMapConverter.of(index.leaving()));
     }
     assertEquals(
         ids(

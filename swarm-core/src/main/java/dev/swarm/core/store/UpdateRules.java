@@ -1,0 +1,65 @@
+package dev.swarm.core.store;
+
+import dev.swarm.core.model.Service;
+import dev.swarm.core.model.Task;
+import dev.swarm.core.model.TaskState;
+import dev.swarm.core.spec.RestartPolicy;
+import dev.swarm.core.spec.UpdatePolicy;
+import docker.swarmkit.v1.UpdateStatus;
+import docker.swarmkit.v1.UpdateStatus.UpdateState;
+import java.util.List;
+
+/** The rules of rolling updates that both the orchestrator and {@link UpdateProgress} apply. */
+public final class UpdateRules {
+  private UpdateRules() {}
+
+  /** Returns the state of the service's last update; UNKNOWN if there was none. */
+  public static UpdateState state(Service service) {
+    return service.updateStatus().orElse(UpdateStatus.getDefaultInstance()).getState();
+  }
+
+  /** Whether the service's current or last update is a rollback. */
+  public static boolean isRollback(Service service) {
+    return switch (state(service)) {
+      case ROLLBACK_STARTED, ROLLBACK_PAUSED, ROLLBACK_COMPLETED -> true;
+      default -> false;
+    };
+  }
+
+  /** Returns the rollback policy during a rollback, and otherwise the update policy. */
+  public static UpdatePolicy policy(Service service) {
+    return isRollback(service)
+        ? UpdatePolicy.parse(service.spec().hasRollback(), service.spec().getRollback())
+        : UpdatePolicy.parse(service.spec().hasUpdate(), service.spec().getUpdate());
+  }
+
+  /**
+   * Whether a task created by an update failed. A successful exit also counts if the restart
+   * condition is "any", because such a task should keep running.
+   */
+  public static boolean failed(Service service, Task task) {
+    boolean failed =
+        switch (task.state()) {
+          case FAILED, REJECTED -> true;
+          case COMPLETE ->
+              service.template().policy().restart().condition() == RestartPolicy.Condition.ANY;
+          case NEW, PENDING, ASSIGNED, ACCEPTED, PREPARING, READY, STARTING, RUNNING -> false;
+          case SHUTDOWN, REMOVE, ORPHANED -> false;
+        };
+    return failed && !task.attempt().restart() && service.template().isCurrent(task);
+  }
+
+  /**
+   * Returns the old task that serves a slot: the newest running one, or else the oldest.
+   *
+   * @param old at least one task, oldest first
+   */
+  public static Task serving(List<Task> old) {
+    for (int i = old.size() - 1; i > 0; i--) {
+      if (old.get(i).state() == TaskState.RUNNING) {
+        return old.get(i);
+      }
+    }
+    return old.getFirst();
+  }
+}
