@@ -14,11 +14,13 @@ import java.nio.file.NoSuchFileException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
@@ -37,6 +39,7 @@ final class RaftService extends RaftGrpc.RaftImplBase {
   private final Supplier<Optional<RaftServer>> server;
   private final Supplier<Optional<Snapshots>> snapshots;
   private final CatchUpTracker catchUpTracker;
+  private final Semaphore snapshotNotice = new Semaphore(1);
 
   /**
    * Creates the service. {@code server} is empty unless the log runs; {@code catchUpTracker} gets
@@ -111,8 +114,25 @@ final class RaftService extends RaftGrpc.RaftImplBase {
     reply(
         executors.control(),
         observer,
-        raft ->
-            done(raft.installSnapshot(InstallSnapshotRequestProto.parseFrom(payload(request)))));
+        raft -> done(install(raft, InstallSnapshotRequestProto.parseFrom(payload(request)))));
+  }
+
+  /**
+   * Passes one snapshot notice at a time to Ratis, which rewrites its voter file for each notice
+   * without a lock and always through the same temporary file. Notices overlap if a slow disk makes
+   * the leader time out. An overlapping notice is rejected, because waiting would occupy the
+   * threads for heartbeats; the leader sends it again.
+   */
+  private InstallSnapshotReplyProto install(RaftServer raft, InstallSnapshotRequestProto notice)
+      throws IOException {
+    if (!snapshotNotice.tryAcquire()) {
+      throw new IOException("this manager is still handling the previous Raft snapshot notice");
+    }
+    try {
+      return raft.installSnapshot(notice);
+    } finally {
+      snapshotNotice.release();
+    }
   }
 
   @Override

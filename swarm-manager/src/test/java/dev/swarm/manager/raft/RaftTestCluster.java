@@ -143,6 +143,9 @@ final class RaftTestCluster implements AutoCloseable {
 
   @Override
   public void close() {
+    // Each log takes up to a second to release its files, so let those waits overlap.
+    running.values().forEach(manager -> manager.port().shutdownNow());
+    running.values().forEach(manager -> manager.log().stop());
     List.copyOf(running.keySet()).forEach(this::stop);
   }
 

@@ -14,7 +14,9 @@ import dev.swarm.node.SwarmNode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -22,6 +24,7 @@ import java.util.concurrent.TimeUnit;
 /** The daemon's HTTP servers for clients: the Engine API and the optional dashboard. */
 final class ApiServers implements AutoCloseable {
   private static final long SOCKET_CHECK_SECONDS = 1;
+  private static final Duration HOLD_WHILE_LOADING = Duration.ofSeconds(20);
 
   private final EngineApiServer api;
   private final Optional<TaskApiSocketFile> taskSocket;
@@ -57,8 +60,12 @@ final class ApiServers implements AutoCloseable {
         Thread.ofPlatform().daemon().name("socket-remount").factory());
   }
 
-  static ApiServers open(DaemonOptions options, SwarmNode node) throws IOException {
-    SwarmNodeAdapter adapter = new SwarmNodeAdapter(node);
+  /**
+   * @param loaded opens when the node has resumed its membership
+   */
+  static ApiServers open(DaemonOptions options, SwarmNode node, CountDownLatch loaded)
+      throws IOException {
+    SwarmNodeAdapter adapter = new SwarmNodeAdapter(node, loaded, HOLD_WHILE_LOADING);
     IdSource ids = new RandomIds(new SecureRandom());
     EngineApiServer api =
         EngineApiServer.start(

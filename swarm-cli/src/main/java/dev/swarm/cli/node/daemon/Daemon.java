@@ -17,6 +17,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -52,8 +55,8 @@ public final class Daemon implements AutoCloseable {
   }
 
   /**
-   * Starts the daemon and returns once it serves clients. The API socket is created after the node
-   * has resumed its membership.
+   * Starts the daemon and returns once the node has resumed its membership. The API socket is
+   * already served while the node loads its state.
    *
    * @param handedIn the network plugin on a socket inherited from systemd, if any
    */
@@ -63,17 +66,23 @@ public final class Daemon implements AutoCloseable {
     @Nullable ApiServers servers = null;
     Optional<MetricsServer> metrics = Optional.empty();
     Optional<AutoBootstrap> bootstrap = Optional.empty();
+    boolean started = false;
     try {
-
       metrics = serveMetrics(options, node);
       prepareTaskSocket(options);
-      node.resume();
-      bootstrap = bootstrap(options, node);
-      servers = ApiServers.open(options, node);
+      var loaded = new CountDownLatch(1);
+      CompletableFuture<Optional<AutoBootstrap>> resumed = resume(options, node, loaded);
+      try {
+        servers = ApiServers.open(options, node, loaded);
+      } finally {
+        bootstrap = await(resumed);
+      }
+      started = true;
     } finally {
-      if (servers == null) {
+      if (!started) {
         metrics.ifPresent(MetricsServer::close);
         bootstrap.ifPresent(AutoBootstrap::close);
+        Optional.ofNullable(servers).ifPresent(Daemon::discard);
         options.taskSocket().ifPresent(Daemon::discard);
         node.close();
       }
@@ -89,6 +98,46 @@ public final class Daemon implements AutoCloseable {
     }
     options.dashboard().ifPresent(standing -> LOG.info("the dashboard is at {}", standing.url()));
     return daemon;
+  }
+
+  /** Resumes the node on another thread, and opens {@code loaded} when that has ended. */
+  private static CompletableFuture<Optional<AutoBootstrap>> resume(
+      DaemonOptions options, SwarmNode node, CountDownLatch loaded) {
+    return CompletableFuture.supplyAsync(
+        () -> {
+          try {
+            node.resume();
+            return bootstrap(options, node);
+          } catch (IOException e) {
+            throw new CompletionException(e);
+          } finally {
+            loaded.countDown();
+          }
+        },
+        Thread.ofPlatform().name("swarm-resume")::start);
+  }
+
+  /** Waits for {@code result}, and rethrows the original exception if it failed. */
+  private static <T> T await(CompletableFuture<T> result) throws IOException {
+    try {
+      return result.join();
+    } catch (CompletionException e) {
+      switch (e.getCause()) {
+        case IOException cause -> throw cause;
+        case RuntimeException cause -> throw cause;
+        case Error cause -> throw cause;
+        case null, default -> throw e;
+      }
+    }
+  }
+
+  /** Closes the servers after a failed start. Never throws, which would hide the startup error. */
+  private static void discard(ApiServers servers) {
+    try {
+      servers.close();
+    } catch (IOException e) {
+      LOG.warn("cannot close the API servers: {}", Reason.of(e));
+    }
   }
 
   /**

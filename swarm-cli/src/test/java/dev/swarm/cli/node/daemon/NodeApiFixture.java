@@ -75,9 +75,12 @@ final class NodeApiFixture implements AutoCloseable {
   private final Path socket;
 
   NodeApiFixture(TestNode testNode) throws IOException {
+    this(testNode, new SwarmNodeAdapter(testNode.node()));
+  }
+
+  NodeApiFixture(TestNode testNode, SwarmNodeAdapter node) throws IOException {
     this.one = testNode;
     socket = testNode.dataDir.resolveSibling(testNode.name + ".sock");
-    SwarmNodeAdapter node = new SwarmNodeAdapter(testNode.node());
     server =
         EngineApiServer.start(
             new ListenAddresses(List.of(socket), List.of()),

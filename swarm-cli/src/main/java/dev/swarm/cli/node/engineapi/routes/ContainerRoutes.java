@@ -60,7 +60,7 @@ final class ContainerRoutes {
   }
 
   private NetworkIdTranslator networkIds() {
-    return engine.isEmpty() || node.status().state() == LocalNodeStatus.State.INACTIVE
+    return engine.isEmpty() || node.currentStatus().state() == LocalNodeStatus.State.INACTIVE
         ? NetworkIdTranslator.NONE
         : new NetworkIdTranslator(new EngineNetworkLookup(engine.get()).swarmInstances());
   }

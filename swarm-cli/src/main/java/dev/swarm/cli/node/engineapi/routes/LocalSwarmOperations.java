@@ -17,8 +17,16 @@ import java.util.Optional;
  * are thread-safe, may block, and report errors as {@link ApiErrorException}.
  */
 public interface LocalSwarmOperations {
-  /** Returns this node's status. Must be fast, because every ping calls it. */
+  /** Returns this node's status. Waits for a limited time while the daemon loads its state. */
   LocalNodeStatus status();
+
+  /** Like {@link #status}, but never waits. Must be fast, because every ping calls it. */
+  default LocalNodeStatus currentStatus() {
+    return status();
+  }
+
+  /** Waits for a limited time while the daemon loads its state. */
+  default void awaitLoaded() {}
 
   /** Like {@link #status}, but waits a few seconds for a manager that is starting. */
   default LocalNodeStatus managerStatus() {

@@ -1,5 +1,6 @@
 package dev.swarm.cli.node.engineapi.routes;
 
+import dev.swarm.cli.node.engineapi.http.ApiErrorException;
 import dev.swarm.cli.node.engineapi.http.SwarmExceptionMapper;
 import dev.swarm.core.health.HealthReport;
 import dev.swarm.node.Backup;
@@ -12,19 +13,39 @@ import dev.swarm.worker.api.JoinRequest;
 import dev.swarm.worker.api.LocalNodeStatus;
 import dev.swarm.worker.api.SwarmException;
 import io.grpc.Channel;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
  * Implements the Engine API's local node operations with a {@link SwarmNode}, and converts its
- * exceptions to HTTP errors.
+ * exceptions to HTTP errors. While the node loads its state after a start, operations wait for a
+ * limited time. After that time, the status is "pending" and operations fail with status 503.
  */
 public final class SwarmNodeAdapter implements LocalSwarmOperations {
-  private final SwarmNode node;
+  private static final String LOADING =
+      "This node is still loading its swarm state after a restart; try again shortly";
 
+  private final SwarmNode node;
+  private final CountDownLatch loaded;
+  private final long holdUntilNanos;
+
+  /** Creates an adapter for a node that has loaded its state. */
   public SwarmNodeAdapter(SwarmNode node) {
+    this(node, new CountDownLatch(0), Duration.ZERO);
+  }
+
+  /**
+   * @param loaded opens when {@link SwarmNode#resume} has ended
+   * @param hold how long from now operations wait for {@code loaded}
+   */
+  public SwarmNodeAdapter(SwarmNode node, CountDownLatch loaded, Duration hold) {
     this.node = node;
+    this.loaded = loaded;
+    this.holdUntilNanos = System.nanoTime() + hold.toNanos();
   }
 
   public Channel leader() {
@@ -33,12 +54,47 @@ public final class SwarmNodeAdapter implements LocalSwarmOperations {
 
   @Override
   public LocalNodeStatus status() {
-    return node.status();
+    awaitLoaded();
+    return currentStatus();
+  }
+
+  @Override
+  public LocalNodeStatus currentStatus() {
+    return isLoading() ? LocalNodeStatus.pending(LOADING) : node.status();
+  }
+
+  private boolean isLoading() {
+    return loaded.getCount() > 0;
+  }
+
+  @Override
+  public void awaitLoaded() {
+    try {
+      if (isLoading()) {
+        var _ = loaded.await(holdUntilNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private void requireLoaded() {
+    awaitLoaded();
+    if (isLoading()) {
+      throw ApiErrorException.unavailable(LOADING);
+    }
+  }
+
+  @Override
+  public void requireManager() {
+    requireLoaded();
+    LocalSwarmOperations.super.requireManager();
   }
 
   @Override
   public LocalNodeStatus managerStatus() {
-    return node.awaitManagerStatus();
+    awaitLoaded();
+    return isLoading() ? currentStatus() : node.awaitManagerStatus();
   }
 
   @Override
@@ -111,7 +167,8 @@ public final class SwarmNodeAdapter implements LocalSwarmOperations {
     run(() -> node.unlock(key));
   }
 
-  private static <T> T call(Supplier<T> operation) {
+  private <T> T call(Supplier<T> operation) {
+    requireLoaded();
     try {
       return operation.get();
     } catch (SwarmException e) {
@@ -119,7 +176,8 @@ public final class SwarmNodeAdapter implements LocalSwarmOperations {
     }
   }
 
-  private static void run(Runnable operation) {
+  private void run(Runnable operation) {
+    requireLoaded();
     try {
       operation.run();
     } catch (SwarmException e) {

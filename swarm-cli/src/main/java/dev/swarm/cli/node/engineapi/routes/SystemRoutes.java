@@ -60,7 +60,7 @@ final class SystemRoutes {
     apiExchange.setHeader("Content-Type", "text/plain; charset=utf-8");
     apiExchange.setHeader("Cache-Control", "no-cache, no-store, must-revalidate");
     apiExchange.setHeader("Pragma", "no-cache");
-    apiExchange.setHeader("Swarm", swarmStatus(node.status()));
+    apiExchange.setHeader("Swarm", swarmStatus(node.currentStatus()));
     advertisedApiVersions.facts().ifPresent(facts -> copyHeaders(facts, apiExchange));
   }
 
@@ -86,6 +86,7 @@ final class SystemRoutes {
 
   /** Serves the engine's {@code /version} response, if any, with Swarm added as a component. */
   void version(ApiExchange apiExchange) throws IOException {
+    node.awaitLoaded(); // Scripts take a response to mean that the daemon is ready.
     DaemonVersionAndHostInfo advertised = advertisedApiVersions.advertised();
     ObjectNode out =
         advertisedApiVersions

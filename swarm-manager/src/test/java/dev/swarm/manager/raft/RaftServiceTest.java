@@ -1,0 +1,71 @@
+package dev.swarm.manager.raft;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.swarm.v1.RaftMessage;
+import io.grpc.Status;
+import io.grpc.stub.StreamObserver;
+import java.lang.reflect.Proxy;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
+import org.apache.ratis.server.RaftServer;
+import org.junit.jupiter.api.Test;
+
+class RaftServiceTest {
+  @Test
+  void snapshotNoticeIsRejectedWhileThePreviousOneIsHandled() throws Exception {
+    var entered = new Semaphore(0);
+    var diskWrite = new CompletableFuture<InstallSnapshotReplyProto>();
+    var slowServer =
+        (RaftServer)
+            Proxy.newProxyInstance(
+                RaftServer.class.getClassLoader(),
+                new Class<?>[] {RaftServer.class},
+                (_, _, _) -> {
+                  entered.release();
+                  return diskWrite.get(1, TimeUnit.MINUTES);
+                });
+    try (var executors = new RaftExecutors("follower")) {
+      var service =
+          new RaftService(
+              "cluster",
+              executors,
+              () -> Optional.of(slowServer),
+              Optional::empty,
+              new CatchUpTracker());
+      CompletableFuture<Status.Code> first = sendNotice(service);
+      assertTrue(entered.tryAcquire(1, TimeUnit.MINUTES));
+      assertEquals(Status.Code.UNAVAILABLE, sendNotice(service).get(1, TimeUnit.MINUTES));
+      assertEquals(0, entered.availablePermits());
+
+      diskWrite.complete(InstallSnapshotReplyProto.getDefaultInstance());
+      assertEquals(Status.Code.OK, first.get(1, TimeUnit.MINUTES));
+      assertEquals(Status.Code.OK, sendNotice(service).get(1, TimeUnit.MINUTES));
+    }
+  }
+
+  private static CompletableFuture<Status.Code> sendNotice(RaftService service) {
+    var result = new CompletableFuture<Status.Code>();
+    service.installSnapshot(
+        RaftMessage.getDefaultInstance(),
+        new StreamObserver<>() {
+          @Override
+          public void onNext(RaftMessage reply) {}
+
+          @Override
+          public void onError(Throwable failure) {
+            result.complete(Status.fromThrowable(failure).getCode());
+          }
+
+          @Override
+          public void onCompleted() {
+            result.complete(Status.Code.OK);
+          }
+        });
+    return result;
+  }
+}
