@@ -20,13 +20,16 @@ import org.junit.jupiter.api.Test;
 /**
  * Benchmarks API latency for a single client, alternating between the Swarm daemon and the newest
  * Docker Engine on the same kind of disk. {@code -Dswarm.answers.rounds} sets the number of
- * restarts, and {@code -Dswarm.answers.calls} the repetitions of each call.
+ * restarts. Each kind of call is measured cold, in its first 120 calls after a restart, and warm:
+ * {@code -Dswarm.answers.calls} times after {@code -Dswarm.answers.warmup} further calls.
  */
 @NeedsHosts
 final class ApiLatencyBenchmark {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final int ROUNDS = Integer.getInteger("swarm.answers.rounds", 3);
-  private static final int CALLS = Integer.getInteger("swarm.answers.calls", 150);
+  private static final int CALLS = Integer.getInteger("swarm.answers.calls", 500);
+  private static final int WARMUP_CALLS = Integer.getInteger("swarm.answers.warmup", 2000);
+  private static final int COLD_CALLS = 120;
 
   /** The iterations timed right after a start. Each makes three calls. */
   private static final int FIRST_TURNS = 20;
@@ -34,8 +37,9 @@ final class ApiLatencyBenchmark {
   private static final int SERVICES = 20;
 
   /** Target maximums, as multiples of Docker Engine's median latency. */
-  private static final double WRITE = 1.5;
+  private static final double COLD_WRITE = 1.5;
 
+  private static final double WARM_WRITE = 1;
   private static final double READ = 1.2;
   private static final double PASSED_ON = 1.5;
   private static final double MEMBERSHIP = 1;
@@ -76,6 +80,14 @@ final class ApiLatencyBenchmark {
         }
       };
 
+  /** The latencies of each kind of call in one phase of the benchmark. */
+  private static final class CallLatencies {
+    private final LatencyRecorder update = new LatencyRecorder();
+    private final LatencyRecorder create = new LatencyRecorder();
+    private final LatencyRecorder list = new LatencyRecorder();
+    private final LatencyRecorder proxied = new LatencyRecorder();
+  }
+
   /** One side of the comparison: two manager hosts and the latencies measured on them. */
   private static final class MeasuredSwarm {
     private final MeasuredServer measuredServer;
@@ -85,10 +97,9 @@ final class ApiLatencyBenchmark {
     private final LatencyRecorder firstCalls = new LatencyRecorder();
     private final LatencyRecorder leave = new LatencyRecorder();
     private final LatencyRecorder join = new LatencyRecorder();
-    private final LatencyRecorder update = new LatencyRecorder();
-    private final LatencyRecorder create = new LatencyRecorder();
-    private final LatencyRecorder list = new LatencyRecorder();
-    private final LatencyRecorder passedOn = new LatencyRecorder();
+    private final CallLatencies cold = new CallLatencies();
+    private final CallLatencies warmup = new CallLatencies();
+    private final CallLatencies warm = new CallLatencies();
     private int made;
 
     MeasuredSwarm(MeasuredServer measuredServer, List<Host> hosts) {
@@ -176,14 +187,16 @@ final class ApiLatencyBenchmark {
     }
 
     void ask(ApiClient client, int turn) throws Exception {
+      CallLatencies phase =
+          turn < COLD_CALLS ? cold : turn < COLD_CALLS + WARMUP_CALLS ? warmup : warm;
       JsonNode service = client.get(RequestTarget.of("services", "s0"));
       String id = service.at("/ID").asText(); // clients use the ID in updates
       String version = service.at("/Version/Index").asText();
       RequestTarget change = RequestTarget.of("services", id, "update").with("version", version);
-      update.measure(() -> client.post(change, service("s0", turn + 1)));
-      create.measure(() -> createConfig(client));
-      list.measure(() -> listServices(client));
-      passedOn.measure(() -> askEngine(client));
+      phase.update.measure(() -> client.post(change, service("s0", turn + 1)));
+      phase.create.measure(() -> createConfig(client));
+      phase.list.measure(() -> listServices(client));
+      phase.proxied.measure(() -> askEngine(client));
     }
   }
 
@@ -204,27 +217,40 @@ final class ApiLatencyBenchmark {
         stock.begin();
       }
       testEnvironment.journal().step("calls");
+      OURS.restart(ours.first);
+      STOCK.restart(stock.first);
       try (ApiClient toOurs = ours.client(ours.first);
           ApiClient toStock = stock.client(stock.first)) {
         ours.settle(toOurs);
         stock.settle(toStock);
-        for (int turn = 0; turn < CALLS; turn++) {
+        for (int turn = 0; turn < COLD_CALLS + WARMUP_CALLS + CALLS; turn++) {
           ours.ask(toOurs, turn);
           stock.ask(toStock, turn);
         }
       }
-      tell(testEnvironment.journal(), ours, stock);
+      report(testEnvironment.journal(), ours, stock);
     }
   }
 
-  private static void tell(ScenarioLog scenarioLog, MeasuredSwarm ours, MeasuredSwarm stock) {
-    scenarioLog.compared("a service's update", ours.update, stock.update, WRITE);
-    scenarioLog.compared("a new config", ours.create, stock.create, WRITE);
-    scenarioLog.compared("a list of services", ours.list, stock.list, READ);
-    scenarioLog.compared("a call for the engine", ours.passedOn, stock.passedOn, PASSED_ON);
-    scenarioLog.compared("sixty calls after a start", ours.firstCalls, stock.firstCalls, WRITE);
+  private static void report(ScenarioLog scenarioLog, MeasuredSwarm ours, MeasuredSwarm stock) {
+    report(scenarioLog, "cold", ours.cold, stock.cold, COLD_WRITE);
+    report(scenarioLog, "warm", ours.warm, stock.warm, WARM_WRITE);
+    scenarioLog.compared(
+        "sixty calls after a start", ours.firstCalls, stock.firstCalls, COLD_WRITE);
     scenarioLog.compared("init", ours.init, stock.init, MEMBERSHIP);
     scenarioLog.compared("leave --force", ours.leave, stock.leave, MEMBERSHIP);
     scenarioLog.compared("a manager's join", ours.join, stock.join, MEMBERSHIP);
+  }
+
+  private static void report(
+      ScenarioLog log,
+      String phase,
+      CallLatencies swarm,
+      CallLatencies docker,
+      double writeTarget) {
+    log.compared("service update, " + phase, swarm.update, docker.update, writeTarget);
+    log.compared("config create, " + phase, swarm.create, docker.create, writeTarget);
+    log.compared("service list, " + phase, swarm.list, docker.list, READ);
+    log.compared("proxied request, " + phase, swarm.proxied, docker.proxied, PASSED_ON);
   }
 }

@@ -9,9 +9,11 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.http.HttpStatus;
 import org.eclipse.jetty.io.Content;
@@ -200,6 +202,15 @@ public final class ApiExchange {
   public void reply(int status, JsonNode body) throws IOException {
     setHeader("Content-Type", "application/json");
     reply(status, HttpBodyCodec.write(body));
+  }
+
+  /** Replies with 200 and a JSON array, without holding the whole array's JSON in memory. */
+  public <T> void replyList(List<T> elements, Function<T, JsonNode> toJson) throws IOException {
+    setHeader("Content-Type", "application/json");
+    response.setStatus(200);
+    ChunkedResponseStream body = new ChunkedResponseStream(response);
+    HttpBodyCodec.writeArray(elements, toJson, body);
+    body.finish();
   }
 
   public void reply(int status) throws IOException {

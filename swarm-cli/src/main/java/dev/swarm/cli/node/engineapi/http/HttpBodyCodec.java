@@ -1,21 +1,26 @@
 package dev.swarm.cli.node.engineapi.http;
 
 import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.CodingErrorAction;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
+import java.util.function.Function;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.io.Content;
 import org.eclipse.jetty.server.Request;
@@ -111,6 +116,23 @@ public final class HttpBodyCodec {
     byte[] line = Arrays.copyOf(json, json.length + 1);
     line[json.length] = '\n';
     return line;
+  }
+
+  /**
+   * Writes the same bytes as {@link #write} would for an array, but converts one element at a time.
+   */
+  static <T> void writeArray(List<T> elements, Function<T, JsonNode> toJson, OutputStream out)
+      throws IOException {
+    SerializerProvider serializers = MAPPER.getSerializerProviderInstance();
+    // Not closed after a failure, because closing would write the array's end.
+    JsonGenerator generator = MAPPER.createGenerator(out);
+    generator.writeStartArray();
+    for (T element : elements) {
+      toJson.apply(element).serialize(generator, serializers);
+    }
+    generator.writeEndArray();
+    generator.writeRaw('\n');
+    generator.close();
   }
 
   public static JsonNode parse(String text) {

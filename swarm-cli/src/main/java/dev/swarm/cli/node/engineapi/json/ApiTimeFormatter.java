@@ -3,10 +3,8 @@ package dev.swarm.cli.node.engineapi.json;
 import com.google.protobuf.Duration;
 import com.google.protobuf.Timestamp;
 import java.time.Instant;
+import java.time.LocalDateTime;
 import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
-import java.time.format.DateTimeFormatterBuilder;
-import java.time.temporal.ChronoField;
 
 /**
  * Converts times and durations to the Engine API's form and back: RFC 3339 in UTC, and nanoseconds.
@@ -16,19 +14,16 @@ public final class ApiTimeFormatter {
   private static final Instant FIRST = Instant.parse("0001-01-01T00:00:00Z");
   private static final Instant LAST = Instant.parse("9999-12-31T23:59:59.999999999Z");
 
-  private static final DateTimeFormatter TRIMMED = formatter(0);
-  private static final DateTimeFormatter PADDED = formatter(9);
-
   private ApiTimeFormatter() {}
 
   /** Formats a time without trailing zeros in the fraction, clamped to the years 1 to 9999. */
   public static String rfc3339(Timestamp time) {
-    return TRIMMED.format(instant(time));
+    return format(instant(time), false);
   }
 
   /** Formats a time with nine fraction digits, so that log lines align. */
   public static String rfc3339Padded(Timestamp time) {
-    return PADDED.format(instant(time));
+    return format(instant(time), true);
   }
 
   /**
@@ -57,12 +52,36 @@ public final class ApiTimeFormatter {
     }
   }
 
-  private static DateTimeFormatter formatter(int minFraction) {
-    return new DateTimeFormatterBuilder()
-        .appendPattern("uuuu-MM-dd'T'HH:mm:ss")
-        .appendFraction(ChronoField.NANO_OF_SECOND, minFraction, 9, true)
-        .appendLiteral('Z')
-        .toFormatter()
-        .withZone(ZoneOffset.UTC);
+  /**
+   * Formats without {@code DateTimeFormatter}, which takes longer for a task's three times than the
+   * rest of the task's JSON does.
+   */
+  private static String format(Instant instant, boolean padded) {
+    LocalDateTime time = LocalDateTime.ofEpochSecond(instant.getEpochSecond(), 0, ZoneOffset.UTC);
+    char[] text = "0000-00-00T00:00:00.000000000Z".toCharArray();
+    putDigits(text, 4, time.getYear());
+    putDigits(text, 7, time.getMonthValue());
+    putDigits(text, 10, time.getDayOfMonth());
+    putDigits(text, 13, time.getHour());
+    putDigits(text, 16, time.getMinute());
+    putDigits(text, 19, time.getSecond());
+    int end = text.length - 1;
+    putDigits(text, end, instant.getNano());
+    while (!padded && text[end - 1] == '0') {
+      end--;
+    }
+    if (text[end - 1] == '.') {
+      end--;
+    }
+    text[end] = 'Z';
+    return new String(text, 0, end + 1);
+  }
+
+  /** Writes a non-negative number so that its last digit is just before {@code end}. */
+  private static void putDigits(char[] text, int end, int number) {
+    int at = end;
+    for (int rest = number; rest > 0; rest /= 10) {
+      text[--at] = (char) ('0' + rest % 10);
+    }
   }
 }

@@ -1,41 +1,64 @@
 package dev.swarm.cli.node.engineapi.json;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.io.SerializedString;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.POJONode;
+import com.fasterxml.jackson.databind.util.RawValue;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import com.github.benmanes.caffeine.cache.LoadingCache;
 import com.google.protobuf.Message;
+import java.nio.charset.StandardCharsets;
 
 /**
- * Caches the JSON of recently written protobuf messages. Copying cached JSON is several times
- * faster than reading every field by reflection. Thread-safe.
+ * Caches the serialized JSON of protobuf messages that many responses or objects contain, such as
+ * the spec that all tasks of a service share. The returned nodes hold JSON text: they can be
+ * serialized, but not navigated or modified. Thread-safe.
  */
-final class JsonCache implements JsonMapping.FieldRule {
-  /** The cache's capacity in protobuf bytes; the cached JSON is about ten times larger. */
-  private static final int BYTES_MAX = 512 << 10;
+final class JsonCache implements JsonValueConverter {
+  /** The approximate heap limit of one cache, enough for the specs of a few thousand services. */
+  private static final int BYTES_MAX = 4 << 20;
 
   private static final int ENTRY_BYTES = 256;
+  private static final ObjectMapper MAPPER = new ObjectMapper();
 
-  private final JsonMapping jsonMapping;
-  private final LoadingCache<Message, ObjectNode> written;
+  private final JsonMapping mapping;
+  private final LoadingCache<Message, SerializedString> written;
 
-  JsonCache(JsonMapping jsonMapping) {
-    this.jsonMapping = jsonMapping;
+  JsonCache(JsonMapping mapping) {
+    this.mapping = mapping;
     written =
         Caffeine.newBuilder()
             .executor(Runnable::run)
             .maximumWeight(BYTES_MAX)
-            .<Message, ObjectNode>weigher((message, _) -> ENTRY_BYTES + message.getSerializedSize())
-            .build(jsonMapping::write);
+            .weigher(JsonCache::heapBytes)
+            .build(this::serialize);
+  }
+
+  /** Estimates an entry's size. A {@link SerializedString} holds its text twice. */
+  private static int heapBytes(Message message, SerializedString json) {
+    return ENTRY_BYTES + message.getSerializedSize() + 2 * json.charLength();
+  }
+
+  private SerializedString serialize(Message message) throws JsonProcessingException {
+    // Serialize to bytes, as responses are: Jackson escapes surrogate pairs only in byte output.
+    byte[] json = MAPPER.writeValueAsBytes(mapping.write(message));
+    return new SerializedString(new String(json, StandardCharsets.UTF_8));
   }
 
   @Override
-  public void read(JsonInput.Members in, Message.Builder into) {
-    jsonMapping.merge(in, into);
+  public Object read(JsonInput in) {
+    return mapping.read(in);
   }
 
   @Override
-  public void write(Message from, ObjectNode out) {
-    // Copy, because callers modify the result.
-    written.get(from).forEachEntry((name, value) -> out.set(name, value.deepCopy()));
+  public JsonNode write(Object message) {
+    return new POJONode(new RawValue(written.get((Message) message)));
+  }
+
+  @Override
+  public boolean isEmpty(Object value) {
+    return false;
   }
 }

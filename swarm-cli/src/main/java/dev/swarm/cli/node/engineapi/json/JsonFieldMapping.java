@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor.JavaType;
 import com.google.protobuf.MapEntry;
 import com.google.protobuf.Message;
 import java.util.List;
@@ -14,9 +15,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /** Maps one JSON field to one protobuf field. A null field or list element counts as absent. */
-record JsonFieldMapping(
-    String json, FieldDescriptor proto, JsonValueConverter type, EmptyValuePolicy absence)
-    implements JsonMapping.FieldRule {
+final class JsonFieldMapping implements JsonMapping.FieldRule {
 
   /** How an absent or empty protobuf field is written to JSON. */
   enum EmptyValuePolicy {
@@ -27,6 +26,29 @@ record JsonFieldMapping(
     NEVER_WRITTEN
   }
 
+  private final String json;
+  private final FieldDescriptor proto;
+  private final JsonValueConverter type;
+  private final EmptyValuePolicy absence;
+
+  // The descriptor would recompute these on every call.
+  private final boolean isMap;
+  private final boolean isRepeated;
+  private final boolean hasPresence;
+
+  JsonFieldMapping(
+      String json, FieldDescriptor proto, JsonValueConverter type, EmptyValuePolicy absence) {
+    this.json = json;
+    this.proto = proto;
+    this.type = type;
+    this.absence = absence;
+    isMap = proto.isMapField();
+    isRepeated = proto.isRepeated();
+    hasPresence =
+        !isRepeated
+            && (proto.getJavaType() == JavaType.MESSAGE || proto.getContainingOneof() != null);
+  }
+
   @Override
   public void read(JsonInput.Members in, Message.Builder into) {
     Optional<JsonInput> found = in.get(json);
@@ -34,9 +56,9 @@ record JsonFieldMapping(
       return;
     }
     JsonInput value = found.get();
-    if (proto.isMapField()) {
+    if (isMap) {
       readMap(value, into);
-    } else if (proto.isRepeated()) {
+    } else if (isRepeated) {
       into.setField(
           proto, value.elements().stream().filter(item -> !item.isNull()).map(type::read).toList());
     } else if (type instanceof JsonMapping jsonMapping) {
@@ -91,7 +113,7 @@ record JsonFieldMapping(
       return;
     }
     Object value = from.getField(proto);
-    if (!proto.isRepeated() && type.isEmpty(value)) {
+    if (!isRepeated && type.isEmpty(value)) {
       writeEmpty(from, out);
     } else {
       out.set(json, written(value));
@@ -99,9 +121,9 @@ record JsonFieldMapping(
   }
 
   private boolean isAbsent(Message from) {
-    return proto.isRepeated()
+    return isRepeated
         ? from.getRepeatedFieldCount(proto) == 0
-        : JsonMapping.hasPresence(proto) && !from.hasField(proto);
+        : hasPresence && !from.hasField(proto);
   }
 
   private void writeEmpty(Message from, ObjectNode out) {
@@ -114,10 +136,10 @@ record JsonFieldMapping(
   }
 
   private JsonNode written(Object value) {
-    if (proto.isMapField()) {
+    if (isMap) {
       return writeMap((List<?>) value);
     }
-    if (proto.isRepeated()) {
+    if (isRepeated) {
       ArrayNode list = JsonNodeFactory.instance.arrayNode();
       ((List<?>) value).forEach(item -> list.add(type.write(item)));
       return list;

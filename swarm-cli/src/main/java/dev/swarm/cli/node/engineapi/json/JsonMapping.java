@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
-import com.google.protobuf.Descriptors.FieldDescriptor.JavaType;
 import com.google.protobuf.Message;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,14 +34,6 @@ public final class JsonMapping implements JsonValueConverter {
 
   public static Builder of(Message prototype) {
     return new Builder(prototype);
-  }
-
-  /**
-   * Returns this mapping with an output cache, for messages that are written repeatedly, such as
-   * task specs.
-   */
-  JsonMapping cached() {
-    return new JsonMapping(prototype, List.of(new JsonCache(this)));
   }
 
   /** Parses JSON into a new message. Missing fields keep their defaults. */
@@ -272,11 +263,6 @@ public final class JsonMapping implements JsonValueConverter {
     public void write(Message from, ObjectNode out) {
       member.write(from, out);
     }
-  }
-
-  static boolean hasPresence(FieldDescriptor field) {
-    return !field.isRepeated()
-        && (field.getJavaType() == JavaType.MESSAGE || field.getContainingOneof() != null);
   }
 
   static JsonNode emptyObject() {

@@ -54,7 +54,7 @@ public final class NetworkJsonMappings {
 
   static final JsonMapping ATTACHMENT =
       JsonMapping.of(NetworkAttachment.getDefaultInstance())
-          .always("Network", "network", NETWORK)
+          .always("Network", "network", new JsonCache(NETWORK))
           .field("Addresses", "addresses")
           .build();
 

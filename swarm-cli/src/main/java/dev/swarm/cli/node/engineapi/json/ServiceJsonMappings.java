@@ -81,6 +81,8 @@ public final class ServiceJsonMappings {
           .field("EndpointSpec", "endpoint", ENDPOINT_SPEC)
           .build();
 
+  private static final JsonCache CACHED_SPEC = new JsonCache(SERVICE_SPEC);
+
   private static final JsonMapping ENDPOINT =
       JsonMapping.of(Endpoint.getDefaultInstance())
           .orEmpty("Spec", "spec", ENDPOINT_SPEC)
@@ -115,13 +117,12 @@ public final class ServiceJsonMappings {
       JsonMapping.of(Service.getDefaultInstance())
           .always("ID", "id")
           .inline("meta", CommonJsonMappings.META)
-          .always("Spec", "spec", SERVICE_SPEC)
-          .field("PreviousSpec", "previous_spec", SERVICE_SPEC)
+          .always("Spec", "spec", CACHED_SPEC)
+          .field("PreviousSpec", "previous_spec", CACHED_SPEC)
           .orEmpty("Endpoint", "endpoint", ENDPOINT)
           .field("UpdateStatus", "update_status", UPDATE_STATUS)
           .field("JobStatus", "job_status", JOB_STATUS)
-          .build()
-          .cached();
+          .build();
 
   /** Counts of tasks, for lists with {@code status=true}. */
   public static final JsonMapping SERVICE_STATUS =

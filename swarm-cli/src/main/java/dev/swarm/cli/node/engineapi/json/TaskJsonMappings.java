@@ -79,18 +79,11 @@ public final class TaskJsonMappings {
           .field("DriverOpts", "driver_attachment_opts")
           .build();
 
-  static final JsonMapping TASK_SPEC =
-      JsonMapping.of(TaskSpec.getDefaultInstance())
-          .member(new TaskRuntimeMapping())
-          .field("Resources", "resources", REQUIREMENTS)
-          .member(new PidsLimit())
-          .field("RestartPolicy", "restart", RESTART_POLICY)
-          .field("Placement", "placement", PLACEMENT)
-          .field("Networks", "networks", NETWORK_TARGET)
-          .field("LogDriver", "log_driver", CommonJsonMappings.DRIVER)
-          .always("ForceUpdate", "force_update")
-          .build()
-          .cached();
+  static final JsonMapping TASK_SPEC = taskSpec().build();
+
+  /** The spec as it appears in a task. All tasks of one service version share its JSON. */
+  private static final JsonCache SPEC_OF_TASK =
+      new JsonCache(taskSpec().written(TaskRuntimeMapping::adaptForDockerCli).build());
 
   private static final JsonMapping CONTAINER_STATUS =
       JsonMapping.of(ContainerStatus.getDefaultInstance())
@@ -119,8 +112,7 @@ public final class TaskJsonMappings {
           .always("ID", "id")
           .inline("meta", CommonJsonMappings.META)
           .inline("annotations", CommonJsonMappings.ANNOTATIONS)
-          .always("Spec", "spec", TASK_SPEC)
-          .member(new TaskRuntimeMapping.DockerCliTaskAdapter())
+          .always("Spec", "spec", SPEC_OF_TASK)
           .field("ServiceID", "service_id")
           .field("Slot", "slot")
           .field("NodeID", "node_id")
@@ -142,6 +134,18 @@ public final class TaskJsonMappings {
           .build();
 
   private TaskJsonMappings() {}
+
+  private static JsonMapping.Builder taskSpec() {
+    return JsonMapping.of(TaskSpec.getDefaultInstance())
+        .member(new TaskRuntimeMapping())
+        .field("Resources", "resources", REQUIREMENTS)
+        .member(new PidsLimit())
+        .field("RestartPolicy", "restart", RESTART_POLICY)
+        .field("Placement", "placement", PLACEMENT)
+        .field("Networks", "networks", NETWORK_TARGET)
+        .field("LogDriver", "log_driver", CommonJsonMappings.DRIVER)
+        .always("ForceUpdate", "force_update");
+  }
 
   private static final class RestartConditionMember implements JsonMapping.FieldRule {
     private static final EnumJsonConverter NAMES =

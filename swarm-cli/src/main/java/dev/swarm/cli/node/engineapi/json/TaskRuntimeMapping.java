@@ -7,7 +7,6 @@ import com.google.protobuf.Message;
 import dev.swarm.v1.ProcessSpec;
 import docker.swarmkit.v1.GenericRuntimeSpec;
 import docker.swarmkit.v1.NetworkAttachmentSpec;
-import docker.swarmkit.v1.Task;
 import docker.swarmkit.v1.TaskSpec;
 import java.util.Optional;
 
@@ -107,23 +106,16 @@ final class TaskRuntimeMapping implements JsonMapping.FieldRule {
    * Gives non-container tasks a {@code ContainerSpec.Image}, which the docker CLI reads without a
    * null check. Omits {@code Runtime} for container tasks, like Docker Engine.
    */
-  static final class DockerCliTaskAdapter implements JsonMapping.FieldRule {
-    @Override
-    public void read(JsonInput.Members in, Message.Builder into) {}
-
-    @Override
-    public void write(Message from, ObjectNode out) {
-      TaskSpec spec = ((Task) from).getSpec();
-      ObjectNode shown = out.withObject("/Spec");
-      if (spec.hasContainer()) {
-        shown.remove("Runtime");
-      } else if (spec.hasGeneric()) {
-        String image =
-            process(spec)
-                .flatMap(p -> p.getCommandList().stream().findFirst())
-                .orElse(spec.getGeneric().getKind());
-        shown.putObject("ContainerSpec").put("Image", image);
-      }
+  static void adaptForDockerCli(Message from, ObjectNode shown) {
+    var spec = (TaskSpec) from;
+    if (spec.hasContainer()) {
+      shown.remove("Runtime");
+    } else if (spec.hasGeneric()) {
+      String image =
+          process(spec)
+              .flatMap(p -> p.getCommandList().stream().findFirst())
+              .orElse(spec.getGeneric().getKind());
+      shown.putObject("ContainerSpec").put("Image", image);
     }
   }
 }

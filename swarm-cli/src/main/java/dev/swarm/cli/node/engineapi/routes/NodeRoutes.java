@@ -1,6 +1,5 @@
 package dev.swarm.cli.node.engineapi.routes;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.swarm.cli.node.engineapi.http.ApiExchange;
 import dev.swarm.cli.node.engineapi.http.QueryFilters;
@@ -41,13 +40,9 @@ final class NodeRoutes {
     filters
         .numbers("membership", NodeSpec.Membership.getDescriptor())
         .forEach(wanted::addMembershipsValue);
-    ArrayNode out = JsonNodeFactory.instance.arrayNode();
-    swarm
-        .control()
-        .listNodes(ListNodesRequest.newBuilder().setFilters(wanted).build())
-        .getNodesList()
-        .forEach(node -> out.add(NodeJsonMappings.NODE.write(node)));
-    apiExchange.reply(200, out);
+    var request = ListNodesRequest.newBuilder().setFilters(wanted).build();
+    apiExchange.replyList(
+        swarm.control().listNodes(request).getNodesList(), NodeJsonMappings.NODE::write);
   }
 
   void inspect(ApiExchange apiExchange) throws IOException {

@@ -1,6 +1,5 @@
 package dev.swarm.cli.node.engineapi.routes;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.google.protobuf.Message;
 import dev.swarm.cli.node.engineapi.http.ApiExchange;
@@ -20,9 +19,7 @@ final class SecretOrConfigRoutes<T extends Message, S extends Message> {
 
   void list(ApiExchange apiExchange) throws IOException {
     QueryFilters filters = QueryFilters.of(apiExchange, payloads.filters());
-    ArrayNode out = JsonNodeFactory.instance.arrayNode();
-    payloads.list(filters).forEach(object -> out.add(payloads.shape().write(object)));
-    apiExchange.reply(200, out);
+    apiExchange.replyList(payloads.list(filters), payloads.shape()::write);
   }
 
   void inspect(ApiExchange apiExchange) throws IOException {

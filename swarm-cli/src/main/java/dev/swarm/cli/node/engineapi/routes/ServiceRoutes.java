@@ -1,6 +1,5 @@
 package dev.swarm.cli.node.engineapi.routes;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.cli.node.engineapi.http.ApiErrorException;
@@ -37,6 +36,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** Lists, inspects, creates, updates and removes services under {@code /services}. */
 final class ServiceRoutes {
@@ -77,7 +77,8 @@ final class ServiceRoutes {
             .stream()
             .filter(service -> modes.isEmpty() || modes.contains(mode(service)))
             .toList();
-    apiExchange.reply(200, withStatus ? withStatuses(services) : plain(services));
+    Map<String, ServiceStatus> statuses = withStatus ? statuses(services) : Map.of();
+    apiExchange.replyList(services, service -> withStatus(service, statuses.get(service.getId())));
   }
 
   private static String mode(Service service) {
@@ -89,13 +90,7 @@ final class ServiceRoutes {
     };
   }
 
-  private static ArrayNode plain(List<Service> services) {
-    ArrayNode out = JsonNodeFactory.instance.arrayNode();
-    services.forEach(service -> out.add(ServiceJsonMappings.SERVICE.write(service)));
-    return out;
-  }
-
-  private ArrayNode withStatuses(List<Service> services) {
+  private Map<String, ServiceStatus> statuses(List<Service> services) {
     var request = ListServiceStatusesRequest.newBuilder();
     services.forEach(service -> request.addServices(service.getId()));
     Map<String, ServiceStatus> statuses = new HashMap<>();
@@ -104,16 +99,15 @@ final class ServiceRoutes {
         .listServiceStatuses(request.build())
         .getStatusesList()
         .forEach(status -> statuses.put(status.getServiceId(), status));
-    ArrayNode out = JsonNodeFactory.instance.arrayNode();
-    for (Service service : services) {
-      ObjectNode json = ServiceJsonMappings.SERVICE.write(service);
-      ServiceStatus status = statuses.get(service.getId());
-      if (status != null) {
-        json.set("ServiceStatus", ServiceJsonMappings.SERVICE_STATUS.write(status));
-      }
-      out.add(json);
+    return statuses;
+  }
+
+  private static ObjectNode withStatus(Service service, @Nullable ServiceStatus status) {
+    ObjectNode json = ServiceJsonMappings.SERVICE.write(service);
+    if (status != null) {
+      json.set("ServiceStatus", ServiceJsonMappings.SERVICE_STATUS.write(status));
     }
-    return out;
+    return json;
   }
 
   void inspect(ApiExchange apiExchange) throws IOException {

@@ -1,7 +1,5 @@
 package dev.swarm.cli.node.engineapi.routes;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.swarm.cli.node.engineapi.http.ApiExchange;
 import dev.swarm.cli.node.engineapi.http.QueryFilters;
 import dev.swarm.cli.node.engineapi.json.TaskJsonMappings;
@@ -43,13 +41,9 @@ final class TaskRoutes {
     for (String node : filters.get("node")) {
       wanted.addNodeIds(swarm.node(node).getId());
     }
-    ArrayNode out = JsonNodeFactory.instance.arrayNode();
-    swarm
-        .control()
-        .listTasks(ListTasksRequest.newBuilder().setFilters(wanted).build())
-        .getTasksList()
-        .forEach(task -> out.add(TaskJsonMappings.TASK.write(task)));
-    apiExchange.reply(200, out);
+    var request = ListTasksRequest.newBuilder().setFilters(wanted).build();
+    apiExchange.replyList(
+        swarm.control().listTasks(request).getTasksList(), TaskJsonMappings.TASK::write);
   }
 
   void inspect(ApiExchange apiExchange) throws IOException {

@@ -1,22 +1,41 @@
 package dev.swarm.cli.node.engineapi.json;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import docker.swarmkit.v1.Annotations;
+import docker.swarmkit.v1.ServiceSpec;
+import java.io.IOException;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 class JsonCacheTest {
-  private final JsonMapping plain = CommonJsonMappings.ANNOTATIONS;
-  private final JsonMapping remembered = plain.cached();
+  private static final ObjectMapper MAPPER = new ObjectMapper();
 
   @Test
-  void modifyingReturnedJsonDoesNotAffectTheCache() {
-    Annotations web = Annotations.newBuilder().setName("web").putLabels("a", "b").build();
-    ObjectNode first = remembered.write(web);
-    first.remove("Name");
-    first.withObject("/Labels").put("a", "changed");
+  void cachedJsonHasTheSameBytesAsUncachedJson() throws IOException {
+    JsonCache cache = new JsonCache(ServiceJsonMappings.SERVICE_SPEC);
+    for (int seed = 0; seed < 100; seed++) {
+      ServiceSpec spec = new RandomProtobufGenerator(seed, 0.5).serviceSpec();
+      byte[] expected = MAPPER.writeValueAsBytes(ServiceJsonMappings.SERVICE_SPEC.write(spec));
+      assertArrayEquals(expected, MAPPER.writeValueAsBytes(cache.write(spec)));
+      assertArrayEquals(expected, MAPPER.writeValueAsBytes(cache.write(spec)));
+    }
+  }
 
-    assertEquals(plain.write(web).toString(), remembered.write(web).toString());
+  @Test
+  void eachOfTwoThousandMessagesIsConvertedOnce() {
+    AtomicInteger conversions = new AtomicInteger();
+    JsonCache cache =
+        new JsonCache(
+            JsonMapping.of(Annotations.getDefaultInstance())
+                .field("Name", "name")
+                .written((_, _) -> conversions.incrementAndGet())
+                .build());
+    for (int i = 0; i < 20_000; i++) {
+      var _ = cache.write(Annotations.newBuilder().setName("s".repeat(300) + i % 2000).build());
+    }
+    assertEquals(2000, conversions.get());
   }
 }

@@ -6,9 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.Any;
 import com.google.protobuf.Timestamp;
+import dev.swarm.cli.node.engineapi.http.HttpBodyCodec;
 import dev.swarm.v1.ProcessSpec;
 import docker.swarmkit.v1.ClusterSpec;
 import docker.swarmkit.v1.NodeSpec;
@@ -213,6 +215,10 @@ class SpecJsonMappingTest {
         ClusterJsonMappings.CLUSTER_SPEC.write(spec.build()).toString().contains("SigningCAKey"));
   }
 
+  private static JsonNode taskJson(Task.Builder task) {
+    return HttpBodyCodec.parse(TaskJsonMappings.TASK.write(task.build()).toString());
+  }
+
   @Test
   void taskJsonMatchesDockersFormat() {
     Task.Builder task = Task.newBuilder().setId("t1").setSlot(2).setDesiredState(TaskState.RUNNING);
@@ -220,7 +226,7 @@ class SpecJsonMappingTest {
         .setState(TaskState.STARTING)
         .setTimestamp(Timestamp.newBuilder().setSeconds(1_700_000_000).setNanos(120_000_000));
     task.getSpecBuilder().getContainerBuilder().setImage("busybox");
-    var json = TaskJsonMappings.TASK.write(task.build());
+    var json = taskJson(task);
     assertEquals("starting", json.at("/Status/State").textValue());
     assertEquals("2023-11-14T22:13:20.12Z", json.at("/Status/Timestamp").textValue());
     assertEquals("running", json.path("DesiredState").textValue());
@@ -230,8 +236,7 @@ class SpecJsonMappingTest {
     assertTrue(json.at("/Spec/Runtime").isMissingNode());
     assertTrue(json.path("Reason").isMissingNode());
     task.setReason("node drained: n1");
-    assertEquals(
-        "node drained: n1", TaskJsonMappings.TASK.write(task.build()).path("Reason").textValue());
+    assertEquals("node drained: n1", taskJson(task).path("Reason").textValue());
     assertTrue(json.at("/Status/Err").isMissingNode(), "a field of its own: tools take no harm");
   }
 
@@ -242,12 +247,9 @@ class SpecJsonMappingTest {
         .getGenericBuilder()
         .setKind("process")
         .setPayload(Any.pack(ProcessSpec.getDefaultInstance()));
-    assertEquals(
-        "process",
-        TaskJsonMappings.TASK.write(task.build()).at("/Spec/ContainerSpec/Image").textValue());
+    assertEquals("process", taskJson(task).at("/Spec/ContainerSpec/Image").textValue());
     task.getSpecBuilder().getGenericBuilder().setKind("plugin").clearPayload();
-    assertEquals(
-        "plugin", TaskJsonMappings.TASK.write(task.build()).at("/Spec/Runtime").textValue());
+    assertEquals("plugin", taskJson(task).at("/Spec/Runtime").textValue());
   }
 
   @Test
