@@ -4,6 +4,7 @@ import dev.swarm.core.model.Network;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.Table;
 import java.util.List;
 
 /**
@@ -42,19 +43,25 @@ public enum NetworkReach {
     boolean told = false;
     boolean gossip = false;
     for (Network network : networks) {
-      for (NodeId holder : snapshot.addressesOf(network.id()).holders().keys()) {
-        Node node = snapshot.nodes().get(holder);
-        if (node == null || (isVacated(node) && !hasServiceTask(snapshot, holder, network.id()))) {
-          continue;
-        }
-        told |= isAlone(node);
-        gossip |= node.carriesOverlaysByGossip();
-      }
+      told |= isUsedByAny(snapshot, network.id(), snapshot.withoutGossip());
+      gossip |= isUsedByAny(snapshot, network.id(), snapshot.gossipOnly());
     }
     if (told) {
       return gossip ? TORN : AS_TOLD;
     }
     return gossip ? BY_GOSSIP : OPEN;
+  }
+
+  private static boolean isUsedByAny(
+      Snapshot snapshot, String network, Table<NodeId, NodeId> nodes) {
+    Table<NodeId, Integer> holders = snapshot.addressesOf(network).holders();
+    for (NodeId id : nodes.size() < holders.size() ? nodes.keys() : holders.keys()) {
+      Node node = nodes.contains(id) && holders.contains(id) ? snapshot.nodes().get(id) : null;
+      if (node != null && (!isVacated(node) || hasServiceTask(snapshot, id, network))) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Whether the node runs the Swarm daemon with overlay support but without gossip. */

@@ -39,7 +39,20 @@ final class ReplicaSlotHealth {
     this.slot = slot;
     this.now = now;
     tasks = state.tasksIn(service.id(), slot);
-    current = tasks.stream().filter(Task::isRunnable).reduce((_, newer) -> newer);
+    current = newestRunnable(tasks);
+  }
+
+  private static Optional<Task> newestRunnable(List<Task> tasks) {
+    for (int i = tasks.size() - 1; i >= 0; i--) {
+      if (tasks.get(i).isRunnable()) {
+        return Optional.of(tasks.get(i));
+      }
+    }
+    return Optional.empty();
+  }
+
+  Slot slot() {
+    return slot;
   }
 
   /**
@@ -58,12 +71,14 @@ final class ReplicaSlotHealth {
   }
 
   boolean isRunning() {
-    return tasks.stream()
-        .anyMatch(
-            task ->
-                task.isRunnable()
-                    && task.state() == TaskState.RUNNING
-                    && downSince(task).isEmpty());
+    for (Task task : tasks) {
+      if (task.isRunnable()
+          && task.state() == TaskState.RUNNING
+          && !state.down().contains(task.node())) {
+        return true;
+      }
+    }
+    return false;
   }
 
   boolean isOverdue() {
@@ -119,6 +134,9 @@ final class ReplicaSlotHealth {
   }
 
   private boolean historyShowsCrashLoop(Task wanted) {
+    if (tasks.size() < CRASH_LOOP_FAILURES) {
+      return false;
+    }
     List<Task> crashes =
         tasks.stream()
             .filter(this::hasCrashed)

@@ -2,14 +2,15 @@ package dev.swarm.core.health;
 
 import dev.swarm.core.PublicApi;
 import dev.swarm.core.model.Service;
+import dev.swarm.core.model.Slot;
 import dev.swarm.core.store.Snapshot;
 import docker.swarmkit.v1.UpdateStatus;
 import docker.swarmkit.v1.UpdateStatus.UpdateState;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * The health of one service. All counts are numbers of replica slots.
@@ -41,28 +42,36 @@ public record ServiceHealth(
   }
 
   private static ServiceHealth of(Snapshot state, Service service, Instant now) {
-    List<ReplicaSlotHealth> slots =
-        state.tasksOf(service.id()).slots().keys().stream()
-            .sorted()
-            .map(slot -> new ReplicaSlotHealth(state, service, slot, now))
-            .filter(ReplicaSlotHealth::isDesired)
-            .toList();
-    List<ReplicaSlotHealth> overdue =
-        service.mode().isJob()
-            ? List.of()
-            : slots.stream().filter(ReplicaSlotHealth::isOverdue).toList();
-    List<ReplicaSlotHealth> looping =
-        slots.stream().filter(ReplicaSlotHealth::isCrashLooping).toList();
+    int desired = 0;
+    int running = 0;
+    List<ReplicaSlotHealth> overdue = new ArrayList<>();
+    List<ReplicaSlotHealth> looping = new ArrayList<>();
+    for (Slot slot : state.tasksOf(service.id()).slots().keys()) {
+      ReplicaSlotHealth health = new ReplicaSlotHealth(state, service, slot, now);
+      if (!health.isDesired()) {
+        continue;
+      }
+      desired++;
+      if (health.isRunning()) {
+        running++;
+      } else if (!service.mode().isJob() && health.isOverdue()) {
+        overdue.add(health);
+      }
+      if (health.isCrashLooping()) {
+        looping.add(health);
+      }
+    }
     return new ServiceHealth(
         service.name(),
-        slots.size(),
-        Math.toIntExact(slots.stream().filter(ReplicaSlotHealth::isRunning).count()),
+        desired,
+        running,
         overdue.size(),
         looping.size(),
-        Stream.concat(looping.stream(), overdue.stream())
-            .findFirst()
-            .map(ReplicaSlotHealth::reason)
-            .orElse(""),
+        (looping.isEmpty() ? overdue : looping)
+            .stream()
+                .min(Comparator.comparing(ReplicaSlotHealth::slot))
+                .map(ReplicaSlotHealth::reason)
+                .orElse(""),
         service.updateStatus().filter(ServiceHealth::isPaused).map(UpdateStatus::getMessage));
   }
 

@@ -1,6 +1,7 @@
 package dev.swarm.core.model;
 
 import dev.swarm.core.PublicApi;
+import java.util.List;
 
 /**
  * The lifecycle states of a task. A task's state only advances. Managers advance it up to {@link
@@ -22,6 +23,8 @@ public enum TaskState {
   REJECTED(768),
   REMOVE(800),
   ORPHANED(832);
+
+  private static final List<TaskState> ALL = List.of(values());
 
   private final int number;
 
@@ -63,7 +66,7 @@ public enum TaskState {
   /** Returns the state with this number. An unknown number maps to the nearest lower state. */
   public static TaskState ofNumber(int number) {
     TaskState found = NEW;
-    for (TaskState state : values()) {
+    for (TaskState state : ALL) {
       if (state.number <= number) {
         found = state;
       }

@@ -2,6 +2,7 @@ package dev.swarm.core.network;
 
 import dev.swarm.core.PublicApi;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
  * An IPv4 address or subnet in CIDR notation, such as {@code 10.0.1.5/24}.
@@ -10,6 +11,8 @@ import java.util.Optional;
  */
 @PublicApi
 public record Ipv4Prefix(Ipv4 address, int length) implements Comparable<Ipv4Prefix> {
+  private static final Pattern LENGTH = Pattern.compile("\\d|[12]\\d|3[0-2]");
+
   public Ipv4Prefix {
     if (length < 0 || length > Integer.SIZE) {
       throw new IllegalArgumentException("invalid prefix length: " + length);
@@ -23,7 +26,7 @@ public record Ipv4Prefix(Ipv4 address, int length) implements Comparable<Ipv4Pre
       return Ipv4.parse(text).map(Ipv4Prefix::alone);
     }
     String length = text.substring(slash + 1);
-    if (!length.matches("\\d|[12]\\d|3[0-2]")) {
+    if (!LENGTH.matcher(length).matches()) {
       return Optional.empty();
     }
     return Ipv4.parse(text.substring(0, slash))

@@ -63,9 +63,12 @@ final class NetworkStateExtractor {
 
   private static Optional<Ipv4> address(List<Attachment> places, String network) {
     for (Attachment place : places) {
+      if (!place.network().equals(network)) {
+        continue;
+      }
       for (String address : place.addresses()) {
         Optional<Ipv4Prefix> read = Ipv4Prefix.parse(address);
-        if (place.network().equals(network) && read.isPresent()) {
+        if (read.isPresent()) {
           return read.map(Ipv4Prefix::address);
         }
       }
@@ -78,6 +81,17 @@ final class NetworkStateExtractor {
    */
   private static boolean isThere(Node node) {
     return !node.isDown();
+  }
+
+  /** Whether a task update leaves the task's endpoints, and its node's entries, unchanged. */
+  static boolean isAlike(Task before, Task after) {
+    return before.networks().equals(after.networks())
+        && before.node().equals(after.node())
+        && before.holdsAddresses() == after.holdsAddresses()
+        && before.isDispatched() == after.isDispatched()
+        && before.isRunnable() == after.isRunnable()
+        && (before.state() == TaskState.RUNNING) == (after.state() == TaskState.RUNNING)
+        && before.status().run().containerId().equals(after.status().run().containerId());
   }
 
   /** Whether a node update leaves the endpoints of its tasks unchanged. */

@@ -13,9 +13,12 @@ import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.Table;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -85,8 +88,12 @@ public record NetworkStates(long index, Table<String, NetworkState> networks) {
           .forEach(id -> snapshot.tasks().find(id).ifPresent(dirtyObjects::task));
     }
     for (Delta.Changed<Task> changed : delta.tasks()) {
-      changed.before().ifPresent(dirtyObjects::task);
-      changed.after().ifPresent(dirtyObjects::task);
+      if (changed.before().isEmpty()
+          || changed.after().isEmpty()
+          || !NetworkStateExtractor.isAlike(changed.before().get(), changed.after().get())) {
+        changed.before().ifPresent(dirtyObjects::task);
+        changed.after().ifPresent(dirtyObjects::task);
+      }
     }
     for (Delta.Changed<Network> changed : delta.networks()) {
       if (!networks.contains(changed.latest().id())) {
@@ -131,15 +138,15 @@ public record NetworkStates(long index, Table<String, NetworkState> networks) {
         before.shape().equals(shape) ? Optional.empty() : Optional.of(shape),
         different(
             before.endpoints(),
-            dirtyObjects.tasks.getOrDefault(id, new TreeSet<>()),
+            dirtyObjects.tasks.getOrDefault(id, Set.of()),
             task -> NetworkStateExtractor.endpoint(snapshot, id, task)),
         different(
             before.services(),
-            dirtyObjects.services.getOrDefault(id, new TreeSet<>()),
+            dirtyObjects.services.getOrDefault(id, Set.of()),
             service -> NetworkStateExtractor.service(snapshot, shape, service)),
         different(
             before.nodes(),
-            dirtyObjects.nodes.getOrDefault(id, new TreeSet<>()),
+            dirtyObjects.nodes.getOrDefault(id, Set.of()),
             node -> NetworkStateExtractor.node(snapshot, id, node)));
   }
 
@@ -186,9 +193,9 @@ public record NetworkStates(long index, Table<String, NetworkState> networks) {
 
   private static final class DirtyObjects {
     final SortedSet<String> networks = new TreeSet<>();
-    final Map<String, SortedSet<TaskId>> tasks = new TreeMap<>();
-    final Map<String, SortedSet<ServiceId>> services = new TreeMap<>();
-    final Map<String, SortedSet<NodeId>> nodes = new TreeMap<>();
+    final Map<String, Set<TaskId>> tasks = new HashMap<>();
+    final Map<String, Set<ServiceId>> services = new HashMap<>();
+    final Map<String, Set<NodeId>> nodes = new HashMap<>();
 
     void task(Task task) {
       for (Attachment place : task.networks()) {
@@ -213,7 +220,11 @@ public record NetworkStates(long index, Table<String, NetworkState> networks) {
 
     /** Marks all objects of a new network for recomputation. The network is usually still empty. */
     void all(Snapshot snapshot, String network) {
-      snapshot.services().values().forEach(service -> service(snapshot, service));
+      for (Service service : snapshot.services().values()) {
+        if (NetworkStateExtractor.networksOf(snapshot, service).contains(network)) {
+          add(services, network, service.id());
+        }
+      }
       for (Node node : snapshot.nodes().values()) {
         if (node.networks().stream().anyMatch(place -> place.network().equals(network))) {
           add(nodes, network, node.id());
@@ -226,10 +237,14 @@ public record NetworkStates(long index, Table<String, NetworkState> networks) {
       }
     }
 
-    private <K extends Comparable<K>> void add(
-        Map<String, SortedSet<K>> to, String network, K key) {
-      networks.add(network);
-      to.computeIfAbsent(network, _ -> new TreeSet<>()).add(key);
+    private <K> void add(Map<String, Set<K>> to, String network, K key) {
+      Set<K> keys = to.get(network);
+      if (keys == null) {
+        keys = new HashSet<>();
+        to.put(network, keys);
+        networks.add(network);
+      }
+      keys.add(key);
     }
   }
 }

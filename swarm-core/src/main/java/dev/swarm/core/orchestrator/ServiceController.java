@@ -8,6 +8,7 @@ import dev.swarm.core.orchestrator.ServiceController.ServiceKey;
 import dev.swarm.core.plan.Controller;
 import dev.swarm.core.plan.Key;
 import dev.swarm.core.plan.Plan;
+import dev.swarm.core.spec.ServiceMode;
 import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Delta.Changed;
 import dev.swarm.core.store.ServiceTasks;
@@ -64,9 +65,13 @@ public final class ServiceController implements Controller<ServiceKey> {
       }
     }
     for (Changed<Task> changed : delta.tasks()) {
-      ServiceId service = changed.latest().serviceId();
-      if (leftItsSlotVacant(now, changed) || mayStartAnother(changed) || isUpdating(now, service)) {
-        wake.accept(new ServiceKey(service));
+      // The slot controller removes the tasks of a removed service.
+      Service service = now.services().get(changed.latest().serviceId());
+      if (service != null
+          && (service.isUpdating()
+              || mayStartAnother(changed)
+              || leftItsSlotVacant(now, service, changed))) {
+        wake.accept(new ServiceKey(service.id()));
       }
     }
   }
@@ -82,15 +87,26 @@ public final class ServiceController implements Controller<ServiceKey> {
   }
 
   /** Whether the change left the task's slot vacant, so that the service may need to refill it. */
-  private static boolean leftItsSlotVacant(Snapshot now, Changed<Task> changed) {
+  private static boolean leftItsSlotVacant(Snapshot now, Service service, Changed<Task> changed) {
     Task task = changed.latest();
-    ServiceTasks left = now.tasksOf(task.serviceId());
+    boolean deleted = changed.after().isEmpty();
     boolean stopped =
-        changed.before().filter(Task::isRunnable).isPresent()
-            && changed.after().filter(Task::isRunnable).isEmpty()
-            && !left.runnable().contains(task.slot());
-    // A task that ended permanently fills its slot until it is deleted.
-    return stopped || (changed.after().isEmpty() && !left.slots().contains(task.slot()));
+        changed.before().isPresent()
+            && changed.before().get().isRunnable()
+            && (deleted || !task.isRunnable());
+    if (!stopped && !deleted) {
+      return false;
+    }
+    ServiceTasks left = now.tasksOf(service.id());
+    if (stopped && !left.runnable().contains(task.slot())) {
+      return true;
+    }
+    // A task that ended permanently fills its slot until it is deleted. After a scale-down, the
+    // remaining slots are filled, so deleting the surplus tasks needs no pass over the service.
+    boolean filled =
+        service.mode() instanceof ServiceMode.Replicated(int replicas)
+            && left.runnable().size() >= replicas;
+    return deleted && !filled && !left.slots().contains(task.slot());
   }
 
   /** Whether a job task left its node, which frees capacity under the concurrency limit. */

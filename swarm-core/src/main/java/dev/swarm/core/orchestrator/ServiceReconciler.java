@@ -98,15 +98,25 @@ public final class ServiceReconciler {
   private static void coverNodes(
       Snapshot snapshot, Service service, Instant now, Plan.Builder plan) {
     ServiceTasks tasks = snapshot.tasksOf(service.id());
-    for (NodeId node : snapshot.nodes().keys().stream().sorted().toList()) {
+    int nodes = snapshot.nodes().size();
+    boolean tasksOnRemovedNodes = snapshot.tasksOn().size() > nodes;
+    if (tasks.runnable().size() == nodes && !tasksOnRemovedNodes) {
+      return;
+    }
+    List<Slot> vacant = new ArrayList<>();
+    for (NodeId node : snapshot.nodes().keys()) {
+      Slot slot = new Slot.OnNode(node);
+      if (!tasks.runnable().contains(slot)) {
+        vacant.add(slot);
+      }
+    }
+    vacant.sort(null);
+    for (Slot slot : vacant) {
       if (plan.isFull()) {
         plan.more();
         return;
       }
-      Slot slot = new Slot.OnNode(node);
-      if (!tasks.runnable().contains(slot)) {
-        SlotReconciler.reconcile(snapshot, service.id(), slot, now).commands().forEach(plan::add);
-      }
+      SlotReconciler.reconcile(snapshot, service.id(), slot, now).commands().forEach(plan::add);
     }
   }
 

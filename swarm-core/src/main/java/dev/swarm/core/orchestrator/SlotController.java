@@ -34,6 +34,17 @@ public final class SlotController implements Controller<SlotKey> {
     public String describe(Snapshot snapshot) {
       return "slot " + slot + " of " + ServiceKey.describe(snapshot, service);
     }
+
+    // Written out because every status report queues a key, and the generated methods are slower.
+    @Override
+    public int hashCode() {
+      return 31 * service.hashCode() + slot.hashCode();
+    }
+
+    @Override
+    public boolean equals(Object other) {
+      return other instanceof SlotKey key && key.slot.equals(slot) && key.service.equals(service);
+    }
   }
 
   @Override

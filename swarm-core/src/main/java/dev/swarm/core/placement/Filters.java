@@ -71,11 +71,19 @@ public final class Filters {
         .findFirst();
   }
 
-  /** Whether {@code node} could take a task of the service, ignoring the task's networks. */
-  public static boolean couldTake(Node node, NodeTasks tasks, Service service) {
+  /** Whether one of {@code nodes} could take a task of the service, ignoring its networks. */
+  public static boolean couldTake(Collection<NodeTasks> nodes, Service service) {
     Filters filters =
         new Filters(new Needs(service.id(), service.template().policy(), TaskNetworks.NONE));
-    return filters.admit(node) && filters.admit(new Room(node, tasks.load(), service.id()));
+    for (NodeTasks tasks : nodes) {
+      Node node = tasks.node();
+      if (node != null
+          && filters.admit(node)
+          && filters.admit(new Room(node, tasks.load(), service.id()))) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /**

@@ -31,7 +31,7 @@ import java.util.Optional;
 
 /**
  * Chooses nodes for a batch of tasks with the same spec. A task with a node-local volume prefers
- * that volume's node. For the rest, nodes are filtered once and then taken from a priority queue.
+ * that volume's node. For the rest, nodes are taken from a priority queue and then filtered.
  */
 final class BatchScheduler {
   private static final Duration EXPLAIN_AGAIN_AFTER = Duration.ofSeconds(30);
@@ -113,7 +113,7 @@ final class BatchScheduler {
         break;
       }
       CandidateNode candidateNode = choice.get().candidate();
-      if (!advanceToAllowed(tasks, candidateNode.node())) {
+      if (!candidateNode.fits(filters) || !advanceToAllowed(tasks, candidateNode.node())) {
         choice.get().passOver();
         continue;
       }
@@ -127,7 +127,7 @@ final class BatchScheduler {
         continue;
       }
       assign(tasks.removeFirst(), candidateNode, places.get());
-      choice.get().giveBack(filters.admit(candidateNode.room()));
+      choice.get().giveBack(candidateNode.fits(filters));
     }
     if (tasks.isEmpty()) {
       return;
@@ -177,20 +177,22 @@ final class BatchScheduler {
     // Spreading ignores the tasks that an update will replace.
     Table<NodeId, Integer> leaving = snapshot.tasksOf(service.id()).leaving();
     long specVersion = service.template().specVersion();
-    List<CandidateNode> fit = new ArrayList<>();
+    List<CandidateNode> all = new ArrayList<>(snapshot.tasksOn().size());
     for (NodeTasks tasks : snapshot.tasksOn().values()) {
       Node node = tasks.node();
-      if (node == null || !filters.admit(node)) {
-        continue;
-      }
-      Room room = new Room(node, tasks.load(), service.id());
-      if (filters.admit(room)) {
+      if (node != null) {
         int fewer = leaving.isEmpty() ? 0 : leaving.getOrDefault(node.id(), 0);
         boolean failing = tasks.isFailing(service.id(), specVersion, now);
-        fit.add(new CandidateNode(room, tasks.load().active(), fewer, failing));
+        all.add(new CandidateNode(node, tasks.load(), service.id(), fewer, failing));
       }
     }
-    if (!networks.isOpen()) {
+    // Only these two decisions depend on the complete set of nodes that fit.
+    boolean mayExcludeDocker = networks.isOpen() && !snapshot.withoutGossip().isEmpty();
+    if (!mayExcludeDocker && policy.spreadLabels().isEmpty()) {
+      return all;
+    }
+    List<CandidateNode> fit = all.stream().filter(candidate -> candidate.fits(filters)).toList();
+    if (!mayExcludeDocker) {
       return fit;
     }
     List<CandidateNode> nativeNodes =

@@ -2,51 +2,73 @@ package dev.swarm.core.scheduler;
 
 import dev.swarm.core.model.Claim;
 import dev.swarm.core.model.Node;
+import dev.swarm.core.model.ServiceId;
+import dev.swarm.core.placement.Filters;
 import dev.swarm.core.placement.Room;
 import dev.swarm.core.spec.TaskPolicy;
+import dev.swarm.core.store.NodeLoad;
 import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
-/** A node that may take tasks of one service during one scheduling pass, with its rank. */
+/**
+ * A node and its rank during one scheduling pass for one service. Ranking needs only the node's
+ * task counts, so the more expensive filters run only on demand.
+ */
 final class CandidateNode {
   private static final int COUNT_BITS = 20;
   private static final int COUNT_MAX = (1 << COUNT_BITS) - 1;
 
-  private final Room room;
+  private final Node node;
+  private final NodeLoad load;
+  private final ServiceId service;
   private final boolean failing;
-  private final int leaving;
+  private int ofService;
   private int active;
+
+  /** Set once the node has passed the filters on its attributes. */
+  private @Nullable Room room;
 
   /**
    * Creates a candidate.
    *
-   * @param active the node's runnable tasks, of all services
    * @param leaving the service's tasks on the node that an update will replace; they are not
    *     counted
    * @param failing whether the service's tasks keep failing on the node
    */
-  CandidateNode(Room room, int active, int leaving, boolean failing) {
-    this.room = room;
+  CandidateNode(Node node, NodeLoad load, ServiceId service, int leaving, boolean failing) {
+    this.node = node;
+    this.load = load;
+    this.service = service;
     this.failing = failing;
-    this.leaving = leaving;
-    this.active = active - leaving;
+    ofService = load.activeOf(service) - leaving;
+    active = load.active() - leaving;
   }
 
-  Room room() {
-    return room;
+  /** Whether the node can take one more task; if not, {@code filters} counts the rejection. */
+  boolean fits(Filters filters) {
+    if (room == null) {
+      if (!filters.admit(node)) {
+        return false;
+      }
+      room = new Room(node, load, service);
+    }
+    return filters.admit(room);
   }
 
   Node node() {
-    return room.node();
+    return node;
   }
 
   int ofService() {
-    return room.ofService() - leaving;
+    return ofService;
   }
 
-  /** Reserves capacity for one more task and returns its generic resource claims. */
+  /** Reserves capacity for a task that {@link #fits}, and returns its generic resource claims. */
   List<Claim> take(TaskPolicy policy) {
+    ofService++;
     active++;
-    return room.take(policy);
+    return Objects.requireNonNull(room).take(policy);
   }
 
   /**

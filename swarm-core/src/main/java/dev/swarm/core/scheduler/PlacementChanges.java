@@ -2,6 +2,7 @@ package dev.swarm.core.scheduler;
 
 import dev.swarm.core.allocator.EncryptionSupport;
 import dev.swarm.core.model.Node;
+import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Task;
@@ -9,16 +10,24 @@ import dev.swarm.core.placement.Filters;
 import dev.swarm.core.spec.Storage;
 import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Delta.Changed;
+import dev.swarm.core.store.NodeTasks;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.Table;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Finds the services whose unplaced tasks may fit on a node after a state change. */
 public final class PlacementChanges {
   private final Snapshot now;
   private final Table<ServiceId, ?> services;
   private final Consumer<ServiceId> wake;
+
+  /** The nodes that changed or gained capacity. */
+  private final Map<NodeId, NodeTasks> changedNodes = new HashMap<>();
 
   private PlacementChanges(Snapshot now, Table<ServiceId, ?> services, Consumer<ServiceId> wake) {
     this.now = now;
@@ -40,58 +49,65 @@ public final class PlacementChanges {
   }
 
   private void on(Delta delta) {
+    boolean volumesMayMove = false;
     for (Changed<Node> changed : delta.nodes()) {
       if (Delta.concernsTasks(changed)) {
-        changed.after().ifPresent(this::wakeServicesThatFit);
-        withLocalVolumes();
+        addNode(changed.latest().id());
+        volumesMayMove = true;
       }
     }
     delta.services().forEach(changed -> ifListed(changed.latest().id()));
     delta.tasks().forEach(this::onTask);
-    if (AddressReleaseDetector.anyIn(delta) || EncryptionSupport.isExtendedBy(delta)) {
-      inOrder().forEach(wake);
+    boolean all = AddressReleaseDetector.anyIn(delta) || EncryptionSupport.isExtendedBy(delta);
+    if (!all && changedNodes.isEmpty()) {
+      return;
     }
+    List<ServiceId> affected = new ArrayList<>();
+    for (ServiceId id : services.keys()) {
+      if (all || mayFit(id, volumesMayMove)) {
+        affected.add(id);
+      }
+    }
+    affected.sort(null);
+    affected.forEach(wake);
+  }
+
+  private void addNode(NodeId node) {
+    changedNodes.computeIfAbsent(node, now::tasksOn);
   }
 
   private void onTask(Changed<Task> changed) {
-    boolean waited = changed.before().filter(Task::isUnscheduled).isPresent();
-    boolean waits = changed.after().filter(Task::isUnscheduled).isPresent();
+    Task before = changed.before().orElse(null);
+    Task after = changed.after().orElse(null);
     boolean left = Delta.leftItsNode(changed);
-    if ((waits && !waited) || left || stoppedBeingRunnable(changed) || changed.after().isEmpty()) {
+    if (left) {
+      addNode(changed.latest().node());
+    }
+    if (after == null || left || startsWaiting(before, after) || stopsCounting(before, after)) {
       ifListed(changed.latest().serviceId());
     }
-    if (left) {
-      now.nodes().find(changed.latest().node()).ifPresent(this::wakeServicesThatFit);
-    }
+  }
+
+  private static boolean startsWaiting(@Nullable Task before, Task after) {
+    return after.isUnscheduled() && (before == null || !before.isUnscheduled());
   }
 
   /** Whether the task stopped counting towards its service's per-node replica limit. */
-  private static boolean stoppedBeingRunnable(Changed<Task> changed) {
-    return changed.before().filter(Task::isRunnable).isPresent()
-        && changed.after().filter(Task::isRunnable).isEmpty();
-  }
-
-  private void wakeServicesThatFit(Node node) {
-    var tasks = now.tasksOn(node.id());
-    for (ServiceId id : inOrder()) {
-      Service service = now.services().get(id);
-      if (service != null && (hasOutdatedTasks(id) || Filters.couldTake(node, tasks, service))) {
-        wake.accept(id);
-      }
-    }
+  private static boolean stopsCounting(@Nullable Task before, Task after) {
+    return before != null && before.isRunnable() && !after.isRunnable();
   }
 
   /**
-   * Requeues services that may use node-local volumes, since their tasks may now be free to move.
+   * Whether a task of the service may fit now.
+   *
+   * @param volumesMayMove whether a node changed, so that tasks may stop waiting for its volumes
    */
-  private void withLocalVolumes() {
-    for (ServiceId id : inOrder()) {
-      Service service = now.services().get(id);
-      if (service != null
-          && (hasOutdatedTasks(id) || Storage.of(service.spec().getTask()) == Storage.LOCAL)) {
-        wake.accept(id);
-      }
-    }
+  private boolean mayFit(ServiceId id, boolean volumesMayMove) {
+    Service service = now.services().get(id);
+    return service != null
+        && (hasOutdatedTasks(id)
+            || (volumesMayMove && Storage.of(service.spec().getTask()) == Storage.LOCAL)
+            || Filters.couldTake(changedNodes.values(), service));
   }
 
   /** Whether the service has tasks of an older spec, whose requirements may differ. */
@@ -103,9 +119,5 @@ public final class PlacementChanges {
     if (services.contains(id)) {
       wake.accept(id);
     }
-  }
-
-  private List<ServiceId> inOrder() {
-    return services.keys().stream().sorted().toList();
   }
 }

@@ -25,7 +25,6 @@ import dev.swarm.core.store.StoppingTasks;
 import dev.swarm.core.store.Table;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -38,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 /** Assigns the pending tasks of one service to nodes. */
 public final class Scheduler {
   /**
-   * The task limit per pass. It is high because assignments are small and every pass filters all
+   * The task limit per pass. It is high because assignments are small and every pass ranks all
    * nodes.
    */
   static final int TASKS_PER_PASS = 10_000;
@@ -149,12 +148,17 @@ public final class Scheduler {
       Snapshot snapshot, Service service, List<Task> tasks, Instant now, Plan.Builder plan) {
     // Native nodes go first: the first task on a network may decide which nodes can join. See
     // NetworkReach.
-    tasks.sort(
-        Comparator.comparing((Task task) -> !isNativeOverlayNode(snapshot.nodes().get(task.node())))
-            .thenComparing(Scheduler::inOrder));
+    tasks.sort(Scheduler::inOrder);
+    List<Task> ordered = new ArrayList<>(tasks.size());
+    List<Task> others = new ArrayList<>();
+    for (Task task : tasks) {
+      (isNativeOverlayNode(snapshot.nodes().get(task.node())) ? ordered : others).add(task);
+    }
+    ordered.addAll(others);
     Set<NodeId> given = new HashSet<>();
     AddressBook book = new AddressBook(snapshot);
-    for (Task task : tasks) {
+    Map<TaskTemplate, TaskNetworks> networksOf = new IdentityHashMap<>();
+    for (Task task : ordered) {
       if (given.contains(task.node())) {
         plan.more(); // remaining capacity is known once the first is placed
         continue;
@@ -164,7 +168,8 @@ public final class Scheduler {
         continue; // the slot reconciler shuts it down
       }
       TaskPolicy policy = policyOf(service, task);
-      TaskNetworks networks = TaskNetworks.of(snapshot, task.template(), book);
+      TaskNetworks networks =
+          networksOf.computeIfAbsent(task.template(), key -> TaskNetworks.of(snapshot, key, book));
       Filters filters = new Filters(new Needs(service.id(), policy, networks));
       Room room = new Room(node, snapshot.tasksOn(node.id()).load(), service.id());
       if (!filters.admit(node) || !filters.admit(room)) {

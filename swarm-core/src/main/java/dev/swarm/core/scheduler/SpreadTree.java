@@ -26,7 +26,9 @@ final class SpreadTree {
 
   private SpreadTree(String value, List<CandidateNode> candidates, List<String> labels) {
     this.value = value;
-    tasks = candidates.stream().mapToInt(CandidateNode::ofService).sum();
+    for (int i = 0; i < candidates.size(); i++) {
+      tasks += candidates.get(i).ofService();
+    }
     branches =
         new PriorityQueue<>(
             Comparator.<SpreadTree>comparingInt(branch -> branch.tasks)

@@ -31,7 +31,7 @@ public record Delta(
   public record Changed<T>(Optional<T> before, Optional<T> after) {
     /** Returns the new version, or the last version of a removed object. */
     public T latest() {
-      return after.or(() -> before).orElseThrow();
+      return after.isPresent() ? after.get() : before.orElseThrow();
     }
   }
 
@@ -51,8 +51,9 @@ public record Delta(
 
   /** Whether the change released the task's resources on its node. */
   public static boolean leftItsNode(Changed<Task> changed) {
-    return changed.before().filter(Task::occupiesNode).isPresent()
-        && changed.after().filter(Task::occupiesNode).isEmpty();
+    return changed.before().isPresent()
+        && changed.before().get().occupiesNode()
+        && (changed.after().isEmpty() || !changed.after().get().occupiesNode());
   }
 
   public boolean isEmpty() {

@@ -63,27 +63,16 @@ final class NodeTasksBuilder {
     }
     TaskPolicy policy = task.template().policy();
     for (NodePort port : policy.hostPorts()) {
-      add(ports, port, sign);
+      Tables.add(ports, port, sign);
     }
     for (Claim claim : task.claims()) {
-      add(generic, new Claim(claim.kind(), claim.name(), 1), sign * claim.count());
+      Tables.add(generic, new Claim(claim.kind(), claim.name(), 1), sign * claim.count());
     }
     nanoCpus += sign * policy.nanoCpus();
     memoryBytes += sign * policy.memoryBytes();
     if (task.isRunnable()) {
       active += sign;
-      add(perService, task.serviceId(), sign);
-    }
-  }
-
-  /** Adds {@code more} to the key's count, and removes the key if its count becomes 0. */
-  static <K> void add(Table.Builder<K, Integer> counts, K key, int more) {
-    Integer before = counts.get(key);
-    int next = (before == null ? 0 : before) + more;
-    if (next == 0) {
-      counts.remove(key);
-    } else {
-      counts.put(key, next);
+      Tables.add(perService, task.serviceId(), sign);
     }
   }
 

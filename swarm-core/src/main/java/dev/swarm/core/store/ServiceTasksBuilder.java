@@ -53,21 +53,13 @@ final class ServiceTasksBuilder {
     slots.put(slot, tasks);
     if (isNew) {
       numbers.take(slot);
-      mark(resting, slot, !runnable.contains(slot));
+      Tables.mark(resting, slot, !runnable.contains(slot));
     }
   }
 
   void markRunnable(Slot slot, boolean on) {
-    mark(runnable, slot, on);
-    mark(resting, slot, !on && slots.contains(slot));
-  }
-
-  static void mark(Table.Builder<Slot, Slot> slots, Slot slot, boolean on) {
-    if (on) {
-      slots.put(slot, slot);
-    } else {
-      slots.remove(slot);
-    }
+    Tables.mark(runnable, slot, on);
+    Tables.mark(resting, slot, !on && slots.contains(slot));
   }
 
   /** Empties the indexes of tasks with an old spec. */

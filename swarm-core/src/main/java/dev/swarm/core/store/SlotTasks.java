@@ -28,8 +28,9 @@ public record SlotTasks(List<TaskId> tasks, List<Instant> restarts, long restart
   }
 
   SlotTasks without(TaskId task) {
-    return new SlotTasks(
-        tasks.stream().filter(id -> !id.equals(task)).toList(), restarts, restartVersion);
+    List<TaskId> left = new ArrayList<>(tasks);
+    left.remove(task);
+    return new SlotTasks(List.copyOf(left), restarts, restartVersion);
   }
 
   SlotTasks restarted(Instant at, long specVersion, int keep) {

@@ -38,6 +38,9 @@ import java.util.stream.Stream;
  *     {@link Instant#MIN}
  * @param onDownNodes runnable replicas that are assigned to a Down node
  * @param volumeNodes the node that last held each slot's node-local volume; see {@link VolumeNodes}
+ * @param gossipOnly Docker Engine nodes with overlay support, which learn endpoints only from
+ *     gossip
+ * @param withoutGossip nodes that run the Swarm daemon with overlay support but without gossip
  */
 @PublicApi
 public record Snapshot(
@@ -63,7 +66,9 @@ public record Snapshot(
     Rotation rotation,
     Instant massDownAt,
     Table<ServiceId, Table<TaskId, TaskId>> onDownNodes,
-    Table<ServiceId, Table<Slot, NodeId>> volumeNodes) {
+    Table<ServiceId, Table<Slot, NodeId>> volumeNodes,
+    Table<NodeId, NodeId> gossipOnly,
+    Table<NodeId, NodeId> withoutGossip) {
 
   public static final Snapshot EMPTY =
       new Snapshot(
@@ -89,7 +94,7 @@ public record Snapshot(
           Rotation.START,
           Instant.MIN);
 
-  /** Creates a snapshot with empty {@code onDownNodes} and {@code volumeNodes}. */
+  /** Creates a snapshot in which {@code onDownNodes} and the components after it are empty. */
   public Snapshot(
       long index,
       Instant at,
@@ -134,6 +139,8 @@ public record Snapshot(
         invitations,
         rotation,
         massDownAt,
+        Table.empty(),
+        Table.empty(),
         Table.empty(),
         Table.empty());
   }

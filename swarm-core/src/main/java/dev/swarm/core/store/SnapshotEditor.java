@@ -14,11 +14,14 @@ import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
+import dev.swarm.core.model.TaskId;
 import dev.swarm.core.store.Delta.Changed;
 import docker.swarmkit.v1.NodeRole;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +37,8 @@ final class SnapshotEditor {
   private final SecretOrConfigEditor<Config> configs;
   private final Table.Builder<String, ServiceId> servicesByName;
   private final Table.Builder<NodeId, NodeId> down;
+  private final Table.Builder<NodeId, NodeId> gossipOnly;
+  private final Table.Builder<NodeId, NodeId> withoutGossip;
   private final Table.Builder<ServiceId, ServiceId> globals;
   private final AddressIndex addresses;
   private final Table.Builder<String, Invitation> invitations;
@@ -59,6 +64,8 @@ final class SnapshotEditor {
     configs = new SecretOrConfigEditor<>(base.configs(), base.configNames(), this::touch);
     servicesByName = base.servicesByName().edit();
     down = base.down().edit();
+    gossipOnly = base.gossipOnly().edit();
+    withoutGossip = base.withoutGossip().edit();
     globals = base.globals().edit();
     invitations = base.invitations().edit();
     volumeNodes = new GroupedTableBuilder<>(base.volumeNodes());
@@ -97,6 +104,7 @@ final class SnapshotEditor {
       Node node = stored.withIssued(issued(null, stored));
       nodes.put(node.id(), node);
       addresses.node(null, node);
+      indexOverlaySupport(node);
       tasks.tasksOn(node.id()).put(node);
       if (node.isDown()) {
         down.put(node.id(), node.id());
@@ -110,8 +118,7 @@ final class SnapshotEditor {
         globals.put(service.id(), service.id());
       }
     }
-    image.slots().forEach(slot -> tasks.tasksOf(slot.service()).putSlot(slot.slot(), slot.tasks()));
-    image.tasks().forEach(task -> tasks.store(null, task));
+    restoreTasks(image);
     for (SnapshotImage.NodeHistory history : image.failures()) {
       tasks.tasksOn(history.node()).restoreFailures(history.failures());
     }
@@ -121,6 +128,31 @@ final class SnapshotEditor {
     image.volumeNodes().forEach(held -> volumeNodes.put(held.service(), held.slot(), held.node()));
     rotation = image.rotation();
     return build(/* recount= */ true);
+  }
+
+  /** Loads the tasks. Equal IDs that were decoded separately share one object, to save memory. */
+  private void restoreTasks(SnapshotImage image) {
+    Map<TaskId, TaskId> ids = HashMap.newHashMap(image.tasks().size());
+    for (SnapshotImage.SlotHistory slot : image.slots()) {
+      tasks.tasksOf(slot.service()).putSlot(slot.slot(), slot.tasks());
+      slot.tasks().tasks().forEach(id -> ids.put(id, id));
+    }
+    for (Task task : image.tasks()) {
+      Node node = nodes.get(task.node());
+      tasks.store(
+          null,
+          new Task(
+              ids.getOrDefault(task.id(), task.id()),
+              task.meta(),
+              task.template(),
+              task.slot(),
+              node == null ? task.node() : node.id(),
+              task.desired(),
+              TaskEditor.withSharedMessage(task.status()),
+              task.networks(),
+              task.claims(),
+              task.attempt()));
+    }
   }
 
   private Snapshot build(boolean recount) {
@@ -149,7 +181,9 @@ final class SnapshotEditor {
         rotation,
         recount ? MassDown.at(allNodes, allDown) : massDownBefore,
         tasks.onDownNodes(),
-        volumeNodes.build());
+        volumeNodes.build(),
+        gossipOnly.build(),
+        withoutGossip.build());
   }
 
   private void apply(Change change) {
@@ -241,6 +275,7 @@ final class SnapshotEditor {
         put.withMeta(touch(old == null ? Meta.NONE : old.meta())).withIssued(issued(old, put));
     nodes.put(made.id(), made);
     addresses.node(old, made);
+    indexOverlaySupport(made);
     tasks.tasksOn(made.id()).put(made);
     if (made.isDown()) {
       down.put(made.id(), made.id());
@@ -251,6 +286,11 @@ final class SnapshotEditor {
       tasks.downChanged(made.id());
     }
     changedNodes.add(changed(old, made));
+  }
+
+  private void indexOverlaySupport(Node node) {
+    Tables.mark(gossipOnly, node.id(), node.carriesOverlaysByGossip());
+    Tables.mark(withoutGossip, node.id(), node.carriesOverlaysAsTold() && !node.tellsStock());
   }
 
   /**
@@ -275,6 +315,8 @@ final class SnapshotEditor {
       }
       tasks.tasksOn(id).put(null);
       addresses.node(old, null);
+      gossipOnly.remove(id);
+      withoutGossip.remove(id);
       changedNodes.add(changed(old, null));
     }
   }

@@ -20,9 +20,16 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Applies task changes while the next in-memory cluster state is built. */
 final class TaskEditor {
+  /** The status messages that agents report for most tasks, which share one copy of each. */
+  private static final Map<String, String> COMMON_MESSAGES =
+      Stream.of("started", "shutdown", "finished", "prepared")
+          .collect(Collectors.toUnmodifiableMap(message -> message, message -> message));
+
   private final Instant at;
   private final UnaryOperator<Meta> touch;
   private final Table.Builder<ServiceId, Service> services;
@@ -86,10 +93,14 @@ final class TaskEditor {
     TaskState desired =
         advance.desired().isAfter(old.desired()) ? advance.desired() : old.desired();
     NodeId node = old.node().isNone() ? advance.node() : old.node();
-    TaskStatus status = advance.status().map(old.status()::after).orElse(old.status());
+    TaskStatus status = old.status();
+    if (advance.status().isPresent()) {
+      status = withSharedMessage(status.after(advance.status().get()));
+    }
     if (!desired.isRunnable() && node.isNone() && status.state().isBefore(TaskState.ASSIGNED)) {
       status = TaskStatus.of(TaskState.SHUTDOWN, at, "called off before it had a node");
     }
+    Attempt attempt = attempt(old, status.state(), desired, advance.cause());
     index.store(
         old,
         new Task(
@@ -102,7 +113,15 @@ final class TaskEditor {
             status,
             old.networks(),
             old.claims(),
-            shared(attempt(old, status.state(), desired, advance.cause()))));
+            attempt == old.attempt() ? attempt : shared(attempt)));
+  }
+
+  /** Returns an equal status that uses less memory. */
+  static TaskStatus withSharedMessage(TaskStatus status) {
+    String shared = COMMON_MESSAGES.get(status.message());
+    return shared == null
+        ? status
+        : new TaskStatus(status.state(), status.at(), shared, status.err(), status.run());
   }
 
   private Attempt attempt(Task old, TaskState state, TaskState desired, Cause cause) {
@@ -123,7 +142,8 @@ final class TaskEditor {
 
   void assign(Change.AssignTask assign) {
     Task old = index.get(assign.id());
-    if (old == null || !old.isUnscheduled() || nodes.get(assign.node()) == null) {
+    Node node = nodes.get(assign.node());
+    if (old == null || !old.isUnscheduled() || node == null) {
       return;
     }
     if (!old.node().isNone() && !old.node().equals(assign.node())) {
@@ -136,7 +156,7 @@ final class TaskEditor {
             touch.apply(old.meta()),
             old.template(),
             old.slot(),
-            assign.node(),
+            node.id(), // equal to the ID in the change, but shared by all tasks of the node
             old.desired(),
             assigned,
             assign.networks(),

@@ -184,7 +184,7 @@ final class TaskIndex {
         && task.isRunnable()
         && task.occupiesNode()
         && !task.template().runsLike(service.template())) {
-      NodeTasksBuilder.add(index.leaving, task.node(), sign);
+      Tables.add(index.leaving, task.node(), sign);
     }
   }
 
@@ -238,14 +238,13 @@ final class TaskIndex {
       SlotTasks slot = index.slot(either.slot());
       index.markRunnable(either.slot(), anyRunnable(slot));
       if (!isRunnable || isOutdated(either)) {
-        ServiceTasksBuilder.mark(index.outdated, either.slot(), anyOutdated(slot));
+        Tables.mark(index.outdated, either.slot(), anyOutdated(slot));
       }
     } else if (before != null
         && isRunnable
         && TaskTemplate.lacksImage(before) != TaskTemplate.lacksImage(either)
         && isOutdated(before) != isOutdated(either)) {
-      ServiceTasksBuilder.mark(
-          index.outdated, either.slot(), anyOutdated(index.slot(either.slot())));
+      Tables.mark(index.outdated, either.slot(), anyOutdated(index.slot(either.slot())));
     }
   }
 

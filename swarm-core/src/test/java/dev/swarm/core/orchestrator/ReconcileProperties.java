@@ -3,6 +3,7 @@ package dev.swarm.core.orchestrator;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.swarm.core.control.service.ServiceQueries;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
@@ -19,6 +20,7 @@ import dev.swarm.core.spec.ServiceMode;
 import dev.swarm.core.stage.ClusterFixture;
 import dev.swarm.core.stage.ServiceSpecFixtures;
 import dev.swarm.core.store.Change;
+import docker.swarmkit.v1.ListServiceStatusesRequest;
 import docker.swarmkit.v1.NodeSpec.Availability;
 import docker.swarmkit.v1.RestartPolicy.RestartCondition;
 import docker.swarmkit.v1.ServiceSpec;
@@ -142,6 +144,21 @@ class ReconcileProperties {
       } while (plan.more() || clusterFixture.service(service.id()).specVersion() != specVersion);
       Plan again = clusterFixture.reconcileKey(key);
       assertTrue(again.commands().isEmpty() || isUpdateOnly(again), () -> "asked again: " + again);
+    }
+  }
+
+  @Property(tries = 150)
+  void runningCountOfServiceEqualsScanOfItsTasks(@ForAll int seed) {
+    ClusterFixture cluster = randomCluster(new Random(seed));
+    for (ServiceId id : List.copyOf(cluster.snapshot().services().keys())) {
+      long running =
+          cluster.liveTasks(id).stream()
+              .filter(task -> task.state() == TaskState.RUNNING)
+              .filter(task -> !cluster.node(task.node()).isDown())
+              .count();
+      var request = ListServiceStatusesRequest.newBuilder().addServices(id.value()).build();
+      var response = cluster.accept((state, _) -> ServiceQueries.statuses(state, request));
+      assertEquals(running, response.getStatuses(0).getRunningTasks());
     }
   }
 

@@ -204,6 +204,20 @@ final class RandomChangeGenerator {
             new TaskStatus.Run("container", 17, 3, PortStatus.getDefaultInstance()));
   }
 
+  private static NodeDescription description(NodeId id, Random dice) {
+    NodeDescription.Builder description = NodeDescription.newBuilder().setHostname(id.value());
+    for (String plugin : List.of(Node.OVERLAY, Node.OVERLAY_AS_TOLD, Node.GOSSIP)) {
+      if (dice.nextBoolean()) {
+        description
+            .getEngineBuilder()
+            .addPluginsBuilder()
+            .setType(Node.NETWORK_PLUGIN)
+            .setName(plugin);
+      }
+    }
+    return description.build();
+  }
+
   private static Node node(NodeId id, Random dice) {
     NodeSpec.Builder spec = NodeSpec.newBuilder();
     spec.setAvailabilityValue(dice.nextInt(3));
@@ -212,9 +226,7 @@ final class RandomChangeGenerator {
         id,
         Meta.NONE,
         spec.build(),
-        dice.nextBoolean()
-            ? NodeDescription.newBuilder().setHostname(id.value()).build()
-            : NodeDescription.getDefaultInstance(),
+        dice.nextBoolean() ? description(id, dice) : NodeDescription.getDefaultInstance(),
         new Node.Status(
             Node.State.values()[dice.nextInt(4)],
             "why",

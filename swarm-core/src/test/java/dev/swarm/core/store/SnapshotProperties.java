@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.swarm.core.allocator.NetworkReach;
 import dev.swarm.core.model.Claim;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
@@ -111,6 +112,12 @@ class SnapshotProperties {
     assertEquals(
         ids(snapshot.nodes().stream().filter(Node::isDown).map(Node::id).toList()),
         keys(snapshot.down()));
+    assertEquals(
+        ids(snapshot.nodes().stream().filter(Node::carriesOverlaysByGossip).map(Node::id).toList()),
+        keys(snapshot.gossipOnly()));
+    assertEquals(
+        ids(snapshot.nodes().stream().filter(NetworkReach::isAlone).map(Node::id).toList()),
+        keys(snapshot.withoutGossip()));
     Map<ServiceId, List<Task>> byService =
         snapshot.tasks().stream().collect(Collectors.groupingBy(Task::serviceId));
     assertEquals(byService.keySet(), keys(snapshot.tasksOf()));

@@ -11,6 +11,7 @@ import dev.swarm.core.model.TaskState;
 import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.spec.ServiceMode;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.Table;
 import dev.swarm.core.wire.ToWire;
 import docker.swarmkit.v1.GetServiceRequest;
 import docker.swarmkit.v1.GetServiceResponse;
@@ -86,30 +87,35 @@ public final class ServiceQueries {
 
   private static ServiceStatus status(Snapshot snapshot, ServiceId id) {
     Optional<Service> service = snapshot.services().find(id);
-    // A task that waits for its Down node is not known to run.
-    List<Task> wanted =
-        TaskViews.of(snapshot, id)
-            .filter(Task::isRunnable)
-            .filter(task -> task.state().isTerminal() || !snapshot.down().contains(task.node()))
-            .toList();
     if (service.isEmpty()) {
-      return status(id, 0, wanted);
+      return status(id, 0, running(wanted(snapshot, id)));
     }
     return switch (service.get().mode()) {
-      case ServiceMode.Replicated(int replicas) -> status(id, replicas, wanted);
-      case ServiceMode.Global() -> status(id, wanted.size(), wanted);
+      case ServiceMode.Replicated(int replicas) ->
+          status(id, replicas, runningReplicas(snapshot, id));
+      case ServiceMode.Global() -> {
+        List<Task> wanted = wanted(snapshot, id);
+        yield status(id, wanted.size(), running(wanted));
+      }
       case ServiceMode.ReplicatedJob job ->
-          jobStatus(id, job.concurrent(), ofPresentRun(service.get(), wanted));
+          jobStatus(id, job.concurrent(), ofPresentRun(service.get(), wanted(snapshot, id)));
       case ServiceMode.GlobalJob() -> {
-        List<Task> now = ofPresentRun(service.get(), wanted);
+        List<Task> now = ofPresentRun(service.get(), wanted(snapshot, id));
         yield jobStatus(id, now.size() - completed(now), now);
       }
     };
   }
 
+  /** Returns the runnable tasks, except those that wait for a Down node and so may not run. */
+  private static List<Task> wanted(Snapshot snapshot, ServiceId id) {
+    return TaskViews.of(snapshot, id)
+        .filter(Task::isRunnable)
+        .filter(task -> task.state().isTerminal() || !snapshot.down().contains(task.node()))
+        .toList();
+  }
+
   // Tasks marked for shutdown do not count, even if they still run or seem to on a lost node.
-  private static ServiceStatus status(ServiceId id, long desired, List<Task> wanted) {
-    long running = wanted.stream().filter(task -> task.state() == TaskState.RUNNING).count();
+  private static ServiceStatus status(ServiceId id, long desired, long running) {
     return ServiceStatus.newBuilder()
         .setServiceId(id.value())
         .setDesiredTasks(desired)
@@ -125,7 +131,7 @@ public final class ServiceQueries {
     return ServiceStatus.newBuilder()
         .setServiceId(job.value())
         .setDesiredTasks(desired)
-        .setRunningTasks(now.stream().filter(t -> t.state() == TaskState.RUNNING).count())
+        .setRunningTasks(running(now))
         .setCompletedTasks(completed(now))
         .build();
   }
@@ -138,5 +144,18 @@ public final class ServiceQueries {
 
   private static long completed(List<Task> tasks) {
     return tasks.stream().filter(task -> task.state() == TaskState.COMPLETE).count();
+  }
+
+  private static long running(List<Task> tasks) {
+    return tasks.stream().filter(task -> task.state() == TaskState.RUNNING).count();
+  }
+
+  /** Counts the running replicas from the indexes, excluding those on Down nodes. */
+  private static long runningReplicas(Snapshot snapshot, ServiceId id) {
+    List<Task> unreachable =
+        snapshot.onDownNodes().getOrDefault(id, Table.empty()).stream()
+            .flatMap(task -> snapshot.tasks().find(task).stream())
+            .toList();
+    return snapshot.tasksOf(id).running() - running(unreachable);
   }
 }
