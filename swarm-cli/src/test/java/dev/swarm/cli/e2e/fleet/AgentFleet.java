@@ -16,6 +16,9 @@ import java.util.List;
 final class AgentFleet {
   private static final ObjectMapper JSON = new ObjectMapper();
 
+  /** A smaller load ends before the optimizing compiler repays its own CPU time. */
+  private static final int OPTIMIZED_AGENTS_MIN = 100;
+
   private final Host host;
   private final Process process;
   private final Writer commands;
@@ -34,6 +37,7 @@ final class AgentFleet {
         List.of(
             System.getProperty("java.home") + "/bin/java",
             "-XX:+UseG1GC",
+            "-XX:TieredStopAtLevel=" + (load.agents() < OPTIMIZED_AGENTS_MIN ? 1 : 4),
             "-Xms" + (64 + load.agents() * 2 / 5) + "m",
             "-Xmx" + (512 + load.agents()) + "m",
             "-XX:+UseCompactObjectHeaders",
