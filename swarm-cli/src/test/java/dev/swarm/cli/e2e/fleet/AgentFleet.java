@@ -66,7 +66,7 @@ final class AgentFleet {
     return statusSince(Instant.EPOCH);
   }
 
-  /** Like {@link #status}, but connected agents must have sent a heartbeat after {@code time}. */
+  /** Like {@link #status}, but only sessions that began after {@code time} count as connected. */
   FleetStatus statusSince(Instant time) throws IOException {
     return ask("status " + time.toEpochMilli(), FleetStatus.class);
   }

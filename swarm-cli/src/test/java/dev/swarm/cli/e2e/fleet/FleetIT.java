@@ -41,7 +41,7 @@ final class FleetIT {
 
   @Test
   void scaledFleetRunsProportionallyMoreTasks() throws Exception {
-    RunResult scaled = run(FleetCase.SCALE, FleetStep.IDLE, FleetStep.HOLD).getLast();
+    RunResult scaled = run(FleetCase.SCALE, FleetStep.IDLE, FleetStep.TASKS, FleetStep.HOLD).getLast();
 
     assertEquals(SCALE_FACTOR * AGENTS, scaled.load().agents());
     assertTrue(

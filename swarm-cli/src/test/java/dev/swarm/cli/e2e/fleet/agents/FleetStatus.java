@@ -5,7 +5,7 @@ import java.util.Map;
 /**
  * The state of all simulated agents. Event counts are totals since the load generator started.
  *
- * @param connected agents that have a session, their assignments and a recent heartbeat reply
+ * @param connected agents that have a session, their assignments and an acknowledged heartbeat
  * @param sessionsLost established sessions that ended
  * @param joinRetries failed attempts to obtain a certificate
  * @param running the number of running tasks for each revision of the service spec

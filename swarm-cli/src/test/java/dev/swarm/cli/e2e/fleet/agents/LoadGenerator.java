@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * <ul>
  *   <li>{@code join MANAGER TOKEN} starts joining all agents.
  *   <li>{@code status MILLIS} returns a {@link FleetStatus}. An agent counts as connected only with
- *       an acknowledged heartbeat after the given epoch time.
+ *       a session that began after the given epoch time.
  *   <li>{@code heartbeat INDEX} returns the epoch time of an agent's last acknowledged heartbeat.
  * </ul>
  */

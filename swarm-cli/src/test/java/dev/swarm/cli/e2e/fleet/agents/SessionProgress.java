@@ -7,11 +7,15 @@ import java.time.Instant;
  * may read it.
  */
 final class SessionProgress {
-  private volatile boolean assigned;
+  /** When the current session received its first assignments, or 0 if it has none. */
+  private volatile long assignedMillis;
+
   private volatile long heartbeatMillis;
 
   void assignmentsReceived() {
-    assigned = true;
+    if (assignedMillis == 0) {
+      assignedMillis = System.currentTimeMillis();
+    }
   }
 
   void heartbeatAcknowledged(Instant sentAt) {
@@ -19,7 +23,7 @@ final class SessionProgress {
   }
 
   void sessionEnded() {
-    assigned = false;
+    assignedMillis = 0;
   }
 
   /** Returns when the last acknowledged heartbeat was sent, in epoch milliseconds. */
@@ -27,8 +31,8 @@ final class SessionProgress {
     return heartbeatMillis;
   }
 
-  /** Returns whether the session has its assignments and a heartbeat after the given time. */
+  /** Returns whether the session began after the given time and has an acknowledged heartbeat. */
   boolean isConnectedSince(long epochMillis) {
-    return assigned && heartbeatMillis > epochMillis;
+    return assignedMillis > epochMillis && heartbeatMillis > epochMillis;
   }
 }
