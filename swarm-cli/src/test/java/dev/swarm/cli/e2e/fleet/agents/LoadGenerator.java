@@ -3,6 +3,7 @@ package dev.swarm.cli.e2e.fleet.agents;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.swarm.core.pki.CredentialException;
 import dev.swarm.core.pki.IdentityHolder;
+import dev.swarm.core.pki.NativeCrypto;
 import dev.swarm.core.pki.NodeIdentity;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -13,6 +14,7 @@ import java.io.InputStreamReader;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
+import java.security.Security;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -39,8 +41,6 @@ public final class LoadGenerator {
   private static final int CONCURRENT_JOINS = 50;
   private static final int THREADS = 2;
   private static final int LOG_LINES_MAX = 20_000;
-  private static final String NATIVE_PROVIDER =
-      "com.amazon.corretto.crypto.provider.AmazonCorrettoCryptoProvider";
   private static final AtomicInteger LOG_LINES = new AtomicInteger();
 
   private final AgentProtocol protocol;
@@ -79,7 +79,7 @@ public final class LoadGenerator {
           LoggerFactory.getLogger(LoadGenerator.class).error("the load generator failed", error);
           Runtime.getRuntime().halt(1);
         });
-    installNativeProvider();
+    NativeCrypto.provider().ifPresent(provider -> Security.insertProviderAt(provider, 1));
     LoadGenerator generator =
         new LoadGenerator(
             AgentProtocol.valueOf(arguments[0]),
@@ -92,15 +92,6 @@ public final class LoadGenerator {
       replies.println(json.writeValueAsString(generator.answer(line.split(" ", -1))));
     }
     Runtime.getRuntime().halt(0);
-  }
-
-  private static void installNativeProvider() {
-    try {
-      Class.forName(NATIVE_PROVIDER).getMethod("install").invoke(null);
-    } catch (ReflectiveOperationException | LinkageError e) {
-      LoggerFactory.getLogger(LoadGenerator.class)
-          .error("cannot load the native cryptography provider; using the JDK's", e);
-    }
   }
 
   private Object answer(String[] command) {
