@@ -57,8 +57,8 @@ final class AgentFleet {
     replies = process.inputReader(StandardCharsets.UTF_8);
   }
 
-  void join(String manager, String token) throws IOException {
-    ask("join " + manager + " " + token, Boolean.class);
+  void join(String manager, String token, int concurrency) throws IOException {
+    ask("join " + manager + " " + token + " " + concurrency, Boolean.class);
   }
 
   /** Returns the agents' state. The first call waits until all keys are generated. */

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Timeout;
  *   <li>{@code fleet.docker}: {@code false} skips Docker Engine.
  *   <li>{@code fleet.agents} (1000), {@code fleet.tasks} (20 per agent) and {@code
  *       fleet.parallelism} (one task per agent): the base size.
+ *   <li>{@code fleet.joins} (8): the number of agents that join at a time.
  *   <li>{@code fleet.scale} (10): the multiple of the base size in the scale case.
  *   <li>{@code fleet.services} (one per 10 tasks): the number of small services.
  *   <li>{@code fleet.idle} (30) and {@code fleet.hold} (300): the seconds that these steps last.

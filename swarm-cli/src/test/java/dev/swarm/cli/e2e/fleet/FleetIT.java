@@ -41,7 +41,8 @@ final class FleetIT {
 
   @Test
   void scaledFleetRunsProportionallyMoreTasks() throws Exception {
-    RunResult scaled = run(FleetCase.SCALE, FleetStep.IDLE, FleetStep.TASKS, FleetStep.HOLD).getLast();
+    RunResult scaled =
+        run(FleetCase.SCALE, FleetStep.IDLE, FleetStep.TASKS, FleetStep.HOLD).getLast();
 
     assertEquals(SCALE_FACTOR * AGENTS, scaled.load().agents());
     assertTrue(
@@ -80,6 +81,7 @@ final class FleetIT {
             /* parallelism= */ TASKS / 2,
             SERVICES,
             SCALE_FACTOR,
+            /* concurrentJoins= */ AGENTS,
             Set.of(steps),
             /* docker= */ true,
             /* idle= */ Duration.ofMillis(100),

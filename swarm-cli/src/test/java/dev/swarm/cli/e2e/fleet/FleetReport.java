@@ -41,6 +41,9 @@ final class FleetReport {
             result.sessionsLost(),
             result.tasksStarted(),
             result.tasksStopped()));
+    if (result.heartbeatsRepeated() > 0) {
+      note(result.heartbeatsRepeated() + " late heartbeats were repeated on a new connection");
+    }
   }
 
   void note(String text) {

@@ -141,7 +141,7 @@ final class FleetRun {
         measure(
             FleetStep.JOIN,
             () -> {
-              agents.join(managers.api().address(), token);
+              agents.join(managers.api().address(), token, settings.concurrentJoins());
               awaitConnected(Instant.EPOCH);
             }));
     report.note(agents.status().joinRetries() + " join attempts failed");
@@ -306,6 +306,7 @@ final class FleetRun {
           agents.cpuTime().minus(generatorCpu).toMillis() / 1000.0,
           managers.residentMegabytes(),
           after.sessionsLost() - before.sessionsLost(),
+          after.heartbeatsRepeated() - before.heartbeatsRepeated(),
           after.tasksStarted() - before.tasksStarted(),
           after.tasksStopped() - before.tasksStopped());
     } finally {

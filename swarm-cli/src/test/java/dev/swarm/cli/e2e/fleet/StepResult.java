@@ -8,6 +8,7 @@ package dev.swarm.cli.e2e.fleet;
  * @param generatorCpuSeconds the CPU time of the load generator
  * @param residentMegabytes the largest RSS of a manager at the end of the step
  * @param sessionsLost established agent sessions that ended during the step
+ * @param heartbeatsRepeated late heartbeats that native agents repeated on a new connection
  * @param tasksStarted tasks that reached Running during the step
  * @param tasksStopped running tasks that stopped during the step
  */
@@ -17,6 +18,7 @@ record StepResult(
     double generatorCpuSeconds,
     double residentMegabytes,
     long sessionsLost,
+    long heartbeatsRepeated,
     long tasksStarted,
     long tasksStopped) {
 
@@ -31,6 +33,7 @@ record StepResult(
         generatorCpuSeconds,
         residentMegabytes,
         sessionsLost,
+        heartbeatsRepeated,
         tasksStarted,
         tasksStopped);
   }

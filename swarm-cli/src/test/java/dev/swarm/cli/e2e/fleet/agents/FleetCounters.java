@@ -7,6 +7,7 @@ import java.util.concurrent.atomic.AtomicLong;
 /** The counters that all simulated agents update. Thread-safe. */
 final class FleetCounters {
   final AtomicLong sessionsLost = new AtomicLong();
+  final AtomicLong heartbeatsRepeated = new AtomicLong();
   final AtomicLong joinRetries = new AtomicLong();
   final AtomicLong statusesPending = new AtomicLong();
   final AtomicLong endpointsReceived = new AtomicLong();
@@ -29,6 +30,7 @@ final class FleetCounters {
     return new FleetStatus(
         connected,
         sessionsLost.get(),
+        heartbeatsRepeated.get(),
         joinRetries.get(),
         Map.copyOf(running),
         tasksStarted,

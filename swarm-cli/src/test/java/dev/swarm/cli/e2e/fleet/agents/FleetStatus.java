@@ -7,6 +7,7 @@ import java.util.Map;
  *
  * @param connected agents that have a session, their assignments and an acknowledged heartbeat
  * @param sessionsLost established sessions that ended
+ * @param heartbeatsRepeated late heartbeats that native agents repeated on a new connection
  * @param joinRetries failed attempts to obtain a certificate
  * @param running the number of running tasks for each revision of the service spec
  * @param tasksStarted tasks that reached Running
@@ -18,6 +19,7 @@ import java.util.Map;
 public record FleetStatus(
     int connected,
     long sessionsLost,
+    long heartbeatsRepeated,
     long joinRetries,
     Map<String, Long> running,
     long tasksStarted,

@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * answers each with one line of JSON, and exits when its input ends.
  *
  * <ul>
- *   <li>{@code join MANAGER TOKEN} starts joining all agents.
+ *   <li>{@code join MANAGER TOKEN COUNT} starts joining all agents, the given number at a time.
  *   <li>{@code status MILLIS} returns a {@link FleetStatus}. An agent counts as connected only with
  *       a session that began after the given epoch time.
  *   <li>{@code heartbeat INDEX} returns the epoch time of an agent's last acknowledged heartbeat.
@@ -38,7 +38,6 @@ public final class LoadGenerator {
   public static final String SUBNET = "100.64.0.0/16";
 
   private static final int AGENTS_PER_OCTET = 250;
-  private static final int CONCURRENT_JOINS = 50;
   private static final int THREADS = 2;
   private static final int LOG_LINES_MAX = 20_000;
   private static final AtomicInteger LOG_LINES = new AtomicInteger();
@@ -97,7 +96,7 @@ public final class LoadGenerator {
   private Object answer(String[] command) {
     return switch (command[0]) {
       case "join" -> {
-        joinAll(command[1], command[2]);
+        joinAll(command[1], command[2], Integer.parseInt(command[3]));
         yield true;
       }
       case "status" -> {
@@ -110,32 +109,34 @@ public final class LoadGenerator {
     };
   }
 
-  private void joinAll(String manager, String token) {
+  private void joinAll(String manager, String token, int concurrency) {
     AtomicInteger next = new AtomicInteger();
-    for (int joiner = 0; joiner < CONCURRENT_JOINS; joiner++) {
+    for (int joiner = 0; joiner < concurrency; joiner++) {
       Thread.startVirtualThread(
           () -> {
             for (int i = next.getAndIncrement(); i < hosts.size(); i = next.getAndIncrement()) {
-              join(i, manager, token);
+              try {
+                join(i, manager, token);
+              } catch (CredentialException | InterruptedException e) {
+                throw new IllegalStateException("agent " + i + " cannot join", e);
+              }
             }
           });
     }
   }
 
-  private void join(int index, String manager, String token) {
-    IdentityHolder identity;
-    try {
-      NodeIdentity issued = enrollments.get(index).enroll(manager, token, counters);
-      identity = new IdentityHolder(issued, SimulatedHost.CLOCK);
-    } catch (CredentialException | InterruptedException e) {
-      throw new IllegalStateException("agent " + index + " cannot join", e);
-    }
+  /** Returns when the agent has a session, as the join command of a real worker does. */
+  private void join(int index, String manager, String token)
+      throws CredentialException, InterruptedException {
+    NodeIdentity issued = enrollments.get(index).enroll(manager, token, counters);
+    IdentityHolder identity = new IdentityHolder(issued, SimulatedHost.CLOCK);
     SimulatedHost host = hosts.get(index);
     host.execute(
         switch (protocol) {
           case SWARMKIT -> new SwarmKitAgent(host, identity, manager, counters, stateDelay)::start;
           case NATIVE -> new NativeAgent(host, identity, manager, counters, stateDelay)::start;
         });
+    host.progress().awaitFirstHeartbeat();
   }
 
   /** Writes an agent's failure to standard error, up to a limit for the whole run. */

@@ -16,7 +16,6 @@ import dev.swarm.worker.session.Managers;
 import docker.swarmkit.v1.AssignmentsMessage;
 import docker.swarmkit.v1.NodeDescription;
 import docker.swarmkit.v1.SubscriptionMessage;
-import io.grpc.ManagedChannel;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -27,7 +26,6 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -68,10 +66,13 @@ final class NativeAgent implements Agent.Work, AgentListener {
             host,
             SimulatedHost.CLOCK,
             new SplittableRandom(),
-            address -> {
-              Supplier<ManagedChannel> channels = () -> host.open(address, identity);
-              return new GrpcAgentLink(channels, channels);
-            },
+            address ->
+                new GrpcAgentLink(
+                    () -> host.open(address, identity),
+                    () -> {
+                      counters.heartbeatsRepeated.incrementAndGet();
+                      return host.open(address, identity);
+                    }),
             new Managers(List.of(manager)),
             () -> CompletableFuture.completedFuture(description),
             this,

@@ -1,6 +1,7 @@
 package dev.swarm.cli.e2e.fleet.agents;
 
 import java.time.Instant;
+import java.util.concurrent.CountDownLatch;
 
 /**
  * Records whether one agent is fully connected. The agent's event loop writes it, and any thread
@@ -11,6 +12,7 @@ final class SessionProgress {
   private volatile long assignedMillis;
 
   private volatile long heartbeatMillis;
+  private final CountDownLatch firstHeartbeat = new CountDownLatch(1);
 
   void assignmentsReceived() {
     if (assignedMillis == 0) {
@@ -20,6 +22,11 @@ final class SessionProgress {
 
   void heartbeatAcknowledged(Instant sentAt) {
     heartbeatMillis = sentAt.toEpochMilli();
+    firstHeartbeat.countDown();
+  }
+
+  void awaitFirstHeartbeat() throws InterruptedException {
+    firstHeartbeat.await();
   }
 
   void sessionEnded() {
