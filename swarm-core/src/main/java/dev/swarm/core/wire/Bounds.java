@@ -1,13 +1,6 @@
 package dev.swarm.core.wire;
 
-import com.google.protobuf.ByteString;
-import com.google.protobuf.Descriptors.FieldDescriptor;
-import com.google.protobuf.Duration;
 import com.google.protobuf.Message;
-import com.google.protobuf.Timestamp;
-import com.google.protobuf.UnknownFieldSet;
-import dev.swarm.core.spec.Durations;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -21,7 +14,6 @@ import java.util.Optional;
  * @param special per-field overrides, by full field name
  */
 public record Bounds(int textBytesMax, int elementsMax, Map<String, Limit> special) {
-  private static final int UNKNOWN_BYTES_MAX = 16 << 10;
   private static final String V1 = "docker.swarmkit.v1.";
 
   /** The limits of one field: bytes per string or message, and elements per list. */
@@ -68,90 +60,6 @@ public record Bounds(int textBytesMax, int elementsMax, Map<String, Limit> speci
 
   /** Returns an error message for the first field that violates a limit; empty if none does. */
   public Optional<String> problem(Message message) {
-    Optional<String> unknown = unknown(message.getUnknownFields());
-    if (unknown.isPresent()) {
-      return unknown;
-    }
-    for (Map.Entry<FieldDescriptor, Object> field : message.getAllFields().entrySet()) {
-      Optional<String> problem = problem(field.getKey(), field.getValue());
-      if (problem.isPresent()) {
-        return problem;
-      }
-    }
-    return Optional.empty();
-  }
-
-  /**
-   * Limits unknown fields. Rejects groups, which the protocol never uses and which can nest without
-   * limit.
-   */
-  private static Optional<String> unknown(UnknownFieldSet fields) {
-    if (fields.getSerializedSize() > UNKNOWN_BYTES_MAX) {
-      return Optional.of(
-          "the protobuf message has %d bytes in unknown fields: at most %d are allowed"
-              .formatted(fields.getSerializedSize(), UNKNOWN_BYTES_MAX));
-    }
-    return fields.asMap().values().stream().allMatch(field -> field.getGroupList().isEmpty())
-        ? Optional.empty()
-        : Optional.of(
-            "the protobuf message has fields of the deprecated group type, which is not"
-                + " supported");
-  }
-
-  private Optional<String> problem(FieldDescriptor field, Object value) {
-    Limit limit = special.getOrDefault(field.getFullName(), usual(field));
-    if (!(value instanceof List<?> elements)) {
-      return problem(field, value, limit.bytesMax);
-    }
-    if (elements.size() > limit.elementsMax) {
-      return Optional.of(
-          "%s has %d elements: at most %d are allowed"
-              .formatted(name(field), elements.size(), limit.elementsMax));
-    }
-    for (Object element : elements) {
-      Optional<String> problem = problem(field, element, limit.bytesMax);
-      if (problem.isPresent()) {
-        return problem;
-      }
-    }
-    return Optional.empty();
-  }
-
-  private Limit usual(FieldDescriptor field) {
-    // A nested message is limited through its own fields.
-    boolean nested = field.getJavaType() == FieldDescriptor.JavaType.MESSAGE;
-    return new Limit(nested ? Integer.MAX_VALUE : textBytesMax, elementsMax);
-  }
-
-  private Optional<String> problem(FieldDescriptor field, Object value, int bytesMax) {
-    return switch (value) {
-      case String text -> size(field, Excerpt.bytes(text), bytesMax);
-      case ByteString bytes -> size(field, bytes.size(), bytesMax);
-      case Timestamp time when !Durations.isValid(time) ->
-          Optional.of(name(field) + " is not a valid timestamp");
-      case Duration time when !Durations.isValid(time) ->
-          Optional.of(name(field) + " is not a valid duration");
-      case Message message ->
-          size(field, message.getSerializedSize(), bytesMax).or(() -> nested(field, message));
-      default -> Optional.empty();
-    };
-  }
-
-  /**
-   * Checks a nested message. Map entries are skipped, because the map field's limit covers them.
-   */
-  private Optional<String> nested(FieldDescriptor field, Message message) {
-    return field.isMapField() ? Optional.empty() : problem(message);
-  }
-
-  private static Optional<String> size(FieldDescriptor field, long bytes, int bytesMax) {
-    return bytes <= bytesMax
-        ? Optional.empty()
-        : Optional.of(
-            "%s has %d bytes: at most %d are allowed".formatted(name(field), bytes, bytesMax));
-  }
-
-  private static String name(FieldDescriptor field) {
-    return field.getName() + " of " + field.getContainingType().getName();
+    return BoundsCheck.problem(this, message);
   }
 }

@@ -54,7 +54,7 @@ public final class Excerpt {
     return start;
   }
 
-  static long bytes(String text) {
+  private static long bytes(String text) {
     return bytes(text, 0, text.length());
   }
 

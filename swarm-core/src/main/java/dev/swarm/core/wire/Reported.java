@@ -60,6 +60,9 @@ public final class Reported {
    * Copies a reported port status up to a size limit, dropping invalid ports and unknown fields.
    */
   private static PortStatus ports(PortStatus told) {
+    if (told.getPortsCount() == 0) {
+      return PortStatus.getDefaultInstance();
+    }
     PortStatus.Builder kept = PortStatus.newBuilder();
     int bytes = 0;
     for (PortConfig port : told.getPortsList()) {

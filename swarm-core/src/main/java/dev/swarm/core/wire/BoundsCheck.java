@@ -1,0 +1,167 @@
+package dev.swarm.core.wire;
+
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Duration;
+import com.google.protobuf.Message;
+import com.google.protobuf.Timestamp;
+import com.google.protobuf.WireFormat;
+import dev.swarm.core.spec.Durations;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks one message against {@link Bounds}. It serializes the message and scans the bytes, which
+ * is several times faster than protobuf's reflection. In these bytes the elements of a list are
+ * adjacent, even if the sender scattered them.
+ */
+final class BoundsCheck {
+  private static final int UNKNOWN_BYTES_MAX = 16 << 10;
+
+  private final Bounds bounds;
+  private final byte[] bytes;
+  private final CodedInputStream in;
+
+  private BoundsCheck(Bounds bounds, byte[] bytes) {
+    this.bounds = bounds;
+    this.bytes = bytes;
+    in = CodedInputStream.newInstance(bytes);
+  }
+
+  /** Returns an error message for the first field that violates a limit; empty if none does. */
+  static Optional<String> problem(Bounds bounds, Message message) {
+    try {
+      return new BoundsCheck(bounds, message.toByteArray()).fields(message.getDescriptorForType());
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot read a protobuf message that was just serialized", e);
+    }
+  }
+
+  private Optional<String> fields(Descriptor type) throws IOException {
+    int start = in.getTotalBytesRead();
+    for (int tag = in.readTag(); tag != 0; ) {
+      FieldDescriptor field = known(type, tag);
+      if (field == null) {
+        return unknownFields(tag, start);
+      }
+      Bounds.Limit limit = bounds.special().get(field.getFullName());
+      int bytesMax = limit == null ? usualBytesMax(field) : limit.bytesMax();
+      int elements = 0;
+      for (int first = tag; tag == first; tag = in.readTag()) {
+        if (field.isPackable() && isDelimited(tag)) {
+          elements += packedElements(field);
+        } else {
+          elements++;
+          Optional<String> problem = value(field, tag, bytesMax);
+          if (problem.isPresent()) {
+            return problem;
+          }
+        }
+        start = in.getTotalBytesRead();
+      }
+      int elementsMax = limit == null ? bounds.elementsMax() : limit.elementsMax();
+      if (field.isRepeated() && elements > elementsMax) {
+        return Optional.of(
+            "%s has %d elements: at most %d are allowed"
+                .formatted(name(field), elements, elementsMax));
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** Returns null for an unknown field, which includes a known number with the wrong wire type. */
+  private static @Nullable FieldDescriptor known(Descriptor type, int tag) {
+    FieldDescriptor field = type.findFieldByNumber(WireFormat.getTagFieldNumber(tag));
+    return field != null
+            && (WireFormat.getTagWireType(tag) == field.getLiteType().getWireType()
+                || (field.isPackable() && isDelimited(tag)))
+        ? field
+        : null;
+  }
+
+  private static boolean isDelimited(int tag) {
+    return WireFormat.getTagWireType(tag) == WireFormat.WIRETYPE_LENGTH_DELIMITED;
+  }
+
+  /** A nested message is limited through its own fields. */
+  private int usualBytesMax(FieldDescriptor field) {
+    return isMessage(field) ? Integer.MAX_VALUE : bounds.textBytesMax();
+  }
+
+  private static boolean isMessage(FieldDescriptor field) {
+    return field.getJavaType() == FieldDescriptor.JavaType.MESSAGE;
+  }
+
+  /**
+   * Limits the unknown fields, which come last in a message. Rejects groups, which the protocol
+   * never uses and which can nest without limit.
+   *
+   * @param start the position of {@code firstTag}
+   */
+  private Optional<String> unknownFields(int firstTag, int start) throws IOException {
+    int left = in.getBytesUntilLimit();
+    int size = (left < 0 ? bytes.length : in.getTotalBytesRead() + left) - start;
+    if (size > UNKNOWN_BYTES_MAX) {
+      return Optional.of(
+          "the protobuf message has %d bytes in unknown fields: at most %d are allowed"
+              .formatted(size, UNKNOWN_BYTES_MAX));
+    }
+    for (int tag = firstTag; tag != 0; tag = in.readTag()) {
+      if (WireFormat.getTagWireType(tag) == WireFormat.WIRETYPE_START_GROUP) {
+        return Optional.of(
+            "the protobuf message has fields of the deprecated group type, which is not supported");
+      }
+      in.skipField(tag);
+    }
+    return Optional.empty();
+  }
+
+  private int packedElements(FieldDescriptor field) throws IOException {
+    int elementTag = field.getNumber() << 3 | field.getLiteType().getWireType();
+    int outer = in.pushLimit(in.readRawVarint32());
+    int elements = 0;
+    for (; !in.isAtEnd(); elements++) {
+      in.skipField(elementTag);
+    }
+    in.popLimit(outer);
+    return elements;
+  }
+
+  private Optional<String> value(FieldDescriptor field, int tag, int bytesMax) throws IOException {
+    if (!isDelimited(tag)) {
+      in.skipField(tag);
+      return Optional.empty();
+    }
+    int size = in.readRawVarint32();
+    if (size > bytesMax) {
+      return Optional.of(
+          "%s has %d bytes: at most %d are allowed".formatted(name(field), size, bytesMax));
+    }
+    // The limit of a map field covers the keys and values of its entries.
+    if (!isMessage(field) || field.isMapField()) {
+      in.skipRawBytes(size);
+      return Optional.empty();
+    }
+    Descriptor type = field.getMessageType();
+    int at = in.getTotalBytesRead();
+    if (type == Timestamp.getDescriptor()
+        && !Durations.isValid(Timestamp.parser().parseFrom(bytes, at, size))) {
+      return Optional.of(name(field) + " is not a valid timestamp");
+    }
+    if (type == Duration.getDescriptor()
+        && !Durations.isValid(Duration.parser().parseFrom(bytes, at, size))) {
+      return Optional.of(name(field) + " is not a valid duration");
+    }
+    int outer = in.pushLimit(size);
+    Optional<String> problem = fields(type);
+    in.popLimit(outer);
+    return problem;
+  }
+
+  private static String name(FieldDescriptor field) {
+    return field.getName() + " of " + field.getContainingType().getName();
+  }
+}
