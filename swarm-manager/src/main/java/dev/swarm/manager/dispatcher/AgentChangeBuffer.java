@@ -19,78 +19,82 @@ import java.util.TreeSet;
  * and drained on the dispatcher's event loop.
  */
 final class AgentChangeBuffer {
-  private final AgentSessions sessions;
-  private Map<NodeId, Set<TaskId>> tasks = new HashMap<>(); // guarded by this
-  private Set<NodeId> nodes = new TreeSet<>(); // guarded by this
-  private boolean cluster; // guarded by this
   private boolean resync; // guarded by this
   private Snapshot snapshot = Snapshot.EMPTY; // guarded by this
   private List<Delta> deltas = new ArrayList<>(); // guarded by this
 
-  /** Creates a buffer that keeps task changes only for nodes with a session. */
-  AgentChangeBuffer(AgentSessions sessions) {
-    this.sessions = sessions;
-  }
-
   /**
    * The changes since the buffer was last drained.
    *
-   * @param cluster whether the cluster object changed, which affects every session
    * @param resync whether the changes are unknown, so every agent must register again
-   * @param deltas all changes, in commit order
+   * @param deltas the changes that may affect agents, in commit order
    * @param snapshot the state after the changes
    */
-  record Changes(
-      Map<NodeId, Set<TaskId>> tasks,
-      Set<NodeId> nodes,
-      boolean cluster,
-      boolean resync,
-      List<Delta> deltas,
-      Snapshot snapshot) {}
+  record Changes(boolean resync, List<Delta> deltas, Snapshot snapshot) {
+    /** Returns whether the cluster object changed, which affects every session. */
+    boolean cluster() {
+      return deltas.stream().anyMatch(delta -> !delta.clusters().isEmpty());
+    }
 
-  /**
-   * Discards the buffered changes, restarts from the cluster state {@code now} and makes every
-   * agent register again.
-   */
+    Set<NodeId> nodes() {
+      Set<NodeId> nodes = new TreeSet<>();
+      for (Delta delta : deltas) {
+        for (Changed<Node> changed : delta.nodes()) {
+          nodes.add(changed.latest().id());
+        }
+      }
+      return nodes;
+    }
+
+    /** Returns the tasks whose assignments changed, by node. A task may occur more than once. */
+    Map<NodeId, List<TaskId>> tasks() {
+      Map<NodeId, List<TaskId>> tasks = new HashMap<>();
+      for (Delta delta : deltas) {
+        for (Changed<Task> changed : delta.tasks()) {
+          if (SentAssignmentsTracker.changesAssignments(changed)) {
+            Task task = changed.latest();
+            tasks.computeIfAbsent(task.node(), _ -> new ArrayList<>()).add(task.id());
+          }
+        }
+      }
+      return tasks;
+    }
+  }
+
+  /** Discards the buffer, continues from {@code now} and makes every agent register again. */
   synchronized void begin(Snapshot now) {
-    Changes _ = take();
+    deltas = new ArrayList<>();
     snapshot = now;
     resync = true;
   }
 
-  /** Buffers the changes that led to {@code now}. Returns whether any change affects an agent. */
+  /**
+   * Buffers the changes that led to {@code now}. Returns true if they are the first since the
+   * buffer was drained, in which case the caller must arrange to drain it.
+   */
   synchronized boolean note(Snapshot now, List<Delta> steps) {
-    boolean any = false;
+    boolean wasEmpty = deltas.isEmpty();
     snapshot = now;
     for (Delta delta : steps) {
-      if (delta.isEmpty()) {
-        continue;
+      if (mayAffectAgents(delta)) {
+        deltas.add(delta);
       }
-      deltas.add(delta);
-      any |= !delta.networks().isEmpty() || !delta.services().isEmpty();
-      for (Changed<Task> changed : delta.tasks()) {
-        NodeId node = changed.latest().node();
-        if (!node.isNone() && sessions.contains(node)) {
-          tasks.computeIfAbsent(node, n -> new TreeSet<>()).add(changed.latest().id());
-        }
-        any |= !node.isNone();
-      }
-      for (Changed<Node> changed : delta.nodes()) {
-        nodes.add(changed.latest().id());
-        any = true;
-      }
-      cluster |= !delta.clusters().isEmpty();
-      any |= cluster;
     }
-    return any;
+    return wasEmpty && !deltas.isEmpty();
+  }
+
+  /** Secrets and configs do not count, because they reach an agent only together with a task. */
+  private static boolean mayAffectAgents(Delta delta) {
+    return !delta.tasks().isEmpty()
+        || !delta.nodes().isEmpty()
+        || !delta.services().isEmpty()
+        || !delta.networks().isEmpty()
+        || !delta.clusters().isEmpty();
   }
 
   synchronized Changes take() {
-    Changes taken = new Changes(tasks, nodes, cluster, resync, deltas, snapshot);
+    Changes taken = new Changes(resync, deltas, snapshot);
     deltas = new ArrayList<>();
-    tasks = new HashMap<>();
-    nodes = new TreeSet<>();
-    cluster = false;
     resync = false;
     return taken;
   }

@@ -44,10 +44,17 @@ final class AgentMessageValidator {
       }
       case ATTACHMENT -> {}
     }
-    return task.getNetworksList().stream()
-        .map(AgentMessageValidator::problem)
-        .flatMap(Optional::stream)
-        .findFirst();
+    return attachments(task.getNetworksList());
+  }
+
+  private static Optional<String> attachments(List<NetworkAttachment> attachments) {
+    for (NetworkAttachment attachment : attachments) {
+      Optional<String> problem = problem(attachment);
+      if (problem.isPresent()) {
+        return problem;
+      }
+    }
+    return Optional.empty();
   }
 
   private static Optional<String> problem(NetworkAttachment attachment) {
@@ -106,9 +113,6 @@ final class AgentMessageValidator {
     if (node.hasAttachment() && !node.getAttachment().hasNetwork()) {
       return Optional.of("the node's deprecated network attachment field does not name a network");
     }
-    return node.getAttachmentsList().stream()
-        .map(AgentMessageValidator::problem)
-        .flatMap(Optional::stream)
-        .findFirst();
+    return attachments(node.getAttachmentsList());
   }
 }

@@ -1,6 +1,7 @@
 package dev.swarm.manager.dispatcher;
 
 import dev.swarm.core.model.Node;
+import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.TaskId;
 import dev.swarm.core.port.AgentLink;
 import dev.swarm.core.port.StreamReceiver;
@@ -11,7 +12,6 @@ import docker.swarmkit.v1.SessionMessage;
 import docker.swarmkit.v1.WeightedPeer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,12 +26,36 @@ final class AgentNotifier {
   private final ControlLoop control;
   private final AgentSessions sessions;
   private final Supplier<List<WeightedPeer>> managers;
+  private final GossipPeerSelector gossipPeers = new GossipPeerSelector();
 
   AgentNotifier(
       ControlLoop control, AgentSessions sessions, Supplier<List<WeightedPeer>> managers) {
     this.control = control;
     this.sessions = sessions;
     this.managers = managers;
+  }
+
+  /** Updates the gossip peers after a node was changed or removed. */
+  void nodeChanged(NodeId node) {
+    gossipPeers.update(control.snapshot(), node);
+  }
+
+  /** Updates the gossip peers after the cluster state was replaced. */
+  void allNodesChanged() {
+    gossipPeers.reset(control.snapshot());
+  }
+
+  /**
+   * Sends session messages after a change to the cluster object. Most such changes, for example the
+   * removal of a node, do not affect the messages, which are then not built.
+   */
+  void clusterChanged() {
+    SessionMessage common = SessionMessageBuilder.common(control.snapshot());
+    for (AgentSession session : new ArrayList<>(sessions.all())) {
+      if (!SessionMessageBuilder.hasCommonFields(session.lastSent, common)) {
+        sendSession(session, false);
+      }
+    }
   }
 
   /** Sends each agent its session message, if that message has changed. */
@@ -74,9 +98,11 @@ final class AgentNotifier {
       sessions.drop(session, "node must disconnect");
       return;
     }
-    SessionMessage built =
-        SessionMessageBuilder.of(
-            snapshot, node, session.id, managers.get(), session.advertisesPeers);
+    List<WeightedPeer> peers = new ArrayList<>(managers.get());
+    if (session.advertisesPeers) {
+      peers.addAll(gossipPeers.select(node, peers));
+    }
+    SessionMessage built = SessionMessageBuilder.of(snapshot, node, session.id, peers);
     if (!always && SessionMessageBuilder.sameForAgent(session.lastSent, built)) {
       return;
     }
@@ -95,11 +121,12 @@ final class AgentNotifier {
   }
 
   /** Sends an incremental assignments message for the changed tasks. */
-  void sendAssignments(AgentSession session, Snapshot snapshot, Set<TaskId> tasks) {
+  void sendAssignments(AgentSession session, Snapshot snapshot, List<TaskId> tasks) {
     sendOrDrop(session, () -> buildAssignments(session, snapshot, tasks));
   }
 
-  private static void buildAssignments(AgentSession session, Snapshot snapshot, Set<TaskId> tasks) {
+  private static void buildAssignments(
+      AgentSession session, Snapshot snapshot, List<TaskId> tasks) {
     SentAssignmentsTracker set = session.assigned();
     StreamReceiver<AssignmentsMessage> receiver = session.assignments();
     if (set != null && receiver != null) {

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 final class AgentSession {
   private static final AtomicLongFieldUpdater<AgentSession> BEATS =
       AtomicLongFieldUpdater.newUpdater(AgentSession.class, "beats");
+  private static final long LATE_NANOS = AdaptiveTimeouts.LATE_HEARTBEAT.toNanos();
 
   final NodeId node;
   final String id;
@@ -37,8 +38,8 @@ final class AgentSession {
   private volatile long beats;
   private volatile HeartbeatTiming plan;
   private long beatsSeen;
-  private Duration heartbeatAge = Duration.ZERO;
-  private Duration overdueAfter = Duration.ZERO;
+  private long heartbeatAgeNanos;
+  private boolean overdue;
   private volatile boolean open = true;
   private @Nullable SentAssignmentsTracker assigned;
   private @Nullable StreamReceiver<AssignmentsMessage> assignments;
@@ -106,27 +107,32 @@ final class AgentSession {
 
   /** Returns whether a heartbeat was late at the last timeout check. */
   boolean isOverdue() {
-    return heartbeatAge.compareTo(overdueAfter) > 0;
+    return overdue;
   }
 
   /**
    * Updates and returns the time since the last heartbeat: zero if one arrived, otherwise increased
-   * by {@code counted}.
+   * by {@code countedNanos}.
    */
-  Duration advanceHeartbeatAge(Duration counted) {
-    return setHeartbeatAge(beats == beatsSeen ? heartbeatAge.plus(counted) : Duration.ZERO);
+  long advanceHeartbeatAge(long countedNanos) {
+    long now = beats;
+    return setHeartbeatAge(now, now == beatsSeen ? heartbeatAgeNanos + countedNanos : 0);
   }
 
-  Duration setHeartbeatAge(Duration now) {
-    overdueAfter = plan.period().plus(AdaptiveTimeouts.LATE_HEARTBEAT);
-    beatsSeen = beats;
-    heartbeatAge = now;
-    return now;
+  long setHeartbeatAge(long nanos) {
+    return setHeartbeatAge(beats, nanos);
+  }
+
+  private long setHeartbeatAge(long beatsNow, long nanos) {
+    beatsSeen = beatsNow;
+    heartbeatAgeNanos = nanos;
+    overdue = nanos - LATE_NANOS > plan.periodNanos();
+    return nanos;
   }
 
   /** Returns the time since the last heartbeat, as of the last check. */
   Duration heartbeatAge() {
-    return heartbeatAge;
+    return Duration.ofNanos(heartbeatAgeNanos);
   }
 
   boolean isOpen() {

@@ -49,6 +49,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -75,6 +76,10 @@ public final class Dispatcher implements CommitListener {
   private static final Duration TASK_REPORT_POLL_INTERVAL = Duration.ofMillis(100);
 
   private static final int TASK_REPORT_POLLS_MAX = 50;
+
+  /** With fewer sessions, heartbeats are too rare to be worth grouping. */
+  private static final int ALIGNED_SESSIONS_MIN = 50;
+
   private static final int STATUSES_MAX = 10_000;
   private static final String NOT_LEADING = "this manager is not the leader";
   private static final String SESSION_INVALID = "session invalid";
@@ -84,7 +89,8 @@ public final class Dispatcher implements CommitListener {
   private final Clock clock;
   private final IdSource ids;
   private final AgentSessions sessions = new AgentSessions();
-  private final AgentChangeBuffer changes = new AgentChangeBuffer(sessions);
+  private final AgentChangeBuffer changes = new AgentChangeBuffer();
+  private final UpdatePacer pacer;
   private final AgentNotifier notifier;
   private final NodeUpdateSender nativeUpdates;
   private final NodeFailureDetector failureDetector;
@@ -118,6 +124,7 @@ public final class Dispatcher implements CommitListener {
     heard = new HeardBeats(clock);
     notifier = new AgentNotifier(control, sessions, managers);
     nativeUpdates = new NodeUpdateSender(events);
+    pacer = new UpdatePacer(events, this::flush);
     failureDetector =
         new NodeFailureDetector(control, events, clock, sessions, () -> plan, probe, probes, ears);
   }
@@ -144,7 +151,7 @@ public final class Dispatcher implements CommitListener {
       return;
     }
     if (changes.note(snapshot, deltas)) {
-      events.execute(this::flush);
+      events.execute(pacer::request);
     }
   }
 
@@ -281,6 +288,7 @@ public final class Dispatcher implements CommitListener {
         new AgentSession(node, ids.next(), addr, relay, isOurAgent, plan, receiver);
     sessions.open(session);
     session.advertisesPeers = !isOurAgent;
+    notifier.nodeChanged(node);
     notifier.sendSession(session, true);
     if (session.advertisesPeers) {
       events.schedule(ADVERTISE_PEERS_FOR, () -> stopAdvertisingPeers(session));
@@ -304,8 +312,12 @@ public final class Dispatcher implements CommitListener {
     HeartbeatTiming given = plan;
     session.recordHeartbeat(given);
     heard.heard(node, request.getSentAtMillis());
+    Duration period =
+        sessions.all().size() < ALIGNED_SESSIONS_MIN
+            ? given.period()
+            : given.alignedPeriod(clock.nanoTime());
     return CompletableFuture.completedFuture(
-        HeartbeatResponse.newBuilder().setPeriod(Durations.toWire(given.period())).build());
+        HeartbeatResponse.newBuilder().setPeriod(Durations.toWire(period)).build());
   }
 
   private static <R> CompletionStage<R> rejected(Rejection.Kind kind, String message) {
@@ -315,14 +327,13 @@ public final class Dispatcher implements CommitListener {
   /** Opens the node's stream of task assignments. Thread-safe. */
   public Cancellable assignments(
       NodeId node, AssignmentsRequest request, StreamReceiver<AssignmentsMessage> receiver) {
-    events.execute(
+    afterNextRound(
         () -> {
           AgentSession session = sessions.get(node, request.getSessionId());
           if (session == null) {
             receiver.closed(SESSION_INVALID);
             return;
           }
-          flush();
           if (seen.holdsStill()) {
             return; // During a restore the node keeps its tasks, so no assignments are sent.
           }
@@ -332,7 +343,7 @@ public final class Dispatcher implements CommitListener {
           notifier.sendOrDrop(session, () -> receiver.next(set.complete(seen)));
         });
     return () ->
-        events.execute(
+        afterNextRound(
             () -> {
               AgentSession session = sessions.get(node);
               if (session != null) {
@@ -353,7 +364,7 @@ public final class Dispatcher implements CommitListener {
    */
   public Following follow(NodeId node, FollowRequest request, StreamReceiver<NodeUpdate> receiver) {
     CompletableFuture<NodeUpdateStream> feed = new CompletableFuture<>();
-    events.execute(
+    afterNextRound(
         () -> {
           AgentSession session = sessions.get(node, request.getSessionId());
           if (session == null) {
@@ -362,7 +373,6 @@ public final class Dispatcher implements CommitListener {
           }
           SentAssignmentsTracker set =
               new SentAssignmentsTracker(node, (task, why) -> refuse(node, task, why));
-          flush();
           if (seen.holdsStill()) {
             return;
           }
@@ -540,33 +550,46 @@ public final class Dispatcher implements CommitListener {
 
   // ---- updates to agents ----
 
-  private void flush() {
+  /** Runs {@code action} on the event loop once {@link #seen} includes all commits so far. */
+  private void afterNextRound(Runnable action) {
+    events.execute(() -> pacer.afterNextRound(action));
+  }
+
+  private UpdatePacer.Round flush() {
     AgentChangeBuffer.Changes changed = changes.take();
     boolean held = seen.holdsStill();
     seen = changed.snapshot();
     if (changed.resync() || (held && !seen.holdsStill())) {
       endAll();
-    }
-    if (!changed.nodes().isEmpty() || changed.cluster()) {
-      replan();
+      notifier.allNodesChanged();
     }
     // Send the node before its tasks: Docker Engine needs the node's attachment to a task's
     // network.
-    if (changed.cluster()) {
-      notifier.sendSessions();
-    } else {
-      for (NodeId id : changed.nodes()) {
-        AgentSession session = sessions.get(id);
-        if (session != null) {
-          notifier.sendSession(session, false);
-        }
-      }
-    }
-    sendNativeUpdates(changed);
+    sendSessionMessages(changed.nodes(), changed.cluster());
+    int networkUpdates = sendNativeUpdates(changed);
+    int assignments = 0;
     for (var entry : changed.tasks().entrySet()) {
       AgentSession session = sessions.get(entry.getKey());
       if (session != null) {
         notifier.sendAssignments(session, seen, entry.getValue());
+        assignments++;
+      }
+    }
+    return new UpdatePacer.Round(assignments, networkUpdates);
+  }
+
+  private void sendSessionMessages(Set<NodeId> changedNodes, boolean clusterChanged) {
+    if (!changedNodes.isEmpty() || clusterChanged) {
+      replan();
+    }
+    changedNodes.forEach(notifier::nodeChanged);
+    if (clusterChanged) {
+      notifier.clusterChanged();
+    }
+    for (NodeId id : changedNodes) {
+      AgentSession session = sessions.get(id);
+      if (session != null) {
+        notifier.sendSession(session, false);
       }
     }
   }
@@ -574,16 +597,19 @@ public final class Dispatcher implements CommitListener {
   /**
    * Sends network updates. An internal error closes all sessions, as it is then unknown what each
    * node received.
+   *
+   * @return the number of nodes that were sent an update
    */
-  private void sendNativeUpdates(AgentChangeBuffer.Changes changed) {
+  private int sendNativeUpdates(AgentChangeBuffer.Changes changed) {
     try {
-      nativeUpdates.committed(changed.snapshot(), changed.deltas());
+      return nativeUpdates.committed(changed.snapshot(), changed.deltas());
     } catch (RuntimeException | Error fault) {
       endAll();
       control
           .faults()
           .contain(
               "cannot send network updates to the nodes; all nodes must register again", fault);
+      return 0;
     }
   }
 }

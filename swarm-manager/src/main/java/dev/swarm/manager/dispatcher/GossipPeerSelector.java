@@ -6,64 +6,85 @@ import dev.swarm.core.net.HostPort;
 import dev.swarm.core.store.Snapshot;
 import docker.swarmkit.v1.Peer;
 import docker.swarmkit.v1.WeightedPeer;
-import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /**
  * Selects the initial gossip peers of a Docker Engine node. Docker Engine joins gossip through the
  * manager addresses that it receives with its network keys. If no manager's host takes part in
  * gossip, other workers are listed as managers with weight 0. The engine would still dial them
- * occasionally, so the dispatcher withdraws them soon afterwards.
+ * occasionally, so the dispatcher withdraws them soon afterwards. Confined to the dispatcher's
+ * event loop.
  */
 final class GossipPeerSelector {
   /** Maximum number of gossip peers listed. One is enough; the rest are fallbacks. */
   private static final int PEERS_MAX = 5;
 
-  private GossipPeerSelector() {}
+  /** The address of each Ready node that takes part in gossip. */
+  private final SortedMap<NodeId, String> members = new TreeMap<>();
 
-  /**
-   * Returns gossip peers for node {@code self}; none if it can join gossip at a manager's address.
-   */
-  static List<WeightedPeer> of(Snapshot snapshot, NodeId self, List<WeightedPeer> managers) {
-    Node asking = snapshot.nodes().get(self);
-    if (asking == null || !asking.carriesOverlaysByGossip()) {
+  private final Map<String, Integer> membersByAddress = new HashMap<>();
+
+  /** Replaces the gossip members with those in {@code snapshot}. */
+  void reset(Snapshot snapshot) {
+    members.clear();
+    membersByAddress.clear();
+    snapshot.nodes().keys().forEach(id -> update(snapshot, id));
+  }
+
+  /** Adds, changes or removes one gossip member according to {@code snapshot}. */
+  void update(Snapshot snapshot, NodeId id) {
+    String former = members.remove(id);
+    if (former != null) {
+      membersByAddress.computeIfPresent(former, (_, count) -> count == 1 ? null : count - 1);
+    }
+    Node node = snapshot.nodes().get(id);
+    if (node != null
+        && node.isReady()
+        && (node.carriesOverlaysByGossip() || node.tellsStock())
+        && !node.status().addr().isEmpty()) {
+      members.put(id, node.status().addr());
+      membersByAddress.merge(node.status().addr(), 1, Integer::sum);
+    }
+  }
+
+  /** Returns gossip peers for a node; none if it can join gossip at a manager's address. */
+  List<WeightedPeer> select(Node self, List<WeightedPeer> managers) {
+    if (!self.carriesOverlaysByGossip()
+        || managers.stream().anyMatch(manager -> hasOtherMember(self.id(), host(manager)))) {
       return List.of();
     }
-    List<Node> others =
-        snapshot.nodes().stream()
-            .filter(node -> !node.id().equals(self))
-            .filter(Node::isReady)
-            .filter(node -> node.carriesOverlaysByGossip() || node.tellsStock())
-            .filter(node -> !node.status().addr().isEmpty())
-            .sorted(Comparator.comparing(Node::id))
-            .toList();
-    Set<String> hosts =
-        managers.stream().map(peer -> host(peer.getPeer().getAddr())).collect(Collectors.toSet());
-    if (others.stream().anyMatch(node -> hosts.contains(node.status().addr()))) {
-      return List.of();
-    }
-    return others.stream().flatMap(node -> peer(node).stream()).limit(PEERS_MAX).toList();
+    return members.entrySet().stream()
+        .filter(member -> !member.getKey().equals(self.id()))
+        .flatMap(member -> peer(member.getKey(), member.getValue()).stream())
+        .limit(PEERS_MAX)
+        .toList();
+  }
+
+  private boolean hasOtherMember(NodeId self, String address) {
+    return membersByAddress.getOrDefault(address, 0) > (address.equals(members.get(self)) ? 1 : 0);
   }
 
   /** Returns the node as a gossip peer; empty if its address is invalid. */
-  private static Optional<WeightedPeer> peer(Node node) {
+  private static Optional<WeightedPeer> peer(NodeId id, String address) {
     String at;
     try {
-      at = new HostPort(node.status().addr(), HostPort.SWARM_PORT).toString();
+      at = new HostPort(address, HostPort.SWARM_PORT).toString();
     } catch (IllegalArgumentException e) {
       return Optional.empty();
     }
     return Optional.of(
         WeightedPeer.newBuilder()
-            .setPeer(Peer.newBuilder().setNodeId(node.id().value()).setAddr(at))
+            .setPeer(Peer.newBuilder().setNodeId(id.value()).setAddr(at))
             .setWeight(0)
             .build());
   }
 
-  private static String host(String addr) {
-    return HostPort.exact(addr).host();
+  private static String host(WeightedPeer manager) {
+    return HostPort.exact(manager.getPeer().getAddr()).host();
   }
 }

@@ -11,29 +11,35 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Adapts a server-streaming gRPC call to a {@link StreamReceiver}, until either side closes it. */
-final class GrpcStreamAdapter<T> implements StreamReceiver<T> {
-  private final ServerCallStreamObserver<T> call;
+final class GrpcStreamAdapter<T, W> implements StreamReceiver<T> {
+  private final ServerCallStreamObserver<W> call;
+  private final Function<T, W> encode;
   private boolean over; // guarded by this
   private Cancellable cancel = () -> {}; // guarded by this
 
-  private GrpcStreamAdapter(ServerCallStreamObserver<T> call) {
+  private GrpcStreamAdapter(ServerCallStreamObserver<W> call, Function<T, W> encode) {
     this.call = call;
+    this.encode = encode;
   }
 
   static <T, S extends Cancellable> void stream(
       StreamObserver<T> out, Function<StreamReceiver<T>, S> open) {
-    stream(out, open, _ -> {});
+    stream(out, Function.identity(), open, _ -> {});
   }
 
   /**
    * Opens a dispatcher stream and connects it to the gRPC call, with flow control.
    *
+   * @param encode converts a message to the call's response type
    * @param resume called whenever the call becomes writable again
    */
-  static <T, S extends Cancellable> void stream(
-      StreamObserver<T> out, Function<StreamReceiver<T>, S> open, Consumer<S> resume) {
-    ServerCallStreamObserver<T> call = (ServerCallStreamObserver<T>) out;
-    GrpcStreamAdapter<T> receiver = new GrpcStreamAdapter<>(call);
+  static <T, W, S extends Cancellable> void stream(
+      StreamObserver<W> out,
+      Function<T, W> encode,
+      Function<StreamReceiver<T>, S> open,
+      Consumer<S> resume) {
+    ServerCallStreamObserver<W> call = (ServerCallStreamObserver<W>) out;
+    GrpcStreamAdapter<T, W> receiver = new GrpcStreamAdapter<>(call, encode);
     AtomicReference<@Nullable S> opened = new AtomicReference<>();
     call.setOnCancelHandler(receiver::cancelled);
     call.setOnReadyHandler(
@@ -64,7 +70,7 @@ final class GrpcStreamAdapter<T> implements StreamReceiver<T> {
   @Override
   public synchronized void next(T message) {
     if (!over) {
-      call.onNext(message);
+      call.onNext(encode.apply(message));
     }
   }
 

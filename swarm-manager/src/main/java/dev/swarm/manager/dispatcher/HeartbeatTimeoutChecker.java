@@ -41,14 +41,21 @@ final class HeartbeatTimeoutChecker {
       Predicate<NodeId> hears,
       Consumer<AgentSession> suspect) {
     List<NodeId> down = new ArrayList<>();
+    long countedNanos = elapsedTime.counted().toNanos();
     for (AgentSession session : sessions) {
       HeartbeatTiming plan = session.plan();
       Duration timeout = session.isNative ? plan.timeout() : plan.dockerEngineTimeout();
-      Duration silence =
+      long ageNanos =
           elapsedTime.paused()
-              ? session.setHeartbeatAge(ageAfterPause(timeout, elapsedTime.pause()))
-              : session.advanceHeartbeatAge(elapsedTime.counted());
-      if (silence.compareTo(plan.period()) > 0 && hasLostRelay(session, hears)) {
+              ? session.setHeartbeatAge(ageAfterPause(timeout, elapsedTime.pause()).toNanos())
+              : session.advanceHeartbeatAge(countedNanos);
+      if (ageNanos <= plan.periodNanos()) {
+        // No heartbeat is due. This is true of nearly all sessions, so it allocates nothing.
+        session.suspected(false);
+        continue;
+      }
+      Duration silence = Duration.ofNanos(ageNanos);
+      if (hasLostRelay(session, hears)) {
         session.markRelayLost();
       }
       if (session.isRelayLost()) {

@@ -1,6 +1,7 @@
 package dev.swarm.manager.dispatcher;
 
 import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The agents' heartbeat period, and the timeouts after which a node is marked Down. The period
@@ -18,6 +19,15 @@ record HeartbeatTiming(Duration period, Duration timeout, Duration dockerEngineT
   private static final Duration PARTITION_DELAY_DOCKER_ENGINE = Duration.ofMillis(3400);
   private static final Duration SLACK = Duration.ofMillis(100);
 
+  /** The approximate time between two groups of heartbeats; see {@link #alignedPeriod}. */
+  static final Duration TICK = Duration.ofMillis(100);
+
+  /** A heartbeat that arrives this long before a tick belongs to it. Within {@link #SLACK}. */
+  static final Duration EARLY_ARRIVAL = Duration.ofMillis(10);
+
+  /** Agents limit the period to this value. */
+  private static final Duration ALIGNED_PERIOD_MAX = Duration.ofMinutes(5);
+
   /** The timeout multiplier for a Docker Engine node whose host still answers probes. */
   static final int REACHABLE_HOST_FACTOR = 2;
 
@@ -28,6 +38,26 @@ record HeartbeatTiming(Duration period, Duration timeout, Duration dockerEngineT
   Duration registerWithin() {
     Duration reconnect = HeartbeatTimeoutChecker.REGISTER_WITHIN.plus(ifLong(period));
     return timeout.compareTo(reconnect) > 0 ? timeout : reconnect;
+  }
+
+  /** Returns the period in nanoseconds, saturated at {@link Long#MAX_VALUE}. */
+  long periodNanos() {
+    return TimeUnit.NANOSECONDS.convert(period);
+  }
+
+  /**
+   * Returns the wait until an agent's next heartbeat: about one period, adjusted to end on a tick
+   * that all agents share. Their heartbeats then arrive in groups, which costs much less CPU time
+   * than waking up for each one. An agent that is on a tick stays on it.
+   */
+  Duration alignedPeriod(long nowNanos) {
+    if (period.compareTo(PERIOD_MIN) < 0 || period.compareTo(ALIGNED_PERIOD_MAX) > 0) {
+      return period;
+    }
+    long tick = period.toNanos() / (period.toNanos() / TICK.toNanos());
+    long early = EARLY_ARRIVAL.toNanos();
+    long sinceTick = Math.floorMod(nowNanos + early, tick) - early;
+    return period.minusNanos(sinceTick);
   }
 
   private static Duration ifLong(Duration period) {

@@ -8,9 +8,11 @@ import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Snapshot;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -22,12 +24,26 @@ import org.jspecify.annotations.Nullable;
  */
 final class NetworkStatePublisher {
   private final Map<NodeId, NodeUpdateStream> open = new HashMap<>();
+
+  /** The open streams that lack a network update. */
+  private final Set<NodeUpdateStream> behind = new LinkedHashSet<>();
+
   private final NetworkUpdateCache messages = new NetworkUpdateCache();
   private Optional<NetworkStates> states = Optional.empty();
 
   @Nullable NodeUpdateStream get(NodeId node) {
-    NodeUpdateStream feed = open.get(node);
-    return feed != null && feed.isOpen() ? feed : null;
+    return open.get(node);
+  }
+
+  /** Returns the number of open streams. */
+  int size() {
+    return open.size();
+  }
+
+  /** Unsubscribes a closed stream. */
+  void stopped(NodeUpdateStream feed) {
+    open.remove(feed.node, feed);
+    behind.remove(feed);
   }
 
   /** Returns the nodes attached to a network; empty if the network is unknown. */
@@ -50,19 +66,20 @@ final class NetworkStatePublisher {
   /** Drops all streams and stops tracking network state. */
   void clear() {
     open.clear();
+    behind.clear();
     messages.clear();
     states = Optional.empty();
   }
 
-  /** Applies the commits that led to {@code snapshot} and updates the writable streams. */
-  void committed(Snapshot snapshot, List<Delta> deltas) {
-    if (states.isEmpty()) {
-      return;
-    }
-    open.values().removeIf(feed -> !feed.isOpen());
-    if (open.isEmpty()) {
+  /**
+   * Applies the commits that led to {@code snapshot} and updates the writable streams.
+   *
+   * @return the number of updated streams
+   */
+  int committed(Snapshot snapshot, List<Delta> deltas) {
+    if (states.isEmpty() || open.isEmpty()) {
       clear();
-      return;
+      return 0;
     }
     NetworkStates before = states.get();
     NetworkStates.Step step = before.after(snapshot, deltas);
@@ -73,11 +90,14 @@ final class NetworkStatePublisher {
       before.networks().find(network).ifPresent(gone -> outdated(network, gone));
       step.states().networks().find(network).ifPresent(come -> outdated(network, come));
     }
-    for (NodeUpdateStream feed : open.values()) {
-      if (feed.isOutdated() && feed.isReady()) {
+    int updated = 0;
+    for (NodeUpdateStream feed : List.copyOf(behind)) {
+      if (feed.isReady()) {
         sendOutdated(feed, step.states());
+        updated++;
       }
     }
+    return updated;
   }
 
   private void changed(
@@ -97,6 +117,7 @@ final class NetworkStatePublisher {
     NodeUpdateStream feed = get(node);
     if (feed != null) {
       feed.outdated(network);
+      behind.add(feed);
     }
   }
 
@@ -122,6 +143,7 @@ final class NetworkStatePublisher {
           .filter(state -> state.nodes().contains(feed.node))
           .ifPresent(state -> now.put(network, state));
     }
+    behind.remove(feed);
     feed.sendNetworks(
         states.index(),
         now,

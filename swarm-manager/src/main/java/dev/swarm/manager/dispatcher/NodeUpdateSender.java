@@ -20,9 +20,11 @@ final class NodeUpdateSender {
     taskDrainTracker = new TaskDrainTracker(events, feeds);
   }
 
-  void committed(Snapshot snapshot, List<Delta> deltas) {
-    feeds.committed(snapshot, deltas);
+  /** Returns the number of nodes that were sent a network update. */
+  int committed(Snapshot snapshot, List<Delta> deltas) {
+    int updated = feeds.committed(snapshot, deltas);
     taskDrainTracker.committed(snapshot, deltas);
+    return updated;
   }
 
   /** Opens a stream that sends the node's networks, then its tasks, then changes to both. */
@@ -31,7 +33,8 @@ final class NodeUpdateSender {
       SentAssignmentsTracker assignments,
       Snapshot snapshot,
       StreamReceiver<NodeUpdate> receiver) {
-    NodeUpdateStream feed = new NodeUpdateStream(session.node, receiver, feeds::upToDate);
+    NodeUpdateStream feed =
+        new NodeUpdateStream(session.node, receiver, feeds::upToDate, feeds::stopped);
     session.startAssignments(assignments, feed);
     feeds.open(snapshot, feed);
     feed.next(assignments.complete(snapshot));

@@ -24,6 +24,7 @@ final class NodeUpdateStream implements StreamReceiver<AssignmentsMessage> {
   final NodeId node;
   private final StreamReceiver<NodeUpdate> receiver;
   private final Consumer<NodeUpdateStream> beforeTasks;
+  private final Consumer<NodeUpdateStream> stopped;
   private final Queue<NodeUpdate> waiting = new ArrayDeque<>();
   private final SortedMap<String, NetworkState> sentNetworks = new TreeMap<>();
   private final SortedSet<String> stale = new TreeSet<>();
@@ -34,12 +35,18 @@ final class NodeUpdateStream implements StreamReceiver<AssignmentsMessage> {
   /**
    * Creates a stream. {@code beforeTasks} sends pending network updates, which assignments may
    * depend on.
+   *
+   * @param stopped notified when the stream closes
    */
   NodeUpdateStream(
-      NodeId node, StreamReceiver<NodeUpdate> receiver, Consumer<NodeUpdateStream> beforeTasks) {
+      NodeId node,
+      StreamReceiver<NodeUpdate> receiver,
+      Consumer<NodeUpdateStream> beforeTasks,
+      Consumer<NodeUpdateStream> stopped) {
     this.node = node;
     this.receiver = receiver;
     this.beforeTasks = beforeTasks;
+    this.stopped = stopped;
   }
 
   boolean isOpen() {
@@ -50,6 +57,7 @@ final class NodeUpdateStream implements StreamReceiver<AssignmentsMessage> {
   void stop() {
     open = false;
     waiting.clear();
+    stopped.accept(this);
   }
 
   @Override

@@ -1,6 +1,7 @@
 package dev.swarm.manager.dispatcher;
 
 import dev.swarm.core.model.NodeId;
+import dev.swarm.core.port.StreamReceiver;
 import dev.swarm.manager.api.Replies;
 import dev.swarm.manager.tls.Caller;
 import dev.swarm.v1.AppliedRequest;
@@ -12,13 +13,24 @@ import dev.swarm.v1.TakeBreakRequest;
 import dev.swarm.v1.TakeBreakResponse;
 import dev.swarm.v1.TellTasksRequest;
 import dev.swarm.v1.TellTasksResponse;
+import io.grpc.BindableService;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 
 /**
  * Implements the NodeUpdates gRPC service, which streams assignments and network state to nodes
  * that run the Swarm daemon.
  */
-public final class NodeUpdatesService extends NodeUpdatesGrpc.NodeUpdatesImplBase {
+public final class NodeUpdatesService implements BindableService {
+  /** Has serialized responses, so that a follower also forwards them without parsing. */
+  private static final MethodDescriptor<FollowRequest, byte[]> FOLLOW =
+      NodeUpdatesGrpc.getFollowMethod().toBuilder(
+              NodeUpdatesGrpc.getFollowMethod().getRequestMarshaller(), new BytesMarshaller())
+          .build();
+
+  private final NodeUpdateEncoder encoder = new NodeUpdateEncoder();
   private final Dispatcher dispatcher;
 
   public NodeUpdatesService(Dispatcher dispatcher) {
@@ -26,24 +38,35 @@ public final class NodeUpdatesService extends NodeUpdatesGrpc.NodeUpdatesImplBas
   }
 
   @Override
-  public void follow(FollowRequest request, StreamObserver<NodeUpdate> out) {
-    NodeId node = Caller.currentNode();
-    GrpcStreamAdapter.stream(
-        out, receiver -> dispatcher.follow(node, request, receiver), Dispatcher.Following::resume);
+  public ServerServiceDefinition bindService() {
+    return ServerServiceDefinition.builder(NodeUpdatesGrpc.SERVICE_NAME)
+        .addMethod(FOLLOW, ServerCalls.asyncServerStreamingCall(this::follow))
+        .addMethod(NodeUpdatesGrpc.getAppliedMethod(), ServerCalls.asyncUnaryCall(this::applied))
+        .addMethod(
+            NodeUpdatesGrpc.getTakeBreakMethod(), ServerCalls.asyncUnaryCall(this::takeBreak))
+        .addMethod(
+            NodeUpdatesGrpc.getTellTasksMethod(), ServerCalls.asyncUnaryCall(this::tellTasks))
+        .build();
   }
 
-  @Override
-  public void applied(AppliedRequest request, StreamObserver<AppliedResponse> out) {
+  private void follow(FollowRequest request, StreamObserver<byte[]> out) {
+    NodeId node = Caller.currentNode();
+    GrpcStreamAdapter.stream(
+        out,
+        encoder::encode,
+        (StreamReceiver<NodeUpdate> receiver) -> dispatcher.follow(node, request, receiver),
+        Dispatcher.Following::resume);
+  }
+
+  private void applied(AppliedRequest request, StreamObserver<AppliedResponse> out) {
     Replies.answer(dispatcher.applied(Caller.currentNode(), request), out);
   }
 
-  @Override
-  public void takeBreak(TakeBreakRequest request, StreamObserver<TakeBreakResponse> out) {
+  private void takeBreak(TakeBreakRequest request, StreamObserver<TakeBreakResponse> out) {
     Replies.answer(dispatcher.takeBreak(Caller.currentNode(), request), out);
   }
 
-  @Override
-  public void tellTasks(TellTasksRequest request, StreamObserver<TellTasksResponse> out) {
+  private void tellTasks(TellTasksRequest request, StreamObserver<TellTasksResponse> out) {
     Replies.answer(dispatcher.tellTasks(Caller.currentNode(), request), out);
   }
 }

@@ -4,6 +4,7 @@ import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskId;
 import dev.swarm.core.model.TaskState;
+import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.wire.ToWire;
 import docker.swarmkit.v1.Assignment;
@@ -17,14 +18,17 @@ import docker.swarmkit.v1.Driver;
 import docker.swarmkit.v1.Secret;
 import docker.swarmkit.v1.SecretReference;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
 
 /**
  * Tracks the assignments last sent to one agent and computes its next message. The messages form a
@@ -38,12 +42,47 @@ final class SentAssignmentsTracker {
   private final Map<String, Integer> configs = new HashMap<>();
   private long sequence;
 
-  private record SentTask(TaskState desired, List<String> secrets, List<String> configs) {}
+  private record SentTask(TaskState desired, List<String> secrets, List<String> configs) {
+    /** One shared value per desired state, for the many tasks without secrets or configs. */
+    private static final Map<TaskState, SentTask> PLAIN =
+        Arrays.stream(TaskState.values())
+            .collect(
+                Collectors.toMap(
+                    desired -> desired, desired -> new SentTask(desired, List.of(), List.of())));
+
+    static SentTask of(TaskState desired, List<String> secrets, List<String> configs) {
+      return secrets.isEmpty() && configs.isEmpty()
+          ? Objects.requireNonNull(PLAIN.get(desired))
+          : new SentTask(desired, secrets, configs);
+    }
+  }
 
   /** Creates a tracker that reports invalid tasks to {@code unsendable} instead of sending them. */
   SentAssignmentsTracker(NodeId node, BiConsumer<TaskId, String> unsendable) {
     this.node = node;
     this.unsendable = unsendable;
+  }
+
+  /** Returns whether the task's node may need a message. Most status changes need none. */
+  static boolean changesAssignments(Delta.Changed<Task> changed) {
+    if (changed.before().isEmpty() || changed.after().isEmpty()) {
+      return changed.latest().isDispatched();
+    }
+    Task before = changed.before().get();
+    Task after = changed.after().get();
+    return after.isDispatched()
+        && (!before.isDispatched()
+            || before.desired() != after.desired()
+            || !before.node().equals(after.node())
+            || needsDependencies(before) != needsDependencies(after));
+  }
+
+  /** Returns whether the task has secrets or configs that its node must hold. */
+  private static boolean needsDependencies(Task task) {
+    ContainerSpec spec = task.template().spec().getContainer();
+    return spec.getSecretsCount() + spec.getConfigsCount() > 0
+        && task.isRunnable()
+        && !task.state().isTerminal();
   }
 
   /** Returns the first message, which contains all of the node's assignments. */
@@ -113,7 +152,7 @@ final class SentAssignmentsTracker {
     SentTask before = tasks.get(task.id());
     // The status comes from the agent, so only a new task or desired state needs sending.
     boolean news = before == null || before.desired() != task.desired();
-    boolean uses = task.isRunnable() && !task.state().isTerminal();
+    boolean uses = needsDependencies(task);
     List<String> secretIds = uses ? secretsOf(task) : List.of();
     List<String> configIds = uses ? configsOf(task) : List.of();
     if (news) {
@@ -126,7 +165,7 @@ final class SentAssignmentsTracker {
       }
       changes.add(update(Assignment.newBuilder().setTask(wire)));
     }
-    tasks.put(task.id(), new SentTask(task.desired(), secretIds, configIds));
+    tasks.put(task.id(), SentTask.of(task.desired(), secretIds, configIds));
     for (String id : secretIds) {
       if ((before == null || !before.secrets().contains(id))
           && secrets.merge(id, 1, Integer::sum) == 1) {

@@ -16,40 +16,46 @@ final class SessionMessageBuilder {
   private SessionMessageBuilder() {}
 
   /**
-   * Builds a node's session message. {@code advertisesPeers} adds gossip peers to the manager list,
-   * with weight 0.
+   * @param peers the addresses that agents may connect to, followed by any gossip peers
    */
   static SessionMessage of(
-      Snapshot snapshot,
-      Node node,
-      String sessionId,
-      List<WeightedPeer> managers,
-      boolean advertisesPeers) {
+      Snapshot snapshot, Node node, String sessionId, List<WeightedPeer> peers) {
+    SessionMessage common = common(snapshot);
+    return common.toBuilder()
+        .setSessionId(sessionId)
+        .setNode(
+            ToWire.node(node, snapshot.networks()::find).toBuilder()
+                .setVXLANUDPPort(common.getNode().getVXLANUDPPort()))
+        .addAllManagers(peers)
+        .build();
+  }
+
+  /** Returns the fields that come from the cluster object, and so are equal for all agents. */
+  static SessionMessage common(Snapshot snapshot) {
     SessionMessage.Builder message =
         SessionMessage.newBuilder()
-            .setSessionId(sessionId)
-            .setNode(node(snapshot, node))
             .setGeneration(Restoration.generation(snapshot))
-            .setAsksForTasks(snapshot.holdsStill())
-            .addAllManagers(managers);
-    if (advertisesPeers) {
-      message.addAllManagers(GossipPeerSelector.of(snapshot, node.id(), managers));
-    }
+            .setAsksForTasks(snapshot.holdsStill());
     snapshot
         .cluster()
         .ifPresent(
             cluster -> {
               message.addAllNetworkBootstrapKeys(cluster.object().getNetworkBootstrapKeysList());
               message.setRootCA(cluster.object().getRootCa().getCaCert());
+              message.getNodeBuilder().setVXLANUDPPort(cluster.object().getVXLANUDPPort());
             });
     return message.build();
   }
 
-  private static docker.swarmkit.v1.Node node(Snapshot snapshot, Node node) {
-    int vxlanPort = snapshot.cluster().map(cluster -> cluster.object().getVXLANUDPPort()).orElse(0);
-    return ToWire.node(node, snapshot.networks()::find).toBuilder()
-        .setVXLANUDPPort(vxlanPort)
-        .build();
+  /** Returns whether {@code message} has the field values of {@link #common}. */
+  static boolean hasCommonFields(SessionMessage message, SessionMessage common) {
+    return message.getNode().getVXLANUDPPort() == common.getNode().getVXLANUDPPort()
+        && message.toBuilder()
+            .clearSessionId()
+            .clearManagers()
+            .setNode(common.getNode())
+            .build()
+            .equals(common);
   }
 
   /**

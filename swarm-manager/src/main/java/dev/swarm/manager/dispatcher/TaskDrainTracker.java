@@ -30,6 +30,9 @@ final class TaskDrainTracker {
   /** Delay that batches checks, because nodes acknowledge at about the same time. */
   private static final Duration BATCH_DELAY = Duration.ofMillis(2);
 
+  /** Added to the delay for each task and node, because a check visits them all. */
+  private static final long DELAY_NANOS_EACH = 20_000;
+
   private final EventLoop events;
   private final NetworkStatePublisher feeds;
   private final Map<TaskId, DrainingTask> leaving = new TreeMap<>();
@@ -107,7 +110,8 @@ final class TaskDrainTracker {
   void scheduleCheck() {
     if (!checkScheduled && !leaving.isEmpty()) {
       checkScheduled = true;
-      Cancellable _ = events.schedule(BATCH_DELAY, this::check);
+      Duration delay = BATCH_DELAY.plusNanos(DELAY_NANOS_EACH * (leaving.size() + feeds.size()));
+      Cancellable _ = events.schedule(delay, this::check);
     }
   }
 

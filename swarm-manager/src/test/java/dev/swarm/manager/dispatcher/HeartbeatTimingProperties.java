@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
+import java.util.HashSet;
+import java.util.Set;
 import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
@@ -27,6 +29,28 @@ class HeartbeatTimingProperties {
     long beatsMilli = nodes * 1000L;
     long budget = HeartbeatTiming.BEATS_A_SECOND_MAX * adapted(nodes).period().toMillis();
     assertTrue(beatsMilli <= budget, () -> nodes + " nodes: " + adapted(nodes));
+  }
+
+  @Property
+  void alignedPeriodStaysCloseToThePeriod(
+      @ForAll @IntRange(max = NODES_MAX) int nodes, @ForAll long nowNanos) {
+    HeartbeatTiming plan = adapted(nodes);
+    Duration shortenedBy = plan.period().minus(plan.alignedPeriod(nowNanos));
+    assertTrue(shortenedBy.compareTo(HeartbeatTiming.EARLY_ARRIVAL.negated()) >= 0);
+    assertTrue(shortenedBy.compareTo(HeartbeatTiming.TICK.multipliedBy(3).dividedBy(2)) < 0);
+  }
+
+  @Example
+  void alignedHeartbeatsArriveInGroupsAndThenKeepThePeriod() {
+    HeartbeatTiming plan = adapted(1000);
+    Set<Long> arrivals = new HashSet<>();
+    for (int agent = 0; agent < 1000; agent++) {
+      long first = plan.period().toNanos() * agent / 1000;
+      long second = first + plan.alignedPeriod(first).toNanos();
+      arrivals.add(second % plan.period().toNanos());
+      assertEquals(plan.period(), plan.alignedPeriod(second));
+    }
+    assertEquals(plan.period().dividedBy(HeartbeatTiming.TICK), arrivals.size());
   }
 
   @Property

@@ -136,7 +136,9 @@ class SessionMessageTest {
   }
 
   private List<String> peers(String id) {
-    return GossipPeerSelector.of(snapshot(), new NodeId(id), MANAGERS).stream()
+    GossipPeerSelector selector = new GossipPeerSelector();
+    selector.reset(snapshot());
+    return selector.select(snapshot().nodes().find(new NodeId(id)).orElseThrow(), MANAGERS).stream()
         .map(
             peer ->
                 peer.getPeer().getNodeId()

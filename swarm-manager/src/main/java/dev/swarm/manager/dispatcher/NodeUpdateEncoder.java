@@ -1,0 +1,29 @@
+package dev.swarm.manager.dispatcher;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import dev.swarm.v1.NodeUpdate;
+
+/**
+ * Serializes the messages of node update streams. A network update that goes to many nodes is one
+ * object (see {@link NetworkUpdateCache}), and is serialized once. Thread-safe.
+ */
+final class NodeUpdateEncoder {
+  private static final int CACHED_BYTES_MAX = 32 << 20;
+
+  /** Weak keys are compared by identity. */
+  private final Cache<NodeUpdate, byte[]> networkUpdates =
+      Caffeine.newBuilder()
+          .executor(Runnable::run)
+          .weakKeys()
+          .maximumWeight(CACHED_BYTES_MAX)
+          .<NodeUpdate, byte[]>weigher((_, bytes) -> bytes.length)
+          .build();
+
+  /** Returns the serialized message, which the caller must not modify. */
+  byte[] encode(NodeUpdate update) {
+    return update.hasNetworks()
+        ? networkUpdates.get(update, NodeUpdate::toByteArray)
+        : update.toByteArray();
+  }
+}
