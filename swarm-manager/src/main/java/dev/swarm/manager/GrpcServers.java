@@ -41,7 +41,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /** Serves a manager's gRPC services in-process and, if configured, on its TCP port. */
@@ -68,7 +67,6 @@ final class GrpcServers implements AutoCloseable {
    * @param log the Raft service, served over TCP only
    * @param calls authorizes calls, and ends those that lose permission
    * @param edge limits incoming connections and messages
-   * @param portCalls runs the TCP calls
    * @throws IOException with a user-facing message if the port is in use
    */
   static GrpcServers open(
@@ -79,8 +77,7 @@ final class GrpcServers implements AutoCloseable {
       LeaderGate gate,
       Authority authority,
       OpenCalls calls,
-      Edge edge,
-      Executor portCalls)
+      Edge edge)
       throws IOException {
     GrpcServers opened = new GrpcServers(edge);
     try {
@@ -96,7 +93,6 @@ final class GrpcServers implements AutoCloseable {
         PortLoops loops = new PortLoops();
         opened.loops = Optional.of(loops);
         loops.serve(port);
-        port.executor(portCalls);
         edge.guard(port);
         edge.holdConnections(port);
         log.ifPresent(

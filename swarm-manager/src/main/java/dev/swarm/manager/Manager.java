@@ -41,6 +41,7 @@ import dev.swarm.manager.dispatcher.HostProbe;
 import dev.swarm.manager.dispatcher.NodeUpdatesService;
 import dev.swarm.manager.dispatcher.SilencesAsked;
 import dev.swarm.manager.edge.Edge;
+import dev.swarm.manager.edge.NodeAddresses;
 import dev.swarm.manager.edge.RemoteLog;
 import dev.swarm.manager.health.Checkup;
 import dev.swarm.manager.health.ClusterCheckupService;
@@ -361,9 +362,11 @@ public final class Manager implements AutoCloseable {
             new ResourceService(control, Caller::currentNode),
             watch,
             health));
-    Edge edge = new Edge(this::nodeAddresses, clock, new RemoteLog());
+    NodeAddresses nodeAddresses = new NodeAddresses();
+    control.listen(nodeAddresses);
+    Edge edge = new Edge(nodeAddresses, portCalls, clock, new RemoteLog());
     return GrpcServers.open(
-        options, localName, services, log.service(), gate, authority, calls, edge, portCalls);
+        options, localName, services, log.service(), gate, authority, calls, edge);
   }
 
   /**
@@ -377,12 +380,6 @@ public final class Manager implements AutoCloseable {
     } else {
       servers.acceptConnections();
     }
-  }
-
-  private Set<String> nodeAddresses() {
-    return control.snapshot().nodes().values().stream()
-        .map(node -> node.status().addr())
-        .collect(Collectors.toSet());
   }
 
   private ControlSettings controlSettings() {

@@ -108,11 +108,10 @@ final class ConnectionAdmissionHandler extends ChannelDuplexHandler {
       var _ = ctx.close();
       return;
     }
+    String tlsName = ctx.pipeline().context(tls).name();
     ctx.pipeline()
-        .addAfter(
-            ctx.pipeline().context(tls).name(),
-            null,
-            new Http2FrameLimitHandler(kind, address, clock, log));
+        .addAfter(tlsName, null, new Http2FrameLimitHandler(kind, address, clock, log))
+        .addAfter(tlsName, null, new EmptyFlushFilter());
   }
 
   /** Returns the identity in the peer's certificate; empty for an unauthenticated client. */

@@ -8,8 +8,6 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.OptionalLong;
-import java.util.Set;
-import java.util.function.Supplier;
 
 /**
  * Limits a port's open connections and the rate of TLS handshakes. Addresses of known cluster
@@ -22,11 +20,10 @@ final class ConnectionLimiter {
   private static final int MEMBER_SOURCES_MAX = 100_000;
   private static final Duration SOURCE_REST = Duration.ofMinutes(1);
   private static final Duration MEMBER_REMEMBERED = Duration.ofHours(1);
-  private static final long LOOK_NANOS = Duration.ofSeconds(5).toNanos();
   private static final int BURST_SECONDS = 4;
 
   private final ConnectionLimits connectionLimits;
-  private final Supplier<Set<String>> nodeAddresses;
+  private final NodeAddresses nodeAddresses;
   private final Clock clock;
   private final TokenBucket unknownSourcesRate;
   private final Cache<String, TokenBucket> sourceRates;
@@ -37,9 +34,6 @@ final class ConnectionLimiter {
   private final ConnectionCounter returning = new ConnectionCounter();
 
   private final ConnectionCounter members = new ConnectionCounter();
-  private volatile CachedNodeAddresses cachedNodeAddresses;
-
-  private record CachedNodeAddresses(Set<String> addresses, long lookedNanos) {}
 
   /** Counts open connections, in total and per key. */
   private static final class ConnectionCounter {
@@ -62,12 +56,7 @@ final class ConnectionLimiter {
     }
   }
 
-  /**
-   * Creates a limiter that polls {@code nodeAddresses} every few seconds for the members'
-   * addresses.
-   */
-  ConnectionLimiter(
-      ConnectionLimits connectionLimits, Supplier<Set<String>> nodeAddresses, Clock clock) {
+  ConnectionLimiter(ConnectionLimits connectionLimits, NodeAddresses nodeAddresses, Clock clock) {
     this.connectionLimits = connectionLimits;
     this.nodeAddresses = nodeAddresses;
     this.clock = clock;
@@ -91,7 +80,6 @@ final class ConnectionLimiter {
             .expireAfterWrite(MEMBER_REMEMBERED)
             .maximumSize(MEMBER_SOURCES_MAX)
             .build();
-    cachedNodeAddresses = new CachedNodeAddresses(Set.of(), clock.nanoTime() - LOOK_NANOS);
   }
 
   sealed interface Admission {
@@ -123,6 +111,10 @@ final class ConnectionLimiter {
         return false;
       }
       among.remove(source);
+      if (among == unauthenticated) {
+        // The shared rate is for unknown clients, and this client turned out to be a member.
+        unknownSourcesRate.refund();
+      }
       if (members.add(nodeId, connectionLimits.ofMember(), connectionLimits.members())) {
         node = nodeId;
         return true;
@@ -144,10 +136,12 @@ final class ConnectionLimiter {
     }
   }
 
+  /** The limits for members grow with the cluster, so that all nodes can reconnect together. */
   Admission admit(InetAddress address) {
     String source = Source.of(address);
-    boolean member = hasMember(source, address);
-    OptionalLong wait = handshake(source, member);
+    int nodes = nodeAddresses.nodesAt(source);
+    boolean member = nodes > 0 || memberSources.getIfPresent(source) != null;
+    OptionalLong wait = handshake(source, member, nodes);
     if (wait.isEmpty()) {
       return new Admission.Refused("too many TLS handshakes per second");
     }
@@ -155,7 +149,9 @@ final class ConnectionLimiter {
     boolean room =
         member
             ? returning.add(
-                source, connectionLimits.returningOfSource(), connectionLimits.returning())
+                source,
+                Math.max(connectionLimits.returningOfSource(), nodes),
+                connectionLimits.returning() + nodeAddresses.nodes())
             : unauthenticated.add(
                 source,
                 connectionLimits.unauthenticatedPerSource(),
@@ -165,12 +161,17 @@ final class ConnectionLimiter {
         : new Admission.Refused("too many open connections without a client certificate");
   }
 
-  private OptionalLong handshake(String source, boolean member) {
+  /** Returns the lowest multiple of the member rate whose burst covers {@code nodes}. */
+  private int memberRate(int nodes) {
+    int rate = connectionLimits.handshakesOfMember();
+    return rate * Math.max(1, Math.ceilDiv(nodes, rate * BURST_SECONDS));
+  }
+
+  private OptionalLong handshake(String source, boolean member, int nodes) {
     long now = clock.nanoTime();
-    int perSecond =
-        member ? connectionLimits.handshakesOfMember() : connectionLimits.handshakesOfSource();
-    // A source switches to the member rate as soon as it is known as a member's.
-    String key = member ? source + " member" : source;
+    int perSecond = member ? memberRate(nodes) : connectionLimits.handshakesOfSource();
+    // A source gets a new bucket as soon as its rate changes.
+    String key = member ? source + " member " + perSecond : source;
     OptionalLong own =
         sourceRates
             .get(
@@ -184,18 +185,5 @@ final class ConnectionLimiter {
     }
     OptionalLong all = unknownSourcesRate.reserve(now);
     return all.isEmpty() ? all : OptionalLong.of(Math.max(own.getAsLong(), all.getAsLong()));
-  }
-
-  private boolean hasMember(String source, InetAddress address) {
-    if (memberSources.getIfPresent(source) != null) {
-      return true;
-    }
-    long now = clock.nanoTime();
-    CachedNodeAddresses looked = cachedNodeAddresses;
-    if (now - looked.lookedNanos() >= LOOK_NANOS) {
-      looked = new CachedNodeAddresses(nodeAddresses.get(), now);
-      cachedNodeAddresses = looked;
-    }
-    return looked.addresses().contains(address.getHostAddress());
   }
 }

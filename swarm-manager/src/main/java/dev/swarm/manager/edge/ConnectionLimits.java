@@ -8,12 +8,13 @@ import java.time.Duration;
  *
  * @param unauthenticated unauthenticated connections from all unknown sources
  * @param unauthenticatedPerSource the same per source; many joining machines may share one
- * @param returning connections not yet authenticated, from all member sources
- * @param returningOfSource the same per source; a thousand nodes behind one may reconnect together
+ * @param returning connections not yet authenticated, from all member sources; the limit grows by
+ *     one for each node
+ * @param returningOfSource the same per source; raised to the number of nodes at the source
  * @param handshakesPerSecond from all unknown sources; each costs about a millisecond
  * @param handshakeBurst the burst size for that rate
  * @param handshakesOfSource per second from one unknown source
- * @param handshakesOfMember per second from one member source
+ * @param handshakesOfMember per second from one member source; raised if the source has many nodes
  * @param waitMax the longest handshake delay before a connection is rejected instead
  * @param unauthenticatedAge the longest life of an unauthenticated connection
  * @param members connections of all members

@@ -10,10 +10,9 @@ import io.netty.channel.ServerChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 
 /**
  * Applies connection, handshake, frame and message limits to a gRPC server port, from each
@@ -37,32 +36,29 @@ public final class Edge {
 
   private static final int KEEPALIVE_TIMEOUT_SECONDS = 20;
 
-  private final ConnectionLimits connectionLimits;
+  private static final int HANDSHAKE_THREADS_MAX = 8;
+
   private final Clock clock;
   private final ConnectionLimiter connectionLimiter;
   private final RemoteLog log;
   private final InboundMemoryLimiter budgets = new InboundMemoryLimiter();
   private final ReceivedMessages received;
+  private final HandshakeQueue handshakes;
+  private final PortExecutors executors;
   private final List<Channel> ports = new CopyOnWriteArrayList<>();
 
   /**
-   * Creates the limits. Clients at {@code nodeAddresses}, which is polled at most every few
-   * seconds, do not queue behind unknown clients.
+   * @param nodeAddresses clients at these addresses do not queue behind unknown clients
+   * @param pool runs TLS handshakes and the calls that may block; must add threads as needed
    */
-  public Edge(Supplier<Set<String>> nodeAddresses, Clock clock, RemoteLog log) {
-    this(ConnectionLimits.DEFAULT, nodeAddresses, clock, log);
-  }
-
-  Edge(
-      ConnectionLimits connectionLimits,
-      Supplier<Set<String>> nodeAddresses,
-      Clock clock,
-      RemoteLog log) {
-    this.connectionLimits = connectionLimits;
+  public Edge(NodeAddresses nodeAddresses, Executor pool, Clock clock, RemoteLog log) {
     this.clock = clock;
     this.log = log;
-    connectionLimiter = new ConnectionLimiter(connectionLimits, nodeAddresses, clock);
+    connectionLimiter = new ConnectionLimiter(ConnectionLimits.DEFAULT, nodeAddresses, clock);
     received = new ReceivedMessages(log, budgets);
+    int processors = Runtime.getRuntime().availableProcessors();
+    handshakes = new HandshakeQueue(pool, Math.min(HANDSHAKE_THREADS_MAX, processors));
+    executors = new PortExecutors(pool, handshakes);
   }
 
   /**
@@ -74,8 +70,9 @@ public final class Edge {
     return received.guard(service, bounds);
   }
 
-  /** Installs the connection limits on a server, which must use NIO event loops. */
+  /** Installs the connection limits and executors on a server, which must use NIO event loops. */
   public void guard(NettyServerBuilder server) {
+    executors.install(server);
     server
         .channelFactory(this::newPort)
         .addStreamTracerFactory(budgets)
@@ -107,8 +104,8 @@ public final class Edge {
   }
 
   /**
-   * A server channel that adds a {@link ConnectionAdmissionHandler} to the front of each accepted
-   * connection's pipeline.
+   * A server channel that adds the admission handlers to the front of each accepted connection's
+   * pipeline.
    */
   private final class GuardedServerChannel extends NioServerSocketChannel {
     @Override
@@ -119,7 +116,9 @@ public final class Edge {
         ((Channel) connection)
             .pipeline()
             .addFirst(
-                new ConnectionAdmissionHandler(connectionLimiter, connectionLimits, clock, log));
+                new ConnectionAdmissionHandler(
+                    connectionLimiter, ConnectionLimits.DEFAULT, clock, log),
+                new HandshakeStartHandler(handshakes));
       }
       return read;
     }

@@ -2,7 +2,6 @@ package dev.swarm.manager.edge;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
-import dev.swarm.core.pki.PeerIdentity;
 import docker.swarmkit.v1.NodeRole;
 import io.grpc.Attributes;
 import io.grpc.Grpc;
@@ -11,7 +10,6 @@ import io.grpc.ServerStreamTracer;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import javax.net.ssl.SSLSession;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Limits the memory that a worker's partially received messages use across all its connections.
@@ -22,8 +20,11 @@ final class InboundMemoryLimiter extends ServerStreamTracer.Factory {
   /** Buffer limit per worker, enough for a few messages of the maximum size (4 MiB). */
   static final long WORKER_BYTES_MAX = 16 << 20;
 
-  /** Buffered bytes by node ID. An entry lives while a call references it. */
-  private final Cache<String, AtomicLong> held = Caffeine.newBuilder().weakValues().build();
+  private static final String SESSION_BUDGET = "dev.swarm.budget";
+
+  /** Buffered bytes by node ID. An entry lives while a TLS session references it. */
+  private final Cache<String, AtomicLong> held =
+      Caffeine.newBuilder().executor(Runnable::run).weakValues().build();
 
   @Override
   public ServerStreamTracer newServerStreamTracer(String method, Metadata headers) {
@@ -36,14 +37,28 @@ final class InboundMemoryLimiter extends ServerStreamTracer.Factory {
    * @param overdrawn ends the call when the budget is exceeded
    */
   void count(InboundMessageTracker arriving, Attributes connection, Runnable overdrawn) {
-    worker(connection.get(Grpc.TRANSPORT_ATTR_SSL_SESSION))
-        .ifPresent(node -> arriving.count(held.get(node, same -> new AtomicLong()), overdrawn));
+    SSLSession session = connection.get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
+    if (session != null) {
+      budgetOf(session).held().ifPresent(bytes -> arriving.count(bytes, overdrawn));
+    }
   }
 
-  private static Optional<String> worker(@Nullable SSLSession session) {
-    return Optional.ofNullable(session)
-        .flatMap(ConnectionAdmissionHandler::peer)
-        .filter(peer -> peer.role() != NodeRole.MANAGER)
-        .map(PeerIdentity::nodeId);
+  /** Stores the result in the TLS session, so that the certificate is not parsed for each call. */
+  private Budget budgetOf(SSLSession session) {
+    if (session.getValue(SESSION_BUDGET) instanceof Budget known) {
+      return known;
+    }
+    Budget budget =
+        new Budget(
+            ConnectionAdmissionHandler.peer(session)
+                .filter(peer -> peer.role() != NodeRole.MANAGER)
+                .map(peer -> held.get(peer.nodeId(), _ -> new AtomicLong())));
+    session.putValue(SESSION_BUDGET, budget);
+    return budget;
   }
+
+  /**
+   * @param held the buffered bytes of the connection's node; empty unless the node is a worker
+   */
+  private record Budget(Optional<AtomicLong> held) {}
 }

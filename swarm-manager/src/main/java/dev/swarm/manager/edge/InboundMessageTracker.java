@@ -18,6 +18,7 @@ final class InboundMessageTracker extends ServerStreamTracer {
   private volatile @Nullable AtomicLong budget;
   private volatile Runnable overdrawn = () -> {};
   private volatile boolean over;
+  private final AtomicLong received = new AtomicLong();
 
   /** Returns the tracker of the current call; empty for an in-process call. */
   static Optional<InboundMessageTracker> current() {
@@ -35,8 +36,14 @@ final class InboundMessageTracker extends ServerStreamTracer {
     ofNode.addAndGet(mine.get());
   }
 
+  /** Returns the total size of the call's messages so far, including delivered ones. */
+  long received() {
+    return received.get();
+  }
+
   @Override
   public void inboundWireSize(long bytes) {
+    received.addAndGet(bytes);
     if (over) {
       return;
     }

@@ -33,4 +33,9 @@ final class TokenBucket {
     next += intervalNanos;
     return OptionalLong.of(wait);
   }
+
+  /** Returns a reserved token to the bucket. */
+  synchronized void refund() {
+    next -= intervalNanos;
+  }
 }

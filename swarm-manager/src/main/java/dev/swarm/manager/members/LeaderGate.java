@@ -2,6 +2,7 @@ package dev.swarm.manager.members;
 
 import dev.swarm.core.port.EventLoop;
 import dev.swarm.manager.tls.ForwardedCaller;
+import docker.swarmkit.v1.DispatcherGrpc;
 import io.grpc.Channel;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
@@ -32,10 +33,16 @@ public final class LeaderGate implements ServerInterceptor {
   private static final Duration HOLD_TIMEOUT = Duration.ofSeconds(3);
   private static final int HELD_MAX = 1000;
 
+  /** Every agent registers during an election, so registrations have their own, higher limit. */
+  private static final int REGISTRATIONS_HELD_MAX = 20_000;
+
+  private static final String REGISTRATION = DispatcherGrpc.getSessionMethod().getFullMethodName();
+
   private final BooleanSupplier leads;
   private final Supplier<Optional<Channel>> leader;
   private final EventLoop events;
-  private final Set<PendingCall<?, ?>> held = ConcurrentHashMap.newKeySet();
+  private final Set<PendingCall<?, ?>> heldCalls = ConcurrentHashMap.newKeySet();
+  private final Set<PendingCall<?, ?>> heldRegistrations = ConcurrentHashMap.newKeySet();
 
   /**
    * Creates the interceptor.
@@ -60,8 +67,11 @@ public final class LeaderGate implements ServerInterceptor {
     if (begun.isPresent()) {
       return begun.get();
     }
+    boolean registers = REGISTRATION.equals(call.getMethodDescriptor().getFullMethodName());
+    Set<PendingCall<?, ?>> held = registers ? heldRegistrations : heldCalls;
     // Forward only once: two managers that each take the other for the leader would loop.
-    if (ForwardedCaller.isForwarded(headers) || held.size() >= HELD_MAX) {
+    if (ForwardedCaller.isForwarded(headers)
+        || held.size() >= (registers ? REGISTRATIONS_HELD_MAX : HELD_MAX)) {
       return refuse(call);
     }
     PendingCall<Q, R> waiting =
@@ -86,12 +96,14 @@ public final class LeaderGate implements ServerInterceptor {
 
   /** Retries the calls that wait for a leader. Call when the leader may have changed. */
   public void retryPending() {
-    held.forEach(PendingCall::tryToBegin);
+    heldCalls.forEach(PendingCall::tryToBegin);
+    heldRegistrations.forEach(PendingCall::tryToBegin);
   }
 
   /** Rejects all calls that wait for a leader. */
   public void close() {
-    held.forEach(PendingCall::refuse);
+    heldCalls.forEach(PendingCall::refuse);
+    heldRegistrations.forEach(PendingCall::refuse);
   }
 
   static <Q, R> ServerCall.Listener<Q> refuse(ServerCall<Q, R> call) {

@@ -29,7 +29,8 @@ class UpdatePacingTest {
         });
   }
 
-  private static void sendHeartbeats(DispatcherFixture cluster, List<FakeNodeUpdateReceiver> nodes) {
+  private static void sendHeartbeats(
+      DispatcherFixture cluster, List<FakeNodeUpdateReceiver> nodes) {
     for (FakeNodeUpdateReceiver node : nodes) {
       cluster.dispatcher.heartbeat(
           node.node, HeartbeatRequest.newBuilder().setSessionId(node.session).build());

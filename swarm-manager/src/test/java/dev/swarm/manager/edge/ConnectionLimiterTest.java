@@ -4,14 +4,22 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.swarm.core.model.Meta;
+import dev.swarm.core.model.Node;
+import dev.swarm.core.model.NodeId;
 import dev.swarm.core.port.Clock;
+import dev.swarm.core.store.Change;
+import dev.swarm.core.store.Snapshot;
+import docker.swarmkit.v1.Certificate;
+import docker.swarmkit.v1.NodeDescription;
+import docker.swarmkit.v1.NodeRole;
+import docker.swarmkit.v1.NodeSpec;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class ConnectionLimiterTest {
@@ -20,7 +28,8 @@ class ConnectionLimiterTest {
           40, 20, 200, 150, 10, 20, 5, 50, Duration.ofSeconds(2), Duration.ofMinutes(1), 30, 3);
 
   private long nanos = 1;
-  private Set<String> nodes = Set.of();
+  private Snapshot snapshot = Snapshot.EMPTY;
+  private final NodeAddresses nodes = new NodeAddresses();
   private final Clock clock =
       new Clock() {
         @Override
@@ -33,8 +42,7 @@ class ConnectionLimiterTest {
           return nanos;
         }
       };
-  private final ConnectionLimiter connectionLimiter =
-      new ConnectionLimiter(LIMITS, () -> nodes, clock);
+  private final ConnectionLimiter connectionLimiter = new ConnectionLimiter(LIMITS, nodes, clock);
 
   private static InetAddress address(String text) {
     try {
@@ -53,6 +61,65 @@ class ConnectionLimiterTest {
       }
     }
     return admitted;
+  }
+
+  private void register(String id, String address) {
+    Node node =
+        new Node(
+            new NodeId(id),
+            Meta.NONE,
+            NodeSpec.getDefaultInstance(),
+            NodeDescription.getDefaultInstance(),
+            new Node.Status(Node.State.READY, "", address, Instant.EPOCH),
+            Certificate.getDefaultInstance(),
+            NodeRole.WORKER);
+    Snapshot.Step step =
+        snapshot.apply(snapshot.index() + 1, Instant.EPOCH, List.of(new Change.PutNode(node)));
+    snapshot = step.snapshot();
+    nodes.committed(snapshot, List.of(step.delta()));
+  }
+
+  private static long undelayed(List<ConnectionLimiter.Admission.Admitted> admitted) {
+    return admitted.stream().filter(in -> in.waitNanos() == 0).count();
+  }
+
+  @Test
+  void allKnownNodesReconnectTogetherWithoutDelay() {
+    int each = 3 * LIMITS.returning();
+    for (int i = 0; i < each; i++) {
+      register("behind-nat-" + i, "10.0.0.9");
+      register("alone-" + i, "10.3." + i / 250 + "." + i % 250);
+    }
+    assertEquals(each, undelayed(arrive("10.0.0.9", each)));
+    assertEquals(0, arrive("10.0.0.9", 1).size(), "the address has no more nodes");
+    for (int i = 0; i < each; i++) {
+      assertEquals(1, undelayed(arrive("10.3." + i / 250 + "." + i % 250, 1)));
+    }
+  }
+
+  @Test
+  void nodeAddressesFollowCommitsAndRestoredSnapshots() {
+    register("a", "10.0.0.1");
+    register("b", "10.0.0.1");
+    Snapshot earlier = snapshot;
+    register("b", "fd00::1");
+    register("c", "");
+    assertEquals(1, nodes.nodesAt("10.0.0.1"));
+    assertEquals(1, nodes.nodesAt(Source.of(address("fd00::1"))));
+    assertEquals(2, nodes.nodes());
+    nodes.restored(earlier);
+    assertEquals(2, nodes.nodesAt("10.0.0.1"));
+    assertEquals(0, nodes.nodesAt(Source.of(address("fd00::1"))));
+  }
+
+  @Test
+  void membersAtUnknownAddressesDoNotUseUpTheRateOfUnknownClients() {
+    for (int i = 1; i <= 5 * LIMITS.handshakeBurst(); i++) {
+      var admitted = arrive("10.1.0." + i, 1).getFirst();
+      assertEquals(0, admitted.waitNanos());
+      assertTrue(admitted.permit().assignToNode("node-" + i));
+      admitted.permit().release();
+    }
   }
 
   private void later(Duration time) {
@@ -95,7 +162,7 @@ class ConnectionLimiterTest {
 
   @Test
   void memberAddressIsNotDelayedByUnknownClients() {
-    nodes = Set.of("10.0.0.9");
+    register("node", "10.0.0.9");
     for (int i = 1; i <= 250; i++) {
       arrive("10.1.0." + i, 1).forEach(in -> in.permit().release());
     }
@@ -106,7 +173,7 @@ class ConnectionLimiterTest {
 
   @Test
   void memberConnectsWhileUnauthenticatedQuotaIsFull() {
-    nodes = Set.of("10.0.0.9");
+    register("node", "10.0.0.9");
     int held = 0;
     for (int second = 0; second < 60; second++) {
       for (int i = 1; i <= 40; i++) {
@@ -120,7 +187,7 @@ class ConnectionLimiterTest {
 
   @Test
   void authenticatingFreesASlotInTheMemberAddressQuota() {
-    nodes = Set.of("10.0.0.9");
+    register("node", "10.0.0.9");
     var all = arrive("10.0.0.9", 1000);
     assertEquals(LIMITS.returningOfSource(), all.size());
     assertTrue(all.getFirst().permit().assignToNode("node"));

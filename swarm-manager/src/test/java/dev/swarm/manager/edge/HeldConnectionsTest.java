@@ -2,30 +2,42 @@ package dev.swarm.manager.edge;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import dev.swarm.manager.loop.SystemClock;
+import dev.swarm.core.port.Clock;
 import dev.swarm.manager.tls.PortLoops;
 import io.grpc.Server;
 import io.grpc.netty.NettyServerBuilder;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
-import java.util.Set;
+import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
 class HeldConnectionsTest {
   @Test
   void heldConnectionIsAdmittedOnlyAfterThePortStartsAccepting() throws Exception {
     var admission = new CompletableFuture<Void>();
-    var edge =
-        new Edge(
-            () -> {
+    var started = new AtomicBoolean();
+    // The rate limiter reads the clock for each connection that it admits.
+    Clock clock =
+        new Clock() {
+          @Override
+          public Instant now() {
+            return Instant.EPOCH;
+          }
+
+          @Override
+          public long nanoTime() {
+            if (started.get()) {
               admission.complete(null);
-              return Set.of();
-            },
-            new SystemClock(),
-            new RemoteLog());
+            }
+            return 0;
+          }
+        };
+    var edge = new Edge(new NodeAddresses(), Runnable::run, clock, new RemoteLog());
+    started.set(true);
     InetAddress loopback = InetAddress.getLoopbackAddress();
     NettyServerBuilder builder = NettyServerBuilder.forAddress(new InetSocketAddress(loopback, 0));
     try (var loops = new PortLoops()) {

@@ -4,14 +4,18 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import docker.swarmkit.v1.DispatcherGrpc;
 import docker.swarmkit.v1.HealthCheckRequest;
 import docker.swarmkit.v1.HealthCheckResponse;
 import docker.swarmkit.v1.HealthGrpc;
 import io.grpc.CallOptions;
 import io.grpc.Deadline;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.Status.Code;
+import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -269,6 +273,34 @@ class LeaderGateTest {
     ResponseRecorder again = say("again");
     managers.arrived(2);
     assertFalse(again.isOver());
+  }
+
+  @Test
+  void registrationsWaitForALeaderBeyondTheLimitOfOtherCalls() {
+    MethodDescriptor<String, String> register =
+        EchoService.SAY.toBuilder()
+            .setFullMethodName(DispatcherGrpc.getSessionMethod().getFullMethodName())
+            .build();
+    ServerServiceDefinition dispatcher =
+        ServerServiceDefinition.builder(DispatcherGrpc.SERVICE_NAME)
+            .addMethod(
+                register,
+                ServerCalls.asyncUnaryCall(
+                    (word, out) -> {
+                      out.onNext(word);
+                      out.onCompleted();
+                    }))
+            .build();
+    try (var cluster = new ForwardingFixture(dispatcher, dispatcher)) {
+      List<ResponseRecorder> held = new ArrayList<>();
+      for (int i = 0; i < 1100; i++) {
+        held.add(cluster.call(register, "agent"));
+        cluster.arrived(1);
+      }
+      cluster.leads = true;
+      cluster.gate.retryPending();
+      held.forEach(agent -> assertEquals(List.of("agent"), agent.all()));
+    }
   }
 
   /** Between an election and its first entry, the named leader is not usable yet. */

@@ -1,0 +1,77 @@
+package dev.swarm.manager.edge;
+
+import dev.swarm.v1.NodeUpdatesGrpc;
+import docker.swarmkit.v1.DispatcherGrpc;
+import docker.swarmkit.v1.LogBrokerGrpc;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerBuilder;
+import io.grpc.ServerCall;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+
+/**
+ * Chooses the thread for each piece of a gRPC server's work. The frequent calls of agents never
+ * block, and run on the connection's event loop, because switching threads would cost more than the
+ * call. All other calls run on a thread pool, as do large and compressed requests: parsing those
+ * would delay the event loop's other connections.
+ */
+final class PortExecutors {
+  /** The largest request that is handled on an event loop. */
+  static final int INLINE_BYTES_MAX = 8 << 10;
+
+  private static final Metadata.Key<String> ENCODING =
+      Metadata.Key.of("grpc-encoding", Metadata.ASCII_STRING_MARSHALLER);
+
+  private final Executor pool;
+  private final HandshakeQueue handshakes;
+
+  PortExecutors(Executor pool, HandshakeQueue handshakes) {
+    this.pool = pool;
+    this.handshakes = handshakes;
+  }
+
+  /** Configures {@code server}, which must also have an {@link InboundMemoryLimiter}. */
+  void install(ServerBuilder<?> server) {
+    server.executor(this::executeServerTask).callExecutor(this::executorOf);
+  }
+
+  /**
+   * Runs a task of the server's default executor. gRPC submits three kinds. A new call's callback
+   * queue, which is itself an executor, only looks up the method here and then moves to {@link
+   * #executorOf}. The other kinds are TLS handshake computations and brief cancellation notices.
+   */
+  private void executeServerTask(Runnable task) {
+    if (task instanceof Executor) {
+      task.run();
+    } else {
+      handshakes.execute(task);
+    }
+  }
+
+  private Executor executorOf(ServerCall<?, ?> call, Metadata headers) {
+    Optional<InboundMessageTracker> tracker = InboundMessageTracker.current();
+    if (tracker.isEmpty()
+        || !neverBlocks(call.getMethodDescriptor())
+        || headers.containsKey(ENCODING)) {
+      return pool;
+    }
+    InboundMessageTracker request = tracker.get();
+    return task -> {
+      if (request.received() <= INLINE_BYTES_MAX) {
+        task.run();
+      } else {
+        pool.execute(task);
+      }
+    };
+  }
+
+  private static boolean neverBlocks(MethodDescriptor<?, ?> method) {
+    String service = method.getServiceName();
+    return DispatcherGrpc.SERVICE_NAME.equals(service)
+        || NodeUpdatesGrpc.SERVICE_NAME.equals(service)
+        || method
+            .getFullMethodName()
+            .equals(LogBrokerGrpc.getListenSubscriptionsMethod().getFullMethodName());
+  }
+}
