@@ -22,6 +22,7 @@ final class RaftExecutors implements AutoCloseable {
   private final ExecutorService bulk;
   private final ExecutorService snapshots;
   private final ScheduledExecutorService timer;
+  private final ThreadFactory closers;
 
   RaftExecutors(String peerId) {
     // Calls that arrive after shutdown still need a reply, so they run on the caller's thread.
@@ -32,6 +33,7 @@ final class RaftExecutors implements AutoCloseable {
     var scheduled = new ScheduledThreadPoolExecutor(1, named("raft-timer-" + peerId));
     scheduled.setRemoveOnCancelPolicy(true);
     timer = scheduled;
+    closers = named("raft-close-" + peerId);
   }
 
   /** Returns the pool for votes, heartbeats and shutdown. */
@@ -51,6 +53,11 @@ final class RaftExecutors implements AutoCloseable {
 
   ScheduledExecutorService timer() {
     return timer;
+  }
+
+  /** Runs {@code task} on a new thread, for which {@link #close} does not wait. */
+  void runDetached(Runnable task) {
+    closers.newThread(task).start();
   }
 
   @Override

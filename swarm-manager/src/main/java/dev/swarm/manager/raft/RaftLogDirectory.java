@@ -202,9 +202,8 @@ final class RaftLogDirectory implements AutoCloseable {
     // Any user who can read a file can lock it, and older versions left it world-readable.
     Files.setPosixFilePermissions(file, OWNER_ONLY.value());
     try {
-      long start = System.nanoTime();
-      while (!tryLock(channel)) {
-        if (System.nanoTime() - start > LOCK_TIMEOUT.toNanos()) {
+      for (long pollsLeft = LOCK_TIMEOUT.dividedBy(LOCK_POLL); !tryLock(channel); pollsLeft--) {
+        if (pollsLeft == 0) {
           throw new IOException(directory + " is in use by another manager");
         }
         Thread.sleep(LOCK_POLL);

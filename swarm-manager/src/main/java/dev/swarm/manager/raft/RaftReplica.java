@@ -34,6 +34,7 @@ final class RaftReplica {
   private final RaftOptions options;
   private final Sealer sealer;
   private final RaftLogStatusTracker state;
+  private final RaftExecutors executors;
   private final ApplyLoop loop;
   private final RatisStateMachineAdapter machine;
   private final RaftServer server;
@@ -57,6 +58,7 @@ final class RaftReplica {
     this.sealer = sealer;
     this.state = state;
     this.machine = machine;
+    this.executors = executors;
     this.loop = loop;
     this.server = server;
     this.division = server.getDivision(RaftGroupId.valueOf(directory.group()));
@@ -71,8 +73,7 @@ final class RaftReplica {
             options.electionTimeoutMax().multipliedBy(2));
     new FastFailover(server, division, transport, options.electionTimeoutMin())
         .watch(executors.timer());
-    CompletableFuture<Void> _ =
-        state.failure().thenAccept(cause -> stopAfterFailure(cause, executors));
+    CompletableFuture<Void> _ = state.failure().thenAccept(this::stopAfterFailure);
     CompletableFuture<Void> _ =
         state
             .end()
@@ -266,7 +267,7 @@ final class RaftReplica {
    * Logs the failure, fails pending requests and closes the server, so that another manager can
    * lead.
    */
-  private void stopAfterFailure(Throwable cause, RaftExecutors executors) {
+  private void stopAfterFailure(Throwable cause) {
     LOG.error(
         "the Raft log stopped after a failure; this manager no longer accepts changes", cause);
     ratisRequestTracker.stop(cause);
@@ -290,8 +291,8 @@ final class RaftReplica {
    */
   CompletableFuture<Void> stop() {
     ratisRequestTracker.stop(new IOException("the Raft log is closed"));
-    Thread.Builder closer = Thread.ofPlatform().name("raft-close-" + options.self().id());
-    CompletableFuture<Void> closed = CompletableFuture.runAsync(this::closeServer, closer::start);
+    CompletableFuture<Void> closed =
+        CompletableFuture.runAsync(this::closeServer, executors::runDetached);
     CompletableFuture.anyOf(closed, machine.closedWithIdleWriter()).join();
     loop.close();
     return closed;

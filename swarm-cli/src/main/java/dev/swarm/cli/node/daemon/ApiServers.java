@@ -65,7 +65,8 @@ final class ApiServers implements AutoCloseable {
    */
   static ApiServers open(DaemonOptions options, SwarmNode node, CountDownLatch loaded)
       throws IOException {
-    SwarmNodeAdapter adapter = new SwarmNodeAdapter(node, loaded, HOLD_WHILE_LOADING);
+    SwarmNodeAdapter adapter =
+        new SwarmNodeAdapter(node, loaded, HOLD_WHILE_LOADING, new SystemClock());
     IdSource ids = new RandomIds(new SecureRandom());
     EngineApiServer api =
         EngineApiServer.start(

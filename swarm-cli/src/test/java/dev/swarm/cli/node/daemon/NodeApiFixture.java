@@ -19,12 +19,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -75,7 +77,10 @@ final class NodeApiFixture implements AutoCloseable {
   private final Path socket;
 
   NodeApiFixture(TestNode testNode) throws IOException {
-    this(testNode, new SwarmNodeAdapter(testNode.node()));
+    this(
+        testNode,
+        new SwarmNodeAdapter(
+            testNode.node(), new CountDownLatch(0), Duration.ZERO, new SystemClock()));
   }
 
   NodeApiFixture(TestNode testNode, SwarmNodeAdapter node) throws IOException {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.cli.node.daemon.InProcessNodes.TestNode;
 import dev.swarm.cli.node.engineapi.routes.SwarmNodeAdapter;
+import dev.swarm.host.SystemClock;
 import dev.swarm.worker.api.LocalNodeStatus;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -27,7 +28,7 @@ class SwarmApiWhileLoadingTest {
   void swarmRequestsAreRejectedIfLoadingOutlastsTheHold() throws IOException {
     try (InProcessNodes nodes = new InProcessNodes(disk)) {
       TestNode node = nodes.node("loading");
-      var adapter = new SwarmNodeAdapter(node.node(), loaded, Duration.ZERO);
+      var adapter = new SwarmNodeAdapter(node.node(), loaded, Duration.ZERO, new SystemClock());
       try (NodeApiFixture api = new NodeApiFixture(node, adapter)) {
         List<String> requests = new ArrayList<>(NodeApiFixture.MANAGER_REQUESTS);
         requests.addAll(List.of(NodeApiFixture.INIT, NodeApiFixture.JOIN, NodeApiFixture.LEAVE));
@@ -48,7 +49,9 @@ class SwarmApiWhileLoadingTest {
   @Test
   void statusWaitsForLoadingButTheStatusForPingsDoesNot() throws Exception {
     try (InProcessNodes nodes = new InProcessNodes(disk)) {
-      var adapter = new SwarmNodeAdapter(nodes.node("loading").node(), loaded, Duration.ofDays(1));
+      var adapter =
+          new SwarmNodeAdapter(
+              nodes.node("loading").node(), loaded, Duration.ofDays(1), new SystemClock());
       var status = new FutureTask<>(adapter::status);
       Thread caller = Thread.ofPlatform().daemon().start(status);
       InProcessNodes.await(

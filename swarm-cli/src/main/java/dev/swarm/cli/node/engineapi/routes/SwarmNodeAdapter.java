@@ -3,6 +3,7 @@ package dev.swarm.cli.node.engineapi.routes;
 import dev.swarm.cli.node.engineapi.http.ApiErrorException;
 import dev.swarm.cli.node.engineapi.http.SwarmExceptionMapper;
 import dev.swarm.core.health.HealthReport;
+import dev.swarm.core.port.Clock;
 import dev.swarm.node.Backup;
 import dev.swarm.node.InitRequest;
 import dev.swarm.node.RestoreRequest;
@@ -31,21 +32,18 @@ public final class SwarmNodeAdapter implements LocalSwarmOperations {
 
   private final SwarmNode node;
   private final CountDownLatch loaded;
+  private final Clock clock;
   private final long holdUntilNanos;
-
-  /** Creates an adapter for a node that has loaded its state. */
-  public SwarmNodeAdapter(SwarmNode node) {
-    this(node, new CountDownLatch(0), Duration.ZERO);
-  }
 
   /**
    * @param loaded opens when {@link SwarmNode#resume} has ended
    * @param hold how long from now operations wait for {@code loaded}
    */
-  public SwarmNodeAdapter(SwarmNode node, CountDownLatch loaded, Duration hold) {
+  public SwarmNodeAdapter(SwarmNode node, CountDownLatch loaded, Duration hold, Clock clock) {
     this.node = node;
     this.loaded = loaded;
-    this.holdUntilNanos = System.nanoTime() + hold.toNanos();
+    this.clock = clock;
+    this.holdUntilNanos = clock.nanoTime() + hold.toNanos();
   }
 
   public Channel leader() {
@@ -71,7 +69,7 @@ public final class SwarmNodeAdapter implements LocalSwarmOperations {
   public void awaitLoaded() {
     try {
       if (isLoading()) {
-        var _ = loaded.await(holdUntilNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+        var _ = loaded.await(holdUntilNanos - clock.nanoTime(), TimeUnit.NANOSECONDS);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
