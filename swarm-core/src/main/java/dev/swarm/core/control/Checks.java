@@ -1,5 +1,6 @@
 package dev.swarm.core.control;
 
+import java.util.function.Supplier;
 import com.google.protobuf.Duration;
 import com.google.protobuf.MessageLite;
 import dev.swarm.core.plan.Rejection;
@@ -24,6 +25,11 @@ public final class Checks {
     return wrong ? Optional.of(Refuse.invalid(message)) : OK;
   }
 
+  /** Builds the message only for a rejection, because formatting costs more than most checks. */
+  static Optional<Rejection> refuseIf(boolean wrong, Supplier<String> message) {
+    return wrong ? refuseIf(true, message.get()) : OK;
+  }
+
   public static <T> Optional<Rejection> each(
       Collection<? extends T> all, Function<? super T, Optional<Rejection>> check) {
     return all.stream().map(check).flatMap(Optional::stream).findFirst();
@@ -37,7 +43,7 @@ public final class Checks {
   public static Optional<Rejection> range(long value, long min, long max, String what) {
     return refuseIf(
         value < min || value > max,
-        "%s is %s: it must be from %d to %d"
+        () -> "%s is %s: it must be from %d to %d"
             .formatted(what, value < 0 && min == 0 ? "out of range" : value, min, max));
   }
 
@@ -68,6 +74,6 @@ public final class Checks {
     int bytes = message.getSerializedSize();
     return refuseIf(
         bytes > bytesMax,
-        "the %s is too large: %d bytes, and the maximum is %d".formatted(what, bytes, bytesMax));
+        () -> "the %s is too large: %d bytes, and the maximum is %d".formatted(what, bytes, bytesMax));
   }
 }

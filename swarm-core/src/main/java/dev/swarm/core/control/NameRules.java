@@ -28,7 +28,7 @@ public final class NameRules {
     }
     return Checks.refuseIf(
         !DNS_LABEL.matcher(name).matches(),
-        ("'%s' is not a valid %s name: use letters, digits, - and _, and begin and end with a"
+        () -> ("'%s' is not a valid %s name: use letters, digits, - and _, and begin and end with a"
                 + " letter or digit")
             .formatted(name, what));
   }
@@ -40,7 +40,7 @@ public final class NameRules {
     }
     return Checks.refuseIf(
         name.length() > SECRET_CHARS_MAX || !SECRET.matcher(name).matches(),
-        ("'%s' is not a valid %s name: use at most %d letters, digits, -, _ and ., and begin and"
+        () -> ("'%s' is not a valid %s name: use at most %d letters, digits, -, _ and ., and begin and"
                 + " end with a letter or digit")
             .formatted(name, what, SECRET_CHARS_MAX));
   }
