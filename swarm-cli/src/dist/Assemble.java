@@ -87,22 +87,37 @@ final class Assemble {
           .toList();
 
   /**
-   * JVM options that keep the daemon small and fast, each measured: a small initial heap, compact
-   * object headers, no AOT cache relocation (which copies the whole cache), and native heap
-   * trimming. Only the C1 compiler runs: with C2, the first few hundred calls take twice as long,
-   * and 10,000 tasks are scheduled later. The cost is a third of the performance at 100,000 tasks.
+   * The daemon's JVM options, for every cluster size. Compact object headers stay off, because they
+   * align each class in the AOT cache to 1 KB, which costs an idle daemon more than they save.
    */
   private static final List<String> DAEMON_OPTIONS =
       List.of(
-          "-XX:+UseSerialGC",
+          // The serial collector lets garbage fill the maximum heap, and its full collections of a
+          // large cluster's state outlast the election timeout.
+          "-XX:+UseG1GC",
+          "-XX:MaxGCPauseMillis=100",
           "-Xms24m",
-          "-XX:NewSize=8m",
+          "-XX:G1HeapRegionSize=1m",
+          // Keeps the heap at about twice the live data. By default, G1 doubles the heap whenever
+          // pauses take 1% of the time.
+          "-XX:+UnlockExperimentalVMOptions",
+          "-XX:G1ExpandByPercentOfAvailable=0",
+          "-XX:G1MaxNewSizePercent=30",
+          "-XX:MinHeapFreeRatio=55",
+          "-XX:MaxHeapFreeRatio=65",
+          // The adaptive threshold would start one marking cycle after another in so small a heap.
+          "-XX:-G1UseAdaptiveIHOP",
+          "-XX:InitiatingHeapOccupancyPercent=50",
+          // Returns the heap of a past burst to the system after a minute without a collection.
+          "-XX:G1PeriodicGCInterval=60000",
+          // C2 and its profiling use more CPU than they save in a burst of a few minutes. They also
+          // slow the first API calls and add 10 MB to an idle daemon.
           "-XX:TieredStopAtLevel=1",
           // Compiles code that runs once per request after about 30 requests instead of 250.
           "-XX:CompileThresholdScaling=0.125",
-          // Otherwise 7 MB of compiled code triggers a full GC, which doubles the heap.
+          // Otherwise loaded classes and compiled code trigger collections.
+          "-XX:MetaspaceSize=128m",
           "-XX:ReservedCodeCacheSize=240m",
-          "-XX:+UseCompactObjectHeaders",
           "-XX:+UnlockDiagnosticVMOptions",
           "-XX:ArchiveRelocationMode=0",
           PORTABLE_CACHE,
@@ -115,6 +130,8 @@ final class Assemble {
           // Netty's pools grow by 512 KB, not 4 MB, and it does not start the flight recorder.
           "-Dio.netty.allocator.maxOrder=6",
           "-Dio.netty.jfr.enabled=false",
+          // Leak detection records a stack trace for one buffer in 128.
+          "-Dio.netty.leakDetection.level=disabled",
           "--enable-native-access=ALL-UNNAMED",
           "--sun-misc-unsafe-memory-access=allow");
 

@@ -1,6 +1,5 @@
 package dev.swarm.core.control;
 
-import java.util.function.Supplier;
 import com.google.protobuf.Duration;
 import com.google.protobuf.MessageLite;
 import dev.swarm.core.plan.Rejection;
@@ -9,6 +8,7 @@ import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** Basic validation checks for specs. Each returns a rejection, or empty if the value is valid. */
 public final class Checks {
@@ -43,8 +43,9 @@ public final class Checks {
   public static Optional<Rejection> range(long value, long min, long max, String what) {
     return refuseIf(
         value < min || value > max,
-        () -> "%s is %s: it must be from %d to %d"
-            .formatted(what, value < 0 && min == 0 ? "out of range" : value, min, max));
+        () ->
+            "%s is %s: it must be from %d to %d"
+                .formatted(what, value < 0 && min == 0 ? "out of range" : value, min, max));
   }
 
   /** Checks that a duration is non-negative, well formed and at most ten years. */
@@ -74,6 +75,8 @@ public final class Checks {
     int bytes = message.getSerializedSize();
     return refuseIf(
         bytes > bytesMax,
-        () -> "the %s is too large: %d bytes, and the maximum is %d".formatted(what, bytes, bytesMax));
+        () ->
+            "the %s is too large: %d bytes, and the maximum is %d"
+                .formatted(what, bytes, bytesMax));
   }
 }

@@ -28,9 +28,10 @@ public final class NameRules {
     }
     return Checks.refuseIf(
         !DNS_LABEL.matcher(name).matches(),
-        () -> ("'%s' is not a valid %s name: use letters, digits, - and _, and begin and end with a"
-                + " letter or digit")
-            .formatted(name, what));
+        () ->
+            ("'%s' is not a valid %s name: use letters, digits, - and _, and begin and end with a"
+                    + " letter or digit")
+                .formatted(name, what));
   }
 
   /** Validates a secret or config name, which becomes a file name. */
@@ -40,9 +41,10 @@ public final class NameRules {
     }
     return Checks.refuseIf(
         name.length() > SECRET_CHARS_MAX || !SECRET.matcher(name).matches(),
-        () -> ("'%s' is not a valid %s name: use at most %d letters, digits, -, _ and ., and begin and"
-                + " end with a letter or digit")
-            .formatted(name, what, SECRET_CHARS_MAX));
+        () ->
+            ("'%s' is not a valid %s name: use at most %d letters, digits, -, _ and ., and begin"
+                    + " and end with a letter or digit")
+                .formatted(name, what, SECRET_CHARS_MAX));
   }
 
   public static Optional<Rejection> runtime(String kind) {

@@ -28,13 +28,16 @@ public final class PayloadRules {
   public static Optional<Rejection> data(String what, int bytes, int bytesLimit) {
     return Checks.refuseIf(
         bytes < 1 || bytes >= bytesLimit,
-        () -> "%s data must be larger than 0 and less than %d bytes: got %d"
-            .formatted(what, bytesLimit, bytes));
+        () ->
+            "%s data must be larger than 0 and less than %d bytes: got %d"
+                .formatted(what, bytesLimit, bytes));
   }
 
   public static Optional<Rejection> templating(String what, Driver driver) {
     return Checks.refuseIf(
         !driver.getName().isEmpty() && !driver.getName().equals(GO_TEMPLATES),
-        () -> "template driver '%s' of the %s is unknown: use golang".formatted(driver.getName(), what));
+        () ->
+            "template driver '%s' of the %s is unknown: use golang"
+                .formatted(driver.getName(), what));
   }
 }

@@ -86,7 +86,7 @@ final class LauncherIT {
                 export _JAVA_OPTIONS=-Xms2g home=h command=c
                 "$SWARM" stack config -c c.yml
                 : > daemon.yaml
-                SWARM_DAEMON_JAVA_OPTS=-XX:+UseG1GC "$SWARM" daemon --config-file daemon.yaml --show-config
+                SWARM_DAEMON_JAVA_OPTS=-XX:+UseSerialGC "$SWARM" daemon --config-file daemon.yaml --show-config
                 """);
 
     assertTrue(
