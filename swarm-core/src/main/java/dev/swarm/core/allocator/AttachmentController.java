@@ -1,4 +1,5 @@
 package dev.swarm.core.allocator;
+import dev.swarm.core.model.Attachment;
 
 import dev.swarm.core.allocator.AttachmentController.AttachmentsKey;
 import dev.swarm.core.model.Network;
@@ -45,7 +46,8 @@ public final class AttachmentController implements Controller<AttachmentsKey> {
       Task task = changed.latest();
       if (!task.networks().isEmpty()
           && changed.before().filter(Task::holdsAddresses).isPresent()
-              != changed.after().filter(Task::holdsAddresses).isPresent()) {
+              != changed.after().filter(Task::holdsAddresses).isPresent()
+          && attachmentsDiffer(now, task)) {
         wake.accept(new AttachmentsKey(task.node()));
       }
     }
@@ -58,6 +60,21 @@ public final class AttachmentController implements Controller<AttachmentsKey> {
     for (Changed<Node> changed : delta.nodes()) {
       onNode(changed.latest(), wake);
     }
+  }
+
+  /** Whether the task's node lacks one of the task's networks that it uses, or has an unused one. */
+  private static boolean attachmentsDiffer(Snapshot now, Task task) {
+    Node node = now.nodes().get(task.node());
+    if (node == null) {
+      return false;
+    }
+    for (Attachment attachment : task.networks()) {
+      boolean used = now.addressesOf(attachment.network()).present().contains(node.id());
+      if (used != NodeAttachments.isOn(node, attachment.network())) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private static boolean concernsAllNodes(Changed<Network> changed) {

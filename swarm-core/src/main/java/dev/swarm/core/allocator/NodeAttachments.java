@@ -36,7 +36,7 @@ public final class NodeAttachments {
    * there. Returns the same node if it has one or needs none, and empty if the network is full.
    */
   public static Optional<Node> join(Node node, Network network, AddressBook book) {
-    if (!network.spansNodes() || isOn(node, network)) {
+    if (!network.spansNodes() || isOn(node, network.id())) {
       return Optional.of(node);
     }
     return book.draw(network)
@@ -48,8 +48,13 @@ public final class NodeAttachments {
             });
   }
 
-  static boolean isOn(Node node, Network network) {
-    return node.networks().stream().anyMatch(place -> place.network().equals(network.id()));
+  static boolean isOn(Node node, String network) {
+    for (Attachment attachment : node.networks()) {
+      if (attachment.network().equals(network)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /**

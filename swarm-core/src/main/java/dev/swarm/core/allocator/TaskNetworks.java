@@ -231,7 +231,7 @@ public final class TaskNetworks {
     ingress.filter(_ -> node.carriesOverlays()).ifPresent(networks::addFirst);
     for (Network network : networks) {
       if (network.spansNodes()
-          && !addresses.has(network, NodeAttachments.isOn(before, network) ? 1 : 2)) {
+          && !addresses.has(network, NodeAttachments.isOn(before, network.id()) ? 1 : 2)) {
         return Optional.empty();
       }
     }

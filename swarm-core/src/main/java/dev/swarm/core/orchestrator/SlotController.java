@@ -83,11 +83,38 @@ public final class SlotController implements Controller<SlotKey> {
         overLimit(now, changed.latest().id(), wake);
       }
     }
+    long historyLimit = SlotReconciler.historyLimit(now.cluster());
     for (Changed<Task> changed : delta.tasks()) {
-      if (!wasOnlyScheduled(changed) || now.onDownNodes().contains(changed.latest().serviceId())) {
+      if (concernsSlot(now, changed, historyLimit)) {
         wake.accept(new SlotKey(changed.latest().serviceId(), changed.latest().slot()));
       }
     }
+  }
+
+  private static boolean concernsSlot(Snapshot now, Changed<Task> changed, long historyLimit) {
+    Task task = changed.latest();
+    if (wasOnlyScheduled(changed)) {
+      return now.onDownNodes().contains(task.serviceId());
+    }
+    if (onlyReportedProgress(changed)) {
+      // Progress can make an older task dispensable, which matters only above the history limit.
+      return historyLimit >= 0
+          && now.slot(task.serviceId(), task.slot()).tasks().size() > Math.max(1, historyLimit);
+    }
+    return true;
+  }
+
+  /** Whether an assigned, runnable task changed only its status, and has not ended. */
+  private static boolean onlyReportedProgress(Changed<Task> changed) {
+    if (changed.before().isEmpty() || changed.after().isEmpty()) {
+      return false;
+    }
+    Task before = changed.before().get();
+    Task after = changed.after().get();
+    return after.isRunnable()
+        && after.desired() == before.desired()
+        && before.occupiesNode()
+        && after.occupiesNode();
   }
 
   private static void onCluster(
@@ -162,12 +189,14 @@ public final class SlotController implements Controller<SlotKey> {
   }
 
   private static boolean wasOnlyScheduled(Changed<Task> changed) {
-    return changed.before().filter(Task::isUnscheduled).isPresent()
-        && changed
-            .after()
-            .filter(task -> !task.isUnscheduled())
-            .filter(task -> task.isRunnable() && !task.state().isTerminal())
-            .isPresent();
+    if (changed.before().isEmpty() || changed.after().isEmpty()) {
+      return false;
+    }
+    Task after = changed.after().get();
+    return changed.before().get().isUnscheduled()
+        && !after.isUnscheduled()
+        && after.isRunnable()
+        && !after.state().isTerminal();
   }
 
   @Override

@@ -105,7 +105,7 @@ final class BatchScheduler {
 
   private void spread(Deque<Task> tasks) {
     Filters filters = new Filters(needs);
-    SpreadTree nodes = SpreadTree.of(candidates(filters), policy.spreadLabels());
+    SpreadTree nodes = new CandidateFinder(snapshot, service, now).find(needs, filters);
     boolean exhausted = false;
     while (!tasks.isEmpty()) {
       Optional<SpreadTree.Choice> choice = nodes.choose();
@@ -171,33 +171,5 @@ final class BatchScheduler {
       Scheduler.explain(
           task, stopping == null ? why : StoppingTasks.explain(snapshot, stopping), now, plan);
     }
-  }
-
-  private List<CandidateNode> candidates(Filters filters) {
-    // Spreading ignores the tasks that an update will replace.
-    Table<NodeId, Integer> leaving = snapshot.tasksOf(service.id()).leaving();
-    long specVersion = service.template().specVersion();
-    List<CandidateNode> all = new ArrayList<>(snapshot.tasksOn().size());
-    for (NodeTasks tasks : snapshot.tasksOn().values()) {
-      Node node = tasks.node();
-      if (node != null) {
-        int fewer = leaving.isEmpty() ? 0 : leaving.getOrDefault(node.id(), 0);
-        boolean failing = tasks.isFailing(service.id(), specVersion, now);
-        all.add(new CandidateNode(node, tasks.load(), service.id(), fewer, failing));
-      }
-    }
-    // Only these two decisions depend on the complete set of nodes that fit.
-    boolean mayExcludeDocker = networks.isOpen() && !snapshot.withoutGossip().isEmpty();
-    if (!mayExcludeDocker && policy.spreadLabels().isEmpty()) {
-      return all;
-    }
-    List<CandidateNode> fit = all.stream().filter(candidate -> candidate.fits(filters)).toList();
-    if (!mayExcludeDocker) {
-      return fit;
-    }
-    List<CandidateNode> nativeNodes =
-        fit.stream().filter(candidateNode -> candidateNode.node().carriesOverlaysAsTold()).toList();
-    boolean apart = nativeNodes.stream().anyMatch(one -> NetworkReach.isAlone(one.node()));
-    return apart ? nativeNodes : fit;
   }
 }

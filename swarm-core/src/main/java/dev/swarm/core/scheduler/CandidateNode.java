@@ -60,6 +60,10 @@ final class CandidateNode {
     return node;
   }
 
+  boolean isFailing() {
+    return failing;
+  }
+
   int ofService() {
     return ofService;
   }

@@ -1,4 +1,7 @@
 package dev.swarm.core.scheduler;
+import java.util.Arrays;
+import java.util.ArrayList;
+import java.util.Iterator;
 
 import java.util.List;
 
@@ -10,17 +13,24 @@ final class CandidateQueue {
   /** The low bits of a heap entry hold the candidate's position; the high bits hold its rank. */
   private static final int POSITION_BITS = 21;
 
-  private final CandidateNode[] candidates;
-  private final long[] heap;
+  private final List<CandidateNode> candidates;
+  private final Iterator<CandidateNode> ascending;
+  private long[] heap;
   private int size;
 
-  CandidateQueue(List<CandidateNode> candidates) {
-    if (candidates.size() > 1 << POSITION_BITS) {
-      throw new IllegalArgumentException(
-          "at most " + (1 << POSITION_BITS) + " nodes can be ranked by the scheduler");
-    }
-    this.candidates = candidates.toArray(new CandidateNode[0]);
-    size = this.candidates.length;
+  /** The position of a queued candidate that ranks no worse than any left in {@link #ascending}. */
+  private int frontier = -1;
+
+  /**
+   * Creates a queue of the candidates from both arguments.
+   *
+   * @param ascending is read only as far as needed; must be ordered by rank, apart from candidates
+   *     that are {@linkplain CandidateNode#isFailing failing}
+   */
+  CandidateQueue(List<CandidateNode> unordered, Iterator<CandidateNode> ascending) {
+    candidates = new ArrayList<>(unordered);
+    this.ascending = ascending;
+    size = candidates.size();
     heap = new long[size];
     for (int i = 0; i < size; i++) {
       heap[i] = number(i);
@@ -28,10 +38,29 @@ final class CandidateQueue {
     for (int i = size / 2 - 1; i >= 0; i--) {
       sink(i);
     }
+    advanceFrontier();
+  }
+
+  private void advanceFrontier() {
+    frontier = -1;
+    while (frontier < 0 && ascending.hasNext()) {
+      CandidateNode next = ascending.next();
+      int position = candidates.size();
+      candidates.add(next);
+      if (heap.length <= position) {
+        heap = Arrays.copyOf(heap, 2 * position + 1);
+      }
+      reinsert(position);
+      frontier = next.isFailing() ? -1 : position;
+    }
   }
 
   private long number(int position) {
-    return candidates[position].rank() << POSITION_BITS | position;
+    if (position >= 1 << POSITION_BITS) {
+      throw new IllegalArgumentException(
+          "at most " + (1 << POSITION_BITS) + " nodes can be ranked by the scheduler");
+    }
+    return candidates.get(position).rank() << POSITION_BITS | position;
   }
 
   /** Removes the best candidate and returns its position, or -1 if the queue is empty. */
@@ -42,11 +71,15 @@ final class CandidateQueue {
     long best = heap[0];
     heap[0] = heap[--size];
     sink(0);
-    return (int) (best & ((1L << POSITION_BITS) - 1));
+    int position = (int) (best & ((1L << POSITION_BITS) - 1));
+    if (position == frontier) {
+      advanceFrontier();
+    }
+    return position;
   }
 
   CandidateNode candidate(int position) {
-    return candidates[position];
+    return candidates.get(position);
   }
 
   void reinsert(int position) {

@@ -1,4 +1,6 @@
 package dev.swarm.core.scheduler;
+import java.util.Collections;
+import java.util.Iterator;
 
 import dev.swarm.core.constraint.Constraint;
 import dev.swarm.core.model.Node;
@@ -24,7 +26,7 @@ final class SpreadTree {
   private final String value;
   private int tasks;
 
-  private SpreadTree(String value, List<CandidateNode> candidates, List<String> labels) {
+  private SpreadTree(String value, List<CandidateNode> candidates, Iterator<CandidateNode> ascending, List<String> labels) {
     this.value = value;
     for (int i = 0; i < candidates.size(); i++) {
       tasks += candidates.get(i).ofService();
@@ -34,10 +36,10 @@ final class SpreadTree {
             Comparator.<SpreadTree>comparingInt(branch -> branch.tasks)
                 .thenComparing(b -> b.value));
     if (labels.isEmpty()) {
-      queue = new CandidateQueue(candidates);
+      queue = new CandidateQueue(candidates, ascending);
       return;
     }
-    queue = new CandidateQueue(List.of());
+    queue = new CandidateQueue(List.of(), Collections.emptyIterator());
     TreeMap<String, List<CandidateNode>> byValue = new TreeMap<>();
     for (CandidateNode candidateNode : candidates) {
       byValue
@@ -45,11 +47,16 @@ final class SpreadTree {
           .add(candidateNode);
     }
     List<String> rest = labels.subList(1, labels.size());
-    byValue.forEach((v, members) -> branches.add(new SpreadTree(v, members, rest)));
+    byValue.forEach((v, members) -> branches.add(new SpreadTree(v, members, Collections.emptyIterator(), rest)));
   }
 
   static SpreadTree of(List<CandidateNode> candidates, List<String> labels) {
-    return new SpreadTree("", candidates, labels);
+    return new SpreadTree("", candidates, Collections.emptyIterator(), labels);
+  }
+
+  /** Creates a tree without labels; see {@link CandidateQueue#CandidateQueue}. */
+  static SpreadTree flat(List<CandidateNode> unordered, Iterator<CandidateNode> ascending) {
+    return new SpreadTree("", unordered, ascending, List.of());
   }
 
   /** Removes the best candidate node from the tree. The caller must requeue the result. */

@@ -1,48 +1,47 @@
 package dev.swarm.core.store;
 
-import dev.swarm.core.model.ServiceId;
 
 /**
  * A mutable builder for a two-level immutable map, keyed first by service ID. Empty groups are
  * dropped.
  */
-final class GroupedTableBuilder<K, V> {
-  private final Table.Builder<ServiceId, Table<K, V>> groups;
+final class GroupedTableBuilder<G, K, V> {
+  private final Table.Builder<G, Table<K, V>> groups;
 
-  GroupedTableBuilder(Table<ServiceId, Table<K, V>> base) {
+  GroupedTableBuilder(Table<G, Table<K, V>> base) {
     groups = base.edit();
   }
 
-  boolean contains(ServiceId service, K key) {
-    return group(service).contains(key);
+  boolean contains(G id, K key) {
+    return group(id).contains(key);
   }
 
-  void put(ServiceId service, K key, V value) {
-    if (!value.equals(group(service).get(key))) {
-      Table.Builder<K, V> group = group(service).edit();
+  void put(G id, K key, V value) {
+    if (!value.equals(group(id).get(key))) {
+      Table.Builder<K, V> group = group(id).edit();
       group.put(key, value);
-      groups.put(service, group.build());
+      groups.put(id, group.build());
     }
   }
 
-  void remove(ServiceId service, K key) {
-    if (contains(service, key)) {
-      Table.Builder<K, V> group = group(service).edit();
+  void remove(G id, K key) {
+    if (contains(id, key)) {
+      Table.Builder<K, V> group = group(id).edit();
       group.remove(key);
-      groups.compute(service, _ -> group.isEmpty() ? null : group.build());
+      groups.compute(id, _ -> group.isEmpty() ? null : group.build());
     }
   }
 
-  void removeAll(ServiceId service) {
-    groups.remove(service);
+  void removeAll(G id) {
+    groups.remove(id);
   }
 
-  Table<ServiceId, Table<K, V>> build() {
+  Table<G, Table<K, V>> build() {
     return groups.build();
   }
 
-  private Table<K, V> group(ServiceId service) {
-    Table<K, V> group = groups.get(service);
+  private Table<K, V> group(G id) {
+    Table<K, V> group = groups.get(id);
     return group == null ? Table.empty() : group;
   }
 }

@@ -41,6 +41,7 @@ import java.util.stream.Stream;
  * @param gossipOnly Docker Engine nodes with overlay support, which learn endpoints only from
  *     gossip
  * @param withoutGossip nodes that run the Swarm daemon with overlay support but without gossip
+ * @param nodesByLoad the nodes, grouped by their number of runnable tasks
  */
 @PublicApi
 public record Snapshot(
@@ -68,7 +69,8 @@ public record Snapshot(
     Table<ServiceId, Table<TaskId, TaskId>> onDownNodes,
     Table<ServiceId, Table<Slot, NodeId>> volumeNodes,
     Table<NodeId, NodeId> gossipOnly,
-    Table<NodeId, NodeId> withoutGossip) {
+    Table<NodeId, NodeId> withoutGossip,
+ Table<Integer, Table<NodeId, NodeId>> nodesByLoad) {
 
   public static final Snapshot EMPTY =
       new Snapshot(
@@ -139,6 +141,7 @@ public record Snapshot(
         invitations,
         rotation,
         massDownAt,
+        Table.empty(),
         Table.empty(),
         Table.empty(),
         Table.empty(),

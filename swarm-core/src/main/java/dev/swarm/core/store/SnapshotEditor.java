@@ -42,7 +42,7 @@ final class SnapshotEditor {
   private final Table.Builder<ServiceId, ServiceId> globals;
   private final AddressIndex addresses;
   private final Table.Builder<String, Invitation> invitations;
-  private final GroupedTableBuilder<Slot, NodeId> volumeNodes;
+  private final GroupedTableBuilder<ServiceId, Slot, NodeId> volumeNodes;
   private final TaskIndex tasks;
   private final TaskEditor edit;
   private final Instant massDownBefore;
@@ -183,7 +183,8 @@ final class SnapshotEditor {
         tasks.onDownNodes(),
         volumeNodes.build(),
         gossipOnly.build(),
-        withoutGossip.build());
+        withoutGossip.build(),
+ tasks.nodesByLoad());
   }
 
   private void apply(Change change) {

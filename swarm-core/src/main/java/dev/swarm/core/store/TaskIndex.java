@@ -30,7 +30,8 @@ final class TaskIndex {
   private final Map<NodeId, NodeTasksBuilder> openNodes = new LinkedHashMap<>();
   private final Table.Builder<ServiceId, ServiceId> waiting;
   private final Table.Builder<NodeId, NodeId> down;
-  private final GroupedTableBuilder<TaskId, TaskId> onDownNodes;
+  private final GroupedTableBuilder<ServiceId, TaskId, TaskId> onDownNodes;
+  private final GroupedTableBuilder<Integer, NodeId, NodeId> nodesByLoad;
   private final List<Changed<Task>> changed = new ArrayList<>();
 
   /**
@@ -52,6 +53,7 @@ final class TaskIndex {
     tasksOn = base.tasksOn().edit();
     waiting = base.waiting().edit();
     onDownNodes = new GroupedTableBuilder<>(base.onDownNodes());
+    nodesByLoad = new GroupedTableBuilder<>(base.nodesByLoad());
   }
 
   @Nullable Task get(TaskId id) {
@@ -74,6 +76,11 @@ final class TaskIndex {
   Table<NodeId, NodeTasks> byNode() {
     openNodes.forEach(this::close);
     return tasksOn.build();
+  }
+
+  /** Must be called after {@link #byNode}. */
+  Table<Integer, Table<NodeId, NodeId>> nodesByLoad() {
+    return nodesByLoad.build();
   }
 
   Table<ServiceId, ServiceId> waiting() {
@@ -122,11 +129,25 @@ final class TaskIndex {
   }
 
   private void close(NodeId id, NodeTasksBuilder edit) {
+    NodeTasks after = edit.build();
+    int loadBefore = loadOf(tasksOn.get(id));
+    int loadAfter = loadOf(after);
+    if (loadBefore != loadAfter) {
+      nodesByLoad.remove(loadBefore, id);
+      if (after.node() != null) {
+        nodesByLoad.put(loadAfter, after.node().id(), after.node().id());
+      }
+    }
     if (edit.isEmpty()) {
       tasksOn.remove(id);
     } else {
-      tasksOn.put(id, edit.build());
+      tasksOn.put(id, after);
     }
+  }
+
+  /** Returns the node's number of runnable tasks, or -1 if the node does not exist. */
+  private static int loadOf(@Nullable NodeTasks entry) {
+    return entry == null || entry.node() == null ? -1 : entry.load().active();
   }
 
   ServiceTasksBuilder tasksOf(ServiceId id) {

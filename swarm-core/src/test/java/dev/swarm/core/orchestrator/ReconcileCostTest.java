@@ -48,6 +48,27 @@ class ReconcileCostTest {
   }
 
   @Test
+  void schedulingSmallServiceReadsEquallyMuchInMediumAndLargeCluster() {
+    assertEquals(readsOfSmallService(60), readsOfSmallService(400));
+  }
+
+  @Test
+  void progressReportOnOverlayReconcilesNothing() {
+    ClusterFixture cluster = cluster(2);
+    ServiceSpec spec = ServiceSpecFixtures.replicated("web", 1);
+    ServiceId id = cluster.service(ServiceSpecFixtures.network(spec, overlay(cluster)));
+    cluster.settle();
+    TaskStatus running = TaskStatus.of(TaskState.RUNNING, cluster.now(), "started");
+    Task task = cluster.only(cluster.tasks(id));
+
+    Snapshot.Step step = step(cluster, List.of(Change.AdvanceTask.report(task.id(), running)));
+
+    List<Key> woken = new ArrayList<>();
+    Controllers.ALL.wake(step.snapshot(), step.delta(), woken::add);
+    assertEquals(List.of(), woken);
+  }
+
+  @Test
   void statusOfReplicatedServiceReadsEquallyMuchInSmallAndLargeService() {
     assertEquals(readsOfStatus(10), readsOfStatus(200));
   }
@@ -100,12 +121,24 @@ class ReconcileCostTest {
     return cluster;
   }
 
-  private static long readsOfGlobalOnOverlay(int nodes) {
-    ClusterFixture cluster = cluster(nodes);
+  private static String overlay(ClusterFixture cluster) {
     NetworkSpec.Builder network = NetworkSpec.newBuilder();
     network.getAnnotationsBuilder().setName("net");
     network.getIpamBuilder().addConfigsBuilder().setSubnet("10.9.0.0/16");
-    String net = cluster.network(network.build()).orElseThrow().id();
+    return cluster.network(network.build()).orElseThrow().id();
+  }
+
+  private static long readsOfSmallService(int nodes) {
+    ClusterFixture cluster = cluster(nodes);
+    ServiceId id = cluster.service(ServiceSpecFixtures.replicated("web", 3));
+    cluster.carryOut(cluster.reconcileKey(new ServiceKey(id)));
+    assertEquals(3, cluster.reconcileKey(new WaitingKey(id)).commands().size());
+    return reads(cluster, new WaitingKey(id));
+  }
+
+  private static long readsOfGlobalOnOverlay(int nodes) {
+    ClusterFixture cluster = cluster(nodes);
+    String net = overlay(cluster);
     cluster.running(ServiceSpecFixtures.network(ServiceSpecFixtures.global("first"), net));
     ServiceId id =
         cluster.service(ServiceSpecFixtures.network(ServiceSpecFixtures.global("second"), net));

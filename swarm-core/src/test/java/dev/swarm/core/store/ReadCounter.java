@@ -1,4 +1,6 @@
 package dev.swarm.core.store;
+import java.util.Iterator;
+import java.util.AbstractSet;
 
 import java.lang.reflect.RecordComponent;
 import java.util.AbstractMap;
@@ -11,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Counts how many entries a computation reads from the tables of a snapshot. A lookup counts as one
- * entry, and an iteration counts as the whole table.
+ * entry, and so does each step of an iteration.
  */
 public final class ReadCounter {
   private long reads;
@@ -75,8 +77,17 @@ public final class ReadCounter {
 
     @Override
     public Set<Entry<Object, Object>> entrySet() {
-      reads += map.size();
-      return map.entrySet();
+      return new AbstractSet<>() {
+        @Override
+        public int size() {
+          return map.size();
+        }
+
+        @Override
+        public Iterator<Entry<Object, Object>> iterator() {
+          return map.entrySet().stream().peek(_ -> reads++).iterator();
+        }
+      };
     }
   }
 }

@@ -138,6 +138,13 @@ class SnapshotProperties {
     assertEquals(nodes, new TreeSet<>(snapshot.tasksOn().keys()));
     nodes.forEach(id -> assertEquals(snapshot.nodes().get(id), snapshot.tasksOn(id).node()));
     byNode.forEach((id, tasks) -> check(snapshot.tasksOn(id), tasks));
+    assertEquals(
+        snapshot.nodes().keys().stream()
+            .collect(
+                Collectors.groupingBy(
+                    id -> snapshot.tasksOn(id).load().active(),
+                    Collectors.toMap(id -> id, id -> id))),
+        SnapshotToMapConverter.of(snapshot.nodesByLoad()));
     checkAddresses(snapshot);
   }
 

@@ -1,0 +1,139 @@
+package dev.swarm.core.scheduler;
+
+import dev.swarm.core.allocator.NetworkReach;
+import dev.swarm.core.model.Node;
+import dev.swarm.core.model.NodeId;
+import dev.swarm.core.model.Service;
+import dev.swarm.core.model.Slot;
+import dev.swarm.core.model.Task;
+import dev.swarm.core.placement.Filters;
+import dev.swarm.core.placement.Needs;
+import dev.swarm.core.store.NodeTasks;
+import dev.swarm.core.store.ServiceTasks;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.Table;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.NoSuchElementException;
+import java.util.Objects;
+import java.util.Set;
+
+/** Collects the candidate nodes for one scheduling pass, visiting as few nodes as possible. */
+final class CandidateFinder {
+  /** A scan of all nodes is faster than the load index below this many nodes. */
+  static final int INDEXED_FROM_NODES = 32;
+
+  /** Visiting one of the service's slots costs about as much as scanning this many nodes. */
+  private static final int NODES_PER_SLOT = 4;
+
+  private final Snapshot snapshot;
+  private final Service service;
+  private final ServiceTasks own;
+  private final Instant now;
+
+  CandidateFinder(Snapshot snapshot, Service service, Instant now) {
+    this.snapshot = snapshot;
+    this.service = service;
+    this.now = now;
+    own = snapshot.tasksOf(service.id());
+  }
+
+  /** Returns the candidates. The caller must check that a chosen candidate fits. */
+  SpreadTree find(Needs needs, Filters filters) {
+    List<String> labels = needs.policy().spreadLabels();
+    boolean mayExcludeDocker = needs.networks().isOpen() && !snapshot.withoutGossip().isEmpty();
+    if (mayExcludeDocker || !labels.isEmpty()) {
+      // These two decisions depend on the complete set of nodes that fit.
+      List<CandidateNode> fit = all().stream().filter(node -> node.fits(filters)).toList();
+      return SpreadTree.of(mayExcludeDocker ? mutuallyReachable(fit) : fit, labels);
+    }
+    long scanUpTo = INDEXED_FROM_NODES + (long) NODES_PER_SLOT * own.runnable().size();
+    return snapshot.nodes().size() < scanUpTo ? SpreadTree.of(all(), labels) : byLoad();
+  }
+
+  private List<CandidateNode> all() {
+    List<CandidateNode> all = new ArrayList<>(snapshot.tasksOn().size());
+    for (NodeTasks tasks : snapshot.tasksOn().values()) {
+      if (tasks.node() != null) {
+        all.add(candidate(tasks));
+      }
+    }
+    return all;
+  }
+
+  /** Excludes Docker Engine nodes if they could not reach one of the other nodes. */
+  private static List<CandidateNode> mutuallyReachable(List<CandidateNode> fit) {
+    return fit.stream().anyMatch(one -> NetworkReach.isAlone(one.node()))
+        ? fit.stream().filter(one -> one.node().carriesOverlaysAsTold()).toList()
+        : fit;
+  }
+
+  /**
+   * Ranks the few nodes that run the service. The rank of any other node follows from its load, so
+   * those nodes are read from the load index on demand.
+   */
+  private SpreadTree byLoad() {
+    Set<NodeId> used = new HashSet<>();
+    List<CandidateNode> ranked = new ArrayList<>();
+    for (Slot slot : own.runnable().keys()) {
+      for (Task task : snapshot.tasksIn(service.id(), slot)) {
+        if (task.isRunnable() && task.occupiesNode() && used.add(task.node())) {
+          NodeTasks tasks = snapshot.tasksOn(task.node());
+          if (tasks.node() != null) {
+            ranked.add(candidate(tasks));
+          }
+        }
+      }
+    }
+    return SpreadTree.flat(ranked, new LeastLoadedFirst(used));
+  }
+
+  private CandidateNode candidate(NodeTasks tasks) {
+    Node node = Objects.requireNonNull(tasks.node());
+    // Spreading ignores the tasks that an update will replace.
+    int leaving = own.leaving().isEmpty() ? 0 : own.leaving().getOrDefault(node.id(), 0);
+    boolean failing = tasks.isFailing(service.id(), service.template().specVersion(), now);
+    return new CandidateNode(node, tasks.load(), service.id(), leaving, failing);
+  }
+
+  /** Iterates lazily over the nodes that are not excluded, in ascending order of load. */
+  private final class LeastLoadedFirst implements Iterator<CandidateNode> {
+    private final Set<NodeId> excluded;
+    private final Iterator<Integer> loads;
+    private Iterator<NodeId> group = Collections.emptyIterator();
+    private NodeId next = NodeId.NONE;
+
+    LeastLoadedFirst(Set<NodeId> excluded) {
+      this.excluded = excluded;
+      loads = snapshot.nodesByLoad().keys().stream().sorted().toList().iterator();
+    }
+
+    @Override
+    public boolean hasNext() {
+      while (next.isNone() && (group.hasNext() || loads.hasNext())) {
+        if (group.hasNext()) {
+          NodeId node = group.next();
+          next = excluded.contains(node) ? NodeId.NONE : node;
+        } else {
+          group =
+              snapshot.nodesByLoad().getOrDefault(loads.next(), Table.empty()).keys().iterator();
+        }
+      }
+      return !next.isNone();
+    }
+
+    @Override
+    public CandidateNode next() {
+      if (!hasNext()) {
+        throw new NoSuchElementException();
+      }
+      NodeId node = next;
+      next = NodeId.NONE;
+      return candidate(snapshot.tasksOn(node));
+    }
+  }
+}
