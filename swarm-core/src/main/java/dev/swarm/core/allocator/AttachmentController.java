@@ -1,7 +1,7 @@
 package dev.swarm.core.allocator;
-import dev.swarm.core.model.Attachment;
 
 import dev.swarm.core.allocator.AttachmentController.AttachmentsKey;
+import dev.swarm.core.model.Attachment;
 import dev.swarm.core.model.Network;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
@@ -62,7 +62,9 @@ public final class AttachmentController implements Controller<AttachmentsKey> {
     }
   }
 
-  /** Whether the task's node lacks one of the task's networks that it uses, or has an unused one. */
+  /**
+   * Whether the task's node lacks one of the task's networks that it uses, or has an unused one.
+   */
   private static boolean attachmentsDiffer(Snapshot now, Task task) {
     Node node = now.nodes().get(task.node());
     if (node == null) {

@@ -1,7 +1,6 @@
 package dev.swarm.core.scheduler;
 
 import dev.swarm.core.allocator.AddressBook;
-import dev.swarm.core.allocator.NetworkReach;
 import dev.swarm.core.allocator.TaskNetworks;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
@@ -15,10 +14,8 @@ import dev.swarm.core.placement.Room;
 import dev.swarm.core.plan.Plan;
 import dev.swarm.core.spec.Storage;
 import dev.swarm.core.spec.TaskPolicy;
-import dev.swarm.core.store.NodeTasks;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoppingTasks;
-import dev.swarm.core.store.Table;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;

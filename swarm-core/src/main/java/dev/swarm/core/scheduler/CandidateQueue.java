@@ -1,8 +1,8 @@
 package dev.swarm.core.scheduler;
-import java.util.Arrays;
-import java.util.ArrayList;
-import java.util.Iterator;
 
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Iterator;
 import java.util.List;
 
 /**

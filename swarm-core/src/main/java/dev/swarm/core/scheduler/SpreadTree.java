@@ -1,11 +1,11 @@
 package dev.swarm.core.scheduler;
-import java.util.Collections;
-import java.util.Iterator;
 
 import dev.swarm.core.constraint.Constraint;
 import dev.swarm.core.model.Node;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -26,7 +26,11 @@ final class SpreadTree {
   private final String value;
   private int tasks;
 
-  private SpreadTree(String value, List<CandidateNode> candidates, Iterator<CandidateNode> ascending, List<String> labels) {
+  private SpreadTree(
+      String value,
+      List<CandidateNode> candidates,
+      Iterator<CandidateNode> ascending,
+      List<String> labels) {
     this.value = value;
     for (int i = 0; i < candidates.size(); i++) {
       tasks += candidates.get(i).ofService();
@@ -47,7 +51,9 @@ final class SpreadTree {
           .add(candidateNode);
     }
     List<String> rest = labels.subList(1, labels.size());
-    byValue.forEach((v, members) -> branches.add(new SpreadTree(v, members, Collections.emptyIterator(), rest)));
+    byValue.forEach(
+        (v, members) ->
+            branches.add(new SpreadTree(v, members, Collections.emptyIterator(), rest)));
   }
 
   static SpreadTree of(List<CandidateNode> candidates, List<String> labels) {

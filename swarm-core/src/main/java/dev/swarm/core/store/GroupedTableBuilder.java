@@ -1,6 +1,5 @@
 package dev.swarm.core.store;
 
-
 /**
  * A mutable builder for a two-level immutable map, keyed first by service ID. Empty groups are
  * dropped.

@@ -70,7 +70,7 @@ public record Snapshot(
     Table<ServiceId, Table<Slot, NodeId>> volumeNodes,
     Table<NodeId, NodeId> gossipOnly,
     Table<NodeId, NodeId> withoutGossip,
- Table<Integer, Table<NodeId, NodeId>> nodesByLoad) {
+    Table<Integer, Table<NodeId, NodeId>> nodesByLoad) {
 
   public static final Snapshot EMPTY =
       new Snapshot(

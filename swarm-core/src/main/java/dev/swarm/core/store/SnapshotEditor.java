@@ -148,7 +148,7 @@ final class SnapshotEditor {
               task.slot(),
               node == null ? task.node() : node.id(),
               task.desired(),
-              TaskEditor.withSharedMessage(task.status()),
+              TaskEditor.compact(task.status()),
               task.networks(),
               task.claims(),
               task.attempt()));
@@ -184,7 +184,7 @@ final class SnapshotEditor {
         volumeNodes.build(),
         gossipOnly.build(),
         withoutGossip.build(),
- tasks.nodesByLoad());
+        tasks.nodesByLoad());
   }
 
   private void apply(Change change) {

@@ -15,6 +15,7 @@ import dev.swarm.core.model.TaskStatus;
 import dev.swarm.core.model.TaskTemplate;
 import docker.swarmkit.v1.Annotations;
 import docker.swarmkit.v1.Endpoint;
+import docker.swarmkit.v1.PortStatus;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
@@ -95,7 +96,7 @@ final class TaskEditor {
     NodeId node = old.node().isNone() ? advance.node() : old.node();
     TaskStatus status = old.status();
     if (advance.status().isPresent()) {
-      status = withSharedMessage(status.after(advance.status().get()));
+      status = compact(status.after(advance.status().get()));
     }
     if (!desired.isRunnable() && node.isNone() && status.state().isBefore(TaskState.ASSIGNED)) {
       status = TaskStatus.of(TaskState.SHUTDOWN, at, "called off before it had a node");
@@ -116,12 +117,15 @@ final class TaskEditor {
             attempt == old.attempt() ? attempt : shared(attempt)));
   }
 
-  /** Returns an equal status that uses less memory. */
-  static TaskStatus withSharedMessage(TaskStatus status) {
-    String shared = COMMON_MESSAGES.get(status.message());
-    return shared == null
-        ? status
-        : new TaskStatus(status.state(), status.at(), shared, status.err(), status.run());
+  /** Returns an equal status that shares its common parts with other tasks, to save memory. */
+  static TaskStatus compact(TaskStatus status) {
+    TaskStatus.Run run = status.run();
+    PortStatus noPorts = PortStatus.getDefaultInstance();
+    if (run != TaskStatus.Run.NONE && run.ports().getSerializedSize() == 0) {
+      run = new TaskStatus.Run(run.containerId(), run.pid(), run.exitCode(), noPorts);
+    }
+    String message = COMMON_MESSAGES.getOrDefault(status.message(), status.message());
+    return new TaskStatus(status.state(), status.at(), message, status.err(), run);
   }
 
   private Attempt attempt(Task old, TaskState state, TaskState desired, Cause cause) {

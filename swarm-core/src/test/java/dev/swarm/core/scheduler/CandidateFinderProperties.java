@@ -3,7 +3,6 @@ package dev.swarm.core.scheduler;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
@@ -20,7 +19,6 @@ import docker.swarmkit.v1.RestartPolicy.RestartCondition;
 import docker.swarmkit.v1.ServiceSpec;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Random;
 import net.jqwik.api.ForAll;
@@ -50,7 +48,8 @@ class CandidateFinderProperties {
     ServiceSpec spec =
         ServiceSpecFixtures.restart(
             ServiceSpecFixtures.constraint(
-                ServiceSpecFixtures.replicated("web", 1 + dice.nextInt(3)), "node.labels.pool==web"),
+                ServiceSpecFixtures.replicated("web", 1 + dice.nextInt(3)),
+                "node.labels.pool==web"),
             RestartCondition.ANY,
             Duration.ZERO);
     ServiceId id = cluster.running(spec);
@@ -79,9 +78,13 @@ class CandidateFinderProperties {
   /** Ranks a node by its failures, then its current tasks of the service, then all its tasks. */
   private static long rank(ClusterFixture cluster, Service service, NodeId node) {
     List<Task> staying =
-        cluster.snapshot().tasksOnInOrder(node)
+        cluster
+            .snapshot()
+            .tasksOnInOrder(node)
             .filter(task -> task.isRunnable() && task.occupiesNode())
-            .filter(task -> !task.serviceId().equals(service.id()) || service.template().isCurrent(task))
+            .filter(
+                task ->
+                    !task.serviceId().equals(service.id()) || service.template().isCurrent(task))
             .toList();
     long own = staying.stream().filter(task -> task.serviceId().equals(service.id())).count();
     NodeTasks tasks = cluster.snapshot().tasksOn(node);

@@ -1,10 +1,10 @@
 package dev.swarm.core.store;
-import java.util.Iterator;
-import java.util.AbstractSet;
 
 import java.lang.reflect.RecordComponent;
 import java.util.AbstractMap;
+import java.util.AbstractSet;
 import java.util.Arrays;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
