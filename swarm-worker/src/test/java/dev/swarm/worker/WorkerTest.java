@@ -247,6 +247,17 @@ final class WorkerTest {
   }
 
   @Test
+  void lateHeartbeatReplyCancelsTheRepeatsOnNewConnections() {
+    loop.passMillis(2000);
+    manager.freshSilent = true;
+    manager.heartbeatReplyMillis = 700;
+    loop.passMillis(3000);
+    assertTrue(manager.hedgeReplies.size() > 1);
+    assertTrue(manager.hedgeReplies.stream().allMatch(reply -> reply.isCancelled()));
+    assertEquals(1, manager.registrations.size());
+  }
+
+  @Test
   void unansweredHeartbeatIsRepeatedOnNewConnection() {
     loop.passMillis(2000);
     manager.standingSilent = true;

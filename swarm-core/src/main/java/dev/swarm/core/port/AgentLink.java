@@ -50,7 +50,7 @@ public interface AgentLink extends AutoCloseable {
 
   /**
    * Sends a heartbeat on a new connection, which gets through while the long-lived connection is
-   * stalled in TCP retransmission backoff.
+   * stalled in TCP retransmission backoff. Cancelling the result may close the new connection.
    */
   CompletionStage<HeartbeatResponse> heartbeatOnFreshConnection(HeartbeatRequest request);
 

@@ -88,7 +88,8 @@ public final class GrpcAgentLink implements AgentLink {
     ManagedChannel channel = fresh.get();
     CompletableFuture<HeartbeatResponse> reply =
         unary(channel, DispatcherGrpc.getHeartbeatMethod(), request, BEAT_TIMEOUT_MILLIS);
-    return reply.whenComplete((response, error) -> channel.shutdownNow());
+    var _ = reply.whenComplete((response, error) -> channel.shutdownNow());
+    return reply;
   }
 
   @Override

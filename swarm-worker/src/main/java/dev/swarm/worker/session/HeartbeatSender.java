@@ -8,6 +8,8 @@ import docker.swarmkit.v1.HeartbeatRequest;
 import docker.swarmkit.v1.HeartbeatResponse;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +42,7 @@ final class HeartbeatSender {
   private Instant firstSentAt = Instant.EPOCH;
   private int waiting;
   private int hedges;
+  private final List<CompletionStage<HeartbeatResponse>> hedgeReplies = new ArrayList<>();
   private Cancellable hedgeTimer = () -> {};
   private Cancellable timer = () -> {};
   private boolean stopped;
@@ -75,8 +78,15 @@ final class HeartbeatSender {
 
   void stop() {
     stopped = true;
-    hedgeTimer.cancel();
+    cancelHedges();
     timer.cancel();
+  }
+
+  /** Closes the extra connections, so that a busy manager can skip their TLS handshakes. */
+  private void cancelHedges() {
+    hedgeTimer.cancel();
+    hedgeReplies.forEach(reply -> reply.toCompletableFuture().cancel(false));
+    hedgeReplies.clear();
   }
 
   private void beat() {
@@ -114,7 +124,7 @@ final class HeartbeatSender {
       Duration wait =
           hedges == 0
               ? SessionTimeouts.hedgeAfter(period, roundTrip)
-              : SessionTimeouts.hedgeAgainAfter(period);
+              : SessionTimeouts.hedgeAgainAfter(period, roundTrip);
       hedgeTimer = loop.schedule(wait, this::hedge);
     }
   }
@@ -137,6 +147,9 @@ final class HeartbeatSender {
             .build();
     CompletionStage<HeartbeatResponse> reply =
         standing ? link.heartbeat(request) : link.heartbeatOnFreshConnection(request);
+    if (!standing) {
+      hedgeReplies.add(reply);
+    }
     reply.whenComplete(
         (response, error) ->
             loop.execute(() -> settle(mine, sentNanos, standing, response, error)));
@@ -172,7 +185,7 @@ final class HeartbeatSender {
   private void answer(HeartbeatResponse response) {
     answered = true;
     answeredBeat.answered(firstSentNanos, firstSentAt);
-    hedgeTimer.cancel();
+    cancelHedges();
     timer.cancel();
     period = SessionTimeouts.period(response.getPeriod());
     long now = clock.nanoTime();

@@ -58,8 +58,8 @@ final class SessionTimeouts {
   }
 
   /** The delay between retries of an unanswered heartbeat. */
-  static Duration hedgeAgainAfter(Duration period) {
-    Duration first = hedgeAfter(period);
+  static Duration hedgeAgainAfter(Duration period, Duration roundTrip) {
+    Duration first = hedgeAfter(period, roundTrip);
     return first.compareTo(HEDGE_AGAIN_MIN) < 0 ? HEDGE_AGAIN_MIN : first;
   }
 

@@ -38,6 +38,7 @@ public final class ScriptedManager {
   public final List<SessionRequest> registrations = new ArrayList<>();
   public final List<Long> beats = new ArrayList<>();
   public final List<Long> hedges = new ArrayList<>();
+  public final List<CompletableFuture<HeartbeatResponse>> hedgeReplies = new ArrayList<>();
   public final TreeMap<String, List<TaskStatus>> reports = new TreeMap<>();
   public final List<PublishLogsMessage> published = new ArrayList<>();
   public final TreeMap<String, Task> assigned = new TreeMap<>();
@@ -179,7 +180,10 @@ public final class ScriptedManager {
 
     @Override
     public CompletionStage<HeartbeatResponse> heartbeatOnFreshConnection(HeartbeatRequest request) {
-      return beat(request, hedges, freshSilent || address.equals(frozen));
+      CompletionStage<HeartbeatResponse> reply =
+          beat(request, hedges, freshSilent || address.equals(frozen));
+      hedgeReplies.add(reply.toCompletableFuture());
+      return reply;
     }
 
     private CompletionStage<HeartbeatResponse> beat(
