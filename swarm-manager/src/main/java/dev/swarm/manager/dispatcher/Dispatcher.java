@@ -123,8 +123,8 @@ public final class Dispatcher implements CommitListener {
     registrations = new RegistrationRateLimiter(clock::nanoTime);
     heard = new HeardBeats(clock);
     notifier = new AgentNotifier(control, sessions, managers);
-    nativeUpdates = new NodeUpdateSender(events);
     pacer = new UpdatePacer(events, this::flush);
+    nativeUpdates = new NodeUpdateSender(events, pacer::request);
     failureDetector =
         new NodeFailureDetector(control, events, clock, sessions, () -> plan, probe, probes, ears);
   }

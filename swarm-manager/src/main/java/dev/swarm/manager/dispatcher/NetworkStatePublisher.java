@@ -4,6 +4,7 @@ import dev.swarm.core.model.NodeId;
 import dev.swarm.core.network.NetworkChange;
 import dev.swarm.core.network.NetworkState;
 import dev.swarm.core.network.NetworkStates;
+import dev.swarm.core.port.EventLoop;
 import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Snapshot;
 import java.util.Collection;
@@ -30,6 +31,20 @@ final class NetworkStatePublisher {
 
   private final NetworkUpdateCache messages = new NetworkUpdateCache();
   private Optional<NetworkStates> states = Optional.empty();
+  private final NewNodeAnnouncer newNodes;
+
+  /**
+   * @param requestRound causes a call of {@link #committed}, even without a commit
+   */
+  NetworkStatePublisher(EventLoop events, Runnable requestRound) {
+    newNodes =
+        new NewNodeAnnouncer(
+            events,
+            network -> {
+              nodesOn(network).forEach(node -> outdated(network, node));
+              requestRound.run();
+            });
+  }
 
   @Nullable NodeUpdateStream get(NodeId node) {
     return open.get(node);
@@ -105,7 +120,9 @@ final class NetworkStatePublisher {
     NetworkState from = before.networks().find(network).orElseThrow();
     NetworkState to = after.networks().find(network).orElseThrow();
     messages.changed(network, from, to, change);
-    outdated(network, to);
+    if (!newNodes.defers(network, from, change)) {
+      outdated(network, to);
+    }
     change.nodes().keySet().forEach(node -> outdated(network, node));
   }
 

@@ -13,10 +13,11 @@ import java.util.List;
  * stop. Confined to the dispatcher's event loop.
  */
 final class NodeUpdateSender {
-  private final NetworkStatePublisher feeds = new NetworkStatePublisher();
+  private final NetworkStatePublisher feeds;
   private final TaskDrainTracker taskDrainTracker;
 
-  NodeUpdateSender(EventLoop events) {
+  NodeUpdateSender(EventLoop events, Runnable requestRound) {
+    feeds = new NetworkStatePublisher(events, requestRound);
     taskDrainTracker = new TaskDrainTracker(events, feeds);
   }
 
