@@ -80,6 +80,9 @@ public final class Dispatcher implements CommitListener {
   /** With fewer sessions, heartbeats are too rare to be worth grouping. */
   private static final int ALIGNED_SESSIONS_MIN = 50;
 
+  /** Well below the 5 s after which Docker Engine gives up a call. */
+  static final Duration KNOWN_STATUS_DELAY = Duration.ofMillis(1500);
+
   private static final int STATUSES_MAX = 10_000;
   private static final String NOT_LEADING = "this manager is not the leader";
   private static final String SESSION_INVALID = "session invalid";
@@ -530,6 +533,7 @@ public final class Dispatcher implements CommitListener {
     Snapshot snapshot = control.snapshot();
     Instant now = clock.now().truncatedTo(ChronoUnit.MILLIS);
     Map<TaskId, TaskStatus> statuses = new LinkedHashMap<>();
+    boolean news = false;
     for (var update : request.getUpdatesList()) {
       TaskId id = new TaskId(update.getTaskId());
       Task task = snapshot.tasks().get(id);
@@ -542,10 +546,29 @@ public final class Dispatcher implements CommitListener {
       }
       TaskStatus status = Reported.status(update.getStatus(), now);
       statuses.merge(id, status, TaskStatus::after);
+      news |= !task.status().after(status).equals(task.status());
+    }
+    if (!news && leading) {
+      return acknowledgeKnownStatuses();
     }
     return control
         .report(node, statuses)
         .thenApply(done -> UpdateTaskStatusResponse.getDefaultInstance());
+  }
+
+  /**
+   * Answers a report that adds nothing to the committed state. Docker Engine repeats the status of
+   * each task in every new session, with one call at a time. After an election, delayed answers
+   * keep these calls from crowding out the registrations of other nodes.
+   */
+  private CompletionStage<UpdateTaskStatusResponse> acknowledgeKnownStatuses() {
+    UpdateTaskStatusResponse response = UpdateTaskStatusResponse.getDefaultInstance();
+    if (!failureDetector.isMassReturnUnderWay()) {
+      return CompletableFuture.completedFuture(response);
+    }
+    CompletableFuture<UpdateTaskStatusResponse> answer = new CompletableFuture<>();
+    events.schedule(KNOWN_STATUS_DELAY, () -> answer.complete(response));
+    return answer;
   }
 
   // ---- updates to agents ----

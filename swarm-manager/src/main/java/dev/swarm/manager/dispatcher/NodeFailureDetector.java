@@ -65,6 +65,7 @@ final class NodeFailureDetector {
   private boolean overloaded;
   private boolean held;
   private boolean watching;
+  private volatile boolean massReturn;
   private @Nullable Cancellable ticks;
 
   /**
@@ -98,6 +99,7 @@ final class NodeFailureDetector {
 
   void stop() {
     watching = false;
+    massReturn = false;
     if (ticks != null) {
       ticks.cancel();
       ticks = null;
@@ -142,6 +144,7 @@ final class NodeFailureDetector {
     }
     adaptTimeouts(elapsedTime);
     if (control.snapshot().holdsStill()) {
+      massReturn = false;
       pendingRegistrations
           .restart(); // During a restore no node is marked Down, as that would reschedule tasks.
       return;
@@ -153,6 +156,8 @@ final class NodeFailureDetector {
       pendingRegistrations.restart();
     }
     pendingRegistrations.advance(elapsedTime.counted());
+    pendingRegistrations.countSessions(sessions.all().size());
+    massReturn = pendingRegistrations.isMassReturnUnderWay(PendingRegistrations.RECONNECT_WITHIN);
     Duration extension = awaitedExtension();
     confirmMissing(
         pendingRegistrations.takeTimedOut(plan.get().timeout().plus(extension)),
@@ -169,6 +174,11 @@ final class NodeFailureDetector {
               .toList();
       declareMissing(missing, "the node did not register with the new leader in time");
     }
+  }
+
+  /** Returns whether many nodes are registering with this new leader. Thread-safe. */
+  boolean isMassReturnUnderWay() {
+    return massReturn;
   }
 
   private void adaptTimeouts(PauseDetector.ElapsedTime elapsedTime) {

@@ -18,11 +18,22 @@ final class PendingRegistrations {
   /** Older reports of the previous leader are ignored: agents may have backed off since. */
   static final Duration REPORT_MAX_AGE = Duration.ofSeconds(8);
 
+  /** With fewer sessions, the returning nodes cannot overload the leader. */
+  static final int MASS_RETURN_SESSIONS_MIN = 50;
+
+  /** The registration period ends only after no further node has returned for this long. */
+  static final Duration QUIET_BEFORE_END = Duration.ofSeconds(4);
+
+  /** A mass return postpones deadlines until at most this time after the election. */
+  static final Duration MASS_RETURN_MAX = Duration.ofMinutes(2);
+
   private final Map<NodeId, Duration> heartbeatAges = new HashMap<>();
   private Map<NodeId, Duration> leaderReport = Map.of();
   private long leaderReportNanos;
   private Duration time = Duration.ZERO;
   private boolean over = true;
+  private int mostSessions;
+  private Duration lastReturn = Duration.ZERO;
 
   /**
    * Stores the leader's report of each node's time since its last heartbeat. Time without a leader
@@ -46,6 +57,7 @@ final class PendingRegistrations {
     heartbeatAges.clear();
     time = Duration.ZERO;
     over = false;
+    mostSessions = 0;
   }
 
   boolean isOver() {
@@ -61,9 +73,28 @@ final class PendingRegistrations {
     heartbeatAges.remove(node);
   }
 
+  /** Records the number of open sessions. A node that only registers again does not raise it. */
+  void countSessions(int sessions) {
+    if (sessions > mostSessions) {
+      mostSessions = sessions;
+      lastReturn = time;
+    }
+  }
+
+  /**
+   * Returns whether many nodes have returned, the latest within the given time. The missing nodes
+   * may then be waiting for an overloaded leader, so their deadlines are postponed.
+   */
+  boolean isMassReturnUnderWay(Duration within) {
+    return !over
+        && mostSessions >= MASS_RETURN_SESSIONS_MIN
+        && time.minus(lastReturn).compareTo(within) < 0
+        && time.compareTo(MASS_RETURN_MAX) < 0;
+  }
+
   /** Removes and returns the unregistered nodes whose heartbeat timeout has expired. */
   List<NodeId> takeTimedOut(Duration timeout) {
-    if (over) {
+    if (over || isMassReturnUnderWay(RECONNECT_WITHIN)) {
       return List.of();
     }
     Duration before = timeout.plus(RECONNECT_WITHIN).minus(time);
@@ -79,7 +110,7 @@ final class PendingRegistrations {
 
   /** Ends the registration period if it has expired; returns true only the first time. */
   boolean ends(Duration registerWithin) {
-    if (over || time.compareTo(registerWithin) <= 0) {
+    if (over || time.compareTo(registerWithin) <= 0 || isMassReturnUnderWay(QUIET_BEFORE_END)) {
       return false;
     }
     over = true;

@@ -434,6 +434,37 @@ class DispatcherTest {
   }
 
   @Test
+  void knownStatusIsAcknowledgedLaterOnlyWhileManyNodesAreReturning() {
+    String session = register(NODE).messages.getFirst().getSessionId();
+    UpdateTaskStatusRequest.Builder running = UpdateTaskStatusRequest.newBuilder().setSessionId(session);
+    running.addUpdatesBuilder().setTaskId("mine").getStatusBuilder().setState(docker.swarmkit.v1.TaskState.RUNNING);
+    UpdateTaskStatusRequest.Builder failed = running.clone();
+    failed.getUpdatesBuilder(0).getStatusBuilder().setState(docker.swarmkit.v1.TaskState.FAILED);
+    var first = dispatcher.updateTaskStatus(NODE, running.build()).toCompletableFuture();
+    assertFalse(first.isDone(), "a new status waits for its commit");
+    time.pass(SOON);
+    assertTrue(dispatcher.updateTaskStatus(NODE, running.build()).toCompletableFuture().isDone());
+
+    List<NodeId> others = new ArrayList<>();
+    for (int i = 0; i < PendingRegistrations.MASS_RETURN_SESSIONS_MIN; i++) {
+      others.add(new NodeId("returning" + i));
+    }
+    commit(others.stream().map(DispatcherTest::node).toList());
+    for (NodeId other : others) {
+      Cancellable _ =
+          dispatcher.session(other, "192.0.2.9", SessionRequest.getDefaultInstance(), new RecordingReceiver<>());
+    }
+    time.pass(HeartbeatTimeoutChecker.CHECK_INTERVAL.multipliedBy(2));
+    var repeated = dispatcher.updateTaskStatus(NODE, running.build()).toCompletableFuture();
+    var changed = dispatcher.updateTaskStatus(NODE, failed.build()).toCompletableFuture();
+    time.pass(SOON);
+    assertTrue(changed.isDone());
+    assertFalse(repeated.isDone());
+    time.pass(Dispatcher.KNOWN_STATUS_DELAY);
+    assertEquals(UpdateTaskStatusResponse.getDefaultInstance(), repeated.getNow(null));
+  }
+
+  @Test
   void staleHeartbeatAgesFromPreviousLeaderAreIgnored() {
     commit(List.of(hostname(NODE)));
     succeed(Map.of(NODE, TIMEOUT), PendingRegistrations.REPORT_MAX_AGE.plusSeconds(1));

@@ -28,6 +28,27 @@ class PendingRegistrationsProperties {
   }
 
   @Property
+  void missingNodeIsAwaitedWhileManyOthersAreStillReturning(
+      @ForAll @LongRange(min = 15, max = 200) long returnSeconds, @ForAll boolean ageIsKnown) {
+    PendingRegistrations pending = new PendingRegistrations();
+    pending.storeLeaderReport(ageIsKnown ? Map.of(NODE, Duration.ZERO) : Map.of(), 0);
+    pending.begin(0);
+    int seconds = 0;
+    while (pending.takeTimedOut(TIMEOUT).isEmpty()
+        && !pending.ends(HeartbeatTimeoutChecker.REGISTER_WITHIN)) {
+      pending.advance(Duration.ofSeconds(1));
+      seconds++;
+      pending.countSessions(
+          PendingRegistrations.MASS_RETURN_SESSIONS_MIN + (int) Math.min(seconds, returnSeconds));
+    }
+    Duration quiet =
+        ageIsKnown ? PendingRegistrations.RECONNECT_WITHIN : PendingRegistrations.QUIET_BEFORE_END;
+    assertEquals(
+        Math.min(returnSeconds + quiet.toSeconds(), PendingRegistrations.MASS_RETURN_MAX.toSeconds()),
+        seconds);
+  }
+
+  @Property
   void nodeWithKnownHeartbeatAgeTimesOutWithinReconnectTimePlusTimeout(
       @ForAll @LongRange(max = 2700) long silentMillis,
       @ForAll @LongRange(max = 8000) long withoutLeaderMillis) {
