@@ -39,7 +39,9 @@ final class NewNodeAnnouncer {
     this.announce = announce;
   }
 
-  /** Returns true if this announcer will announce the change later, and false if the caller must. */
+  /**
+   * Returns true if this announcer will announce the change later, and false if the caller must.
+   */
   boolean defers(String network, NetworkState before, NetworkChange change) {
     int nodes = before.nodes().size();
     if (nodes < PACED_NODES_MIN || !onlyAddsNodes(before, change)) {

@@ -57,24 +57,29 @@ public final class CallerInterceptor implements ServerInterceptor {
 
   private static CallerCredentials presented(ServerCall<?, ?> call, Metadata headers)
       throws CredentialException {
-    Optional<PeerCertificate> peer = peer(call);
+    CallerCredentials.Direct direct = direct(call);
     return ForwardedCaller.isForwarded(headers)
-        ? new CallerCredentials.Forwarded(peer, ForwardedCaller.origin(headers))
-        : new CallerCredentials.Direct(peer);
+        ? new CallerCredentials.Forwarded(direct.peer(), ForwardedCaller.origin(headers))
+        : direct;
   }
 
-  private static Optional<PeerCertificate> peer(ServerCall<?, ?> call) throws CredentialException {
+  /** Reads the connection's certificate once, and keeps the result in the TLS session. */
+  private static CallerCredentials.Direct direct(ServerCall<?, ?> call) throws CredentialException {
     SSLSession session = call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
     if (session == null) {
-      return Optional.empty();
+      return new CallerCredentials.Direct(Optional.empty());
     }
-    if (session.getValue(SESSION_PEER) instanceof PeerCertificate known) {
-      return Optional.of(known);
+    if (session.getValue(SESSION_PEER) instanceof CallerCredentials.Direct known) {
+      return known;
     }
+    CallerCredentials.Direct direct = new CallerCredentials.Direct(peer(session));
+    session.putValue(SESSION_PEER, direct);
+    return direct;
+  }
+
+  private static Optional<PeerCertificate> peer(SSLSession session) throws CredentialException {
     try {
-      PeerCertificate peer = PeerCertificate.ofChain(x509(session.getPeerCertificates()));
-      session.putValue(SESSION_PEER, peer);
-      return Optional.of(peer);
+      return Optional.of(PeerCertificate.ofChain(x509(session.getPeerCertificates())));
     } catch (SSLPeerUnverifiedException e) {
       // The peer presented no certificate, as is normal for a joining node.
       return Optional.empty();

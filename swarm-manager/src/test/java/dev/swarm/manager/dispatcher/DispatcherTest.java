@@ -436,8 +436,13 @@ class DispatcherTest {
   @Test
   void knownStatusIsAcknowledgedLaterOnlyWhileManyNodesAreReturning() {
     String session = register(NODE).messages.getFirst().getSessionId();
-    UpdateTaskStatusRequest.Builder running = UpdateTaskStatusRequest.newBuilder().setSessionId(session);
-    running.addUpdatesBuilder().setTaskId("mine").getStatusBuilder().setState(docker.swarmkit.v1.TaskState.RUNNING);
+    UpdateTaskStatusRequest.Builder running =
+        UpdateTaskStatusRequest.newBuilder().setSessionId(session);
+    running
+        .addUpdatesBuilder()
+        .setTaskId("mine")
+        .getStatusBuilder()
+        .setState(docker.swarmkit.v1.TaskState.RUNNING);
     UpdateTaskStatusRequest.Builder failed = running.clone();
     failed.getUpdatesBuilder(0).getStatusBuilder().setState(docker.swarmkit.v1.TaskState.FAILED);
     var first = dispatcher.updateTaskStatus(NODE, running.build()).toCompletableFuture();
@@ -452,7 +457,8 @@ class DispatcherTest {
     commit(others.stream().map(DispatcherTest::node).toList());
     for (NodeId other : others) {
       Cancellable _ =
-          dispatcher.session(other, "192.0.2.9", SessionRequest.getDefaultInstance(), new RecordingReceiver<>());
+          dispatcher.session(
+              other, "192.0.2.9", SessionRequest.getDefaultInstance(), new RecordingReceiver<>());
     }
     time.pass(HeartbeatTimeoutChecker.CHECK_INTERVAL.multipliedBy(2));
     var repeated = dispatcher.updateTaskStatus(NODE, running.build()).toCompletableFuture();

@@ -44,7 +44,8 @@ class PendingRegistrationsProperties {
     Duration quiet =
         ageIsKnown ? PendingRegistrations.RECONNECT_WITHIN : PendingRegistrations.QUIET_BEFORE_END;
     assertEquals(
-        Math.min(returnSeconds + quiet.toSeconds(), PendingRegistrations.MASS_RETURN_MAX.toSeconds()),
+        Math.min(
+            returnSeconds + quiet.toSeconds(), PendingRegistrations.MASS_RETURN_MAX.toSeconds()),
         seconds);
   }
 
