@@ -38,8 +38,21 @@ final class ChangeImpactFilter {
     this.ports = new HashSet<>(ports);
     services.addAll(change.services().keySet());
     both.forEach(state -> changed(state, change));
-    both.forEach(this::addServiceAddressesAndPorts);
-    both.forEach(this::addOverlappingServices);
+    // A selected object can share an address with a further one, so repeat until nothing is added.
+    for (int selected = 0; selected < size(); ) {
+      selected = size();
+      both.forEach(this::addServiceAddressesAndPorts);
+      both.forEach(this::addOverlappingServices);
+      both.forEach(state -> state.endpoints().stream().filter(this::isAffected).forEach(this::add));
+    }
+  }
+
+  private int size() {
+    return addresses.size() + ports.size() + services.size();
+  }
+
+  private boolean isAffected(NetworkEndpoint endpoint) {
+    return addresses.contains(endpoint.address()) || services.contains(endpoint.service());
   }
 
   private void changed(NetworkState state, NetworkChange change) {
@@ -72,9 +85,6 @@ final class ChangeImpactFilter {
   }
 
   private void addOverlappingServices(NetworkState state) {
-    if (isEmpty()) {
-      return;
-    }
     state.services().stream()
         .filter(
             service ->
@@ -85,9 +95,7 @@ final class ChangeImpactFilter {
         .forEach(service -> services.add(service.id()));
   }
 
-  private boolean isEmpty() {
-    return addresses.isEmpty() && ports.isEmpty() && services.isEmpty();
-  }
+  
 
   /**
    * Returns the network reduced to the affected objects.
@@ -95,7 +103,7 @@ final class ChangeImpactFilter {
    * @param dataPaths the addresses of nodes that must be kept on all networks
    */
   NetworkState in(NetworkState state, Set<IpAddress> dataPaths) {
-    if (isEmpty()) {
+    if (size() == 0) {
       return new NetworkState(
           state.shape(),
           Table.empty(),
@@ -104,10 +112,7 @@ final class ChangeImpactFilter {
     }
     return new NetworkState(
         state.shape(),
-        only(
-            state.endpoints(),
-            endpoint ->
-                addresses.contains(endpoint.address()) || services.contains(endpoint.service())),
+        only(state.endpoints(), this::isAffected),
         only(state.services(), service -> services.contains(service.id())),
         state.nodes());
   }

@@ -46,6 +46,11 @@ class IncrementalKernelDiffProperties {
         GoneBackends.between(parts.before(), parts.after(), has));
   }
 
+  @Example
+  void addressThatMovesBetweenServicesYieldsTheSameCommandsAsAFullDiff() {
+    diffOfChangedObjectsYieldsTheSameCommandsAsAFullDiff(25377, 1);
+  }
+
   private static List<KernelCommand> steps(
       NetworkView before, NodeFacts had, NetworkView after, NodeFacts has) {
     DesiredKernel desired = new DesiredKernel();
