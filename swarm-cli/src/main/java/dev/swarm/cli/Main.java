@@ -68,7 +68,6 @@ public final class Main {
     return Math.min(at, arguments.length);
   }
 
-  /** Returns the arguments without the command name, which is at index {@code at}. */
   private static String[] without(String[] arguments, int at) {
     List<String> rest = new ArrayList<>(Arrays.asList(arguments));
     rest.remove(at);
@@ -114,8 +113,8 @@ public final class Main {
   }
 
   /**
-   * Returns a stream that flushes after each line, so that messages appear while a command is
-   * running.
+   * Wraps standard error so that it flushes after each line, and messages appear while a command
+   * runs.
    */
   static PrintStream errors(OutputStream to) {
     return stream(to, true);
@@ -127,7 +126,10 @@ public final class Main {
         new BufferedOutputStream(to, OUTPUT_BUFFER_BYTES), byLine, StandardCharsets.UTF_8);
   }
 
-  /** Calls {@code public static int run(String[])} by reflection, to avoid linking to the class. */
+  /**
+   * Runs the daemon, dashboard or demo command by calling {@code run(String[])} of its class by
+   * reflection. Returns the exit code, which is 1 if only the client is installed.
+   */
   private static int handOff(String className, String[] arguments) throws Exception {
     Class<?> command;
     try {

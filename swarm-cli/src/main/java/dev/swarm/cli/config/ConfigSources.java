@@ -29,8 +29,8 @@ public record ConfigSources(
   private static final String YAML = ".yaml";
 
   /**
-   * Creates the sources. {@code named} is the {@code --config-file} value, or empty for the
-   * default.
+   * Selects the configuration file {@code named}, which must exist when read, or the optional
+   * {@code /etc/swarm/daemon.yaml} if {@code named} is empty.
    */
   public static ConfigSources of(
       String named, Map<String, String> environment, Map<DaemonOption, OptionValue> flags) {
@@ -39,7 +39,7 @@ public record ConfigSources(
   }
 
   /**
-   * Reads and merges all sources.
+   * Reads and merges the configuration files, environment variables and flags.
    *
    * @throws ConfigError with every error that was found
    */
@@ -53,9 +53,8 @@ public record ConfigSources(
   }
 
   /**
-   * Reads and merges all sources without failing.
-   *
-   * @param problems receives a message for each error
+   * Reads and merges the configuration files, environment variables and flags. Adds errors to
+   * {@code problems} instead of throwing.
    */
   public DaemonSettings read(List<String> problems) {
     List<Map<DaemonOption, OptionValue>> layers = new ArrayList<>();

@@ -59,7 +59,7 @@ final class DaemonConfigFileParser {
   }
 
   /**
-   * Reads one entry.
+   * Reads one {@code key: value} pair of the configuration file.
    *
    * @param group the key prefix inside a nested mapping: {@code bootstrap: {expect: 3}} means
    *     {@code bootstrap-expect: 3}

@@ -171,10 +171,9 @@ public enum DaemonOption {
   private final List<String> defaults;
 
   /**
-   * Defines an option.
+   * Defines a daemon option with the name and help text of {@code flag}.
    *
-   * @param reloadable whether a running daemon can apply a new value
-   * @param defaults the default values
+   * @param reloadable whether a running daemon can apply a new value on SIGHUP
    */
   DaemonOption(Flag flag, boolean reloadable, String... defaults) {
     this.flag = flag;
@@ -192,7 +191,10 @@ public enum DaemonOption {
     return flag.name();
   }
 
-  /** Returns the name of the option's environment variable. Spaces separate list values. */
+  /**
+   * Returns the environment variable that sets this option, such as {@code SWARM_DATA_DIR}. In its
+   * value, spaces separate list items.
+   */
   public String variable() {
     String plain = "SWARM_" + flag.name().toUpperCase(Locale.ROOT).replace('-', '_');
     return plain.equals(CLIENTS_VARIABLE) ? "SWARM_DAEMON_HOST" : plain;
@@ -202,7 +204,6 @@ public enum DaemonOption {
     return reloadable;
   }
 
-  /** Returns the default values; empty for a switch that is off. */
   public List<String> defaults() {
     return defaults;
   }
@@ -219,7 +220,10 @@ public enum DaemonOption {
     return Arrays.stream(values()).filter(option -> option.key().equals(key)).findFirst();
   }
 
-  /** Returns whether several option names start with {@code word} and a hyphen. */
+  /**
+   * Returns whether {@code word} is a prefix of several options, as {@code bootstrap} is of {@code
+   * bootstrap-expect} and {@code bootstrap-peers}.
+   */
   static boolean isGroup(String word) {
     return Arrays.stream(values()).filter(each -> each.key().startsWith(word + "-")).count() > 1;
   }
@@ -238,7 +242,10 @@ public enum DaemonOption {
     return flags;
   }
 
-  /** The daemon flags that select, show or validate the configuration and cannot be set in it. */
+  /**
+   * The daemon flags that no file or variable can set: {@code --config-file}, {@code --show-config}
+   * and {@code --validate}.
+   */
   public static final class CommandLineOnlyFlags {
     public static final Flag CONFIG_FILE =
         Flag.value(

@@ -12,7 +12,10 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The daemon's effective configuration: the value and the source of every option. */
+/**
+ * The daemon's effective configuration: each option's value, and the file, variable or flag that
+ * set it.
+ */
 public final class DaemonSettings {
   private static final Pattern FIRST_FLAG = Pattern.compile("--([a-z-]+)");
 
@@ -29,7 +32,8 @@ public final class DaemonSettings {
   }
 
   /**
-   * Merges configuration layers. A later layer replaces an option's whole value, even a list.
+   * Merges the options from several sources, such as files and flags. A later source replaces an
+   * option's whole value, even a list.
    *
    * @param layers in order of increasing precedence, applied on top of the defaults
    */
@@ -68,8 +72,8 @@ public final class DaemonSettings {
   }
 
   /**
-   * Returns a warning for each variable that looks like a misspelled option. Ignores other
-   * variables.
+   * Returns a "did you mean" warning for each unknown {@code SWARM_} environment variable that
+   * resembles an option's variable.
    */
   public static List<String> misspelt(Set<String> variables) {
     List<String> known = Arrays.stream(DaemonOption.values()).map(DaemonOption::variable).toList();
@@ -88,9 +92,10 @@ public final class DaemonSettings {
   }
 
   /**
-   * Normalizes one value. An empty value, or a switch that is off, yields an empty list.
+   * Converts an option's text to a list of one value, or an empty list for empty text or a false
+   * boolean.
    *
-   * @throws IllegalArgumentException if the value of a switch is not a boolean
+   * @throws IllegalArgumentException if the text of a boolean option is not a boolean
    */
   static List<String> values(DaemonOption option, String text) {
     if (option.isSwitch()) {
@@ -129,7 +134,10 @@ public final class DaemonSettings {
         .toList();
   }
 
-  /** Returns a copy whose reloadable options have the values of {@code other}. */
+  /**
+   * Returns a copy that takes from {@code other} only the options that can change without a
+   * restart.
+   */
   public DaemonSettings reloaded(DaemonSettings other) {
     Map<DaemonOption, OptionValue> merged = new EnumMap<>(all);
     for (DaemonOption option : DaemonOption.values()) {
@@ -141,8 +149,8 @@ public final class DaemonSettings {
   }
 
   /**
-   * Finds the first flag in an error message, and prefixes the message with the file or environment
-   * variable that set that flag.
+   * Prefixes an error message with the file or environment variable, if any, that set the first
+   * {@code --option} it mentions.
    */
   public String withOrigin(String sentence) {
     Matcher flag = FIRST_FLAG.matcher(sentence);

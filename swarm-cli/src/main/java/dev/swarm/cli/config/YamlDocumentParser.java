@@ -20,14 +20,16 @@ import org.snakeyaml.engine.v2.resolver.ScalarResolver;
 import org.snakeyaml.engine.v2.scanner.StreamReader;
 import org.snakeyaml.engine.v2.schema.CoreSchema;
 
-/** Parses the YAML of Compose files and of the daemon's configuration into nodes with positions. */
+/**
+ * Parses Compose files and daemon configuration files into YAML trees with line and column numbers.
+ */
 public final class YamlDocumentParser {
   /** The deepest nesting of lists and mappings. The library recurses once for each level. */
   public static final int DEPTH_MAX = 64;
 
   private YamlDocumentParser() {}
 
-  /** A syntax error or an exceeded limit. Lines and columns count from 1. */
+  /** Thrown for YAML that is malformed or nested too deeply. Lines and columns count from 1. */
   public static final class InvalidYaml extends Exception {
     private static final long serialVersionUID = 1;
 
@@ -97,7 +99,10 @@ public final class YamlDocumentParser {
     return documents;
   }
 
-  /** Adds a hint about invisible characters, which the parser may notice only a line later. */
+  /**
+   * Returns SnakeYAML's error text, with a hint if the reported line or the one before has a tab
+   * indent or a no-break space.
+   */
   private static String problem(MarkedYamlEngineException error, String text) {
     int last = error.getProblemMark().map(Mark::getLine).orElse(0) + 1;
     List<String> lines = text.lines().limit(last).toList();
@@ -113,7 +118,7 @@ public final class YamlDocumentParser {
     return error.getProblem();
   }
 
-  /** Rejects control characters. The library's own check reports neither position nor character. */
+  /** Rejects control characters. SnakeYAML's own check reports neither position nor character. */
   private static void requirePrintable(String text) throws InvalidYaml {
     int line = 1;
     int column = 1;

@@ -50,7 +50,8 @@ final class YamlTabNormalizer {
   }
 
   /**
-   * Replaces tabs, except in the first line of a block scalar, whose spaces set the indentation.
+   * Replaces tabs with spaces so that SnakeYAML can tokenize the text. Skips the first line of a
+   * block scalar, where added spaces would change its indentation.
    */
   private static String withoutTabs(String text) {
     StringBuilder copy = new StringBuilder();

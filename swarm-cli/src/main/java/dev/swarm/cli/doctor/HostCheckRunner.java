@@ -35,12 +35,12 @@ public final class HostCheckRunner {
   private HostCheckRunner() {}
 
   /**
-   * The engine, ports, managers and subnets to check the host against.
+   * The options of one {@code swarm doctor} run.
    *
-   * @param engine empty for a node without a container engine
-   * @param dataPathPort 0 for the swarm's port if the host knows it, or else the default
-   * @param managers the managers to connect to, instead of the daemon's
-   * @param subnets overlay subnets in addition to the daemon's
+   * @param engine the container engine's address; empty for a node without one
+   * @param dataPathPort the VXLAN port to check; 0 for the swarm's port if known, or else 4789
+   * @param managers the managers to try connecting to; empty for those that the local daemon knows
+   * @param subnets further overlay subnets to check for overlap with the host's networks
    */
   public record Request(
       Optional<Endpoint> engine,
@@ -49,7 +49,10 @@ public final class HostCheckRunner {
       List<HostPort> managers,
       List<Subnet> subnets) {}
 
-  /** Runs the checks of {@code swarm doctor}. {@code daemon} is empty if none runs on the host. */
+  /**
+   * Checks the host's container engine, tools, kernel, firewall, ports, subnets, clock and
+   * connections to managers. {@code daemon} is empty if no swarm daemon runs on the host.
+   */
   public static List<Finding> examine(
       Host host, Request request, Optional<DaemonSwarmStatus> daemon) {
     Optional<DaemonSwarmStatus> node = daemon.filter(DaemonSwarmStatus::member);
@@ -138,8 +141,8 @@ public final class HostCheckRunner {
   }
 
   /**
-   * Converts the daemon's warnings to check results, except those that came from the container
-   * engine.
+   * Converts the swarm daemon's warnings to findings, except those that the container engine also
+   * reports.
    */
   private static List<Finding> warnings(
       DaemonSwarmStatus daemon, Optional<ContainerEngineInfo> engine) {
@@ -152,8 +155,9 @@ public final class HostCheckRunner {
   }
 
   /**
-   * Runs the host checks at daemon start-up and reports each failure or warning with its remedy.
-   * May block for minutes while it waits for the container engine to start.
+   * Checks the host's tools, kernel, clock and container engine at daemon start-up, and reports
+   * each failure or warning with its remedy. May block for minutes while it waits for the engine to
+   * start.
    */
   public static void atStartUp(Path engine, Consumer<String> failures, Consumer<String> warnings) {
     Host host = new LocalHostAccess();

@@ -122,7 +122,6 @@ final class HttpConnection implements Closeable {
     }
   }
 
-  /** Returns the next byte, or -1 at the end of the stream. */
   int read(Duration patience) throws IOException {
     return fill(patience) ? in.get() & 0xff : -1;
   }

@@ -7,8 +7,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An HTTP request to a daemon with a streamed response, for proxies. Error statuses do not throw.
- * Uses its own connection; any thread may call {@link #close} to abort reading.
+ * An HTTP request to a daemon whose response can be forwarded as it arrives. Error statuses are
+ * returned, not thrown. Uses its own connection; any thread may call {@link #close} to abort
+ * reading.
  */
 public final class StreamingHttpExchange implements Closeable {
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);

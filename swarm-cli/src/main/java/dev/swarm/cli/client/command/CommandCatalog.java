@@ -127,7 +127,9 @@ final class CommandCatalog {
   static final List<String> GROUPS =
       List.of("node", "service", "task", "secret", "config", "network", "stack");
 
-  /** A section of {@code swarm --help}: its heading and the first words of its commands. */
+  /**
+   * A section of {@code swarm --help}, such as "Backup" with {@code backup} and {@code restore}.
+   */
   record HelpSection(String title, List<String> words) {}
 
   static final List<HelpSection> HELP_SECTIONS =
@@ -144,7 +146,10 @@ final class CommandCatalog {
 
   private CommandCatalog() {}
 
-  /** Returns the first word of every command, in the order of {@code swarm --help}. */
+  /**
+   * Returns the words that can follow {@code swarm}, such as {@code init} and {@code node}, in help
+   * order.
+   */
   static List<String> topLevelWords() {
     return HELP_SECTIONS.stream().flatMap(helpSection -> helpSection.words().stream()).toList();
   }

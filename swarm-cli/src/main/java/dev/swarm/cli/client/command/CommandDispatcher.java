@@ -54,7 +54,7 @@ public final class CommandDispatcher {
     }
   }
 
-  /** Prints the error with a hint to run {@code --help}, and returns exit code 1. */
+  /** Prints {@code message} with a hint to run {@code helper --help}, and returns exit code 1. */
   private int printUsageError(String message, String helper) {
     clientEnvironment
         .err()
@@ -62,7 +62,10 @@ public final class CommandDispatcher {
     return 1;
   }
 
-  /** Consumes the leading {@code --host} flags and returns the remaining arguments. */
+  /**
+   * Takes the daemon's address from leading {@code --host} flags, and returns the arguments after
+   * them.
+   */
   private List<String> globals(List<String> arguments) {
     int at = 0;
     while (at < arguments.size() && arguments.get(at).startsWith("-")) {
@@ -229,7 +232,8 @@ public final class CommandDispatcher {
   }
 
   /**
-   * Rejects empty operands. In a request path, an empty name would address the whole collection.
+   * Rejects blank positional arguments: in a URL, an empty node name would address all of {@code
+   * /nodes}.
    */
   private static void checkEmpty(Command command, List<String> operands) {
     int checked = command.flagsFirst() ? Math.min(1, operands.size()) : operands.size();

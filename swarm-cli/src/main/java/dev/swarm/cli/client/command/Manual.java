@@ -23,7 +23,7 @@ public final class Manual {
 
   private Manual() {}
 
-  /** Writes every page into the directory {@code arguments[0]}. */
+  /** Writes the man pages into the directory {@code arguments[0]}. */
   public static void main(String[] arguments) throws IOException {
     Path folder = Files.createDirectories(Path.of(arguments[0]));
     for (Map.Entry<String, String> page : pages().entrySet()) {
@@ -42,7 +42,6 @@ public final class Manual {
     return pages;
   }
 
-  /** Returns every command of the client and the daemon, sorted by name. */
   static List<Command> commands() {
     return Stream.concat(
             CommandCatalog.PATHS.stream().map(CommandCatalog::get),
@@ -129,7 +128,8 @@ public final class Manual {
     }
 
     /**
-     * Escapes text so that hyphens can be copied and a leading dot is not read as a roff request.
+     * Escapes text for roff, so that hyphens stay ASCII and a leading dot does not start a
+     * directive.
      */
     private static String plain(String text) {
       String safe = text.replace("\\", "\\e").replace("-", "\\-").replace("'", "\\(aq");

@@ -16,15 +16,15 @@ import java.util.TreeMap;
  *
  * @param converged whether every desired task is running or has ended permanently, or every task of
  *     a job is complete
- * @param failures the highest failure count among the slots that are being retried
- * @param ending present if any slot has ended permanently
+ * @param failures the most failed tasks of any one replica that is being restarted
+ * @param ending present if any replica has exited and will not be restarted
  */
 public record ConvergenceProgress(
     List<Line> lines, boolean converged, int failures, Optional<FinalOutcome> ending) {
   /**
-   * The outcome of tasks that have exited and will not be restarted.
+   * The outcome of a service's tasks that have exited and will not be restarted.
    *
-   * @param all whether this applies to every slot
+   * @param all whether this applies to every replica
    * @param reason the error message; empty if none of these tasks failed
    */
   public record FinalOutcome(boolean all, String reason) {
@@ -285,7 +285,6 @@ public record ConvergenceProgress(
     return shown ? new Line(id, padded, state + 1, states) : Line.plain(id, padded);
   }
 
-  /** Returns a suffix that says "tried once", "tried twice" or "tried repeatedly". */
   private static String tries(int failed) {
     return switch (Math.min(failed, TRIES_COUNTED_MAX)) {
       case 1 -> " (tried once)";
@@ -307,7 +306,8 @@ public record ConvergenceProgress(
   }
 
   /**
-   * Returns the task that is earlier in its lifecycle, by desired state and then by actual state.
+   * Picks which of a replica's two tasks to display: the one earlier in its lifecycle, by desired
+   * and then actual state.
    */
   private static JsonNode current(JsonNode a, JsonNode b) {
     int order = Integer.compare(desired(a), desired(b));

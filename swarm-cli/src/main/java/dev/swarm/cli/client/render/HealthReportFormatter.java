@@ -6,7 +6,10 @@ import java.math.RoundingMode;
 import java.time.Duration;
 import java.util.Locale;
 
-/** Formats the output of {@code swarm health}: the status, the problems and the measurements. */
+/**
+ * Formats the output of {@code swarm health}: a verdict, any problems, and tables of managers,
+ * nodes, pending tasks and networks.
+ */
 public final class HealthReportFormatter {
   private static final String NOTHING = "-";
 
@@ -64,7 +67,7 @@ public final class HealthReportFormatter {
         : spare + " more can fail without losing quorum";
   }
 
-  /** Starts a table with a blank line and its header, unless {@code rows} is empty. */
+  /** Appends a blank line and the column headers {@code heads}, unless {@code rows} is empty. */
   private static void table(TerminalTextBuilder terminalTextBuilder, JsonNode rows, String heads) {
     if (!rows.isEmpty()) {
       terminalTextBuilder.line("").line(heads);

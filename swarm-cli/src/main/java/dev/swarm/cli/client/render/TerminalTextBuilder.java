@@ -16,7 +16,9 @@ final class TerminalTextBuilder {
     return this;
   }
 
-  /** Appends multi-line text, such as PEM data. */
+  /**
+   * Appends text that may span several lines, such as a PEM certificate, and keeps its line breaks.
+   */
   TerminalTextBuilder raw(String text) {
     out.append(Printable.lines(text)).append('\n');
     return this;
@@ -32,7 +34,10 @@ final class TerminalTextBuilder {
     return lineIf(!text.isEmpty(), label + text);
   }
 
-  /** Appends a heading and its entries sorted by key, unless there are no entries. */
+  /**
+   * Appends the line {@code head}, then {@code before + key + between + value} for each entry,
+   * sorted by key. Appends nothing if there are no entries.
+   */
   TerminalTextBuilder map(String head, JsonNode entries, String before, String between) {
     if (entries.isEmpty()) {
       return this;
@@ -44,7 +49,7 @@ final class TerminalTextBuilder {
     return this;
   }
 
-  /** Sanitizes control characters except tabs, which the layout uses. */
+  /** Makes control characters harmless to the terminal. Keeps tabs, which separate columns. */
   private static String safe(String text) {
     return Arrays.stream(text.split("\t", -1)).map(Printable::of).collect(Collectors.joining("\t"));
   }

@@ -105,7 +105,8 @@ public final class UpgradeOrderFormatter {
   }
 
   /**
-   * Returns whether the node runs the newest version while another node still runs an older one.
+   * Returns whether the node is already upgraded: no node runs a newer version, and at least one
+   * runs an older one.
    */
   private boolean isDone(NodeVersion nodeVersion) {
     return nodes.stream().noneMatch(other -> BY_PROGRAM.compare(other, nodeVersion) > 0)

@@ -29,9 +29,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Forms a swarm automatically. If a configured peer is in a swarm, this machine joins it; otherwise
- * the peers use Paxos to elect one of them to initialize a swarm. A machine that has left its swarm
- * does not rejoin, but still answers its peers.
+ * Forms a swarm from the machines in {@code --bootstrap-peers}, without a manual init or join. If
+ * one is already in a swarm, this machine joins it; otherwise they use Paxos to elect one to
+ * initialize a swarm. A machine that has left its swarm does not rejoin, but still answers its
+ * peers.
  */
 public final class AutoBootstrap implements Closeable {
   private static final Logger LOG = LoggerFactory.getLogger(AutoBootstrap.class);
@@ -137,7 +138,10 @@ public final class AutoBootstrap implements Closeable {
     }
   }
 
-  /** Asks the peers to promote this node, if it joined as a worker but should be a manager. */
+  /**
+   * Asks the bootstrap peers to promote this node to manager, if it is one of those peers and still
+   * a worker.
+   */
   private void becomeManager() throws IOException {
     Optional<String> worker = node.worker();
     if (!memory.isCandidate() || worker.isEmpty()) {
@@ -212,7 +216,10 @@ public final class AutoBootstrap implements Closeable {
     }
   }
 
-  /** The peers' responses to one election request, and the outcome of that round. */
+  /**
+   * The bootstrap peers' responses to one discovery or Paxos request, and the resulting election
+   * state.
+   */
   private record PeerResponses(Try result, Map<HostPort, BootstrapAnswer> answers) {
     String missing(List<HostPort> peers) {
       return String.join(
@@ -220,7 +227,10 @@ public final class AutoBootstrap implements Closeable {
           peers.stream().filter(peer -> !answers.containsKey(peer)).map(HostPort::host).toList());
     }
 
-    /** Returns the host that answered with this machine ID, or a placeholder text if none did. */
+    /**
+     * Returns the host of the peer whose ID is {@code machine}, for a log message, or a generic
+     * phrase if it did not answer.
+     */
     String hostOf(String machine) {
       return answers.entrySet().stream()
           .filter(each -> each.getValue().getMachine().equals(machine))
@@ -260,8 +270,8 @@ public final class AutoBootstrap implements Closeable {
   }
 
   /**
-   * Returns this machine's IP address from the peer list; empty if it is unknown or a loopback
-   * address.
+   * Returns the IP address to advertise: that of the peer that answered with this machine's own ID.
+   * Empty if none did, or for a loopback address.
    */
   private String advertise(PeerResponses peerResponses) throws UnknownHostException {
     for (Map.Entry<HostPort, BootstrapAnswer> each : peerResponses.answers().entrySet()) {
@@ -273,7 +283,6 @@ public final class AutoBootstrap implements Closeable {
     return "";
   }
 
-  /** Logs a message unless it repeats the last one. */
   private void logOnce(String what) {
     if (!what.equals(lastLogged)) {
       LOG.info(what);

@@ -14,7 +14,10 @@ import dev.swarm.v1.BootstrapVote;
 import java.io.IOException;
 import java.util.Optional;
 
-/** Converts the messages and election state of automatic swarm formation to and from protobuf. */
+/**
+ * Converts Paxos messages and state to and from protobuf, for electing the machine that initializes
+ * a swarm.
+ */
 final class BootstrapCodec {
   private BootstrapCodec() {}
 
@@ -41,8 +44,8 @@ final class BootstrapCodec {
   }
 
   /**
-   * Encodes a reply to an election request. Includes {@code swarm} only if the reply says that a
-   * swarm exists.
+   * Encodes a reply to a peer's election request. Includes {@code swarm}, the join token and
+   * manager addresses, only if the reply is that a swarm already exists.
    */
   static BootstrapAnswer of(String machine, Answer answer, BootstrapSwarm swarm) {
     BootstrapAnswer.Builder wire = BootstrapAnswer.newBuilder().setMachine(machine);

@@ -4,7 +4,7 @@ import dev.swarm.v1.BootstrapSwarm;
 import java.util.Optional;
 
 /**
- * The local node's operations, such as init and join, for forming a swarm automatically. Methods
+ * The calls that automatic swarm formation makes on the local node: init, join and promote. Methods
  * may block.
  */
 public interface BootstrapNodeOperations {
@@ -30,11 +30,12 @@ public interface BootstrapNodeOperations {
   /** Joins a swarm as a worker, so that a failed join cannot affect the quorum. */
   void join(BootstrapSwarm swarm, String advertise);
 
-  /** Returns the node's ID if the node is a worker. */
+  /** Returns the local node's ID, or empty if it is a manager. */
   Optional<String> worker();
 
   /**
-   * Promotes a worker, if this node is a manager and there are fewer than {@code most} managers.
+   * Promotes the worker {@code nodeId} if the local node is a manager and the swarm has fewer than
+   * {@code most} managers.
    */
   void promote(String nodeId, int most);
 

@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A TCP server for peers that form a swarm automatically. Answers their election, discovery and
- * promotion requests.
+ * A TCP server through which machines form a swarm automatically. Answers other machines that look
+ * for an existing swarm, run a Paxos round to elect its first manager, or ask to be promoted.
  */
 final class BootstrapServer implements Closeable {
   private static final Logger LOG = LoggerFactory.getLogger(BootstrapServer.class);
@@ -53,8 +53,8 @@ final class BootstrapServer implements Closeable {
   }
 
   /**
-   * Starts listening. {@code blocking} must run each call on its own thread, and {@code random}
-   * must be cryptographically secure.
+   * Starts accepting bootstrap peers on {@code --bootstrap-addr}. {@code blocking} must run each
+   * task on its own thread, and {@code random} must be cryptographically secure.
    */
   static BootstrapServer start(
       BootstrapOptions options,

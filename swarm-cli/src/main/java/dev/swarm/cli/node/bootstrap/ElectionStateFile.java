@@ -28,7 +28,10 @@ final class ElectionStateFile {
     this.candidate = candidate;
   }
 
-  /** Loads the state file, or creates it with the machine ID {@code fresh}. */
+  /**
+   * Loads the Paxos state from {@code file}. If it is missing, creates it with {@code fresh} as
+   * this machine's ID.
+   */
   static ElectionStateFile open(Path file, String fresh) throws IOException {
     if (Files.exists(file)) {
       BootstrapMemory stored = BootstrapMemory.parseFrom(Files.readAllBytes(file));

@@ -8,9 +8,10 @@ import dev.swarm.worker.api.LocalNodeStatus;
 import java.util.Optional;
 
 /**
- * Initializes or joins a swarm with a {@link SwarmNode} during automatic swarm formation.
+ * Lets automatic swarm formation initialize or join a swarm on the daemon's {@link SwarmNode}.
  *
- * @param advertised the daemon's configured advertise address, which takes precedence; may be empty
+ * @param advertised the daemon's configured advertise address; unless empty, it overrides the
+ *     address found in the peer list
  */
 public record SwarmNodeBootstrapAdapter(SwarmNode node, String advertised)
     implements BootstrapNodeOperations {
@@ -54,7 +55,10 @@ public record SwarmNodeBootstrapAdapter(SwarmNode node, String advertised)
     node.leave(true);
   }
 
-  /** Reads the join token from the local manager, which works even during a Raft election. */
+  /**
+   * Reads the worker join token from the local manager's copy of the state, so it works without a
+   * Raft leader.
+   */
   @Override
   public BootstrapSwarm joinInfo() {
     return node.manager()

@@ -7,8 +7,9 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Serves Docker Engine's network plugin requests on a socket inherited from systemd. The engine may
- * already be waiting, so serving starts early and continues for 30 s after a failed daemon start.
+ * Serves Docker Engine's network plugin requests on a socket inherited from systemd. Docker Engine
+ * may already be blocked on that socket, so serving begins early in the daemon's start-up and
+ * continues for 30 s if start-up fails.
  */
 final class InheritedPluginSocket {
   private static final Duration SERVE_AFTER_FAILURE = Duration.ofSeconds(30);

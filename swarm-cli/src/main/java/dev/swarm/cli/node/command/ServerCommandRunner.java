@@ -25,7 +25,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
 final class ServerCommandRunner {
   private ServerCommandRunner() {}
 
-  /** Builds a command from a list of flags instead of annotations. */
+  /** Builds a picocli command from a list of flags instead of annotations. */
   static CommandSpec spec(
       String name, String description, List<Flag> flags, Callable<Integer> action) {
     CommandSpec spec = CommandSpec.wrapWithoutInspection(action).name(name);
@@ -87,7 +87,7 @@ final class ServerCommandRunner {
     return line.execute(arguments);
   }
 
-  /** Returns the error message in the wording that the client commands use. */
+  /** Rewords a picocli parse error to match the client commands, such as "unknown flag: --x". */
   static String errorMessage(ParameterException wrong, CommandSpec spec) {
     if (wrong instanceof UnmatchedArgumentException unmatched) {
       String word = unmatched.getUnmatched().getFirst();

@@ -34,7 +34,10 @@ final class CertificateTestHooks {
         .map(parts -> new Validity(Duration.parse(parts[0]), Duration.parse(parts[1])));
   }
 
-  /** Starts the periodic renewal requests if the environment asks for them. */
+  /**
+   * Asks all nodes to renew their certificates at the interval in {@code
+   * SWARM_TEST_CERTIFICATE_ROTATION}, if it is set. Acts only on a manager.
+   */
   static void rotateCertificates(SwarmNode node, EventLoop loop) {
     String period = System.getenv(ROTATION);
     if (period != null) {

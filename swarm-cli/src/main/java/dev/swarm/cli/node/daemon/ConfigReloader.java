@@ -14,13 +14,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reloads the daemon's configuration on SIGHUP. Applies the reloadable options, and logs which
- * changes need a restart. An invalid configuration changes nothing.
+ * Reloads the daemon's configuration on SIGHUP. Applies the options that can change at run time,
+ * such as the log level, and logs which changes need a restart. An invalid configuration changes
+ * nothing.
  */
 public final class ConfigReloader {
   private static final Logger LOG = LoggerFactory.getLogger(ConfigReloader.class);
 
-  /** The running daemon that receives reloaded options. */
+  /** Applies reloaded options to a running daemon. */
   public interface Target {
     void reload(DaemonOptions options) throws IOException;
   }

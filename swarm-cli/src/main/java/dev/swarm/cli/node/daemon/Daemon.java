@@ -141,8 +141,8 @@ public final class Daemon implements AutoCloseable {
   }
 
   /**
-   * Deletes the previous daemon's API socket for containers, so that no resumed task mounts the
-   * dead socket.
+   * Deletes the stale Unix socket through which containers called the previous daemon's API, so
+   * that no resumed task mounts it.
    */
   private static void prepareTaskSocket(DaemonOptions options) throws IOException {
     if (options.engine().isEmpty()) {
@@ -163,7 +163,8 @@ public final class Daemon implements AutoCloseable {
   }
 
   /**
-   * Deletes the socket file after a failed start. Only logs errors, so as not to hide the cause.
+   * Deletes the containers' API socket after a failed start. Only logs errors, so as not to hide
+   * why the start failed.
    */
   private static void discard(TaskApiSocketFile socket) {
     try {
@@ -205,7 +206,10 @@ public final class Daemon implements AutoCloseable {
     return Optional.of(MetricsServer.start(served.address(), served.nodeMetrics()));
   }
 
-  /** Logs the host settings that would break overlay networks, without delaying the start. */
+  /**
+   * Checks the host's tools, kernel, clock and container engine on a background thread, and logs
+   * any problems.
+   */
   private static void checkHost(Path engine) {
     Thread.startVirtualThread(() -> HostCheckRunner.atStartUp(engine, LOG::warn, LOG::info));
   }
@@ -220,7 +224,7 @@ public final class Daemon implements AutoCloseable {
   }
 
   /**
-   * Waits for SIGTERM or SIGINT, closes everything, and returns the exit code.
+   * Waits for SIGTERM or SIGINT, stops the servers and the node, and returns the exit code.
    *
    * @param say receives error messages
    */
@@ -229,9 +233,10 @@ public final class Daemon implements AutoCloseable {
   }
 
   /**
-   * Applies the reloadable options: the TLS files, and the addresses for the next init or join.
+   * Rereads the TLS files, and sets the default listen and advertise addresses for the next init or
+   * join.
    *
-   * @throws IOException if a TLS file cannot be used; the previous certificates stay in use
+   * @throws IOException if a TLS file cannot be used; that server keeps its previous certificates
    */
   public void reload(DaemonOptions options) throws IOException {
     servers.reloadCertificates();

@@ -47,7 +47,10 @@ final class BackupFileStore {
     }
   }
 
-  /** Throws if {@code file} is the key file, or already holds something other than a backup. */
+  /**
+   * Throws if saving a backup to {@code file} would overwrite the encryption key in {@code
+   * keyFile}, or anything other than an empty file or another backup.
+   */
   static void requireOverwritable(Path file, Optional<Path> keyFile) throws IOException {
     if (keyFile.isPresent() && resolved(keyFile.get()).equals(resolved(file))) {
       throw new IOException(
@@ -137,7 +140,8 @@ final class BackupFileStore {
   }
 
   /**
-   * Removes the oldest backups of the same swarm.
+   * Removes the oldest backups in the directory of {@code newest} that belong to the swarm named in
+   * {@code head}.
    *
    * @param newest the new backup, which is kept regardless of its timestamp
    * @param keep the number of backups to keep, including {@code newest}; at least 1

@@ -31,7 +31,9 @@ final class BackupKeyStore {
     }
   }
 
-  /** Reads the key from a file. The daemon validates it. */
+  /**
+   * Returns the file's first non-blank line as the backup key. Only the daemon checks its format.
+   */
   static String read(Path file) throws IOException {
     try (InputStream in = open(file)) {
       String key = TextDecoder.firstNonBlankLine(in, file.toString(), BYTES_MAX);
@@ -42,7 +44,7 @@ final class BackupKeyStore {
     }
   }
 
-  /** Reads the key from standard input, with a prompt on a terminal. */
+  /** Reads the backup encryption key from standard input, with a prompt on a terminal. */
   static String ask(CommandContext commandContext) throws IOException {
     if (commandContext.clientEnvironment().terminal()) {
       commandContext.print("Enter the backup key: ");
@@ -68,7 +70,10 @@ final class BackupKeyStore {
     }
   }
 
-  /** Returns the message that tells the user how to store a new key. */
+  /**
+   * Returns a reminder to keep a new backup key safe. It shows the key unless it was saved to
+   * {@code file}.
+   */
   static String advice(String key, Optional<Path> file) {
     return file.map(
             kept ->

@@ -8,13 +8,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Prints the {@code swarm join} command that adds another machine, and lists the managers to join.
+ * Prints the {@code swarm join} command to run on a new machine, and looks up manager addresses for
+ * joining.
  */
 public final class JoinInstructionsPrinter {
   private JoinInstructionsPrinter() {}
 
   /**
-   * Prints the join command with the swarm's standard token for the role.
+   * Prints a {@code swarm join} command with the address of the manager {@code nodeId} and the
+   * swarm's worker or manager token.
    *
    * @param role {@code worker} or {@code manager}
    */

@@ -82,7 +82,10 @@ public final class JoinTokenCreateCommand {
     return make(commandContext, request(role, EXPIRES_DEFAULT.toNanos()));
   }
 
-  /** Creates a join token and returns it. The token cannot be retrieved later. */
+  /**
+   * Has the daemon create a join token, and returns the token's text, which cannot be retrieved
+   * later.
+   */
   static String make(CommandContext commandContext, ObjectNode request) throws IOException {
     return commandContext
         .api()

@@ -6,13 +6,16 @@ import dev.swarm.cli.http.DaemonErrorException;
 import dev.swarm.cli.http.DockerCommandRewriter;
 import java.io.IOException;
 
-/** Rewrites the daemon's errors to tell the user that this node is still joining a swarm. */
+/**
+ * Rewrites the daemon's "already part of a swarm" and join timeout errors if this node is in fact
+ * still trying to join.
+ */
 final class PendingJoinErrorRewriter {
   private PendingJoinErrorRewriter() {}
 
   /**
-   * If this node is still joining a swarm, replaces a join timeout or an "already part of a swarm"
-   * error with one that says so. Otherwise returns {@code e}.
+   * Returns a "still joining" error if {@code e} is a join timeout or "already part of a swarm" and
+   * this node's join is pending. Otherwise returns {@code e}.
    */
   static IOException explained(CommandContext commandContext, DaemonErrorException e)
       throws IOException {

@@ -21,8 +21,8 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Declares the flags for swarm settings that {@code init}, {@code update} and {@code ca} share, and
- * writes their values into the swarm's spec.
+ * Declares the flags for swarm-wide settings, such as {@code --autolock} and {@code --cert-expiry},
+ * and writes their values into the swarm's spec for {@code init}, {@code update} and {@code ca}.
  */
 public final class SwarmSpecFlags {
   private static final int PEM_BYTES_MAX = 1024 * 1024;
@@ -95,9 +95,10 @@ public final class SwarmSpecFlags {
   }
 
   /**
-   * Writes the certificate expiry and external CA flags into {@code spec}.
+   * Writes {@code --cert-expiry} and {@code --external-ca} into the swarm's spec.
    *
-   * @param caCert the certificate for external CAs that specify none
+   * @param caCert the PEM certificate for each {@code --external-ca} without {@code cacert=}; may
+   *     be empty
    */
   static void applyCa(ParsedFlags parsedFlags, ObjectNode spec, String caCert) {
     parsedFlags
@@ -155,7 +156,6 @@ public final class SwarmSpecFlags {
     }
   }
 
-  /** Returns {@code --availability}, or an empty string if it was not given. */
   static String availability(ParsedFlags parsedFlags) {
     return parsedFlags.text("availability");
   }

@@ -88,7 +88,7 @@ public final class SwarmUpdateCommand {
     return Long.toString(level);
   }
 
-  /** Returns the request path for updating {@code swarm}, with its version in the query. */
+  /** Returns {@code /swarm/update?version=N}, where N is the current version of {@code swarm}. */
   static RequestTarget target(JsonNode swarm) {
     return RequestTarget.of("swarm", "update")
         .with("version", swarm.path("Version").path("Index").asText());

@@ -73,7 +73,10 @@ final class ComposeContainerSpecConverter {
     return variables;
   }
 
-  /** Converts {@code name:address} to the spec's {@code "address name"} form. */
+  /**
+   * Converts an {@code extra_hosts} entry, {@code name:address}, to the API's {@code "address
+   * name"}.
+   */
   private static String host(String text) {
     int colon = text.indexOf(':');
     return text.substring(colon + 1) + " " + text.substring(0, colon);

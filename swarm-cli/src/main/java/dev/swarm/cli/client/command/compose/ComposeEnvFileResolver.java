@@ -26,7 +26,7 @@ final class ComposeEnvFileResolver {
   private final Path folder;
   private final Map<String, String> variables;
 
-  /** Resolves relative {@code env_file} paths against {@code folder}. */
+  /** Creates a resolver that looks for relative {@code env_file} paths in {@code folder}. */
   ComposeEnvFileResolver(Path folder, Map<String, String> variables) {
     this.folder = folder;
     this.variables = variables;
@@ -83,8 +83,8 @@ final class ComposeEnvFileResolver {
   }
 
   /**
-   * If {@code value} is empty and the client's environment sets {@code name}, returns that value
-   * instead.
+   * Returns {@code value}, or, if it is empty, the client's environment variable {@code name} if
+   * that is set.
    */
   private Scalar own(String name, Scalar value) {
     String own = variables.get(name);

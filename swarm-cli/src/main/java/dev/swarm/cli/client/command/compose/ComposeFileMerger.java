@@ -11,7 +11,8 @@ import java.util.Set;
 
 /**
  * Merges an override Compose file into a base file. Mappings are merged by key and scalars are
- * replaced. Most lists are concatenated, but entries with the same identifying field are replaced.
+ * replaced. Most lists are concatenated, but an entry such as a volume replaces one with the same
+ * target.
  */
 final class ComposeFileMerger {
   /**
@@ -54,7 +55,10 @@ final class ComposeFileMerger {
         : over;
   }
 
-  /** Returns whether the logging driver changes, in which case the old options no longer apply. */
+  /**
+   * Returns whether two {@code logging:} sections name different drivers, so that their options
+   * must not be merged.
+   */
   private static boolean hasOtherDriver(Mapping base, Mapping over) {
     String old = base.text("driver").orElse("");
     String next = over.text("driver").orElse("");

@@ -87,8 +87,9 @@ final class ComposeFileSchema {
   }
 
   /**
-   * Extends a schema with the Compose keys {@code name} and {@code external}, and rejects an
-   * external object that sets a key in {@code others}.
+   * Adds the keys {@code name} and {@code external} to the schema of a network, volume, secret or
+   * config. With {@code external: true}, the keys in {@code others}, such as {@code driver}, are
+   * errors.
    */
   private static ComposeSchema external(
       String noun, MappingSchema mappingSchema, List<String> others) {
@@ -128,7 +129,10 @@ final class ComposeFileSchema {
     return name.map(given -> result.with("name", given)).orElse(result);
   }
 
-  /** Reads {@code external}: a boolean, or the legacy form {@code {name: …}}. */
+  /**
+   * Normalizes the Compose key {@code external}, a boolean or the legacy {@code {name: …}}, to a
+   * mapping.
+   */
   private static YamlValue isExternal(YamlValue yamlValue, ComposeWarnings composeWarnings) {
     Scalar yes = new Scalar(yamlValue.place(), ScalarType.BOOLEAN, "true", false);
     return yamlValue instanceof Mapping

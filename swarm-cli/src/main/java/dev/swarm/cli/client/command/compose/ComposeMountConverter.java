@@ -134,7 +134,7 @@ final class ComposeMountConverter {
     }
   }
 
-  /** Parses {@code path[:size=64m,mode=1777]}. */
+  /** Converts a {@code tmpfs} entry, {@code path[:size=64m,mode=1777]}, to a mount. */
   private static ObjectNode tmpfs(Scalar scalar) {
     int colon = scalar.text().indexOf(':');
     String path = colon < 0 ? scalar.text() : scalar.text().substring(0, colon);

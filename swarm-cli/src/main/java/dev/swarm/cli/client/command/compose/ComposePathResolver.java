@@ -50,7 +50,10 @@ record ComposePathResolver(Path folder, Map<String, String> variables) {
     return absolute ? source : folder.resolve(source).normalize().toString();
   }
 
-  /** Returns the secret or config with an absolute {@code file} path. */
+  /**
+   * Returns a copy of a Compose secret or config definition with its {@code file} path made
+   * absolute.
+   */
   Mapping file(Mapping object) {
     return object
         .scalar("file")
@@ -63,7 +66,8 @@ record ComposePathResolver(Path folder, Map<String, String> variables) {
   }
 
   /**
-   * Applies {@code change} to each entry in a section of a Compose file, and returns the result.
+   * Returns the Compose file with {@code change} applied to each entry of a section such as {@code
+   * services}.
    */
   static Mapping each(Mapping file, String section, UnaryOperator<Mapping> change) {
     if (!(file.entries().get(section) instanceof Mapping all)) {

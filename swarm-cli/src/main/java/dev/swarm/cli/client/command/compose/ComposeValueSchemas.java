@@ -15,7 +15,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** Provides the basic schemas for values in Compose files: scalars, lists and mappings. */
+/**
+ * Provides validators for the common value types in Compose files, such as strings, durations,
+ * sizes and lists.
+ */
 final class ComposeValueSchemas {
   /** A string. A number is converted to a string. */
   static final ComposeSchema TEXT = (yamlValue, composeWarnings) -> text(yamlValue);
@@ -66,7 +69,6 @@ final class ComposeValueSchemas {
     return YamlValue.isNull(yamlValue) ? Scalar.text(yamlValue.place(), "") : word(yamlValue);
   }
 
-  /** Converts a string, a number or a boolean to a string. */
   private static Scalar word(YamlValue yamlValue) {
     return yamlValue instanceof Scalar scalar && scalar.kind() == ScalarType.BOOLEAN
         ? Scalar.text(scalar.place(), scalar.text())
@@ -120,7 +122,10 @@ final class ComposeValueSchemas {
     DurationParser.parseNanos(text);
   }
 
-  /** Returns a string schema that validates with {@code reader}, which throws for invalid text. */
+  /**
+   * Returns a schema that accepts a string unless {@code reader} throws {@link
+   * IllegalArgumentException} for it.
+   */
   static ComposeSchema checked(Consumer<String> reader) {
     return (yamlValue, composeWarnings) -> {
       Scalar scalar = text(yamlValue);

@@ -59,7 +59,7 @@ final class ComposeVolumeSchema {
     return volume;
   }
 
-  /** Parses the short syntax, {@code [source:]target[:options]}. */
+  /** Converts a volume string, {@code [source:]target[:options]}, to Compose's long syntax. */
   private static Mapping shortSyntax(Scalar scalar) {
     List<String> parts = new ArrayList<>(Arrays.asList(scalar.text().split(":", -1)));
     joinDrives(parts);
@@ -97,7 +97,10 @@ final class ComposeVolumeSchema {
     return source.matches("[./~\\\\].*|[a-zA-Z]:[\\\\/].*");
   }
 
-  /** Applies the {@code ro}, {@code nocopy} and propagation options, and ignores all others. */
+  /**
+   * Adds a volume string's options to {@code volume}: {@code ro}, {@code nocopy} and bind
+   * propagation modes. Ignores all others.
+   */
   private static Mapping options(Mapping volume, String options) {
     Mapping result = volume;
     SourcePosition sourcePosition = volume.place();

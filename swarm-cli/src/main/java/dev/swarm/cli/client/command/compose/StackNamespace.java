@@ -34,7 +34,10 @@ public record StackNamespace(String name) {
     return new StackNamespace(name);
   }
 
-  /** Prefixes a name from the Compose file with the stack's name. */
+  /**
+   * Prefixes a name with the stack's name: {@code web} in stack {@code shop} becomes {@code
+   * shop_web}.
+   */
   public String scope(String inner) {
     return name + "_" + inner;
   }
@@ -45,13 +48,19 @@ public record StackNamespace(String name) {
     return outer.startsWith(prefix) ? outer.substring(prefix.length()) : outer;
   }
 
-  /** Returns the cluster-wide name of a network, volume, secret or config from the Compose file. */
+  /**
+   * Returns the name in the swarm of the Compose network, volume, secret or config {@code inner}:
+   * its {@code name:} value if set, else {@code inner}, prefixed with the stack's name unless it is
+   * external.
+   */
   String resolve(String inner, Mapping declared) {
     Optional<String> given = declared.text("name");
     return given.orElseGet(() -> declared.on("external") ? inner : scope(inner));
   }
 
-  /** Sets an object's labels to {@code labels} plus the stack's label. */
+  /**
+   * Sets {@code Labels} in a JSON spec to {@code labels} plus {@code com.docker.stack.namespace}.
+   */
   void label(ObjectNode node, Map<String, String> labels) {
     ObjectNode all = node.putObject("Labels");
     labels.forEach(all::put);

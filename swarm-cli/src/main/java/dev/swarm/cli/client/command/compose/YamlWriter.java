@@ -59,7 +59,6 @@ final class YamlWriter {
     };
   }
 
-  /** Parses a number, or returns the text if it is not a decimal number. */
   private static Object number(String text) {
     try {
       BigDecimal number = new BigDecimal(text);
@@ -70,8 +69,8 @@ final class YamlWriter {
   }
 
   /**
-   * A YAML schema that makes the writer quote every string that a YAML 1.1 or 1.2 parser could read
-   * as another type.
+   * Makes SnakeYAML quote strings such as {@code yes} or {@code 1:30}, which a YAML 1.1 or 1.2
+   * parser could read as another type.
    */
   private static final class QuotingSchema extends CoreSchema {
     private static final Tag OLD = new Tag("tag:yaml.org,2002:old");

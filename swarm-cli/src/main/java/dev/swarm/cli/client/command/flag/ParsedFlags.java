@@ -25,7 +25,6 @@ public final class ParsedFlags {
     return declared.containsKey(name);
   }
 
-  /** Returns whether the user gave the flag. */
   public boolean has(String name) {
     return given.containsKey(flag(name).name());
   }
@@ -56,8 +55,8 @@ public final class ParsedFlags {
   }
 
   /**
-   * Parses the flag's last value with {@code reader}, which throws {@link IllegalArgumentException}
-   * for an invalid value.
+   * Returns the flag's last value, parsed by {@code reader}, or empty if the flag was not given. An
+   * {@link IllegalArgumentException} from {@code reader} becomes a {@link UsageError}.
    */
   public <T> Optional<T> value(String name, Function<String, T> reader) {
     return last(name).map(text -> read(name, text, reader));

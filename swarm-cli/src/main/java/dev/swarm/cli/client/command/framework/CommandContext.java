@@ -99,7 +99,7 @@ public final class CommandContext {
     return api.get(RequestTarget.of("nodes", reference));
   }
 
-  /** Converts the {@code --filter} flags to the API's JSON form. */
+  /** Converts {@code --filter name=web} flags to the Engine API's {@code {"name":{"web":true}}}. */
   public static ObjectNode filters(ParsedFlags parsedFlags) {
     ObjectNode filters = Json.object();
     for (TextSplitter.Pair pair : parsedFlags.values("filter", CommandContext::filterPair)) {
@@ -126,7 +126,10 @@ public final class CommandContext {
     return filters.isEmpty() ? requestTarget : requestTarget.with("filters", Json.text(filters));
   }
 
-  /** Resolves {@code self} to this node's ID, and returns any other reference unchanged. */
+  /**
+   * Returns this node's ID if the user typed {@code self}; returns any other node name or ID
+   * unchanged.
+   */
   public String nodeReference(String reference) throws IOException {
     if (!reference.equals("self")) {
       return reference;
@@ -141,9 +144,10 @@ public final class CommandContext {
   }
 
   /**
-   * Runs {@code each} for every operand. If the daemon rejects one, prints the error and continues.
+   * Runs {@code each} for every positional argument, such as a service name. If the daemon rejects
+   * one, prints the error and continues.
    *
-   * @return the exit code
+   * @return the exit code: 1 if any was rejected, otherwise 0
    */
   public int forEach(List<String> operands, OperandAction each) throws IOException {
     int failed = 0;

@@ -15,12 +15,12 @@ import java.util.List;
  * commands.
  */
 public final class InspectCommandRunner {
-  /** Fetches one object by name or ID. */
+  /** Fetches the JSON of one node, service or other swarm object from the daemon, by name or ID. */
   public interface ObjectFetcher {
     JsonNode read(String reference) throws IOException;
   }
 
-  /** Formats one object for {@code --pretty}. */
+  /** Formats a swarm object's JSON as the readable text of {@code inspect --pretty}. */
   public interface PrettyFormatter {
     String page(JsonNode object) throws IOException;
   }
@@ -33,7 +33,10 @@ public final class InspectCommandRunner {
         Flag.toggle("pretty", "Print the information in a human friendly format"));
   }
 
-  /** Prints the referenced objects, then an error for each one not found. Returns the exit code. */
+  /**
+   * Fetches and prints the swarm objects whose names or IDs are in {@code references}. Returns exit
+   * code 1, after printing the errors, if any lookup failed.
+   */
   public static int run(
       CommandContext commandContext,
       ParsedFlags parsedFlags,

@@ -9,30 +9,30 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Updates an object's spec with optimistic concurrency control. After a version conflict, it reads
- * the object again and reapplies the edit.
+ * Updates the spec of a service, a node or the swarm. If another client updated it first, fetches
+ * it again and reapplies the edit.
  *
  * @param what the object's name in messages, such as {@code service web}
  * @param edit changes the spec in place; called again for each attempt
  * @param sender sends the spec with the version that was read
  */
 public record OptimisticSpecUpdater(String what, Reader reader, Edit edit, Sender sender) {
-  /** Fetches the current object from the daemon. */
+  /** Fetches the service, node or swarm again after a version conflict. */
   public interface Reader {
     JsonNode read() throws IOException;
   }
 
-  /** Changes a spec in place. */
+  /** Applies the user's changes to a JSON spec in place. */
   public interface Edit {
     void apply(ObjectNode spec) throws IOException;
   }
 
-  /** Sends the edited spec to the daemon and returns the response. */
+  /** Sends the edited spec of a service, node or swarm to the daemon and returns the response. */
   public interface Sender {
     JsonNode send(JsonNode object) throws IOException;
   }
 
-  /** How a retry treats another client's concurrent change. */
+  /** Whether an update may overwrite a spec field that another client changed at the same time. */
   public enum ConflictPolicy {
     /** The last write wins. Used for scaling. */
     OVERRIDE,
@@ -93,8 +93,8 @@ public record OptimisticSpecUpdater(String what, Reader reader, Edit edit, Sende
   }
 
   /**
-   * Rewords a version conflict to say that the update was not applied. Returns other errors
-   * unchanged.
+   * Turns the daemon's version conflict error into "changed by another client: the update was not
+   * applied". Returns other errors unchanged.
    */
   public static IOException explainConflict(String what, DaemonErrorException e) {
     return e.isVersionConflict()

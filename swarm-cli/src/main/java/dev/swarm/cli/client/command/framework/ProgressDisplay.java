@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Displays progress lines. On a terminal they are redrawn in place; otherwise each change is
- * printed as a new line.
+ * Displays progress lines such as {@code 1/3: running} while a command waits for a service. On a
+ * terminal they are redrawn in place; otherwise each change is printed as a new line.
  */
 public final class ProgressDisplay {
   /** The output mode: redraw in place, append lines, or print nothing. */
@@ -28,7 +28,10 @@ public final class ProgressDisplay {
   private final String prefix;
   private final Map<String, Integer> countdowns = new HashMap<>();
 
-  /** The lines on the screen, shared by the displays that write to one output. */
+  /**
+   * The text last printed for each progress line. Shared when several services show progress on one
+   * screen.
+   */
   private static final class DisplayedLines {
     private final Map<String, String> shown = new LinkedHashMap<>();
     private int drawn;
@@ -46,7 +49,10 @@ public final class ProgressDisplay {
     this.prefix = prefix;
   }
 
-  /** Returns a display on the same output that prefixes each line with {@code name}. */
+  /**
+   * Returns a display for one of several services. It shares this output and prefixes lines with
+   * {@code name}.
+   */
   public ProgressDisplay of(String name) {
     return new ProgressDisplay(out, outputMode, displayedLines, name + " ");
   }
@@ -64,7 +70,10 @@ public final class ProgressDisplay {
     show(List.of(line));
   }
 
-  /** Shows a countdown line. Without a terminal, only its first value is printed. */
+  /**
+   * Shows a line that counts down, such as "Waiting 5 seconds". Without a terminal, only the first
+   * value is printed.
+   */
   public void countdown(Line line, int value) {
     if (outputMode == OutputMode.PLAIN && countdowns.getOrDefault(line.id(), 0) >= value) {
       return;
@@ -73,7 +82,10 @@ public final class ProgressDisplay {
     show(line);
   }
 
-  /** Restarts the countdown on the line labelled {@code id}, so that its next value is printed. */
+  /**
+   * Resets the {@link #countdown} labelled {@code id}, so that it prints again even without a
+   * terminal.
+   */
   public void restart(String id) {
     countdowns.remove(id);
   }

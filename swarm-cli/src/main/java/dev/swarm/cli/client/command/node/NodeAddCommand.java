@@ -32,8 +32,9 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Implements {@code swarm node add}, which installs Swarm on a machine over SSH and joins it to the
- * swarm. The remote script undoes its changes if a step fails or the client disconnects.
+ * Implements {@code swarm node add}, which runs a shell script over SSH to install Swarm on a
+ * machine and join it to the swarm. The script undoes its changes if a step fails or the client
+ * disconnects.
  */
 public final class NodeAddCommand {
   private static final String SCRIPT = "add-node.sh";
@@ -248,7 +249,8 @@ public final class NodeAddCommand {
   }
 
   /**
-   * A machine's operating system and CPU architecture, which must match those of the copied build.
+   * An operating system and CPU architecture. The new machine's must match the client's, whose
+   * binaries it receives.
    */
   private record Platform(String system, String processor) {
     static Platform of(String text) throws IOException {

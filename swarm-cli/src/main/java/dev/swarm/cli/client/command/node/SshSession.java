@@ -53,7 +53,9 @@ final class SshSession implements Closeable {
     return session;
   }
 
-  /** Sends an unescaped line to the remote script's standard input. */
+  /**
+   * Writes {@code line} and a line feed to the remote script's standard input, without escaping.
+   */
   void sendLine(String line) throws IOException {
     byte[] bytes = (line + "\n").getBytes(StandardCharsets.UTF_8);
     write(bytes, bytes.length);
@@ -69,7 +71,10 @@ final class SshSession implements Closeable {
     }
   }
 
-  /** Sends a whole stream as length-prefixed chunks. */
+  /**
+   * Sends {@code content} to the remote script in chunks, each after a line with its length; length
+   * 0 ends it.
+   */
   void send(InputStream content) throws IOException {
     byte[] piece = new byte[PIECE_BYTES];
     int length = content.readNBytes(piece, 0, piece.length);
@@ -82,7 +87,8 @@ final class SshSession implements Closeable {
   }
 
   /**
-   * Reads the next line, which must begin with {@code word}, and returns the rest of it.
+   * Reads a line from the remote script, which must begin with {@code word}, and returns the rest
+   * of it.
    *
    * @throws IOException with the script's error message if the script failed
    */
@@ -117,7 +123,8 @@ final class SshSession implements Closeable {
   }
 
   /**
-   * Closes the remote script's input, which makes it undo its changes. Returns its report of them.
+   * Closes the remote script's input, so that it undoes the installation. Returns its summary of
+   * what it undid, which may be empty.
    */
   String abort() throws IOException {
     closeInput();

@@ -23,9 +23,9 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
- * Waits, showing progress, until a service's tasks have kept running for its {@code
- * --update-monitor} time. Polls the daemon every 200 ms. Stops early if all tasks have ended
- * without replacement, the update pauses or the user presses Ctrl-C.
+ * Blocks a command such as {@code service update} until the service's tasks have stayed running for
+ * its {@code --update-monitor} period. Polls the daemon every 200 ms and shows progress. Stops
+ * early if all tasks have ended without replacement, the update pauses or the user presses Ctrl-C.
  */
 public final class ConvergenceWaiter {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
@@ -68,8 +68,8 @@ public final class ConvergenceWaiter {
     }
 
     /**
-     * Returns the wait target for a service that this command updated. A rollback then counts as a
-     * failure.
+     * Describes a just-updated service, given its JSON from before the update. Waiting for it fails
+     * if the update is rolled back.
      */
     public static WatchedService updated(JsonNode before, String name) {
       return new WatchedService(before.path("ID").asText(), name, Optional.of(before));
@@ -86,7 +86,7 @@ public final class ConvergenceWaiter {
   }
 
   /**
-   * Waits for one service.
+   * Waits until the service's tasks are running and stable.
    *
    * @return the exit code: 1 if the update was paused or rolled back, or tasks failed permanently
    */
@@ -96,9 +96,9 @@ public final class ConvergenceWaiter {
   }
 
   /**
-   * Waits for several services concurrently.
+   * Waits until the tasks of all the services are running and stable, polling each service in turn.
    *
-   * @return the highest of their exit codes
+   * @return the exit code: 1 if the wait failed for any service, otherwise 0
    */
   public static int await(
       CommandContext commandContext, List<WatchedService> services, boolean quiet)
@@ -142,7 +142,10 @@ public final class ConvergenceWaiter {
     }
   }
 
-  /** Polls the service once. Returns the exit code if the wait is over. */
+  /**
+   * Fetches the service and shows its progress. Returns the exit code once it has converged or
+   * failed; empty to keep waiting.
+   */
   private OptionalInt step(ActiveNodeCache nodes) throws IOException {
     JsonNode now = commandContext.service(service.id());
     if (!now.path("Spec").equals(spec)) {
@@ -171,7 +174,10 @@ public final class ConvergenceWaiter {
     return commandContext.clientEnvironment().sleeper().nanoTime();
   }
 
-  /** Returns the exit code if the service's {@code UpdateStatus} ends the wait. */
+  /**
+   * Returns the exit code if the service's update has completed, paused or been rolled back; empty
+   * to keep waiting.
+   */
   private OptionalInt update(JsonNode now) throws IOException {
     JsonNode status = now.path("UpdateStatus");
     String message = status.path("Message").asText();
@@ -252,8 +258,8 @@ public final class ConvergenceWaiter {
   }
 
   /**
-   * Polls the tasks and shows progress. Returns the exit code if all have ended or a job is
-   * complete.
+   * Fetches the service's tasks and shows progress. Returns the exit code if all have exited
+   * permanently or the job is complete; empty to keep waiting.
    */
   private OptionalInt pollTasks(JsonNode now, ActiveNodeCache nodes) throws IOException {
     List<JsonNode> tasks = tasks(now);
@@ -298,8 +304,8 @@ public final class ConvergenceWaiter {
   }
 
   /**
-   * Handles a service whose tasks have all ended. Returns the exit code if that has lasted for one
-   * second.
+   * Returns the exit code once all of the service's tasks have been stopped for a second with no
+   * replacement; until then, empty.
    */
   private OptionalInt handleAllTasksEnded(FinalOutcome how) {
     long since = allEndedSince.orElse(nanoTime());

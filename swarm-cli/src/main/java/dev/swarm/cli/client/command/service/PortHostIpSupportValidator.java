@@ -7,8 +7,8 @@ import dev.swarm.core.model.FeatureLevel;
 import java.io.IOException;
 
 /**
- * Rejects a service that publishes a port on a specific host IP if the managers lack that feature.
- * Such managers would open the port on every address.
+ * Rejects a port bound to one host IP, such as {@code 127.0.0.1:8080:80}, unless the swarm's
+ * managers support this extension. Managers that do not would open the port on every address.
  */
 public final class PortHostIpSupportValidator {
   private PortHostIpSupportValidator() {}

@@ -9,11 +9,17 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** Builds the request header with the user's credentials for an image's registry. */
+/**
+ * Builds the {@code X-Registry-Auth} header from the credentials in the user's Docker
+ * configuration.
+ */
 public final class RegistryAuthHeaderBuilder {
   private RegistryAuthHeaderBuilder() {}
 
-  /** Returns the header, or no header if the user has no credentials for the registry. */
+  /**
+   * Returns the {@code X-Registry-Auth} header for the image's registry, or an empty map if the
+   * user has no credentials for it.
+   */
   public static Map<String, String> header(String image, Map<String, String> environment)
       throws IOException {
     return header(config(environment).find(image));
@@ -23,7 +29,10 @@ public final class RegistryAuthHeaderBuilder {
     return credentials.map(found -> Map.of(Credentials.HEADER, found.encoded())).orElse(Map.of());
   }
 
-  /** Like {@link #header(String, Map)}, but runs no credential helper, which might prompt. */
+  /**
+   * Returns the {@code X-Registry-Auth} header, if any, without running a Docker credential helper,
+   * which might prompt.
+   */
   static Map<String, String> headerWithoutHelpers(String image, Map<String, String> environment)
       throws IOException {
     return header(config(environment).findWithoutHelpers(image));

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * Tracks the services that a command is waiting to converge. Thread-safe, because the Ctrl-C hook
- * reads it.
+ * Tracks the services whose tasks a command is still waiting for, so that Ctrl-C can list them.
+ * Thread-safe, because a shutdown hook reads it.
  */
 final class UnconvergedServiceTracker {
   private final List<WatchedService> open;
@@ -19,7 +19,10 @@ final class UnconvergedServiceTracker {
     open.remove(service);
   }
 
-  /** Returns the message to print if the user interrupts the wait. */
+  /**
+   * Returns the Ctrl-C message, which says that each unfinished service continues in the
+   * background.
+   */
   String interruptMessage() {
     StringBuilder text = new StringBuilder("\n");
     for (WatchedService service : open) {

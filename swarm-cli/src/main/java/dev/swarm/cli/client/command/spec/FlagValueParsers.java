@@ -11,14 +11,20 @@ import java.util.NavigableSet;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 
-/** Parses and validates the values of service flags. Exceptions carry a message for the user. */
+/**
+ * Parses the values of service flags such as {@code --ulimit} and {@code --dns}. Invalid values
+ * throw {@link IllegalArgumentException} with a message for the user.
+ */
 public final class FlagValueParsers {
   private static final Pattern DOMAIN =
       Pattern.compile("[a-zA-Z0-9_](?:[a-zA-Z0-9_-]{0,62})(?:\\.[a-zA-Z0-9_-]{1,63})*\\.?");
 
   private FlagValueParsers() {}
 
-  /** Validates the key of a {@code key=value} label. */
+  /**
+   * Returns a {@code key=value} label unchanged, or throws if its key is empty or has inner or
+   * trailing white space.
+   */
   public static String label(String text) {
     String key = TextSplitter.pair(text).key().stripLeading();
     if (key.isEmpty()) {
@@ -50,7 +56,9 @@ public final class FlagValueParsers {
     throw new InvalidValueException("a domain, or . for none", text);
   }
 
-  /** Converts {@code host:ip} to the spec's {@code "ip host"} form. */
+  /**
+   * Converts an extra {@code /etc/hosts} entry, {@code host:ip}, to the API's {@code "ip host"}.
+   */
   public static String extraHost(String text) {
     int split = text.indexOf('=') >= 0 ? text.indexOf('=') : text.indexOf(':');
     if (split <= 0) {
@@ -63,7 +71,7 @@ public final class FlagValueParsers {
     return address + " " + text.substring(0, split);
   }
 
-  /** Parses {@code name=soft[:hard]}. */
+  /** Parses a {@code --ulimit} value, {@code name=soft[:hard]}. */
   static ObjectNode ulimit(String text) {
     TextSplitter.Pair pair = TextSplitter.pair(text);
     if (pair.key().isEmpty() || !pair.value().matches("-?[0-9]{1,18}(:-?[0-9]{1,18})?")) {
@@ -80,7 +88,7 @@ public final class FlagValueParsers {
     return Json.object().put("Name", pair.key()).put("Hard", hard).put("Soft", soft);
   }
 
-  /** Parses {@code kind=count}. */
+  /** Parses a generic resource reservation such as {@code gpu=2}. */
   static ObjectNode genericResource(String text) {
     TextSplitter.Pair pair = TextSplitter.pair(text);
     if (pair.key().isBlank() || !pair.value().matches("\\d{1,18}")) {
@@ -94,7 +102,7 @@ public final class FlagValueParsers {
     return resource;
   }
 
-  /** Parses {@code spread=descriptor}. */
+  /** Parses a placement preference such as {@code spread=node.labels.zone}. */
   static ObjectNode placementPreference(String text) {
     TextSplitter.Pair pair = TextSplitter.pair(text);
     if (!pair.hasValue() || !pair.key().equals("spread")) {

@@ -31,7 +31,9 @@ public final class PublishedPortParser {
 
   private PublishedPortParser() {}
 
-  /** Parses a flag value. A range yields one entry per port. */
+  /**
+   * Converts a {@code --publish} value to Engine API port entries, one for each port of a range.
+   */
   public static List<ObjectNode> parse(String text) {
     return LONG.matcher(text).matches() ? List.of(fields(text)) : shorthand(text);
   }
@@ -67,7 +69,10 @@ public final class PublishedPortParser {
     return node(protocol, target, published, mode, address);
   }
 
-  /** Returns a host address without brackets, or an empty string for all addresses. */
+  /**
+   * Validates the IP address in a {@code --publish} value and strips IPv6 brackets. Returns an
+   * empty string for the wildcard address.
+   */
   public static String address(String text) {
     String address = text.replaceFirst("^\\[(.*)]$", "$1");
     if (HostAddresses.isAll(address)) {
@@ -170,8 +175,9 @@ public final class PublishedPortParser {
   }
 
   /**
-   * Sets the wildcard address on each port that has no host IP, so that a service update clears the
-   * old IP. Does nothing if no port in {@code currentSpec} has a host IP.
+   * Sets an explicit wildcard {@code HostIP} on each of {@code ports} that has none, so that a
+   * service update clears the port's previous IP. Does nothing if no port in {@code currentSpec}
+   * has a {@code HostIP}.
    */
   public static void markAllAddresses(Iterable<? extends JsonNode> ports, JsonNode currentSpec) {
     if (currentSpec.at("/EndpointSpec/Ports").findValue(HOST_IP) == null) {
@@ -185,8 +191,8 @@ public final class PublishedPortParser {
   }
 
   /**
-   * Returns whether a service spec binds a published port to a host IP, directly or through a
-   * label.
+   * Returns whether a service spec binds a published port to one host IP, with a {@code HostIP}
+   * field or the equivalent service label.
    */
   public static boolean hasHostAddress(JsonNode spec) {
     return spec.path("Labels").has(HostAddresses.LABEL)

@@ -167,8 +167,8 @@ final class ServicePolicyFlagApplier {
   }
 
   /**
-   * Applies {@code --on-disconnect}. It is stored as a label so that Docker's client can set it
-   * too.
+   * Applies {@code --on-disconnect}: whether tasks stop when their node loses contact with the
+   * managers. It is stored as a service label so that Docker's client can set it too.
    */
   static void onDisconnect(ParsedFlags parsedFlags, ObjectNode spec) {
     switch (parsedFlags.text("on-disconnect")) {
@@ -179,8 +179,8 @@ final class ServicePolicyFlagApplier {
   }
 
   /**
-   * Applies {@code --reschedule-after}. It is stored as a label so that Docker's client can set it
-   * too.
+   * Applies {@code --reschedule-after}: how long to wait before replacing the tasks of a node that
+   * is down. It is stored as a service label so that Docker's client can set it too.
    */
   static void rescheduleAfter(ParsedFlags parsedFlags, ObjectNode spec) {
     switch (parsedFlags

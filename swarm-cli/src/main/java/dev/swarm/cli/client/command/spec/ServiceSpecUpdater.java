@@ -46,7 +46,7 @@ public final class ServiceSpecUpdater {
   }
 
   /**
-   * Edits {@code spec} in place.
+   * Applies the {@code service update} flags to {@code spec} in place.
    *
    * @param environment the client's environment variables
    * @throws UsageError for flags that do not apply to this service
@@ -250,7 +250,10 @@ public final class ServiceSpecUpdater {
     }
   }
 
-  /** Adds and removes entries of a string list, and sorts it. */
+  /**
+   * Applies a flag pair such as {@code --dns-add} and {@code --dns-rm} to the string list in {@code
+   * field}, and sorts it.
+   */
   private void edit(ObjectNode node, String field, List<String> added, String add, String remove) {
     if (!parsedFlags.hasAny(add, remove)) {
       return;

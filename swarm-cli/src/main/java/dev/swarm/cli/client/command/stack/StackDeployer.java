@@ -29,8 +29,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Deploys a stack by creating, updating and removing objects until the cluster matches its Compose
- * files. Deploying is idempotent.
+ * Deploys a stack by creating or updating the networks, secrets, configs and services in its
+ * Compose files. Deploying is idempotent.
  */
 final class StackDeployer {
   private static final Set<String> PREDEFINED = Set.of("default", "bridge", "host", "none");
@@ -76,7 +76,8 @@ final class StackDeployer {
   }
 
   /**
-   * Deploys the networks, then the secrets and configs, then the services. Returns the services.
+   * Deploys the stack's networks, then its secrets and configs, then its services. Returns the
+   * services, so that the caller can wait for their tasks.
    */
   List<ConvergenceWaiter.WatchedService> run() throws IOException {
     StackResourceRequestBuilder objects =

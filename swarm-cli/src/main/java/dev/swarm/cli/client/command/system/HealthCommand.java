@@ -60,7 +60,9 @@ public final class HealthCommand {
     return code < 0 ? ExitCode.UNKNOWN : code;
   }
 
-  /** Prints the known managers' addresses, so that the user can run the command on a manager. */
+  /**
+   * Prints the managers' addresses, so that the user can retry {@code swarm health} on a manager.
+   */
   private static void nameManagers(CommandContext commandContext) {
     try {
       JsonNode managers = commandContext.info().path("Swarm").path("RemoteManagers");

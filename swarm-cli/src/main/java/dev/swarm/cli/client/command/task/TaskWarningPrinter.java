@@ -8,7 +8,10 @@ import dev.swarm.core.text.StatusWarnings;
 import java.util.HashSet;
 import java.util.Set;
 
-/** Prints each distinct warning in the statuses of current tasks to standard error. */
+/**
+ * Prints the warnings found in tasks' status messages to standard error: each once, and at most 50.
+ * Skips tasks marked for shutdown or removal.
+ */
 public final class TaskWarningPrinter {
   private static final int LINES_MAX = 50;
   private static final Set<String> RETIRED = Set.of("shutdown", "remove");
@@ -22,7 +25,6 @@ public final class TaskWarningPrinter {
     this.objectNameCache = objectNameCache;
   }
 
-  /** Prints the tasks' warnings, skipping those already printed. */
   public void print(Iterable<JsonNode> tasks) {
     for (JsonNode task : tasks) {
       if (RETIRED.contains(task.path("DesiredState").asText())) {
