@@ -1,4 +1,7 @@
-/** The annotation that marks the supported Java API. The subpackages hold state and decisions. */
+/**
+ * Holds {@link PublicApi}, which marks the supported Java API. The subpackages hold the cluster
+ * state and the orchestration logic.
+ */
 @NullMarked
 @PublicApi
 package dev.swarm.core;

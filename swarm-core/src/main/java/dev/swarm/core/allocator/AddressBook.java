@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.Queue;
 
 /**
- * Allocates free IP addresses from an immutable copy of the cluster state, never the same address
- * twice.
+ * Allocates IP addresses on overlay networks. It avoids those in use in a given cluster state and
+ * those that it has already returned.
  */
 public final class AddressBook {
   private final Snapshot snapshot;
@@ -49,7 +49,6 @@ public final class AddressBook {
     return drawn;
   }
 
-  /** Whether {@code address} is in one of the network's subnets. */
   public boolean covers(Network network, String address) {
     return page(network).pool.covers(address);
   }
@@ -66,7 +65,8 @@ public final class AddressBook {
   }
 
   /**
-   * Whether the next {@code count} allocations will succeed. A full network is searched only once.
+   * Reserves {@code count} free addresses on the network for the next allocations, and returns
+   * whether there were enough. A full network is searched only once.
    */
   boolean has(Network network, int count) {
     NetworkAllocations networkAllocations = page(network);

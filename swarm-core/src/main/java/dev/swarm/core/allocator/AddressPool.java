@@ -97,7 +97,10 @@ final class AddressPool {
     return parts.stream().anyMatch(subnetRange -> subnetRange.subnet.find(address).isPresent());
   }
 
-  /** Returns {@code wanted} in CIDR notation if it is in the pool and free. */
+  /**
+   * Returns the address {@code wanted} in CIDR notation if it is in one of the network's subnets
+   * and is neither taken nor reserved.
+   */
   Optional<String> find(String wanted, Addresses taken) {
     for (SubnetRange subnetRange : parts) {
       Optional<String> text = subnetRange.subnet.find(wanted).map(subnetRange.subnet::text);

@@ -12,7 +12,10 @@ import java.util.stream.Stream;
 
 /** The controller that creates and rotates the encryption keys for gossip and IPsec. */
 public final class BootstrapKeyController implements Controller<ClusterKey> {
-  /** The controller's only work queue key: the whole cluster. */
+  /**
+   * The work queue item for checking whether the cluster's gossip and IPsec keys are due for
+   * rotation.
+   */
   public record ClusterKey() implements Key {
     @Override
     public String describe(Snapshot snapshot) {

@@ -16,8 +16,9 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Creates and rotates the encryption keys for gossip and IPsec. Each subsystem has three keys and
- * encrypts with the middle one, so during a rotation every node knows both the old and the new key.
+ * Creates and rotates the encryption keys for gossip and IPsec. Gossip and IPsec each have three
+ * keys and encrypt with the middle one by age, so during a rotation every node knows both the old
+ * and the new key.
  *
  * <p>A key's Lamport time is its creation time in seconds, or the newest key's time plus one if
  * that is greater. Any leader can therefore derive the next rotation time from the keys.
@@ -69,7 +70,10 @@ public final class BootstrapKeys {
         .toList();
   }
 
-  /** Returns the cluster with each subsystem's oldest key replaced, or with its initial keys. */
+  /**
+   * Returns the cluster with its oldest gossip key and oldest IPsec key replaced. Creates the
+   * initial keys if there are none.
+   */
   public static Cluster rotate(Cluster cluster, Instant now, IdSource source) {
     docker.swarmkit.v1.Cluster object = cluster.object();
     long lamport = Math.max(object.getEncryptionKeyLamportClock(), newest(object));

@@ -33,8 +33,8 @@ public enum EncryptionSupport {
   }
 
   /**
-   * Whether {@code delta} raises the cluster's feature level to one at which the Swarm daemon may
-   * encrypt networks.
+   * Whether a state change upgrades the cluster's data format to a version that lets Swarm daemons,
+   * and not only Docker Engine nodes, use encrypted networks.
    */
   public static boolean isExtendedBy(Delta delta) {
     return delta.clusters().stream()
@@ -50,8 +50,8 @@ public enum EncryptionSupport {
   }
 
   /**
-   * Returns the format of a pending task's error: %d is the number of excluded nodes, %s is "s" or
-   * empty.
+   * Returns the error format for a task that is pending because nodes cannot encrypt its networks:
+   * %d is the number of such nodes, %s is "s" or empty.
    */
   public String refusal() {
     return refusal;

@@ -53,8 +53,8 @@ public record NetworkPlan(docker.swarmkit.v1.Network object, Optional<String> re
   }
 
   /**
-   * Returns a network that exists on every engine, such as {@code host}, so that services can refer
-   * to it.
+   * Returns the swarm object that represents a built-in Docker network, such as {@code host}, so
+   * that services can refer to it.
    */
   public static docker.swarmkit.v1.Network predefined(String name) {
     NetworkSpec.Builder spec = NetworkSpec.newBuilder();
@@ -64,8 +64,8 @@ public record NetworkPlan(docker.swarmkit.v1.Network object, Optional<String> re
   }
 
   /**
-   * Allocates a new network's subnets and VXLAN IDs. An automatic subnet avoids every node's host
-   * networks.
+   * Allocates a new network's subnets and VXLAN IDs. If the spec has no subnet, prefers one that
+   * overlaps no network of the nodes' hosts.
    */
   public static NetworkPlan of(NetworkSpec spec, Snapshot snapshot) {
     return of(
@@ -75,8 +75,9 @@ public record NetworkPlan(docker.swarmkit.v1.Network object, Optional<String> re
   }
 
   /**
-   * Allocates a new network's subnets and VXLAN IDs. An automatic subnet avoids {@code
-   * hostNetworks}, or only the hosts' addresses if no other subnet is free.
+   * Allocates a new network's subnets and VXLAN IDs. If the spec has no subnet, prefers one that
+   * does not overlap {@code hostNetworks}, then one that contains no host's address, then any free
+   * one.
    *
    * @param hostNetworks in CIDR notation with the host's address, such as {@code 10.0.0.7/24}
    */

@@ -8,9 +8,9 @@ import dev.swarm.core.store.Table;
 import java.util.List;
 
 /**
- * Restricts the tasks of an overlay network to nodes that can reach each other. Docker Engine
- * learns endpoints only from gossip, so it never shares a network with a Swarm daemon that does not
- * gossip.
+ * The kinds of node that may join an overlay network, given the nodes already on it. Docker Engine
+ * learns endpoints only from gossip, so it cannot share a network with a Swarm daemon that has
+ * gossip turned off.
  */
 public enum NetworkReach {
   /** Any node with overlay support: no attached node restricts the networks yet. */
@@ -36,8 +36,8 @@ public enum NetworkReach {
   }
 
   /**
-   * Returns which nodes may use the networks. Ignores Down or drained nodes that have only
-   * standalone containers on a network.
+   * Returns the kinds of node that can reach every node already on {@code networks}. Ignores Down
+   * or drained nodes that have only standalone containers there.
    */
   static NetworkReach of(Snapshot snapshot, List<Network> networks) {
     boolean told = false;
@@ -70,8 +70,8 @@ public enum NetworkReach {
   }
 
   /**
-   * Whether a node's old and new versions put the same restriction on which nodes may share its
-   * networks.
+   * Whether a node update leaves unchanged which other nodes may share its overlay networks. That
+   * depends on its kind, on whether it gossips, and on whether it is Down or drained.
    */
   public static boolean bindAlike(Node before, Node after) {
     return isVacated(before) == isVacated(after)
@@ -94,7 +94,7 @@ public enum NetworkReach {
                     && task.networks().stream().anyMatch(at -> at.network().equals(network)));
   }
 
-  /** Whether a task on the node can reach the other tasks on the networks. */
+  /** Whether {@code node} is of a kind that this value allows on an overlay network. */
   boolean includes(Node node) {
     return switch (this) {
       case OPEN -> node.carriesOverlays();
@@ -105,8 +105,8 @@ public enum NetworkReach {
   }
 
   /**
-   * Returns the format of a pending task's error: %d is the number of excluded nodes, %s is "s" or
-   * empty.
+   * Returns the error format for a task that is pending because nodes cannot reach its networks: %d
+   * is the number of such nodes, %s is "s" or empty.
    */
   public String sentence() {
     return sentence;

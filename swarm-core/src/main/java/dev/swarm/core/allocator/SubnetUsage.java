@@ -17,7 +17,6 @@ import java.util.stream.Stream;
  * @param available free addresses in the subnet's IP range; unsigned, at most 2^64 - 1
  */
 public record SubnetUsage(String subnet, long inUse, long available) {
-  /** Returns the usage of a network's subnet, or empty if {@code config} has no valid subnet. */
   public static Optional<SubnetUsage> of(IPAMConfig config, Addresses allocated) {
     return Subnet.parse(config.getSubnet()).map(subnet -> of(subnet, config, allocated));
   }

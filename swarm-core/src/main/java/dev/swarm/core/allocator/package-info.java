@@ -1,6 +1,6 @@
 /**
- * Allocates subnets, VXLAN IDs, IP addresses and gossip keys. Free values are derived from the
- * stored objects.
+ * Allocates subnets, VXLAN IDs, IP addresses and gossip keys. Values in use are derived from the
+ * stored networks, services, tasks and nodes.
  */
 @NullMarked
 package dev.swarm.core.allocator;

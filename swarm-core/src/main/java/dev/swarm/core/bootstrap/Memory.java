@@ -16,7 +16,10 @@ public record Memory(Ballot promised, Optional<Accepted> accepted, boolean settl
   /** An accepted proposal: its ballot and the proposed bootstrap node. */
   public record Accepted(Ballot ballot, String founder) {}
 
-  /** A response, and the state that must be persisted before it is sent. */
+  /**
+   * A Paxos acceptor's response, and its new state, which must be on disk before the response is
+   * sent.
+   */
   public record Step(Memory memory, Answer answer) {}
 
   public Step on(Question question) {

@@ -18,18 +18,27 @@ import java.util.Optional;
  * @param answers the latest response from each address
  */
 public record Try(String self, int needed, Question question, Map<String, Heard> answers) {
-  /** A response and its sender's ID, so that a machine with two addresses counts once. */
+  /**
+   * A Paxos response with its sender's ID, so that a machine with two addresses counts once in a
+   * quorum.
+   */
   public record Heard(String machine, Answer answer) {}
 
-  /** A new round, and the state that must be persisted before any request is sent. */
+  /**
+   * A new Paxos round, and the proposer's own promise, which must be on disk before any request is
+   * sent.
+   */
   public record Begun(Memory memory, Try first) {}
 
-  /** The progress or outcome of an election round. */
+  /** The progress or outcome of a Paxos round that elects the node that initializes the swarm. */
   public sealed interface State {
-    /** The round is waiting for more responses. */
+    /** The election of the swarm's first node is waiting for more responses. */
     record Asking() implements State {}
 
-    /** A quorum of machines answered the probe, and none has been in a swarm. */
+    /**
+     * A quorum of machines is reachable and none has been in a swarm, so the election of the first
+     * node can start.
+     */
     record Complete() implements State {}
 
     record Chosen(String founder) implements State {}
@@ -41,7 +50,7 @@ public record Try(String self, int needed, Question question, Map<String, Heard>
      */
     record Overtaken(Ballot by) implements State {}
 
-    /** A swarm already exists. */
+    /** A machine reported that it is or was in a swarm, so no new swarm may be initialized. */
     record Settled() implements State {}
   }
 
@@ -49,7 +58,10 @@ public record Try(String self, int needed, Question question, Map<String, Heard>
     answers = Map.copyOf(answers);
   }
 
-  /** Starts a probe for reachable machines and an existing swarm. */
+  /**
+   * Starts the step before an election, which asks the machines whether they are reachable and
+   * already in a swarm.
+   */
   public static Try look(String self, int needed) {
     return new Try(self, needed, new Question.Look(), Map.of());
   }
@@ -92,14 +104,17 @@ public record Try(String self, int needed, Question question, Map<String, Heard>
         .count();
   }
 
-  /** Whether the proposer's own machine has responded. */
+  /**
+   * Whether one of the responses came from this machine, which shows that it is among the listed
+   * bootstrap peers.
+   */
   public boolean isAsked() {
     return answers.values().stream().anyMatch(heard -> heard.machine().equals(self));
   }
 
   /**
-   * Returns the node to propose: the one in the highest accepted proposal, or this machine if there
-   * is none.
+   * Returns the node to propose as the swarm's first manager: the one in the highest accepted Paxos
+   * proposal, or else this machine.
    */
   private String founder() {
     return answers.values().stream()

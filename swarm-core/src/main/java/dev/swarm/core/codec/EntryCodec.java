@@ -19,7 +19,7 @@ import java.util.List;
 public final class EntryCodec {
   private EntryCodec() {}
 
-  /** The contents of a decoded Raft entry. */
+  /** A decoded Raft entry: its sequence number, timestamp and cluster state changes. */
   public record Decoded(long sequence, Instant at, List<Change> changes) {}
 
   /** An entry that this version cannot read; the manager must stop rather than diverge. */
@@ -37,13 +37,12 @@ public final class EntryCodec {
   /** The maximum size of a Raft entry's header. */
   private static final int HEAD_BYTES_MAX = 64;
 
-  /** Changes converted to the protobuf messages of a Raft entry. */
+  /** Cluster state changes in protobuf form, ready to be written into a Raft entry. */
   public record Encoded(List<dev.swarm.log.v1.Change> changes) {
     public int bytes() {
       return changes.stream().mapToInt(Encoded::bytes).sum();
     }
 
-    /** Returns how many leading changes fit into {@code bytesMax}. */
     public int countWithin(int bytesMax) {
       int left = bytesMax;
       for (int i = 0; i < changes.size(); i++) {
@@ -56,8 +55,8 @@ public final class EntryCodec {
     }
 
     /**
-     * Returns the changes that carry input from users or nodes. Other changes cannot fail to
-     * decode.
+     * Returns the changes that store input from users or nodes, such as a service spec. Only these
+     * can fail to decode, so only these need {@link EntryCodec#verify}.
      */
     public Encoded objects() {
       return new Encoded(changes.stream().filter(Encoded::isObject).toList());
@@ -98,15 +97,16 @@ public final class EntryCodec {
     }
   }
 
-  /** Returns the bytes available for changes in an entry of {@code entryBytes}. */
+  /** Returns how many bytes of a Raft entry of size {@code entryBytes} remain after its header. */
   public static int room(int entryBytes) {
     return entryBytes - HEAD_BYTES_MAX;
   }
 
   /**
-   * Serializes a Raft entry.
+   * Serializes cluster state changes as a Raft entry.
    *
-   * @param level the cluster's {@link FeatureLevel}; nothing newer is written
+   * @param level the cluster's data format version ({@link FeatureLevel}); a change that needs a
+   *     newer one is rejected
    */
   public static byte[] encode(int level, long sequence, Instant at, List<Change> changes) {
     return encode(level, sequence, at, encode(level, changes));

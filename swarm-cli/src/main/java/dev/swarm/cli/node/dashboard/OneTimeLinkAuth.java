@@ -26,7 +26,10 @@ public final class OneTimeLinkAuth implements AuthMethod {
     return "http://127.0.0.1:" + port + PATH + "?key=" + key;
   }
 
-  /** Returns whether {@code key} belongs to the valid link, and if so invalidates the link. */
+  /**
+   * Redeems a sign-in link: returns whether {@code key} is the secret of the newest unused link,
+   * and if so invalidates that link.
+   */
   synchronized boolean take(String key) {
     boolean fits = open.filter(key::equals).isPresent();
     if (fits) {

@@ -45,7 +45,10 @@ final class SecurityFilter extends Handler.Wrapper {
 
   private final Predicate<String> ownNames;
 
-  /** Creates a filter. {@code ownNames} tests the Host header, without its port. */
+  /**
+   * Creates a filter that accepts only the host names (Host header without port) that match {@code
+   * ownNames}.
+   */
   SecurityFilter(Predicate<String> ownNames, Handler next) {
     super(next);
     this.ownNames = ownNames;
@@ -83,7 +86,10 @@ final class SecurityFilter extends Handler.Wrapper {
     }
   }
 
-  /** Returns whether a request may be a cross-site forgery. GET requests for pages always pass. */
+  /**
+   * Returns whether a request may be a cross-site forgery, judged by its Origin and CSRF headers.
+   * GET requests outside the API proxy always pass.
+   */
   private static boolean isCrossSite(Request request, String host) {
     HttpFields headers = request.getHeaders();
     String path = Request.getPathInContext(request);

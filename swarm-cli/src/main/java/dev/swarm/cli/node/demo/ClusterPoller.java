@@ -65,7 +65,6 @@ final class ClusterPoller implements AutoCloseable {
     return api.get(RequestTarget.of("info")).isObject();
   }
 
-  /** Returns whether the node is in a swarm or is joining one. */
   boolean isInSwarm() throws IOException {
     String state = api.get(RequestTarget.of("info")).path("Swarm").path("LocalNodeState").asText();
     return !state.isEmpty() && !state.equals("inactive");
@@ -84,7 +83,7 @@ final class ClusterPoller implements AutoCloseable {
     return states;
   }
 
-  /** Returns the service's running tasks by slot. */
+  /** Returns the service's running tasks by replica number. */
   Map<Integer, RunningTask> running(String service) throws IOException {
     Map<String, String> names = new TreeMap<>();
     for (JsonNode each : api.get(RequestTarget.of("nodes"))) {

@@ -104,7 +104,10 @@ final class ContainerDemoScenario {
     }
   }
 
-  /** Fetches the page with retries, because a new web server may not be listening yet. */
+  /**
+   * Fetches the demo's web page from a node's address, with retries because a new web server may
+   * not be listening yet.
+   */
   private String visit(String address) throws DemoFailedException, InterruptedException {
     long start = sleeper.nanoTime();
     while (true) {

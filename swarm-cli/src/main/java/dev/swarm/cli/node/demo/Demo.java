@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 
 /**
- * Runs the demo: creates the nodes, plays a scenario and cleans up. Installs a JVM shutdown hook to
- * clean up after a signal too.
+ * Runs {@code swarm demo}: starts a three-node swarm on this machine, shows a failover and cleans
+ * up. A JVM shutdown hook also cleans up after a signal.
  */
 public final class Demo {
   private static final List<String> NAMES = List.of("manager0", "worker0", "worker1");
@@ -296,7 +296,7 @@ public final class Demo {
     }
   }
 
-  /** Stops all nodes, and returns whether any daemon had been started. */
+  /** Stops the demo's daemons and tasks, and returns whether any daemon had been started. */
   private boolean stopNodes() throws DemoFailedException, IOException, InterruptedException {
     Optional<SimulatedMachines> machines;
     synchronized (nodes) {

@@ -38,7 +38,6 @@ final class DemoCluster {
     this.sleeper = sleeper;
   }
 
-  /** Starts the daemons, initializes a swarm on the manager and joins the workers. */
   void form() throws DemoFailedException, InterruptedException {
     manager.start();
     for (DemoNode node : workers) {
@@ -64,7 +63,8 @@ final class DemoCluster {
   }
 
   /**
-   * Joins the workers, with retries. On a slow machine, a join can succeed after its command fails.
+   * Runs {@code swarm join} on the workers, up to three times. Checks their membership between
+   * tries, because on a slow machine a join can succeed after its command fails.
    */
   private void join(String token) throws DemoFailedException, InterruptedException {
     List<DemoNode> outside = workers;

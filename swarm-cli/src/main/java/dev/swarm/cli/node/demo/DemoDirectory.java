@@ -15,7 +15,7 @@ import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 
-/** The temporary directory that holds the demo's files. */
+/** The temporary directory for the demo nodes' data, sockets and logs. */
 final class DemoDirectory {
   private final Path path;
   private final boolean forOtherUser;
@@ -25,7 +25,10 @@ final class DemoDirectory {
     this.forOtherUser = forOtherUser;
   }
 
-  /** Creates the directory. If {@code forOtherUser}, other users can run programs from it. */
+  /**
+   * Creates the demo's temporary directory. If {@code forOtherUser}, other users can run programs
+   * from it.
+   */
   static DemoDirectory create(boolean forOtherUser) throws IOException {
     Path path = fresh(Path.of(System.getProperty("java.io.tmpdir")).toRealPath());
     permit(path, forOtherUser ? "rwx--x--x" : "rwx------");
@@ -139,7 +142,6 @@ final class DemoDirectory {
         });
   }
 
-  /** Sets exactly these permissions, regardless of the umask. */
   private static void permit(Path file, String permissions) throws IOException {
     Files.setPosixFilePermissions(file, PosixFilePermissions.fromString(permissions));
   }

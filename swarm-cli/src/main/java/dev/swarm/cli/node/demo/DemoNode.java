@@ -61,7 +61,6 @@ final class DemoNode {
     return name;
   }
 
-  /** Returns the URL of the daemon's API socket. */
   String host() {
     return "unix://" + socket();
   }
@@ -113,7 +112,6 @@ final class DemoNode {
     return daemon().pid();
   }
 
-  /** Throws if the daemon has exited, quoting its last log line. */
   void requireAlive() throws DemoFailedException {
     Optional<String> death = exitMessage();
     if (death.isPresent()) {
@@ -121,7 +119,6 @@ final class DemoNode {
     }
   }
 
-  /** Returns a message with the daemon's exit code and last log line, if the daemon has exited. */
   synchronized Optional<String> exitMessage() {
     return daemon == null || daemon.isAlive()
         ? Optional.empty()
@@ -137,7 +134,6 @@ final class DemoNode {
     }
   }
 
-  /** Returns the PIDs of this node's tasks. */
   SortedSet<Long> tasks() throws DemoFailedException {
     try {
       return tasks.running();

@@ -9,7 +9,7 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
-/** An HTTP client for the page of the demo's web server. */
+/** An HTTP client that fetches the page of the web service that {@code swarm demo} deploys. */
 record DemoPageClient(int port) {
   private static final int DEFAULT_PORT = 8080;
   private static final int TIMEOUT_MILLIS = 1_000;

@@ -30,7 +30,6 @@ final class ProcessDemoScenario {
   private final DemoPrinter demoPrinter;
   private final Sleeper sleeper;
 
-  /** Creates the scenario, whose service runs the executable {@code program}. */
   ProcessDemoScenario(
       DemoNode manager,
       List<DemoNode> workers,
@@ -52,7 +51,10 @@ final class ProcessDemoScenario {
     this.sleeper = sleeper;
   }
 
-  /** Forms the swarm, deploys the service, and shows that it survives two crashes. */
+  /**
+   * Forms a swarm, deploys a web server, and shows that it survives a worker crash and a manager
+   * crash.
+   */
   void run() throws DemoFailedException, InterruptedException {
     demoCluster.form();
     drainManager();
@@ -163,7 +165,6 @@ final class ProcessDemoScenario {
     demoPrinter.line("Nothing was restarted: the web servers are still " + list(after) + ".");
   }
 
-  /** Removes the service and waits until its processes have exited. */
   void removeService() throws DemoFailedException, InterruptedException {
     demoPrinter.explain("Finally, remove the service.");
     clientCommandRunner.run(manager, "service", "rm", SERVICE);
@@ -190,7 +191,6 @@ final class ProcessDemoScenario {
     answers.forEach(demoPrinter::line);
   }
 
-  /** Polls until {@code condition} holds. Fails on a timeout or an I/O error. */
   private void awaitHere(String what, ClusterPoller.Condition condition)
       throws DemoFailedException, InterruptedException {
     long start = sleeper.nanoTime();

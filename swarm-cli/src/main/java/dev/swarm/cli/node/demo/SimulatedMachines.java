@@ -58,7 +58,10 @@ final class SimulatedMachines {
    */
   private record Machine(int number, Process power, long firstProcess) {}
 
-  /** Returns the required commands that are not on the PATH. */
+  /**
+   * Returns the commands that the simulation needs, such as {@code dockerd}, but that are not on
+   * the PATH.
+   */
   static List<String> missing() {
     List<String> path = List.of(System.getenv().getOrDefault("PATH", "").split(":", -1));
     return PROGRAMS.stream()
@@ -68,7 +71,10 @@ final class SimulatedMachines {
         .toList();
   }
 
-  /** Keeps the machines' files in {@code directory}, which the caller must delete. */
+  /**
+   * Creates the network bridge, without machines yet. Files go into {@code directory}, which the
+   * caller must delete.
+   */
   SimulatedMachines(Path directory) throws IOException, DemoFailedException, InterruptedException {
     this.directory = directory;
     Files.writeString(directory.resolve("resolv.conf"), "nameserver 127.0.0.1\n");
@@ -117,7 +123,7 @@ final class SimulatedMachines {
     return process;
   }
 
-  /** Starts a machine and attaches it to the bridge. */
+  /** Starts a simulated machine and connects it to the network bridge that all machines share. */
   synchronized void add(String name) throws IOException, DemoFailedException, InterruptedException {
     if (closed) {
       throw new DemoFailedException("cannot start a process: the demo is shutting down");
@@ -155,7 +161,6 @@ final class SimulatedMachines {
     return NETWORK + Optional.ofNullable(machines.get(name)).orElseThrow().number();
   }
 
-  /** Returns the URL of a machine's Docker socket. */
   String engine(String name) {
     return "unix://" + directory.resolve(name + ".docker.sock");
   }
@@ -229,7 +234,6 @@ final class SimulatedMachines {
     machine.power().waitFor();
   }
 
-  /** Stops all simulated machines and their bridge. */
   void takeDown() throws IOException, InterruptedException {
     List<String> names;
     synchronized (this) {

@@ -12,8 +12,8 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * Finds a daemon's task processes. They outlive the daemon, so they are found through its PID
- * files.
+ * Finds the OS processes of a demo node's tasks. They outlive the node's daemon, so they are found
+ * through the PID files in its data directory.
  */
 final class TaskProcessFinder {
   private final Path directory;
@@ -22,7 +22,6 @@ final class TaskProcessFinder {
     directory = dataDir.resolve("swarm/processes");
   }
 
-  /** Returns the PIDs of the tasks' main processes, in ascending order. */
   SortedSet<Long> running() throws IOException {
     TreeSet<Long> pids = new TreeSet<>();
     for (Path task : tasks()) {
@@ -57,7 +56,8 @@ final class TaskProcessFinder {
   }
 
   /**
-   * Returns a task's supervisor process. Checks its command line, as the PID may have been reused.
+   * Returns the shim process that is the parent of a task's process. Checks its command line, as
+   * the PID may have been reused.
    */
   private static Optional<ProcessHandle> supervisor(Path task) throws IOException {
     return read(task.resolve("shim"))
@@ -70,7 +70,6 @@ final class TaskProcessFinder {
                     .isPresent());
   }
 
-  /** Returns the process whose PID is on the first line of {@code file}, if it is alive. */
   private static Optional<ProcessHandle> read(Path file) throws IOException {
     try (Stream<String> lines = Files.lines(file)) {
       return lines

@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Remounts this daemon's API sockets in running containers, because each daemon start creates new
- * socket files. Not thread-safe.
+ * Repairs the bind mounts of this daemon's API sockets in running containers after a daemon
+ * restart, which replaces the socket files. Not thread-safe.
  */
 public final class SocketRemounter implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SocketRemounter.class);
@@ -51,9 +51,9 @@ public final class SocketRemounter implements AutoCloseable {
   }
 
   /**
-   * Remounts the API sockets in containers that predate this daemon's start, and copies the Docker
-   * socket's permissions to its substitute. Call it periodically once the daemon listens, to retry
-   * failures.
+   * Remounts this daemon's API sockets in containers that predate its start. Also copies the Docker
+   * socket's permissions to the socket that tasks get instead. Call it periodically once the daemon
+   * listens, to retry failures.
    */
   public void reconcile() {
     try {
@@ -86,7 +86,10 @@ public final class SocketRemounter implements AutoCloseable {
     }
   }
 
-  /** Remounts a container's sockets. Returns false if the container must be checked again. */
+  /**
+   * Remounts this daemon's API sockets in one container. Returns false if the container must be
+   * checked again, for example because it has not started yet.
+   */
   private boolean remount(String id) throws InterruptedException {
     JsonNode container;
     try {
@@ -133,7 +136,10 @@ public final class SocketRemounter implements AutoCloseable {
     }
   }
 
-  /** Returns the socket to remount, if the mount's source is one of this daemon's sockets. */
+  /**
+   * Returns the socket to mount again if a container's mount refers to one of this daemon's API
+   * sockets; otherwise empty.
+   */
   private Optional<Path> socketOf(JsonNode mount) {
     String source = mount.path("Source").asText();
     if (TaskApiSocketFile.isPath(source, taskApiSocketFile.path())) {

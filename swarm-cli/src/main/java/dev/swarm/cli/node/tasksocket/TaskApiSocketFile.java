@@ -21,14 +21,20 @@ public record TaskApiSocketFile(Path path, Path engine) {
   private static final Path DOCKER_SOCKET = RUN.resolve("docker.sock");
   private static final String PERMISSIONS = "unix:uid,gid,mode";
 
-  /** Returns the socket for a daemon's data directory. Its path is stable across restarts. */
+  /**
+   * Returns the API socket that the daemon with this data directory offers to tasks. Its path,
+   * under {@code /run}, is stable across restarts.
+   */
   public static TaskApiSocketFile of(Path dataDir, Path engine) {
     int daemon = dataDir.toAbsolutePath().normalize().hashCode();
     return new TaskApiSocketFile(
         RUN.resolve("swarm-api-" + Integer.toHexString(daemon), "docker.sock"), engine);
   }
 
-  /** Whether this process may change the socket's owner and mount it in running containers. */
+  /**
+   * Whether this process is root and can write to {@code /run}, as it must to create an API socket
+   * for tasks and mount it in running containers.
+   */
   public static boolean isSupported() {
     try {
       return Files.getAttribute(Path.of("/proc/self"), "unix:uid").equals(0)
@@ -43,7 +49,10 @@ public record TaskApiSocketFile(Path path, Path engine) {
     return isPath(source, DOCKER_SOCKET) || isPath(source, engine);
   }
 
-  /** Compares the paths without file system access, which could block on a network mount. */
+  /**
+   * Whether a mount's {@code source} is the path of {@code socket}. Avoids file system access,
+   * which could block on a network mount.
+   */
   static boolean isPath(String source, Path socket) {
     try {
       return canonical(Path.of(source)).equals(canonical(socket.toAbsolutePath()));
@@ -72,7 +81,7 @@ public record TaskApiSocketFile(Path path, Path engine) {
   }
 
   /**
-   * Copies the owner, group and mode of the engine's socket.
+   * Gives the API socket for tasks the owner, group and mode of the container engine's socket.
    *
    * @throws IOException if either socket is missing
    */

@@ -35,8 +35,8 @@ public final class TaskSocketRedirectingEngine extends ForwardingEngine {
   }
 
   /**
-   * Starts the task with the daemon's socket substituted, because the engine resolves mounts at
-   * start.
+   * Starts the task, with its Docker socket mount redirected to the daemon's API socket. This
+   * repeats the redirection of {@link #prepare}, because the engine resolves mounts at start.
    */
   @Override
   public CompletionStage<Unit> start(Task task) {

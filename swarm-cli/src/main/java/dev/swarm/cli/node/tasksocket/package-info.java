@@ -1,4 +1,7 @@
-/** The API socket that tasks get when their service mounts the engine's socket. */
+/**
+ * Gives a task that mounts the Docker socket a socket of this daemon instead, so that the task can
+ * use the swarm API.
+ */
 @NullMarked
 package dev.swarm.cli.node.tasksocket;
 

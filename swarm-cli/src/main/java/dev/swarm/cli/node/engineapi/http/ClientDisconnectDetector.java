@@ -30,7 +30,10 @@ public final class ClientDisconnectDetector {
     next = scheduler.schedule(this::check, CHECK_PERIOD_MILLIS, TimeUnit.MILLISECONDS);
   }
 
-  /** Stops polling, so that the bytes of the client's next request are not consumed. */
+  /**
+   * Stops checking for a client disconnect. The check reads from the connection, so it would
+   * consume bytes of the client's next request.
+   */
   public synchronized void stop() {
     stopped = true;
     var _ = next.cancel();

@@ -32,7 +32,8 @@ public record DaemonVersionAndHostInfo(
   }
 
   /**
-   * Reads this Linux machine's details, with the daemon's full API version range.
+   * Reads this Linux machine's host name, architecture, CPU count and memory size. The result has
+   * the daemon's full API version range.
    *
    * @throws IOException if {@code /proc} cannot be read
    */

@@ -12,8 +12,8 @@ import org.eclipse.jetty.http.HttpVersion;
 import org.eclipse.jetty.server.Request;
 
 /**
- * Serializes an HTTP request for proxying to the container engine. Only the connection and framing
- * headers change, unless a route has replaced the target or body.
+ * Serializes an HTTP request for proxying to the container engine. Only headers such as Connection
+ * and Content-Length change, unless the daemon has replaced the URL or body.
  */
 public final class ProxiedRequestEncoder {
   /** The request attribute that holds the body's bytes, if the daemon has read the body. */

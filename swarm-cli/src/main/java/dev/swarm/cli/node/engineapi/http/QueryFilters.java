@@ -115,7 +115,6 @@ public record QueryFilters(Map<String, List<String>> values) {
     return new QueryFilters(copy);
   }
 
-  /** Returns the filters as a URL-encoded query value. */
   public String encoded() {
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     values.forEach((name, list) -> list.forEach(json.putArray(name)::add));

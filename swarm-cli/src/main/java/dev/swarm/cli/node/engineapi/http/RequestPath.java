@@ -29,7 +29,8 @@ public record RequestPath(Optional<String> version, List<String> parts) {
   }
 
   /**
-   * Returns the request's minor API version, by default the newest of {@code served}.
+   * Returns the minor API version in the path (41 for {@code /v1.41}), or the newest version of
+   * {@code served} if the path has none.
    *
    * @throws ApiErrorException 400 if the version is outside the range of {@code identity}
    */

@@ -11,7 +11,8 @@ import java.util.Optional;
  *
  * @param pattern the path's segments; {@code {id}} matches any one segment
  * @param sinceMinor the minor API version that introduced the route
- * @param isExtension whether Docker's API lacks it; tasks cannot call extensions
+ * @param isExtension whether Docker's API lacks the route; such routes are not served on the API
+ *     socket that is mounted into tasks
  */
 public record Route(
     String method, List<String> pattern, int sinceMinor, boolean isExtension, Action action) {
@@ -28,7 +29,10 @@ public record Route(
     return new Route(method, List.of(path.substring(1).split("/", -1)), 0, false, action);
   }
 
-  /** Creates a route that Docker's API does not have. */
+  /**
+   * Creates a route for an endpoint that this project adds to Docker's API, such as {@code
+   * /swarm/backup}.
+   */
   public static Route extension(String method, String path, Action action) {
     return new Route(method, of(method, path, action).pattern, 0, true, action);
   }

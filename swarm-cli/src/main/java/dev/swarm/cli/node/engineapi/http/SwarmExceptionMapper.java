@@ -10,7 +10,7 @@ import dev.swarm.worker.api.SwarmException;
 import dev.swarm.worker.api.UnavailableException;
 import io.grpc.StatusRuntimeException;
 
-/** Maps each {@link SwarmException} from the local node to an HTTP error. */
+/** Converts a {@link SwarmException}, such as a failed init or join, to an HTTP error response. */
 public final class SwarmExceptionMapper {
   private SwarmExceptionMapper() {}
 

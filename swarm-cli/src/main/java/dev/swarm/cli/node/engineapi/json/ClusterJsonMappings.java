@@ -121,7 +121,10 @@ public final class ClusterJsonMappings {
     out.put("RootRotationInProgress", root.hasRootRotation());
   }
 
-  /** Adds the root CA's subject and public key to {@code tls}, if {@code pem} can be parsed. */
+  /**
+   * Adds the subject and public key of the root CA certificate {@code pem} to a {@code TLSInfo}
+   * JSON object. Skips an invalid certificate.
+   */
   private static void issuer(ByteString pem, ObjectNode tls) {
     try (InputStream in = pem.newInput()) {
       var root = (X509Certificate) CertificateFactory.getInstance("X.509").generateCertificate(in);

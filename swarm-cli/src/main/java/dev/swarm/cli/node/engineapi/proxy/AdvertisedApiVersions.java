@@ -4,10 +4,10 @@ import dev.swarm.cli.node.engineapi.http.DaemonVersionAndHostInfo;
 import java.util.Optional;
 
 /**
- * Computes the API version range to advertise to clients. The maximum is the container engine's, if
- * known.
+ * Computes the range of Engine API versions that the daemon reports to clients. The maximum is the
+ * local container engine's, if known.
  *
- * @param own the daemon's own range
+ * @param own the versions that the daemon itself implements
  */
 public record AdvertisedApiVersions(
     DaemonVersionAndHostInfo own, Optional<LocalEngineClient> engine) {

@@ -4,12 +4,16 @@ import java.nio.ByteBuffer;
 import org.eclipse.jetty.util.BufferUtil;
 
 /**
- * Decides whether the daemon or the container engine serves a client's connection after a proxied
- * request. The engine keeps the connection after a protocol upgrade or a response of unknown
- * length. Client input is buffered until the decision, which is final. Thread-safe.
+ * Decides where a client's further input goes after a request was proxied to the container engine:
+ * back to the daemon's HTTP server, or to the engine as raw bytes. It goes to the engine after a
+ * protocol upgrade or a response of unknown length. Input is buffered until the decision, which is
+ * final. Thread-safe.
  */
 final class ConnectionHandoff {
-  /** Callbacks that hand a client's connection to its next owner, the daemon or the engine. */
+  /**
+   * Callbacks that pass a client's connection to the daemon's HTTP server or to the container
+   * engine after a proxied request.
+   */
   interface Listener {
     /**
      * Called when the request and response are complete, and again if the client then disconnects.
@@ -40,8 +44,10 @@ final class ConnectionHandoff {
   private ByteBuffer waiting = BufferUtil.EMPTY_BUFFER;
 
   /**
-   * If {@code inputMayComeFirst} is set and the client sends more data before any response, the
-   * container engine keeps the connection.
+   * Creates the state for one proxied request.
+   *
+   * @param inputMayComeFirst whether client data that follows the request before any response is a
+   *     raw stream, which gives the connection to the container engine
    */
   ConnectionHandoff(boolean inputMayComeFirst, Listener listener) {
     this.inputMayComeFirst = inputMayComeFirst;
@@ -57,7 +63,8 @@ final class ConnectionHandoff {
   }
 
   /**
-   * Gives the connection to the engine permanently. Returns false if the daemon already owns it.
+   * Sends all further client input to the container engine. Returns false if the connection has
+   * already returned to the daemon's HTTP server.
    */
   boolean tryAssignToEngine() {
     synchronized (this) {
@@ -71,8 +78,8 @@ final class ConnectionHandoff {
   }
 
   /**
-   * Handles EOF from the engine. Returns true if the engine keeps the client's connection, and
-   * false if it returns to the daemon.
+   * Records that the container engine closed its output. Returns false if the response was complete
+   * and the client's connection returns to the daemon's HTTP server.
    */
   boolean onEngineEof() {
     synchronized (this) {
@@ -97,8 +104,8 @@ final class ConnectionHandoff {
   }
 
   /**
-   * Records that the whole response was delivered. Returns true if the daemon now owns the
-   * connection.
+   * Records that the client was sent the whole response. Returns true if its connection has
+   * returned to the daemon's HTTP server.
    */
   boolean onResponseDelivered() {
     synchronized (this) {

@@ -222,8 +222,8 @@ final class EngineTunnel extends AbstractConnection
   }
 
   /**
-   * Discards client input, because some clients read the error response only after sending their
-   * whole body.
+   * Discards up to 8 MiB of client input after the container engine has stopped reading. Some
+   * clients read an error response only after sending their whole body.
    */
   private void drain(ByteBuffer buffer) throws IOException {
     long drained = 0;
@@ -242,7 +242,10 @@ final class EngineTunnel extends AbstractConnection
     getEndPoint().close(cause);
   }
 
-  /** Reads what the client sends after its request, without blocking. */
+  /**
+   * Reads, without blocking, any bytes or EOF that follow the client's request, and reports them to
+   * the {@link ConnectionHandoff}.
+   */
   private void readAfterRequest(ByteBuffer buffer) throws IOException {
     BufferUtil.clear(buffer);
     int count = getEndPoint().fill(buffer);
@@ -286,8 +289,8 @@ final class EngineTunnel extends AbstractConnection
   }
 
   /**
-   * Parses more response bytes and returns whether the response is complete. If it has no defined
-   * end, or data follows it, the container engine keeps the connection.
+   * Parses more of the container engine's response and returns whether it is complete. If it has no
+   * defined end, or data follows it, the connection stays tunnelled until it closes.
    */
   private State next(HttpMessageEndDetector reply, State before, ByteBuffer bytes)
       throws IOException {

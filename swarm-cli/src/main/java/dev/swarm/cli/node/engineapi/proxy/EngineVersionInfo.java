@@ -18,7 +18,10 @@ public record EngineVersionInfo(
     ping = Map.copyOf(ping);
   }
 
-  /** Parses the engine's responses. A missing API version defaults to the daemon's own limit. */
+  /**
+   * Parses the container engine's {@code /version} and {@code /_ping} responses. A missing minimum
+   * or maximum API version defaults to the daemon's.
+   */
   static EngineVersionInfo of(JsonNode version, Map<String, String> ping) {
     return new EngineVersionInfo(
         minor(version.path("MinAPIVersion").asText(), DaemonVersionAndHostInfo.API_MINOR_MIN),

@@ -38,7 +38,6 @@ final class Http2ProxyConnectionFactory extends AbstractConnectionFactory
     this.socket = socket;
   }
 
-  /** Makes all of the server's connectors proxy HTTP/2 to the engine at {@code socket}. */
   static void install(Server server, Path socket) {
     for (Connector connector : server.getConnectors()) {
       ((AbstractConnector) connector).addConnectionFactory(new Http2ProxyConnectionFactory(socket));

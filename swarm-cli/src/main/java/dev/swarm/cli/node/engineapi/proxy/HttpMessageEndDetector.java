@@ -102,7 +102,10 @@ final class HttpMessageEndDetector {
     @Override
     public void parsedHeader(HttpField field) {}
 
-    /** Marks a truncated or malformed message as lasting until the connection closes. */
+    /**
+     * Gives up on finding the end of a truncated HTTP message, so that it is proxied until the
+     * connection closes.
+     */
     @Override
     public void earlyEOF() {
       state = State.ENDLESS;

@@ -15,7 +15,10 @@ import org.eclipse.jetty.server.Server;
  * calls block.
  */
 public interface LocalEngineClient {
-  /** Called once, when the server has its connectors but has not started. */
+  /**
+   * Lets this client hook into the daemon's API server, for example to proxy HTTP/2. Called once,
+   * after the server has its connectors and before it starts.
+   */
   void startWith(Server server);
 
   /**
@@ -46,9 +49,9 @@ public interface LocalEngineClient {
   StreamingResponse stream(String target) throws IOException;
 
   /**
-   * Returns the handler that proxies requests to the engine, and may take over the connection. Each
-   * request keeps its version prefix, and its body is unread unless it is in {@link
-   * ProxiedRequestEncoder#BODY}.
+   * Returns a Jetty handler that proxies requests to the container engine, and may take over the
+   * client's connection. Requests must still have their API version prefix, and a body that was
+   * already read must be in the attribute {@link ProxiedRequestEncoder#BODY}.
    */
   Handler passThrough();
 

@@ -90,9 +90,6 @@ public final class UnixSocketEngineClient implements LocalEngineClient {
     }
   }
 
-  /**
-   * Refreshes the engine's version information, or keeps {@code old} if the engine does not answer.
-   */
   private CachedVersionInfo renewed(Optional<EngineVersionInfo> old) {
     Optional<EngineVersionInfo> asked = ask(old.isEmpty() ? firstQueryClient : refreshClient);
     return asked.isPresent()

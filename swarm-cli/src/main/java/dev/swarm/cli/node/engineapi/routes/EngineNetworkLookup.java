@@ -14,8 +14,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Queries the container engine's networks, and identifies those that are the local instance of a
- * swarm network.
+ * Looks up networks in the local container engine, and recognizes by their labels those that were
+ * created there to implement a swarm network.
  */
 final class EngineNetworkLookup {
   /** The shortest prefix accepted as a network ID; a shorter one could be a network's name. */
@@ -34,8 +34,8 @@ final class EngineNetworkLookup {
   }
 
   /**
-   * If the engine network is a swarm network's local instance, returns a copy with that network's
-   * ID, scope and driver.
+   * Rewrites the JSON of a container engine network to show the ID, scope and driver of the swarm
+   * network that it implements. Returns a copy, or {@code local} if it implements none.
    */
   static JsonNode asSwarmNetwork(JsonNode local) {
     Optional<String> id = swarmId(local);
@@ -70,7 +70,9 @@ final class EngineNetworkLookup {
     return id.equals(text) || (text.length() >= SHORT_ID && id.startsWith(text));
   }
 
-  /** Lists the engine networks that implement swarm networks. */
+  /**
+   * Lists the networks that were created in the local container engine to implement swarm networks.
+   */
   List<JsonNode> swarmInstances() {
     return labelled(Network.ID_LABEL).valueStream().toList();
   }

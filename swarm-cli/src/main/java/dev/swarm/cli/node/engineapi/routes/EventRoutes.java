@@ -71,7 +71,6 @@ final class EventRoutes {
           && until.filter(event.at()::isAfter).isEmpty();
     }
 
-    /** Returns the URL path and query that fetch past events from the engine. */
     String past() {
       Instant end = until.filter(now::isAfter).orElse(now);
       return target(since, Optional.of(end));
@@ -212,7 +211,6 @@ final class EventRoutes {
     }
   }
 
-  /** Copies the engine's events to {@code feed}, then ends the feed. */
   private void copy(LocalEngineClient.StreamingResponse reply, ClientEventQueue feed) {
     try {
       eachLine(reply, text -> feed.offer(bytes(text)));

@@ -22,7 +22,10 @@ record LogEncoder(Style style) {
    */
   record Style(boolean multiplexed, boolean timestamps, boolean details) {}
 
-  /** Encodes a message, or returns an empty array if it is neither stdout nor stderr. */
+  /**
+   * Encodes a log message for the client; returns an empty array if it came from neither stdout nor
+   * stderr.
+   */
   byte[] frame(LogMessage message) {
     return switch (message.getStream()) {
       case LOG_STREAM_STDOUT -> frame(LogFrame.Stream.OUT, line(message));
@@ -31,7 +34,7 @@ record LogEncoder(Style style) {
     };
   }
 
-  /** Encodes an error that occurs mid-stream. Clients print it and fail. */
+  /** Encodes an error that interrupts a log stream. Clients print it and fail. */
   byte[] error(String sentence) {
     return frame(
         LogFrame.Stream.SYSTEM_ERROR,
@@ -56,7 +59,8 @@ record LogEncoder(Style style) {
   }
 
   /**
-   * Formats the attributes. The node, service and task IDs override attributes of the same name.
+   * Formats a log message's attributes as {@code key=value} pairs for {@code --details}. The node,
+   * service and task IDs override attributes of the same name.
    */
   private static String details(LogMessage message) {
     Map<String, String> attributes = new TreeMap<>();

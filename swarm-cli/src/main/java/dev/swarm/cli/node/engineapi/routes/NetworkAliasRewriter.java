@@ -18,7 +18,10 @@ final class NetworkAliasRewriter {
 
   private NetworkAliasRewriter() {}
 
-  /** Moves the aliases of an endpoint in a request to its driver options. */
+  /**
+   * Moves the {@code Aliases} in a container's endpoint settings to {@code DriverOpts}, where the
+   * container engine's DNS ignores them.
+   */
   static void hide(ObjectNode endpoint) {
     JsonNode aliases = endpoint.path("Aliases");
     endpoint.remove("Aliases");
@@ -31,7 +34,10 @@ final class NetworkAliasRewriter {
     }
   }
 
-  /** Moves aliases from an endpoint's driver options back to its {@code Aliases} field. */
+  /**
+   * Reverses {@link #hide} in a container's endpoint settings, so that clients see the original
+   * {@code Aliases}.
+   */
   static void show(ObjectNode endpoint) {
     if (!(endpoint.get("DriverOpts") instanceof ObjectNode options) || !options.has(OPTION + 0)) {
       return;

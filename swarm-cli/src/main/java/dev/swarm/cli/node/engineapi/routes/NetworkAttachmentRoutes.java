@@ -96,8 +96,8 @@ final class NetworkAttachmentRoutes {
   }
 
   /**
-   * Runs {@code use}, and releases the network attachments if it fails. After a 503 the outcome is
-   * unknown, so they are left to expire.
+   * Runs {@code use}, and releases the addresses allocated for a container if it fails. After a 503
+   * the container may be using them, so they are left to expire.
    */
   private JsonNode releasingOnFailure(List<ContainerAttachment> taken, Supplier<JsonNode> use) {
     try {
@@ -129,8 +129,8 @@ final class NetworkAttachmentRoutes {
   }
 
   /**
-   * Reads the body if this node is in a swarm and has an engine. Invalid JSON is left for the
-   * engine to reject.
+   * Parses the request body; empty if this node is not in a swarm, has no container engine, or the
+   * body is not a JSON object.
    */
   private Optional<ObjectNode> readIfMember(ApiExchange apiExchange) throws IOException {
     if (local.isEmpty() || node.status().state() != LocalNodeStatus.State.ACTIVE) {
@@ -145,8 +145,9 @@ final class NetworkAttachmentRoutes {
   }
 
   /**
-   * Returns the attachment for a network connect request. If a stopped container is already
-   * connected with a different address, disconnects it first.
+   * Gets a container's address on a swarm network for {@code network connect}; empty for other
+   * networks. A stopped container that is already connected with a different address is
+   * disconnected first.
    */
   private Optional<ContainerAttachment> attachmentForConnect(String network, ObjectNode request) {
     EngineNetworkLookup networks = local.orElseThrow();
@@ -205,7 +206,6 @@ final class NetworkAttachmentRoutes {
     return endpoint.path("IPAMConfig").path("IPv4Address").asText();
   }
 
-  /** Rewrites a container create request to use the attachment's network and IP address. */
   private static void rewriteNetwork(
       ObjectNode request, String network, ContainerAttachment place) {
     ObjectNode host = object(request, "HostConfig");
@@ -220,8 +220,9 @@ final class NetworkAttachmentRoutes {
   }
 
   /**
-   * Sets the endpoint's address. If the swarm serves DNS, hides the aliases from the engine, which
-   * would resolve them to local containers only.
+   * Writes the allocated IP address into a container's endpoint settings. If the swarm serves DNS,
+   * hides the container's aliases from the container engine, which would resolve them to local
+   * containers only.
    */
   private static void configureEndpoint(ObjectNode endpoint, ContainerAttachment place) {
     // Clients that recreate a container copy the swarm's id from it, which the engine cannot find.

@@ -15,7 +15,8 @@ final class NetworkCreateWarningBuilder {
   private NetworkCreateWarningBuilder() {}
 
   /**
-   * Returns the warnings, one per line, and logs them because the docker CLI does not print them.
+   * Returns warnings about network options that have no effect, one per line. Also logs them,
+   * because the docker CLI does not print them.
    */
   static String report(JsonInput.Members request, NetworkSpec spec) {
     List<String> warnings = new ArrayList<>(NetworkWarnings.of(spec));

@@ -21,7 +21,10 @@ final class NetworkEventTranslator {
     this.networks = networks;
   }
 
-  /** Translates one line of the engine's stream; other events are returned unchanged. */
+  /**
+   * Returns a JSON event from the container engine with the swarm's network ID and driver. Events
+   * that are not about a swarm network are unchanged.
+   */
   String translate(String line) {
     if (!line.contains("\"Type\":\"network\"")) {
       return line;

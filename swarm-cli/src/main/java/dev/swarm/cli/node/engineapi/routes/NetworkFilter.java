@@ -91,12 +91,18 @@ record NetworkFilter(QueryFilters filters, Optional<Boolean> dangling, Set<Strin
                             || label.getValue().equals(labels.get(label.getKey()))));
   }
 
-  /** Returns whether the client filters by driver, ID or scope. */
+  /**
+   * Returns whether the client filters by driver, ID or scope, for which the container engine has
+   * different values than the swarm.
+   */
   boolean usesSwarmFields() {
     return SWARM_FIELDS.stream().anyMatch(filters::has);
   }
 
-  /** Returns the filters other than driver, ID and scope. */
+  /**
+   * Returns the filters that the container engine can apply to swarm networks: all except driver,
+   * ID and scope.
+   */
   QueryFilters withoutSwarmFields() {
     QueryFilters rest = filters;
     for (String name : SWARM_FIELDS) {
@@ -105,7 +111,7 @@ record NetworkFilter(QueryFilters filters, Optional<Boolean> dangling, Set<Strin
     return rest;
   }
 
-  /** Applies only the driver, ID and scope filters. */
+  /** Returns whether a swarm network's JSON passes the driver, ID and scope filters. */
   boolean matchesSwarmFields(JsonNode network) {
     return any("id", network.path("Id").asText()::startsWith)
         && any("driver", network.path("Driver").asText()::equals)

@@ -44,8 +44,8 @@ final class NetworkIdTranslator {
   }
 
   /**
-   * Extends the {@code network} filter: for each swarm network ID in it, adds the container
-   * engine's ID for that network.
+   * Returns filters for the container engine, which does not know swarm network IDs: the {@code
+   * network} filter also gets the engine's ID for each of them.
    */
   QueryFilters forEngine(QueryFilters filters) {
     if (!filters.has(FILTER)) {

@@ -69,8 +69,8 @@ final class NetworkPruneRoute {
   }
 
   /**
-   * Returns the URL for the container engine's prune request. It excludes swarm networks, which
-   * leave the engine with their last container.
+   * Returns the URL that prunes the container engine's local networks. It excludes swarm networks,
+   * which are removed from the engine when their last container goes.
    */
   private static String target(ApiExchange apiExchange, QueryFilters filters) {
     List<String> excluded = new ArrayList<>(filters.get("label!"));
@@ -120,7 +120,10 @@ final class NetworkPruneRoute {
     return values.stream().findFirst().map(this::time);
   }
 
-  /** Parses a Unix time, an RFC 3339 time, or a duration before now such as {@code 1h30m}. */
+  /**
+   * Parses the {@code until} filter: a Unix time, an RFC 3339 time, or an age such as {@code
+   * 1h30m}.
+   */
   private Instant time(String text) {
     try {
       if (text.matches("(?:\\d{1,6}[hms])+")) {

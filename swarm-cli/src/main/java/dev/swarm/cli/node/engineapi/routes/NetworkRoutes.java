@@ -56,7 +56,10 @@ final class NetworkRoutes {
     this.engine = engine;
   }
 
-  /** Lists the swarm's networks and the engine's, without duplicates. */
+  /**
+   * Lists the container engine's networks and, on a manager, all swarm networks, without
+   * duplicates.
+   */
   void list(ApiExchange apiExchange) throws IOException {
     // On other nodes than managers, only the engine's networks are listed.
     boolean isManager = node.status().controlAvailable();
@@ -86,7 +89,6 @@ final class NetworkRoutes {
     apiExchange.reply(200, out);
   }
 
-  /** Lists the engine networks that implement swarm networks and match {@code filter}. */
   private List<JsonNode> swarmInstances(ApiExchange apiExchange, NetworkFilter filter) {
     String path = apiExchange.request().getHttpURI().getPath();
     return engine
@@ -147,8 +149,8 @@ final class NetworkRoutes {
   }
 
   /**
-   * Finds the swarm network that the path names. Returns empty if the engine must handle the
-   * request.
+   * Finds the swarm network whose name or ID is in the request path. Returns empty if the container
+   * engine must look it up instead, as on a worker.
    */
   private Optional<Network> find(ApiExchange apiExchange) {
     String name = apiExchange.variable("id");
@@ -196,7 +198,6 @@ final class NetworkRoutes {
     return network.getSpec().getAnnotations().getName().equals(name);
   }
 
-  /** Finds a swarm network by ID prefix; empty unless exactly one matches. */
   private static Optional<Network> byPrefix(List<Network> all, String prefix) {
     List<Network> found =
         all.stream().filter(network -> network.getId().startsWith(prefix)).toList();
@@ -238,8 +239,8 @@ final class NetworkRoutes {
   }
 
   /**
-   * Creates a local network. Rewords the engine's misleading "not a swarm manager" error for
-   * global-scope drivers.
+   * Creates a node-local network in the container engine. If the driver has global scope, replaces
+   * the engine's misleading "not a swarm manager" error.
    */
   private void createLocal(ApiExchange apiExchange, String driver) throws IOException {
     if (engine.isEmpty()
@@ -262,7 +263,8 @@ final class NetworkRoutes {
   }
 
   /**
-   * Fails if a swarm network has this name. If {@code ours} is true, also checks local networks.
+   * Fails with 409 if a swarm network has this name. When creating a swarm network ({@code ours}),
+   * also checks the container engine's local networks.
    */
   private void requireUnused(String name, boolean ours) throws ApiErrorException {
     if (name.isEmpty() || PREDEFINED.contains(name)) {
@@ -313,7 +315,8 @@ final class NetworkRoutes {
   }
 
   /**
-   * Removes a network, retrying briefly because a removed container's attachment may still exist.
+   * Removes a swarm network. Retries for about 2 s while it is "in use by task", because a
+   * container that was just removed may still hold its address.
    */
   private void remove(RemoveNetworkRequest request) {
     for (int tries = 1; ; tries++) {

@@ -76,8 +76,8 @@ final class RecoveryRoutes {
   }
 
   /**
-   * Reports whether orchestration is paused after a restore, and which tasks it will stop because
-   * the backup lacks them.
+   * Reports whether orchestration is still paused after a restore from backup, and which running
+   * tasks are missing from the backup and will be stopped.
    */
   void describe(ApiExchange apiExchange) throws IOException {
     DescribeRestoreResponse said =

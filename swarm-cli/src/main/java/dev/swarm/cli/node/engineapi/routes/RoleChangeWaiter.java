@@ -29,8 +29,9 @@ final class RoleChangeWaiter {
   }
 
   /**
-   * Waits until the node has the role. Returns early if the node is not ready, is removed or gets
-   * another desired role, or if the local node stops being a manager during a demotion.
+   * Waits up to 20 s until a promoted or demoted node has the role {@code wished}. Returns early if
+   * that node is not ready, is removed or gets another desired role, or if the local node stops
+   * being a manager during a demotion.
    *
    * @throws ApiErrorException on timeout; the role change continues in the background
    */

@@ -116,8 +116,8 @@ public final class RouteTable {
   }
 
   /**
-   * Wraps {@code action} to start watching swarm events afterwards, so that a new swarm's first
-   * events are recorded.
+   * Wraps an init, join or restore handler so that the daemon then subscribes to the leader's
+   * events immediately, and records the swarm's first events.
    */
   private static Route.Action watched(Route.Action action, SwarmEventWatcher events) {
     return apiExchange -> {

@@ -8,7 +8,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The operations that differ between secrets and configs, so that both can share one set of routes.
+ * Lists, finds, creates, updates and removes either secrets or configs, so that {@code /secrets}
+ * and {@code /configs} can share their HTTP handlers.
  *
  * @param <T> the protobuf type of a secret or config
  * @param <S> its spec
