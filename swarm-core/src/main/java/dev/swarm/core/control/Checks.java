@@ -10,7 +10,10 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Basic validation checks for specs. Each returns a rejection, or empty if the value is valid. */
+/**
+ * Validates single values in API requests, such as numeric ranges, durations and sizes. Each check
+ * returns a rejection, or empty if the value is valid.
+ */
 public final class Checks {
   public static final Optional<Rejection> OK = Optional.empty();
 

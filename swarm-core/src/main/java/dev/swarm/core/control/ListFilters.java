@@ -27,7 +27,6 @@ public final class ListFilters {
                         || label.getValue().equals(labels.get(label.getKey()))));
   }
 
-  /** Whether the object matches the name, name prefix, ID prefix and label filters. */
   public static boolean all(
       List<String> names,
       List<String> namePrefixes,
@@ -41,7 +40,10 @@ public final class ListFilters {
         && labels(labels, annotations.getLabelsMap());
   }
 
-  /** Whether a secret or config has all the labels and matches a name, name prefix or ID prefix. */
+  /**
+   * Whether a secret or config has all the wanted labels and matches any one of the names, name
+   * prefixes or ID prefixes, if some are given.
+   */
   public static boolean any(
       List<String> names,
       List<String> namePrefixes,

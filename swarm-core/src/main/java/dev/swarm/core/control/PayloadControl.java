@@ -45,7 +45,7 @@ public record PayloadControl<T extends Payload<T>>(PayloadKind<T> kind) {
   }
 
   /**
-   * Updates the labels, and rejects any other change.
+   * Updates the labels of a secret or config, and rejects a change to its name or data.
    *
    * @param version empty if the request has none
    * @param data the data in the request; empty means unchanged
@@ -104,7 +104,6 @@ public record PayloadControl<T extends Payload<T>>(PayloadKind<T> kind) {
         .orElseGet(() -> Verdict.reject(Refuse.notFound(kind.noun(), id)));
   }
 
-  /** Returns all secrets or all configs, sorted by ID. */
   public Stream<T> list(Snapshot snapshot) {
     return kind.table().apply(snapshot).stream().sorted(Comparator.comparing(Payload::id));
   }

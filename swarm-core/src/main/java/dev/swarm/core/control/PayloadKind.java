@@ -12,12 +12,13 @@ import java.util.function.BiPredicate;
 import java.util.function.Function;
 
 /**
- * The functions that specialize the shared request handling for either secrets or configs.
+ * Describes how to validate, look up, store and remove either Docker secrets or Docker configs, so
+ * that {@link PayloadControl} can handle both.
  *
- * @param noun the kind's name in messages
+ * @param noun "secret" or "config", for messages
  * @param data validates the data and its source
- * @param table selects the objects in a snapshot
- * @param names selects their name index
+ * @param table returns all secrets or all configs in a cluster state
+ * @param names returns the names that they use
  * @param put builds the change that stores an object
  * @param remove builds the change that removes an ID
  * @param uses whether a service uses the object with an ID

@@ -80,7 +80,10 @@ public final class References {
         !PREDEFINED.contains(target), "network '" + target + "' not found: create it first");
   }
 
-  /** Returns a spec's network targets, including those in the deprecated service-level field. */
+  /**
+   * Returns the names or IDs of a service's networks, including those in the deprecated
+   * service-level field.
+   */
   public static Stream<String> networks(ServiceSpec spec) {
     @SuppressWarnings("deprecation") // older clients still send them there
     List<NetworkAttachmentConfig> older = spec.getNetworksList();
@@ -98,7 +101,10 @@ public final class References {
         .anyMatch(reference -> reference.getConfigId().equals(id));
   }
 
-  /** Returns an error message that lists the services using an object; empty if it is unused. */
+  /**
+   * Returns an "in use" error message that names up to ten services that match {@code uses}, for
+   * example by mounting a secret; empty if none does.
+   */
   public static Optional<String> inUse(
       String what, String name, Snapshot snapshot, Predicate<ServiceSpec> uses) {
     List<String> users =

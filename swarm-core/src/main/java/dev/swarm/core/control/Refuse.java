@@ -48,8 +48,8 @@ public final class Refuse {
   }
 
   /**
-   * Returns a handler that rejects the request if {@code wrong} is present; otherwise the supplied
-   * handler.
+   * Guards a request handler with a validation result: the request is rejected with {@code wrong}
+   * if it is present, and otherwise goes to {@code decision}.
    */
   public static <R> Decision<R> unless(Optional<Rejection> wrong, Supplier<Decision<R>> decision) {
     return wrong

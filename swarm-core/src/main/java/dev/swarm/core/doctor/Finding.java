@@ -1,7 +1,7 @@
 package dev.swarm.core.doctor;
 
 /**
- * The result of one check of a host.
+ * The result of one {@code swarm doctor} check of whether a host can be a node.
  *
  * @param check the name of the check, such as {@code kernel}
  * @param remedy what the operator must do; empty unless this is a warning or a failure

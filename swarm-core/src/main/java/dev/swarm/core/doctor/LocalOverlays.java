@@ -8,8 +8,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Reads a host's overlay networks from its kernel. Unlike a worker's API, this works while the
- * daemon is stopped and includes the ingress network.
+ * Finds the subnets and VXLAN port of a host's overlay networks by inspecting its network
+ * namespaces. This works while the daemon is stopped, and includes the ingress network.
  */
 public final class LocalOverlays {
   private static final Pattern NAMESPACE = Pattern.compile("(?m)^(swarm-\\S+)");
@@ -22,7 +22,7 @@ public final class LocalOverlays {
     return namespaces(host).findAny().isPresent();
   }
 
-  /** Returns the subnets in which the node has an address. */
+  /** Returns the subnets of the overlay networks on which this host has an address. */
   public static List<Subnet> subnets(Host host) {
     return namespaces(host)
         .flatMap(

@@ -11,8 +11,8 @@ public final class SubnetChecks {
   private SubnetChecks() {}
 
   /**
-   * Reports each overlap: as a failure if the host is already a swarm {@code member}, otherwise as
-   * a warning.
+   * Reports each overlay subnet that overlaps a host network: as a failure if the host is already a
+   * swarm {@code member}, otherwise as a warning.
    */
   public static List<Finding> of(List<Subnet> hostNetworks, List<Subnet> overlays, boolean member) {
     if (overlays.isEmpty()) {

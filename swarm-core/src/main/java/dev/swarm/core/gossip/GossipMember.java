@@ -41,7 +41,6 @@ public final class GossipMember {
   private long nextExchange;
   private long now;
 
-  /** The time of the next attempt to contact a peer, and the backoff delay that follows. */
   private record JoinRetry(long at, long pause) {
     static JoinRetry from(long now) {
       return new JoinRetry(now, SOUGHT_AGAIN_AFTER);
@@ -87,14 +86,17 @@ public final class GossipMember {
   }
 
   /**
-   * Returns the other members' entries on each joined network, oldest first, or empty if nothing
-   * changed since the last call. Omits networks that have not been synced yet.
+   * Returns the NetworkDB entries of other nodes by overlay network, oldest first; empty if nothing
+   * changed since the last call. Omits networks whose first sync is still pending.
    */
   public Optional<SortedMap<String, List<TableRow>>> news() {
     return tables.news();
   }
 
-  /** Sets the networks that this member joins, with the entries that it publishes on each. */
+  /**
+   * Sets the overlay networks that this node gossips about, and its own NetworkDB entries on each.
+   * Returns the messages to send.
+   */
   public List<Sending> have(SortedMap<String, ? extends Collection<TableRow>> rows, long later) {
     now = later;
     tables.publish(rows, now);
@@ -102,8 +104,8 @@ public final class GossipMember {
   }
 
   /**
-   * Returns the ack for a ping. It needs no member state, so the caller can reply immediately: a
-   * late ack makes this member look dead.
+   * Returns the ack for a SWIM ping, or empty if the ping is for another member. It is static so
+   * that the caller can reply immediately: a late ack makes this member look dead.
    */
   public static Optional<Sending> answer(String name, Ping ping, MemberAddress from) {
     return ping.node().isEmpty() || ping.node().equals(name)
@@ -178,7 +180,10 @@ public final class GossipMember {
     }
   }
 
-  /** Runs the timers and returns all pending messages. */
+  /**
+   * Performs the periodic gossip work that is due, such as probes and state syncs, and returns the
+   * messages to send.
+   */
   public List<Sending> tick(long later) {
     now = later;
     swimMembership.tick(now);
@@ -209,7 +214,6 @@ public final class GossipMember {
     return out.take();
   }
 
-  /** Removes and returns the pending outgoing messages. */
   public List<Sending> take() {
     return out.take();
   }

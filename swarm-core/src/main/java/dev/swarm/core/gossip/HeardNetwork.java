@@ -20,11 +20,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Combines two sources for one overlay network's state: the managers and gossip between nodes.
+ * Merges what gossip reports about one overlay network into the state that the managers sent.
  * Immutable.
  *
- * <p>While a manager is connected, gossip adds only the data path addresses and container names
- * that Docker Engine does not report. Otherwise gossip also adds and disables remote endpoints.
+ * <p>While a manager is connected, gossip adds only details that Docker Engine nodes do not report
+ * to managers, such as data path addresses and container names. Otherwise gossip also adds and
+ * disables remote endpoints.
  */
 public final class HeardNetwork {
   private final NodeId self;
@@ -37,7 +38,10 @@ public final class HeardNetwork {
    */
   private final Map<Ipv4, List<NetworkEndpoint>> byAddress;
 
-  /** Builds the state from the other members' NetworkDB entries, given oldest first. */
+  /**
+   * Derives an overlay network's remote endpoints from other nodes' NetworkDB entries, given oldest
+   * first.
+   */
   public HeardNetwork(NetworkShape shape, NetworkNode self, List<TableRow> rows) {
     this.self = self.id();
     this.rows = rows;
@@ -52,7 +56,10 @@ public final class HeardNetwork {
             .collect(Collectors.groupingBy(NetworkEndpoint::address));
   }
 
-  /** Whether this object was built from exactly this list instance. */
+  /**
+   * Whether this object was built from the same list instance of gossip entries, and so can be
+   * reused.
+   */
   public boolean isOf(List<TableRow> others) {
     return rows == others;
   }
@@ -78,8 +85,8 @@ public final class HeardNetwork {
   }
 
   /**
-   * Copies the data path addresses of Docker Engine nodes from {@code before} into {@code told}.
-   * Used until the first gossip sync.
+   * Returns the managers' network state, {@code told}, with the last known data path addresses of
+   * Docker Engine nodes from {@code before}. Used until gossip has synced and supplies them.
    */
   public static NetworkState unheard(NetworkState told, NetworkState before) {
     Table<NodeId, NetworkNode> nodes =
@@ -97,7 +104,8 @@ public final class HeardNetwork {
   }
 
   /**
-   * Returns the network's state while no manager is connected.
+   * Returns the overlay network's state while no manager is connected: the managers' last state,
+   * with endpoints added or disabled as gossip reports.
    *
    * @param told the last state from the managers
    * @param known the gossip entries at that time; only newer entries add endpoints

@@ -28,9 +28,9 @@ import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 
 /**
- * The NetworkDB tables of the joined networks, replicated among each network's members. Every entry
- * has an owner, and the update with the highest Lamport time wins. Bulk syncs with random members
- * repair missed updates.
+ * This node's replica of Docker's NetworkDB, the gossiped key-value tables that list each overlay
+ * network's endpoints. Every entry is owned by one node, and the update with the highest Lamport
+ * time wins. Bulk syncs with random members repair missed updates.
  */
 final class NetworkDbTables implements NetworkMemberships.Watcher {
   private static final int ROWS_MAX = 200_000;
@@ -102,7 +102,10 @@ final class NetworkDbTables implements NetworkMemberships.Watcher {
 
   // Local entries.
 
-  /** Sets the networks that this member joins, with the entries that it publishes on each. */
+  /**
+   * Joins and leaves overlay networks to match the keys of {@code wanted}, and replaces this node's
+   * own entries on each.
+   */
   void publish(SortedMap<String, ? extends Collection<TableRow>> wanted, long now) {
     for (String gone : List.copyOf(mine.keySet())) {
       if (!wanted.containsKey(gone)) {
@@ -169,8 +172,8 @@ final class NetworkDbTables implements NetworkMemberships.Watcher {
   }
 
   /**
-   * Returns the other members' entries on each network, oldest first, or empty if nothing changed
-   * since the last call. Omits networks that have not been synced yet.
+   * Returns the NetworkDB entries of other nodes by overlay network, oldest first; empty if nothing
+   * changed since the last call. Omits networks whose first sync is still pending.
    */
   Optional<SortedMap<String, List<TableRow>>> news() {
     if (metSomebody) {
@@ -204,12 +207,14 @@ final class NetworkDbTables implements NetworkMemberships.Watcher {
         .toList();
   }
 
-  /** Records that a full state sync with a peer has delivered who is on which network. */
+  /**
+   * Records that a peer has sent the full list of network memberships. From then on, a network
+   * without other members counts as synced.
+   */
   void met() {
     metSomebody = true;
   }
 
-  /** Returns the live entries of a joined network. */
   Set<TableRow> rowsOn(String network) {
     Set<TableRow> rows = new HashSet<>();
     mine.getOrDefault(network, Map.of()).values().stream()

@@ -57,7 +57,6 @@ final class NetworkMemberships {
             NodeEvent.newBuilder().setType(type).setLTime(time).setNodeName(node).build()));
   }
 
-  /** Records and broadcasts that this member joins or leaves a network. */
   void set(String network, boolean on, long now) {
     put(self, network, clock.next(), !on, now);
   }
@@ -110,7 +109,7 @@ final class NetworkMemberships {
         now);
   }
 
-  /** Merges another member's full membership state. */
+  /** Merges a peer's list of which members are on which networks, received in a push/pull sync. */
   void receive(NetworkPushPull state, long now) {
     var _ = isNews(state.getNodeName(), state.getLTime());
     for (NetworkEntry entry : state.getNetworksList()) {

@@ -30,9 +30,9 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 
 /**
- * Adds remote endpoints, learned by gossip, to a node's overlay network state when the managers do
- * not send them. Local state overrides gossip. All peers are treated as Docker Engine nodes,
- * because gossip does not give the kind of node.
+ * Adds other nodes' endpoints, learned by gossip, to this node's view of an overlay network when
+ * the managers do not send them. Endpoints that are already known take precedence. All peers are
+ * treated as Docker Engine nodes, because gossip does not say which software a node runs.
  */
 public final class OthersRows {
   // IDs become nftables names, and gossiped values are untrusted.
@@ -49,8 +49,8 @@ public final class OthersRows {
   private final Table.Builder<NodeId, NetworkNode> nodes;
 
   /**
-   * The location of a remote address: its host's data path address, and any non-default MAC
-   * address.
+   * How to reach an overlay IP address on another node: that node's data path address, and the MAC
+   * address unless it is derived from the IP.
    */
   private record PeerLocation(IpAddress host, Optional<MacAddress> given) {}
 
@@ -126,8 +126,8 @@ public final class OthersRows {
   }
 
   /**
-   * Uses the host address as node ID: gossip has no node IDs, and member names change at each
-   * start.
+   * Makes up a node ID from a peer's data path address: gossip has no node IDs, and member names
+   * change at each start.
    */
   private static NodeId idOf(PeerLocation peerLocation) {
     return new NodeId(peerLocation.host().toString());
@@ -159,8 +159,9 @@ public final class OthersRows {
   }
 
   /**
-   * Adds the endpoint that a gossiped service entry describes and returns its address; empty if its
-   * host is unknown.
+   * Adds the container that an entry of NetworkDB's {@code endpoint_table} describes, and returns
+   * its overlay address. Returns empty if the entry is malformed or the container's node is
+   * unknown.
    */
   private Optional<Ipv4> named(TableRow row) {
     ServiceRow said;
@@ -219,8 +220,8 @@ public final class OthersRows {
   }
 
   /**
-   * Adds a service with the ports of all its tasks, which differ during an update. If ports
-   * conflict, local tasks win, then the newest gossip entry.
+   * Adds a gossiped service, merging the published ports of all its tasks, which can differ during
+   * a rolling update. In a conflict, the local tasks' ports win, then the newest gossip entry.
    */
   private void service(ServiceRow said) {
     ServiceId id = new ServiceId(said.getServiceId());

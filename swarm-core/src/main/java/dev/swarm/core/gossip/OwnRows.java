@@ -44,7 +44,7 @@ public final class OwnRows {
   }
 
   /**
-   * Returns this node's entries by network ID.
+   * Returns the NetworkDB entries that this node gossips, by overlay network ID.
    *
    * @param member this node's name in the gossip
    * @param everywhere whether to include networks without a known Docker Engine node
@@ -119,8 +119,9 @@ public final class OwnRows {
   }
 
   /**
-   * Publishes a service's ingress ports under this node's own address. The node forwards the
-   * traffic, because its tasks do not listen on the published port.
+   * Adds a gossip entry that makes Docker Engine nodes send a service's routing mesh traffic to
+   * this node instead of to its tasks. The node forwards it, because its tasks do not listen on the
+   * published port.
    *
    * @param serves whether a local task accepts new connections
    */
@@ -146,8 +147,8 @@ public final class OwnRows {
   }
 
   /**
-   * Whether the port has no host address. Gossip cannot carry one, so Docker Engine would open a
-   * restricted port on every address.
+   * Whether the port is published on all host IPs. Other ports must not be gossiped: an entry
+   * cannot carry the IP, so Docker Engine would open them on every address.
    */
   private static boolean isOnAllAddresses(PublishedPort port) {
     return port.hostAddress().isEmpty();
@@ -182,7 +183,10 @@ public final class OwnRows {
     return key(endpoint.task() + " " + endpoint.address());
   }
 
-  /** Returns an entry key in Docker Engine's format of 64 hex digits. */
+  /**
+   * Hashes {@code about}, the network ID and this member's name into a NetworkDB key of 64 hex
+   * digits, the format that Docker Engine uses.
+   */
   private String key(String about) {
     String whole = state.shape().id() + " " + member + " " + about;
     try {

@@ -6,7 +6,8 @@ import dev.swarm.core.PublicApi;
 import docker.libnetwork.v1.ServiceRow;
 
 /**
- * A NetworkDB entry of one network, without its owner and Lamport time.
+ * A key-value entry that nodes gossip about an overlay network's endpoint, in Docker's NetworkDB.
+ * Its owner and Lamport time are kept separately.
  *
  * @param table the table's name
  * @param key the entry's key, stable for the life of the endpoint
@@ -20,8 +21,9 @@ public record TableRow(String table, String key, ByteString value) {
   public static final String PEERS = "overlay_peer_table";
 
   /**
-   * Whether the endpoint must get no new connections. Docker Engine up to version 28 honors this
-   * flag only in an update event, and mishandles all other updates.
+   * Whether this entry has the {@code ServiceDisabled} flag, which stops new connections to a task.
+   * Docker Engine up to version 28 honors the flag only in an update event, and mishandles all
+   * other updates.
    */
   boolean isDisabled() {
     if (!table.equals(SERVICES)) {

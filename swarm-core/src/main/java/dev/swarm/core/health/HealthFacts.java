@@ -8,17 +8,18 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * The inputs from which a cluster's health report is derived.
+ * The observed state of a cluster's managers, nodes, networks and services, from which its health
+ * report is derived.
  *
  * @param at when the facts were gathered
  * @param managers the voting managers, sorted by name
- * @param setAside descriptions of the objects that are quarantined after an internal error
+ * @param setAside descriptions of the objects that the leader skips after an internal error
  * @param holdsStill whether orchestration is paused after a restore from a backup
- * @param tasksStayUntil the end of the rescheduling hold after a mass failure; {@link Instant#MIN}
- *     if there is none
+ * @param tasksStayUntil until when rescheduling is delayed because many nodes failed together;
+ *     {@link Instant#MIN} if it is not
  * @param leaderHeard whether the leader answered the request for facts that only it has
  * @param services all services, sorted by name
- * @param waits tasks that wait for their Down node
+ * @param waits tasks that stay on a Down node instead of being rescheduled
  */
 @PublicApi
 public record HealthFacts(
@@ -68,7 +69,10 @@ public record HealthFacts(
         List.of());
   }
 
-  /** Combines the given facts with the task, network and service facts from {@code state}. */
+  /**
+   * Builds the input of a health report from the given manager and node health, plus the health of
+   * the tasks, networks and services in {@code state}.
+   */
   public static HealthFacts of(
       Instant at,
       Snapshot state,

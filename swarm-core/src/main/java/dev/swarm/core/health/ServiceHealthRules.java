@@ -7,8 +7,9 @@ final class ServiceHealthRules {
   private ServiceHealthRules() {}
 
   /**
-   * Adds the service's problems. {@code explained} is the number of its tasks already reported as
-   * pending or on a Down node.
+   * Adds messages about the service to {@code problems}. Missing replicas are reported only if
+   * there are more than {@code explained}, the number already reported as pending or on a Down
+   * node.
    */
   static void judge(ServiceHealth service, long explained, List<String> problems) {
     String name = service.name();

@@ -72,7 +72,10 @@ public final class Batches {
     };
   }
 
-  /** Returns the tool and the namespace that run a command. Devices are created from the host. */
+  /**
+   * Returns the tool, such as {@code ip} or {@code nft}, that runs a command, and the network
+   * namespace to run it in. Devices are created from the host's namespace.
+   */
   private static BatchTarget place(KernelCommand command) {
     return switch (command) {
       case KernelCommand.AddNamespace _, KernelCommand.DeleteNamespace _, KernelCommand.AddLink _ ->

@@ -16,9 +16,9 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Selects the addresses, ports and services that a network change can affect. These are the changed
- * objects and all that share a service, address or port with one. It may select too many, but never
- * too few.
+ * Selects the addresses, ports and services of an overlay network whose kernel configuration must
+ * be recomputed after a change. These are the changed objects and all that share a service, address
+ * or port with one. It may select too many, but never too few.
  */
 final class ChangeImpactFilter {
   private final Set<Ipv4> addresses;
@@ -26,7 +26,7 @@ final class ChangeImpactFilter {
   private final Set<ServiceId> services = new HashSet<>();
 
   /**
-   * Computes the affected objects.
+   * Finds the addresses, ports and services that {@code change} can affect.
    *
    * @param both the network before and after the change
    * @param addresses the addresses of local containers that were attached or detached
@@ -98,7 +98,8 @@ final class ChangeImpactFilter {
   
 
   /**
-   * Returns the network reduced to the affected objects.
+   * Returns a copy of an overlay network's state without the endpoints and services that the change
+   * cannot affect.
    *
    * @param dataPaths the addresses of nodes that must be kept on all networks
    */

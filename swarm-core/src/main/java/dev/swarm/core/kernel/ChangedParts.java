@@ -13,15 +13,15 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The input for an incremental kernel update: a node's network state before and after a change,
- * with unaffected objects left out. It yields the same kernel commands as the full states, so one
- * task change among thousands is cheap.
+ * A node's overlay networks before and after a change, without the endpoints and services that the
+ * change cannot affect. Comparing the two yields the same {@code ip} and {@code nft} commands as
+ * the full states, so one task change among thousands is cheap.
  */
 public record ChangedParts(NetworkView before, NetworkView after) {
 
   /**
-   * Reduces both network states to the affected objects, or keeps them whole if the node's
-   * configuration changed.
+   * Strips the unaffected endpoints and services from both states. Strips nothing if a node-wide
+   * setting, such as the MTU or data path address, changed.
    *
    * @param had the node's configuration before the change
    * @param has the node's configuration after the change
@@ -67,8 +67,8 @@ public record ChangedParts(NetworkView before, NetworkView after) {
   }
 
   /**
-   * Collects the data path addresses of added, removed or changed nodes. One VXLAN filter covers
-   * all networks.
+   * Collects the data path addresses of added, removed or changed nodes. They matter on every
+   * network, because all networks share one firewall list of VXLAN peers.
    */
   private static void dataPaths(
       NetworkView view, SortedMap<String, NetworkChange> changes, Set<IpAddress> into) {

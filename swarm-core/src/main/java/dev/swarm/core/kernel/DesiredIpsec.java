@@ -71,7 +71,10 @@ public record DesiredIpsec(
     return vxlanIds.isEmpty();
   }
 
-  /** The host's nftables table; empty if the node has no encrypted network. */
+  /**
+   * Returns the host namespace's nftables rules for encrypted VXLAN traffic; empty if the node has
+   * no encrypted network.
+   */
   public Optional<IpsecRules.Table> hostTable() {
     return isEmpty() ? Optional.empty() : Optional.of(IpsecRules.host(port, vxlanIds));
   }
@@ -90,9 +93,9 @@ public record DesiredIpsec(
   }
 
   /**
-   * Returns the IPsec commands that turn {@code have} into this configuration. Without keys,
-   * existing associations and policies remain, so traffic continues if the daemon restarts while no
-   * manager is reachable.
+   * Returns the commands that turn the kernel's IPsec state {@code have} into this configuration.
+   * If no manager has sent keys yet, existing associations and policies remain, so traffic
+   * continues after a daemon restart.
    */
   public Change from(XfrmState have) {
     Set<String> blocked =

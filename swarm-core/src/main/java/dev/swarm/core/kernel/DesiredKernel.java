@@ -17,9 +17,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Computes the desired kernel state for a node's overlay networks. It caches the result for each
- * network, so unchanged networks cost nothing; results depend only on the arguments. Not
- * thread-safe.
+ * Computes the network namespaces, devices, routes and nftables rules that a node needs for its
+ * overlay networks. It caches the result for each network, so unchanged networks cost nothing;
+ * results depend only on the arguments. Not thread-safe.
  */
 public final class DesiredKernel {
   private record CachedNamespace(
@@ -53,7 +53,10 @@ public final class DesiredKernel {
     return new KernelState(namespaces);
   }
 
-  /** The commands that restore the nftables tables of the host's namespace, and nothing else. */
+  /**
+   * Returns the commands that restore the daemon's nftables tables in the host's network namespace,
+   * for example after a flush. Devices and routes are not checked.
+   */
   public static List<KernelCommand> hostRuleRepairs(
       Namespace actual, NetworkView view, NodeFacts facts) {
     List<KernelCommand> commands = new ArrayList<>();

@@ -4,11 +4,13 @@ import dev.swarm.core.network.MacAddress;
 import java.util.List;
 
 /**
- * Fragments the packets of containers whose MTU is too large.
+ * Builds nftables rules that fragment the packets of containers whose MTU is too large for their
+ * overlay network.
  *
- * <p>Earlier releases gave containers the value of the MTU option itself, without subtracting the
+ * <p>Earlier releases used a network's MTU option as the containers' MTU, without subtracting the
  * VXLAN headers. Such containers survive an upgrade, on this node or on others. A bridge silently
- * drops their full-size packets, so these rules pass them to the router, which fragments them.
+ * drops their full-size packets, so the rules readdress them to the bridge's own MAC address. The
+ * kernel then routes and fragments them.
  */
 final class FragmentationRules {
   private static final NftTable.Hook HOOK = new NftTable.Hook("filter", "prerouting", -310);
@@ -16,7 +18,8 @@ final class FragmentationRules {
   private FragmentationRules() {}
 
   /**
-   * Returns the nftables table with the rules.
+   * Returns an nftables bridge table that has packets larger than {@code mtu}, up to {@code
+   * oldMtu}, routed and fragmented.
    *
    * @param oldMtu the MTU of containers that an earlier release started
    * @param router the MAC address of the bridge

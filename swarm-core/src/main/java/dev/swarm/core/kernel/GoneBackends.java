@@ -21,7 +21,10 @@ import java.util.TreeSet;
 public final class GoneBackends {
   private GoneBackends() {}
 
-  /** Returns the conntrack deletions for the backends lost since {@code before}. */
+  /**
+   * Returns commands that delete the conntrack entries of tasks that were removed or became
+   * unhealthy between the two states.
+   */
   public static List<KernelCommand> between(
       NetworkView before, NetworkView after, NodeFacts facts) {
     List<KernelCommand> commands = new ArrayList<>();
@@ -65,8 +68,8 @@ public final class GoneBackends {
   }
 
   /**
-   * Whether a backend keeps its conntrack entries. It loses them if it is gone, or turns unhealthy
-   * without draining.
+   * Whether a task's conntrack entries stay valid in the new {@code state}. They do not if the task
+   * is gone, has another address, or became unhealthy other than by a graceful shutdown.
    */
   private static boolean lives(NetworkState state, NetworkEndpoint before) {
     NetworkEndpoint now = state.endpoints().get(before.task());

@@ -13,8 +13,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Builds the desired state of the host's network namespace: the NAT of published ports into the
- * ingress network, and the {@link VxlanFilter}.
+ * Builds the desired state of the host's network namespace: NAT from published ports into the
+ * ingress network, and firewall rules against forged VXLAN packets.
  */
 final class HostNamespaceBuilder {
   /**
@@ -35,7 +35,10 @@ final class HostNamespaceBuilder {
 
   private HostNamespaceBuilder() {}
 
-  /** Returns the desired state; empty if the node has no overlay network. */
+  /**
+   * Returns the devices, sysctls and nftables rules that the host's namespace needs; empty if the
+   * node has no overlay network.
+   */
   static Optional<Namespace> of(NetworkView view, NodeFacts facts) {
     if (view.networks().isEmpty()) {
       return Optional.empty();

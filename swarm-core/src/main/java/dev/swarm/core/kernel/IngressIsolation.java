@@ -11,8 +11,8 @@ import java.util.TreeMap;
 
 /**
  * Adds nftables rules that isolate tasks on the shared ingress network, allowing only connections
- * to published ports and outbound traffic. Both ends filter, because the other node may run Docker
- * Engine or an earlier release.
+ * to published ports and outbound traffic. A node filters both what its tasks send and what they
+ * receive, because other nodes may run Docker Engine or an earlier release.
  */
 final class IngressIsolation {
   /**
@@ -29,7 +29,10 @@ final class IngressIsolation {
 
   private IngressIsolation() {}
 
-  /** Filters the packets that the namespace routes. */
+  /**
+   * Adds rules that drop packets routed through the ingress namespace, unless they are for a
+   * published port, go to the host or belong to an established connection.
+   */
   static void addRouted(SortedNetworkMembers members, NftTableBuilder table) {
     table.set("targets", "ipv4_addr . inet_proto . inet_service", localTargets(members));
     table.chain(
@@ -59,7 +62,8 @@ final class IngressIsolation {
   }
 
   /**
-   * Filters the frames that pass from one bridge port to another.
+   * Adds rules that drop direct traffic between containers on the ingress bridge, except ARP, ICMP
+   * and replies to other nodes.
    *
    * @param nodes the ingress addresses of the other nodes that run the Swarm daemon
    */

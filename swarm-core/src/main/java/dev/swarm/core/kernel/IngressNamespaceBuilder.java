@@ -109,14 +109,13 @@ final class IngressNamespaceBuilder {
     }
   }
 
-  /** Returns the other nodes that run the Swarm daemon. */
   private List<NetworkNode> entryNodes() {
     return members.others().stream().filter(node -> !node.stock()).toList();
   }
 
   /**
-   * Returns the firewall mark that identifies a node: the offset of its address in the subnet,
-   * which is stable.
+   * Returns the firewall mark that routes replies back to the node that a client contacted. It is
+   * the offset of that node's ingress {@code address} in the subnet, which is stable.
    */
   private int mark(Ipv4 address) {
     int offset = members.state().shape().withLength(address).offset(address);
@@ -158,8 +157,9 @@ final class IngressNamespaceBuilder {
   }
 
   /**
-   * Returns the rules that route packets from the host or from Docker Engine nodes to published
-   * ports. DNS queries from tasks and other Swarm daemons must not match a published port 53.
+   * Returns nftables rules that pass packets from the host or from Docker Engine nodes to the load
+   * balancer of their published port. Other sources are excluded, so that DNS queries do not match
+   * a published port 53.
    */
   private List<String> arriving() {
     List<String> rules = new ArrayList<>();
@@ -202,7 +202,8 @@ final class IngressNamespaceBuilder {
   }
 
   /**
-   * Returns the addresses of tasks on Docker Engine nodes, whose replies would bypass this node.
+   * Returns the addresses of tasks on Docker Engine nodes. Traffic to them needs source NAT, or
+   * their replies would bypass this node.
    */
   private SortedMap<String, String> stock() {
     SortedMap<String, String> addresses = new TreeMap<>();
@@ -243,8 +244,9 @@ final class IngressNamespaceBuilder {
   }
 
   /**
-   * Adds the load balancing chains of the published ports. Traffic from another node prefers a
-   * local task, which prevents forwarding loops under Docker Engine managers.
+   * Adds an nftables load balancing chain for each published port. Traffic that a Docker Engine
+   * node forwarded here prefers a local task, which prevents forwarding loops under Docker Engine
+   * managers.
    */
   private void ports(NftTableBuilder table) {
     SortedMap<String, String> ports = new TreeMap<>();
@@ -277,8 +279,8 @@ final class IngressNamespaceBuilder {
   }
 
   /**
-   * Returns the address and port of each reachable backend. Docker Engine tasks use the published
-   * port.
+   * Returns the DNAT address and port of each reachable task behind a published port. Tasks on
+   * Docker Engine nodes are addressed at the published port, others at the target port.
    */
   private List<String> targets(PublishedPort port, List<NetworkEndpoint> endpoints) {
     return endpoints.stream()

@@ -9,9 +9,9 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * Computes the commands that turn one kernel state into another without interrupting traffic. It
- * adds devices and forwarding entries first, then changes the nftables rules, and removes unused
- * objects last.
+ * Computes the commands that turn one kernel network configuration into another without
+ * interrupting traffic. It adds devices and forwarding entries first, then changes the nftables
+ * rules, and removes unused objects last.
  */
 public final class KernelDifference {
   private final SortedMap<String, Namespace> have;
@@ -24,7 +24,8 @@ public final class KernelDifference {
   }
 
   /**
-   * Returns the commands; empty if the states match. Never creates or deletes the host's namespace.
+   * Returns the commands that turn the network configuration {@code have} into {@code want}; empty
+   * if they match. Never creates or deletes the host's namespace.
    */
   public static List<KernelCommand> between(KernelState have, KernelState want) {
     KernelDifference difference = new KernelDifference(have, want);
@@ -65,7 +66,10 @@ public final class KernelDifference {
     fresh.settings.put(key, value);
   }
 
-  /** Removes from the tracked state the veth devices whose peer is in a deleted namespace. */
+  /**
+   * Drops from {@code have} the veth devices whose peer was in a deleted namespace, because the
+   * kernel deletes both ends.
+   */
   private void forgetUplinksTo(String namespace) {
     have.replaceAll(
         (_, there) -> {
@@ -81,8 +85,8 @@ public final class KernelDifference {
   }
 
   /**
-   * Deletes the devices that must be recreated, including both ends of the host-to-ingress veth
-   * pair.
+   * Deletes the devices that cannot be changed in place, such as one with another VXLAN ID, so that
+   * they are recreated.
    */
   private void dropChangedLinks() {
     want.namespaces()
@@ -145,7 +149,10 @@ public final class KernelDifference {
                         }));
   }
 
-  /** Adds a newly created device, with its initial settings, to the tracked kernel state. */
+  /**
+   * Records a newly created device in {@code have} as the kernel creates it: down and without a
+   * bridge.
+   */
   private void made(String namespace, String name, Link as) {
     put(namespace, name, fresh(as));
     if (as.kind() instanceof Link.Uplink uplink) {

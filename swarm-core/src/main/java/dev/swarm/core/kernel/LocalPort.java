@@ -14,8 +14,8 @@ import java.util.TreeMap;
  */
 public record LocalPort(PublishedPort port, Ipv4 address) {
   /**
-   * Picks one port for each protocol and number. Skips port 0, which earlier releases stored for
-   * unassigned ports.
+   * Indexes ports by protocol and published number; in a conflict, the lowest container address
+   * wins. Skips port 0, which earlier releases stored for unassigned ports.
    */
   static SortedMap<String, LocalPort> byKey(Collection<LocalPort> ports) {
     SortedMap<String, LocalPort> byKey = new TreeMap<>();

@@ -33,7 +33,10 @@ record NamespaceUpdatePlanner(
         (key, value) -> into.accept(new PutSetting(name, key, value)));
   }
 
-  /** Emits the additions and updates, which must precede the nftables changes. */
+  /**
+   * Emits the commands that add or update addresses, routes, ARP and forwarding entries, and device
+   * settings. They must precede the nftables changes.
+   */
   void additions() {
     want.links().forEach(this::link);
     SortedMapDiffer.only(
@@ -107,7 +110,10 @@ record NamespaceUpdatePlanner(
     NftUpdatePlanner.between(name, have.tables(), want.tables(), into);
   }
 
-  /** Emits the deletions, which must follow the nftables changes. */
+  /**
+   * Emits the commands that delete unwanted devices, addresses, routes, and ARP and forwarding
+   * entries. They must follow the nftables changes.
+   */
   void removals() {
     SortedMapDiffer.surplus(
         have.bridge(),

@@ -13,8 +13,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The local settings from which a node computes its kernel network configuration, such as
- * addresses, MTU and attached containers.
+ * A node's own inputs for configuring overlay networks: its IP addresses, VXLAN port and MTU, and
+ * the containers attached on it.
  *
  * @param dataPath the data path address that other nodes know
  * @param localAddress the source address of VXLAN packets; differs from {@code dataPath} behind NAT
@@ -76,8 +76,8 @@ public record NodeFacts(
   }
 
   /**
-   * Describes a node that gossips, with no node-only published ports and no ports that it failed to
-   * bind.
+   * Describes a node with gossip on and no NAT, whose {@code localPorts} and {@code heldPorts} are
+   * empty.
    */
   public NodeFacts(
       NodeId node,
@@ -107,8 +107,8 @@ public record NodeFacts(
   }
 
   /**
-   * The MTU of a network's containers. As in Docker, a network's MTU option is the MTU of the
-   * underlay, from which the encapsulation is subtracted.
+   * Returns the MTU for containers on an overlay network: the network's MTU option, or else the
+   * host's MTU, minus the VXLAN and IPsec headers, as in Docker.
    */
   public int mtuOf(NetworkShape shape) {
     int overhead = dataPath instanceof Ipv4 ? VXLAN_IPV4_OVERHEAD : VXLAN_IPV6_OVERHEAD;
@@ -116,7 +116,10 @@ public record NodeFacts(
     return Math.max(IPV4_MTU_MIN, shape.encrypted() ? Ipsec.mtu(plain) : plain);
   }
 
-  /** The source address that tasks see for clients on this node. */
+  /**
+   * Returns the source address that a task sees when a client on this node connects to a published
+   * port.
+   */
   Ipv4 sourceIpv4() {
     return localAddress instanceof Ipv4 ipv4 ? ipv4 : IngressVethConfig.HOST_ADDRESS;
   }
@@ -155,8 +158,8 @@ public record NodeFacts(
   }
 
   /**
-   * Returns the numbers of this node's own published ports and its unbindable ports, both here and
-   * in {@code later}; empty if they are unchanged.
+   * Returns the port numbers whose NAT rules may differ in {@code later}: all {@code localPorts}
+   * and {@code heldPorts} of both, or none if those sets are unchanged.
    */
   Set<Integer> portsRetaken(NodeFacts later) {
     Set<Integer> changed = new HashSet<>();

@@ -34,7 +34,10 @@ public final class Settings {
 
   private Settings() {}
 
-  /** Returns the sysctl names of an overlay namespace, some of which a kernel may lack. */
+  /**
+   * Returns the names of the sysctls to set in an overlay network's namespace. A kernel may lack
+   * some of them.
+   */
   public static List<String> asked() {
     return NETWORK.keySet().stream().sorted().toList();
   }

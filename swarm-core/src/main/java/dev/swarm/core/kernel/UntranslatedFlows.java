@@ -12,12 +12,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Finds the UDP conntrack entries that a change of published ports makes stale. NAT rules see only
- * the first datagram of a flow. A socket that began sending before its port was published, or while
- * the port had no backend, would bypass the rules for as long as it keeps sending.
+ * Finds the UDP conntrack entries to delete after published ports change. NAT rules see only the
+ * first datagram of a flow. A socket that began sending before its port was published, or while the
+ * port had no backend, would bypass the rules for as long as it keeps sending.
  *
- * <p>The result follows from the kernel commands, so it also covers a reboot and the repair of a
- * flushed ruleset.
+ * <p>The entries are derived from the nftables commands being applied, so this also covers a reboot
+ * and the repair of a flushed ruleset.
  */
 public final class UntranslatedFlows {
   /**
@@ -30,7 +30,10 @@ public final class UntranslatedFlows {
 
   private UntranslatedFlows() {}
 
-  /** Returns the conntrack deletions to run after {@code changes}. */
+  /**
+   * Returns commands that delete the UDP conntrack entries that would bypass the NAT rules in
+   * {@code changes}. Run them after those changes.
+   */
   public static List<KernelCommand> after(
       List<KernelCommand> changes, NetworkView view, NodeFacts facts) {
     List<KernelCommand> commands = new ArrayList<>();

@@ -24,7 +24,8 @@ final class VipLoadBalancingRules {
   private VipLoadBalancingRules() {}
 
   /**
-   * Adds the load balancing rules to a namespace.
+   * Adds nftables rules to an overlay network's namespace that balance each service's virtual IP
+   * across its tasks.
    *
    * @param repliesSeen whether netfilter sees bridged replies; if not, source NAT makes replies
    *     return through the node
@@ -86,8 +87,9 @@ final class VipLoadBalancingRules {
   }
 
   /**
-   * Returns the addresses of ended tasks, and keeps answering ARP requests for them. A container
-   * needs the ARP reply to send the TCP segment that triggers a reset.
+   * Returns the overlay addresses of tasks that have ended, and adds static ARP entries for them.
+   * Without an ARP reply, a client container could not send the TCP segment that gets its dead
+   * connection reset.
    */
   private static SortedMap<String, String> tombstones(
       SortedNetworkMembers members, Namespace.Builder into) {
@@ -101,7 +103,10 @@ final class VipLoadBalancingRules {
     return addresses;
   }
 
-  /** Returns source and destination pairs that match a local task connecting to itself. */
+  /**
+   * Returns an nftables set of each local task's address paired with itself. It matches connections
+   * that are balanced back to their sender, which need source NAT.
+   */
   private static SortedMap<String, String> own(SortedNetworkMembers members) {
     SortedMap<String, String> pairs = new TreeMap<>();
     for (NetworkEndpoint endpoint : members.endpoints()) {

@@ -25,7 +25,10 @@ final class VxlanFilter {
 
   private VxlanFilter() {}
 
-  /** Adds the rules to a table of family ip, or of family ip6 if {@code ipv4} is false. */
+  /**
+   * Adds the rules that drop forged VXLAN packets to an nftables table of family ip, or ip6 if
+   * {@code ipv4} is false.
+   */
   static void add(NetworkView view, NodeFacts facts, boolean ipv4, NftTableBuilder table) {
     SortedMap<String, String> peers = new TreeMap<>();
     DesiredKernel.dataPaths(view).stream()

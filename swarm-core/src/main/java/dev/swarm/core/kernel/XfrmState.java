@@ -4,7 +4,8 @@ import dev.swarm.core.network.IpAddress;
 import java.util.Set;
 
 /**
- * The objects of encrypted networks in the kernel's IPsec databases, without their keys.
+ * The kernel's IPsec security associations and policies for encrypted overlay networks, without
+ * their keys.
  *
  * @param associations this daemon's security associations
  * @param unusable associations that can occupy an SPI that this daemon needs: those that Docker
@@ -29,6 +30,9 @@ public record XfrmState(
   /** A security association. The kernel identifies it by its destination and SPI. */
   public record Association(IpAddress source, IpAddress destination, int spi) {}
 
-  /** Encrypts marked datagrams to a UDP port with an association. */
+  /**
+   * An IPsec policy that encrypts the VXLAN datagrams of encrypted networks to one peer, using
+   * {@code association}.
+   */
   public record Policy(Association association, int port) {}
 }

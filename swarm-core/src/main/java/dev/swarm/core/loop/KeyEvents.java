@@ -10,19 +10,24 @@ import dev.swarm.core.store.Snapshot;
  */
 public interface KeyEvents {
   /**
-   * Reports that a plan was added to the next Raft entry.
+   * Reports that a controller's planned changes for the object {@code key} were added to the next
+   * Raft entry.
    *
-   * @param count how many commands fit; the key is requeued for the rest
+   * @param count how many commands fit; the object is requeued for the rest
    * @param before the state on which the plan was based
    */
   void planned(Key key, Plan plan, int count, Snapshot before);
 
   /**
-   * Reports that the key's controller threw. No change was applied, and other keys continue. An
-   * exception from this method ends the loop iteration.
+   * Reports that a controller threw while reconciling the object {@code key}. Its changes are
+   * dropped, and other objects continue. An exception from this method ends the control loop's
+   * iteration.
    */
   void failed(Key key, Throwable fault);
 
-  /** Reports that a key whose controller had thrown was reconciled successfully. */
+  /**
+   * Reports that the object {@code key} was reconciled successfully after its controller had
+   * thrown.
+   */
   void recovered(Key key);
 }

@@ -29,8 +29,8 @@ final class PendingReconcileQueue {
   }
 
   /**
-   * Removes the next key; there must be one. Keys of changed objects alternate with those of a full
-   * resync, so that the resync does not delay users.
+   * Removes the next object to reconcile; there must be one. Changed objects alternate with those
+   * of a full resync, so that the resync does not delay users' changes.
    */
   Key poll() {
     sweepNext = !sweepNext;

@@ -24,7 +24,6 @@ public final class PlanSummary {
     this.before = before;
   }
 
-  /** Summarizes {@code commands}, which were planned from the cluster state {@code before}. */
   public static String of(Key key, List<Command> commands, Snapshot before) {
     return new PlanSummary(before).line(key, commands);
   }

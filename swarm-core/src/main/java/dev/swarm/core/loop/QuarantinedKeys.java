@@ -17,7 +17,7 @@ final class QuarantinedKeys {
 
   private final Map<Key, Duration> delays = new LinkedHashMap<>();
 
-  /** Returns the quarantined keys, oldest first. */
+  /** Returns the objects whose controller keeps throwing, in the order of their first failure. */
   List<Key> keys() {
     return List.copyOf(delays.keySet());
   }
@@ -27,7 +27,10 @@ final class QuarantinedKeys {
     return now.plus(delay);
   }
 
-  /** Records a success and returns whether the key had been quarantined. */
+  /**
+   * Resets an object's backoff after a successful reconciliation, and returns whether it had been
+   * failing.
+   */
   boolean succeeded(Key key) {
     return !delays.isEmpty() && delays.remove(key) != null;
   }

@@ -25,7 +25,7 @@ final class ReconcileTimers {
   private final Map<Key, Instant> current = new HashMap<>();
   private long numbers;
 
-  /** Sets the key's timer; {@link Instant#MAX} turns it off. */
+  /** Sets when an object must next be reconciled; {@link Instant#MAX} cancels its timer. */
   void set(Key key, Instant at) {
     if (at.equals(Instant.MAX)) {
       current.remove(key);
@@ -34,7 +34,6 @@ final class ReconcileTimers {
     }
   }
 
-  /** Removes and returns the keys that are due, earliest first. */
   List<Key> due(Instant now) {
     List<Key> keys = new ArrayList<>();
     for (Timer head = queue.peek(); head != null && !head.at.isAfter(now); head = queue.peek()) {
@@ -46,7 +45,7 @@ final class ReconcileTimers {
     return keys;
   }
 
-  /** The time of the next timer, or {@link Instant#MAX}. */
+  /** Returns when the next reconciliation is due, or {@link Instant#MAX} if there is none. */
   Instant next() {
     while (!queue.isEmpty() && !queue.peek().at.equals(current.get(queue.peek().key))) {
       queue.poll(); // was moved or turned off

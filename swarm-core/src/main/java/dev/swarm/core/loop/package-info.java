@@ -1,6 +1,7 @@
 /**
- * The pure part of the control loop. It queues reconcile keys, runs their controllers and collects
- * the plans into the next Raft entry, which the manager then commits.
+ * The part of the leader's control loop that does no I/O. It queues the objects to reconcile, such
+ * as services and nodes, runs their controllers, and collects the resulting changes into the next
+ * Raft entry.
  */
 @NullMarked
 package dev.swarm.core.loop;

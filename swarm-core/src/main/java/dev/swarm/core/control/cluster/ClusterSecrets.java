@@ -15,14 +15,14 @@ public interface ClusterSecrets {
   ByteString unlockKey();
 
   /**
-   * Generates a new root CA and returns the rotation from {@code root} to it.
+   * Generates a new root CA, cross-signed by the current {@code root}, to start a CA rotation.
    *
    * @throws CredentialException with a message for users, if {@code root} cannot cross-sign
    */
   RootRotation newRoot(RootCA root) throws CredentialException;
 
   /**
-   * Returns the rotation from {@code root} to a user-supplied root CA.
+   * Prepares a CA rotation from the current {@code root} to a root CA that the user supplied.
    *
    * @param cert one certificate in PEM, kept byte for byte
    * @param key its key in PEM; empty if an external CA holds it

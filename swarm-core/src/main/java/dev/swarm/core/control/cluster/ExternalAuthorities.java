@@ -12,8 +12,8 @@ public final class ExternalAuthorities {
   private ExternalAuthorities() {}
 
   /**
-   * Returns the URLs of the external CAs for the root CA that now signs certificates; empty if
-   * managers sign.
+   * Returns the URLs of the external CAs that sign node certificates; empty if managers sign them.
+   * During a root CA rotation, only CAs for the new root count.
    */
   public static List<URI> of(CAConfig config, RootCA root) {
     ByteString signing = RootRotations.signing(root);
@@ -29,8 +29,8 @@ public final class ExternalAuthorities {
   }
 
   /**
-   * Whether the external CA signs for the root certificate {@code cert}. A CA that names no root
-   * signs for {@code usual}.
+   * Whether the external CA issues certificates under the root certificate {@code cert}. One
+   * configured without a root certificate is assumed to use {@code usual}.
    */
   private static boolean signsFor(ExternalCA authority, ByteString cert, ByteString usual) {
     return authority.getCaCert().isEmpty()

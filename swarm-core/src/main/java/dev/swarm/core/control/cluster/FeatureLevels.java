@@ -22,9 +22,10 @@ public final class FeatureLevels {
   private FeatureLevels() {}
 
   /**
-   * Returns the highest feature level that the cluster could use now.
+   * Returns the newest Raft data format version that all managers support and the operator allows,
+   * but at least the current one.
    *
-   * @param known the level that each voting manager supports
+   * @param known the newest version that each voting manager supports
    */
   public static int highest(Snapshot snapshot, Collection<Integer> known) {
     int all = known.stream().mapToInt(Integer::intValue).min().orElse(0);
@@ -32,8 +33,8 @@ public final class FeatureLevels {
   }
 
   /**
-   * Whether the cluster's data format version could rise, given that the leader supports {@code
-   * known}.
+   * Whether the leader, which supports Raft data formats up to version {@code known}, could upgrade
+   * the cluster's format if the other managers support it too.
    */
   public static boolean couldRise(Snapshot snapshot, int known) {
     return snapshot.cluster().isPresent()
@@ -76,7 +77,10 @@ public final class FeatureLevels {
                         .formatted(FeatureLevel.said(known))));
   }
 
-  /** Rejects a cap on the data format version below the current version. */
+  /**
+   * Rejects a cluster update that limits the Raft data format to an older version than the one in
+   * use.
+   */
   static Optional<Rejection> refusalOfLimit(Cluster cluster, UpdateClusterRequest request) {
     int max = request.getFeatureLevelMax();
     return !request.hasFeatureLevelMax() || max == 0 || max >= cluster.featureLevel()

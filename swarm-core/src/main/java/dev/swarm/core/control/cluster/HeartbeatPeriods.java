@@ -14,13 +14,19 @@ import java.time.Instant;
 public final class HeartbeatPeriods {
   private HeartbeatPeriods() {}
 
-  /** The period that the operator set, or zero if the period adapts to the cluster's size. */
+  /**
+   * Returns the heartbeat period that the operator set, or zero for the default, which adapts to
+   * the cluster's size.
+   */
   public static Duration configured(ClusterSpec spec) {
     Duration period = Durations.toJava(spec.getDispatcher().getHeartbeatPeriod());
     return period.equals(Defaults.HEARTBEAT_PERIOD) ? Duration.ZERO : period;
   }
 
-  /** Returns {@code updated}, recording the old heartbeat period if nodes may still be using it. */
+  /**
+   * Returns {@code updated} with the previous heartbeat period recorded, if the update changes the
+   * period and nodes may still use the previous one.
+   */
   static Cluster withFormer(Cluster old, Cluster updated, Instant now) {
     Duration former = configured(old.getSpec());
     if (former.equals(configured(updated.getSpec()))

@@ -30,7 +30,9 @@ public final class RootRotations {
 
   private RootRotations() {}
 
-  /** The root CA that results from a spec update, or a rejection. */
+  /**
+   * The result of applying a cluster update's CA settings: the root CA to store, or a rejection.
+   */
   sealed interface Outcome {
     record Root(RootCA root) implements Outcome {}
 
@@ -125,8 +127,8 @@ public final class RootRotations {
   }
 
   /**
-   * Asks a registering node to renew its certificate again if it does not use the one from the new
-   * root CA.
+   * During a root CA rotation, marks a reconnecting node for another certificate renewal if it was
+   * issued a certificate from the new root but does not use it.
    */
   public static Node reminded(Node node, Snapshot draft) {
     return draft

@@ -7,9 +7,9 @@ import dev.swarm.core.store.Snapshot;
 import docker.swarmkit.v1.NodeRole;
 
 /**
- * Classifies a peer's TLS certificate against the cluster state, for authorization. {@link
- * #REMOVED} and {@link #DEMOTED} are permanent, so even a manager with stale state can rely on
- * them.
+ * The role that a peer's TLS certificate grants according to the cluster state, or the reason why
+ * it grants none. {@link #REMOVED} and {@link #DEMOTED} are permanent, so even a manager with stale
+ * state can rely on them.
  */
 public enum CertificateStanding {
   /** Both the certificate and the node record have the manager role. */
@@ -28,7 +28,10 @@ public enum CertificateStanding {
    */
   AHEAD;
 
-  /** Classifies a certificate that the root CA signed for this cluster. */
+  /**
+   * Compares a peer's certificate with its node's record and the blacklist. The caller must have
+   * verified that this cluster's root CA signed it.
+   */
   public static CertificateStanding of(Snapshot snapshot, PeerCertificate certificate) {
     String id = certificate.holder().nodeId();
     boolean removed =

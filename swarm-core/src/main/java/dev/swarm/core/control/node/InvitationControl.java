@@ -45,7 +45,10 @@ public final class InvitationControl {
 
   private InvitationControl() {}
 
-  /** Creates a join token, whose secret appears only in the reply. */
+  /**
+   * Creates a join token with an optional expiry and use limit. Only a hash is stored, so only the
+   * reply contains the token.
+   */
   public static Decision<CreateInvitationResponse> create(
       CreateInvitationRequest request, ClusterSecrets secrets) {
     Optional<Rejection> wrong =
@@ -119,7 +122,6 @@ public final class InvitationControl {
     return known.state(now, root) != Invitation.State.OPEN && ended.plus(RETENTION).isBefore(now);
   }
 
-  /** Lists the stored join tokens, oldest first. */
   public static ListInvitationsResponse list(Snapshot snapshot, Instant now) {
     ListInvitationsResponse.Builder response = ListInvitationsResponse.newBuilder();
     String root = digest(snapshot);
@@ -153,7 +155,7 @@ public final class InvitationControl {
     return shown.build();
   }
 
-  /** Revokes a token. Nodes that already joined with it stay. */
+  /** Revokes a join token by ID prefix. Nodes that already joined with it stay in the swarm. */
   public static Decision<RemoveInvitationResponse> remove(RemoveInvitationRequest request) {
     return (draft, context) -> {
       String id = request.getId();
@@ -208,7 +210,8 @@ public final class InvitationControl {
   }
 
   /**
-   * Adds a node and counts one use of the token, which supplies the node's initial spec.
+   * Adds a node that joins with a limited-use token, and counts one use. The token supplies the
+   * node's initial spec, such as its labels.
    *
    * @param invitation the token's ID
    */

@@ -70,7 +70,9 @@ public final class NodeDecisions {
         + 100 * node.networks().size();
   }
 
-  /** Sanitizes a reported description: clamps resources and drops an invalid data path address. */
+  /**
+   * Clamps the CPU and memory amounts that a node reported, and drops an invalid data path address.
+   */
   private static NodeDescription sanitized(NodeDescription told) {
     Resources resources = told.getResources();
     long nanoCpus = Math.clamp(resources.getNanoCpus(), 0, NANO_CPUS_MAX);
@@ -123,8 +125,8 @@ public final class NodeDecisions {
   }
 
   /**
-   * Marks nodes Down. If the {@code suspects} failing too would make it a mass failure,
-   * rescheduling waits until their heartbeats time out.
+   * Marks nodes Down. If so many other nodes have overdue heartbeats that this may be a mass
+   * failure, such as a partition, rescheduling is delayed until those heartbeats time out too.
    *
    * @param suspects other nodes with overdue heartbeats, and the time left until each is Down
    */

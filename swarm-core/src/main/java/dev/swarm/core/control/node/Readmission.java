@@ -29,7 +29,10 @@ public final class Readmission {
 
   private Readmission() {}
 
-  /** Issues a readmission token for a disconnected node that runs the Swarm daemon. */
+  /**
+   * Issues a token with which a disconnected node can rejoin after its certificate has expired.
+   * Rejected for Docker Engine nodes.
+   */
   public static Verdict<JoinToken> token(Snapshot now, NodeId id, Instant at) {
     Optional<Node> found = now.nodes().find(id);
     if (found.isEmpty() || now.cluster().isEmpty()) {
@@ -86,7 +89,10 @@ public final class Readmission {
                 HexFormat.of().formatHex(node.certificate().getCertificate().toByteArray())));
   }
 
-  /** Records the readmitted node's new certificate, which invalidates the token. */
+  /**
+   * Checks the token of a node that rejoins with an expired certificate, and records its new
+   * certificate. That invalidates the token.
+   */
   public static Decision<NodeId> admit(
       NodeId id, String presented, NodeRole role, Certificate certificate) {
     return (draft, context) ->

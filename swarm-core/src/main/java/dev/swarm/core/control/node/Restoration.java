@@ -14,10 +14,10 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Restores a cluster from a backup. Object versions jump ahead, so that no version issued after the
- * backup is reused. Orchestration is {@link Snapshot#holdsStill paused} until the operator confirms
- * that all surviving nodes have reconnected, because until then it is unknown which tasks run
- * where.
+ * Restores a cluster from a backup. Orchestration is {@link Snapshot#holdsStill paused} until the
+ * operator confirms that all surviving nodes have reconnected, because until then it is unknown
+ * which tasks run where. Object version numbers jump ahead, so that none issued after the backup is
+ * reused.
  */
 public final class Restoration {
   /**
@@ -84,8 +84,9 @@ public final class Restoration {
   }
 
   /**
-   * Finishes the restore: orphans missing tasks, adopts running ones and resumes orchestration. A
-   * Raft entry has limited space, so repeat the decision until it replies true.
+   * Finishes a restore from backup and resumes orchestration. Tasks that their nodes no longer have
+   * are marked ORPHANED, and running tasks that the backup lacks are recorded if possible. A Raft
+   * entry has limited space, so repeat the decision until it replies true.
    *
    * @param nodes the reconnected nodes and their tasks
    */

@@ -35,9 +35,9 @@ public record Returned(NodeId node, List<Told> tasks) {
   }
 
   /**
-   * A task as reported by its node.
+   * A task that a node reports having when it reconnects after a restore from backup.
    *
-   * @param slot 0 for the task of a global service
+   * @param slot the replica number; 0 for the task of a global service
    * @param runs whether the task is running or starting, and is not marked for shutdown
    */
   public record Told(
@@ -79,8 +79,8 @@ public record Returned(NodeId node, List<Told> tasks) {
   }
 
   /**
-   * Returns why a task missing from the backup cannot be kept; empty if it can. Nodes are
-   * untrusted, so the spec must come from the stored service.
+   * Returns why a running task that the backup lacks cannot be added to the restored state; empty
+   * if it can. Nodes are untrusted, so the task must match a service version in the backup.
    */
   Optional<String> objection(Snapshot snapshot, Told task) {
     Service service = snapshot.services().get(task.service());
@@ -126,8 +126,8 @@ public record Returned(NodeId node, List<Told> tasks) {
   }
 
   /**
-   * Returns the changes that record {@code task} in the restored state and shut down other tasks in
-   * its slot.
+   * Returns the changes that add a running task to the restored state, and shut down the backup's
+   * tasks for the same replica.
    */
   List<Change> takeOver(Snapshot snapshot, Told task) {
     Slot slot = task.slot() == 0 ? new Slot.OnNode(node) : new Slot.Replica(task.slot());

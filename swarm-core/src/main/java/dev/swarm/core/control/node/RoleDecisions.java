@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Moves a node to its desired role, one step at a time. A demoted manager leaves the Raft group
- * before it loses the role, so that every voter has manager permissions.
+ * Decides the steps that promote or demote a node. A demoted manager leaves the Raft group before
+ * it loses the role, so that every voter has manager permissions.
  */
 public final class RoleDecisions {
   private RoleDecisions() {}

@@ -8,8 +8,8 @@ public final class Roles {
   private Roles() {}
 
   /**
-   * Sets the node's role. A node promoted again after a demotion is asked to renew its old manager
-   * certificate, which is no longer valid.
+   * Returns the node with a new role. A demotion invalidates a manager certificate, so a node that
+   * is promoted again while it still has one is asked to renew it.
    */
   public static Node with(Node node, NodeRole role) {
     boolean again = role == NodeRole.MANAGER && node.certificate().getRole() == NodeRole.MANAGER;

@@ -23,7 +23,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiPredicate;
 
-/** Validates ports that are published on one host address. */
+/**
+ * Validates published ports that are bound to a specific IP address of the host, such as 127.0.0.1.
+ */
 final class HostAddressValidator {
   private static final int LABEL_ENTRIES_MAX = 64;
 
@@ -48,8 +50,8 @@ final class HostAddressValidator {
   }
 
   /**
-   * Validates the label that binds ports to host addresses. It may name only published ports, so
-   * that a typo cannot leave a port open on every address.
+   * Validates the service label that binds published ports to specific host IPs. It may name only
+   * published ports, so that a typo cannot leave a port open on every address.
    */
   private static Optional<Rejection> label(ServiceSpec spec) {
     Optional<List<HostAddresses.Entry>> entries =
@@ -95,7 +97,10 @@ final class HostAddressValidator {
                         .formatted(text)));
   }
 
-  /** Rejects duplicate published ports, unless they differ only in their host address. */
+  /**
+   * Rejects a port that is published twice, unless the two differ only in the specific host IP that
+   * they bind.
+   */
   private static Optional<Rejection> distinct(List<PortConfig> ports) {
     Map<NodePort, PortConfig> first = new HashMap<>();
     Set<NodePort> bound = new HashSet<>();
@@ -130,7 +135,10 @@ final class HostAddressValidator {
         : Checks.OK;
   }
 
-  /** Rejects host addresses on the host network, where the task binds its ports itself. */
+  /**
+   * Rejects binding a published port to a specific host IP if the service uses the {@code host}
+   * network, where the task opens its ports itself.
+   */
   static Optional<Rejection> notOnHostNetwork(ServiceSpec spec, Snapshot snapshot) {
     return Checks.refuseIf(
         HostAddresses.anyIn(HostAddresses.ports(spec))
@@ -142,8 +150,8 @@ final class HostAddressValidator {
   }
 
   /**
-   * Returns {@code requested} with omitted host addresses copied from the stored ports, because
-   * Docker clients drop them on update. Ports are matched by published number, or else by target.
+   * Copies the host IPs to which a service's published ports are bound into an update that omits
+   * them, as Docker clients do. Ports are matched by published number, or else by target.
    *
    * @param stored the ports of the stored spec; none for a new service
    */

@@ -15,9 +15,10 @@ public final class HostAddressWarning {
   private HostAddressWarning() {}
 
   /**
-   * Returns the warning, if one is needed.
+   * Returns a warning that names the nodes that cannot bind the service's ports to a specific host
+   * IP; empty if there are none.
    *
-   * @param nodes the cluster's nodes; only called if the service has a host address
+   * @param nodes the cluster's nodes; only called if the service has such a port
    */
   public static Optional<String> of(Service service, Supplier<List<Node>> nodes) {
     if (!HostAddresses.anyIn(service.getEndpoint().getPortsList())) {

@@ -17,7 +17,8 @@ public final class LocalVolumeWarning {
   private LocalVolumeWarning() {}
 
   /**
-   * The warning for a valid spec, if it needs one.
+   * Returns a warning if the service's only replica could move to another node and leave its local
+   * data behind. The spec must be valid.
    *
    * @param nodes the cluster's nodes; only called if the result depends on them
    */
@@ -39,7 +40,6 @@ public final class LocalVolumeWarning {
                 RescheduleDelay.LABEL));
   }
 
-  /** Whether the service has constraints that leave it at most one node. */
   private static boolean isPinned(TaskPolicy policy, Supplier<List<Node>> nodes) {
     List<Constraint> constraints = policy.constraints();
     return !constraints.isEmpty()

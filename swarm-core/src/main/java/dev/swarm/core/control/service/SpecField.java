@@ -10,11 +10,11 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * A part of a requested spec, paired with the same part of the stored spec.
+ * The requested and the stored value of a service spec field, so that an update validates only what
+ * it changes.
  *
- * <p>A rule applies only to values that the request changes (validation ratcheting). A service that
- * an earlier release accepted can therefore still be scaled and updated after a rule is added.
- * Select the narrowest part that a rule reads.
+ * <p>A service that an earlier release accepted can therefore still be scaled and updated after a
+ * validation rule is added. Select the narrowest field that a rule reads.
  *
  * @param stored empty when the service is being created
  */
@@ -28,8 +28,8 @@ record SpecField<T>(T requested, Optional<T> stored) {
   }
 
   /**
-   * Drops the stored value unless it meets {@code condition}, so that the requested value is
-   * validated in full.
+   * Returns a copy whose requested value is validated even if unchanged, unless the stored value
+   * meets {@code condition}.
    */
   SpecField<T> comparedOnlyIf(Predicate<T> condition) {
     return new SpecField<>(requested, stored.filter(condition));
@@ -44,7 +44,9 @@ record SpecField<T>(T requested, Optional<T> stored) {
     return at(field).check(rule);
   }
 
-  /** Applies {@code rule} to the elements that the stored list does not contain. */
+  /**
+   * Validates the list elements that the request adds, and skips those already in the stored spec.
+   */
   <E> Optional<Rejection> checkEach(
       Function<T, List<E>> list, Function<E, Optional<Rejection>> rule) {
     Set<E> accepted = new HashSet<>(stored.map(list).orElse(List.of()));
