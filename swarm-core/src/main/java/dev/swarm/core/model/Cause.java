@@ -25,7 +25,10 @@ public sealed interface Cause {
     return false;
   }
 
-  /** Causes that have no parameters. */
+  /**
+   * Reasons for a controller's action that carry no data, such as a failed health check or a
+   * removed service.
+   */
   enum Plain implements Cause {
     /** Unknown, for example because an older version created the task. */
     NONE(""),
@@ -75,7 +78,8 @@ public sealed interface Cause {
   }
 
   /**
-   * The task's node failed together with many others and did not return within the grace period.
+   * The task's node went Down together with many others and did not return while rescheduling was
+   * delayed for them.
    */
   record MassFailure(NodeId node, Instant since) implements Cause {
     @Override
@@ -154,7 +158,10 @@ public sealed interface Cause {
     }
   }
 
-  /** The task's slot exceeds the task history limit. */
+  /**
+   * The task is deleted because its replica has more tasks on record than the task history limit
+   * allows.
+   */
   record HistoryFull(long limit) implements Cause {
     @Override
     public String words(Function<NodeId, String> nodeName) {

@@ -21,7 +21,10 @@ public record Cluster(String id, Meta meta, docker.swarmkit.v1.Cluster object) {
     return object.getHoldsStill();
   }
 
-  /** Returns the cluster's data format version; see {@link FeatureLevel}. */
+  /**
+   * Returns the version of the data format that the cluster's managers write to the Raft log; see
+   * {@link FeatureLevel}.
+   */
   public int featureLevel() {
     return FeatureLevel.said(object.getFeatureLevel());
   }

@@ -25,17 +25,23 @@ public final class FeatureLevel {
 
   private FeatureLevel() {}
 
-  /** Returns the highest level that this binary supports. */
+  /** Returns the newest Raft log data format version that this binary can read. */
   public static int known() {
     return KNOWN;
   }
 
-  /** Returns {@code level}, or {@link #FIRST} if it is 0 (unset) or negative. */
+  /**
+   * Normalizes a reported data format version: any value below {@link #FIRST}, such as 0 (unset),
+   * counts as {@code FIRST}.
+   */
   public static int said(int level) {
     return Math.max(level, FIRST);
   }
 
-  /** Returns the error message for data in a newer format; {@code what} names the data. */
+  /**
+   * Returns the error message for data whose format version is too new for this binary; {@code
+   * what} names the data.
+   */
   public static String unknown(String what, int level) {
     return "%s has feature level %d, but this Swarm version reads data formats only up to level %d: run a newer version"
         .formatted(what, level, known());

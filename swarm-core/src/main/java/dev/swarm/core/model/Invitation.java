@@ -24,7 +24,7 @@ public record Invitation(
     int uses,
     NodeSpec node) {
 
-  /** Whether the token is usable, or why it is not. */
+  /** Whether a join token is still usable, or why it is not. */
   public enum State {
     OPEN,
     USED_UP,

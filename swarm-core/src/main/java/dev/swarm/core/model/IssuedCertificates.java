@@ -45,7 +45,10 @@ public record IssuedCertificates(Instant until, List<ManagerCertificate> asManag
     asManager = List.copyOf(asManager);
   }
 
-  /** Returns a copy with {@code issued} added, if it parses, and long-expired entries dropped. */
+  /**
+   * Returns a copy that records the certificate {@code issued}, unless it cannot be parsed. Adding
+   * a manager certificate drops those that expired over 7 days ago.
+   */
   public IssuedCertificates with(Certificate issued, Instant now) {
     return read(issued).map(certificate -> with(certificate, issued.getRole(), now)).orElse(this);
   }
@@ -71,7 +74,10 @@ public record IssuedCertificates(Instant until, List<ManagerCertificate> asManag
     return new IssuedCertificates(last, kept.subList(surplus, kept.size()));
   }
 
-  /** Returns a copy in which all manager certificates are marked as demoted. */
+  /**
+   * Returns a copy in which every recorded manager certificate is flagged as predating the node's
+   * demotion to worker.
+   */
   public IssuedCertificates asOfAWorker() {
     if (asManager.stream().allMatch(ManagerCertificate::demoted)) {
       return this;

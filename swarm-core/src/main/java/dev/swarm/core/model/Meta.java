@@ -21,7 +21,10 @@ public record Meta(long version, long createdAtMillis, long updatedAtMillis) {
     return Instant.ofEpochMilli(updatedAtMillis);
   }
 
-  /** Returns the metadata after a change by entry {@code version} at {@code atMillis}. */
+  /**
+   * Returns a copy with a new version and update time. For a new object, also sets the creation
+   * time.
+   */
   public Meta touched(long version, long atMillis) {
     return this == NONE
         ? new Meta(version, atMillis, atMillis)

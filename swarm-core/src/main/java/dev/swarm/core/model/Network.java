@@ -32,7 +32,10 @@ public record Network(String id, Meta meta, docker.swarmkit.v1.Network object) {
   /** The option that sets the network's MTU, in bytes. */
   public static final String MTU_OPTION = "com.docker.network.driver.mtu";
 
-  /** Parses a value of {@link #MTU_OPTION}; empty if it is malformed. */
+  /**
+   * Parses the value of the {@code com.docker.network.driver.mtu} option; empty unless it is a
+   * number from 100 to 99999.
+   */
   public static OptionalInt mtu(String text) {
     return text.matches("[1-9]\\d{2,4}")
         ? OptionalInt.of(Integer.parseInt(text))
@@ -68,7 +71,10 @@ public record Network(String id, Meta meta, docker.swarmkit.v1.Network object) {
     return object.getSpec().getIngress();
   }
 
-  /** Whether this is a built-in engine network, stored only so that services can refer to it. */
+  /**
+   * Whether this is a network built into Docker Engine, such as {@code host} or {@code bridge},
+   * stored only so that services can refer to it.
+   */
   public boolean isPredefined() {
     return object
         .getSpec()
@@ -82,7 +88,7 @@ public record Network(String id, Meta meta, docker.swarmkit.v1.Network object) {
     return object.getDriverState().getName().equals("overlay");
   }
 
-  /** Whether {@code target}, from a spec, is this network's id or name. */
+  /** Whether {@code target} is this network's ID or, ignoring case, its name. */
   public boolean isNamedBy(String target) {
     return target.equals(id) || target.equalsIgnoreCase(name());
   }

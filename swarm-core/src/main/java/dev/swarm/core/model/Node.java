@@ -111,7 +111,10 @@ public record Node(
     return status.state() == State.DOWN;
   }
 
-  /** Whether the node is Disconnected: its daemon stopped gracefully, and its tasks stay. */
+  /**
+   * Whether the node's daemon stopped gracefully and is expected back soon, so that the node keeps
+   * its tasks.
+   */
   public boolean isOnBreak() {
     return status.state() == State.DISCONNECTED;
   }
@@ -139,7 +142,10 @@ public record Node(
     return hasNetworkPlugin(OVERLAY);
   }
 
-  /** Whether the node's Swarm daemon announces its containers to Docker Engine nodes by gossip. */
+  /**
+   * Whether the node runs this project's daemon and joins Docker Engine's gossip, to announce its
+   * containers to Docker Engine nodes.
+   */
   public boolean tellsStock() {
     return hasNetworkPlugin(GOSSIP);
   }
@@ -163,7 +169,7 @@ public record Node(
     return false;
   }
 
-  /** Whether {@code plugin} is {@code name}, with or without the default tag. Does not allocate. */
+  /** Whether {@code plugin} is {@code name} or {@code name:latest}. Does not allocate. */
   private static boolean isNamed(String plugin, String name) {
     return plugin.equals(name)
         || (plugin.length() == name.length() + DEFAULT_TAG.length()
@@ -207,7 +213,10 @@ public record Node(
     return new Node(id, meta, spec, description, status, newCertificate, role, networks, issued);
   }
 
-  /** Returns a copy whose certificate status tells the agent to renew now. */
+  /**
+   * Returns a copy whose certificate status is ROTATE, which makes the node's agent renew its
+   * certificate.
+   */
   public Node askedToRenew() {
     IssuanceStatus rotate =
         certificate.getStatus().toBuilder().setState(IssuanceStatus.State.ROTATE).build();

@@ -24,7 +24,10 @@ public record NodeCondition(Kind kind, String detail) {
 
   private static final int DETAIL_LENGTH_MAX = 300;
 
-  /** The kinds of condition. The names are part of the wire format. */
+  /**
+   * The kinds of problem that a node can report, such as low disk space. The constant names are
+   * part of the wire format.
+   */
   public enum Kind {
     /** An overlay network exists in the engine as an old-style bridge. The detail is its name. */
     LEGACY_NETWORK,
@@ -39,7 +42,7 @@ public record NodeCondition(Kind kind, String detail) {
     private final String pluginType =
         "Condition/" + name().toLowerCase(Locale.ROOT).replace('_', '-');
 
-    /** Whether the engine description contains a condition of this kind. */
+    /** Whether a node reports this kind of problem in the plugin list of its engine description. */
     public boolean isReportedBy(EngineDescription engine) {
       for (PluginDescription plugin : engine.getPluginsList()) {
         if (pluginType.equals(plugin.getType())) {
@@ -61,7 +64,10 @@ public record NodeCondition(Kind kind, String detail) {
             .toString();
   }
 
-  /** Reads the conditions in a description. Kinds that this version does not know are skipped. */
+  /**
+   * Decodes the problems that a node reports in its engine's plugin list. Unknown kinds are
+   * skipped.
+   */
   public static List<NodeCondition> of(EngineDescription engine) {
     return engine.getPluginsList().stream()
         .flatMap(plugin -> parse(plugin).stream())
@@ -76,7 +82,9 @@ public record NodeCondition(Kind kind, String detail) {
         .map(kind -> new NodeCondition(kind, plugin.getName()));
   }
 
-  /** Encodes this condition as a plugin entry for the node's description. */
+  /**
+   * Encodes this problem report as a pseudo-plugin, to be listed in the node's engine description.
+   */
   public PluginDescription toPlugin() {
     return PluginDescription.newBuilder().setType(kind.pluginType).setName(detail).build();
   }

@@ -24,7 +24,10 @@ public final class RestartDelay {
 
   private RestartDelay() {}
 
-  /** Returns the number of consecutive failures in the task's slot, counting {@code task}. */
+  /**
+   * Returns how many tasks of the same replica have failed in a row, up to and including {@code
+   * task}.
+   */
   public static int failuresAfter(Task task, Instant now) {
     boolean healthy = isHealthy(task, now);
     return switch (task.state()) {
@@ -79,7 +82,10 @@ public final class RestartDelay {
     return Integer.toUnsignedLong(id.value().hashCode() * 0x9E3779B9) / (double) (1L << 32);
   }
 
-  /** Returns when a replacement task may start. */
+  /**
+   * Returns when the restart backoff lets {@code task} start: its creation time, plus the backoff
+   * if it restarts an exited task.
+   */
   public static Instant dueAt(Task task) {
     Instant createdAt = task.meta().createdAt();
     return task.attempt().restart()
@@ -88,7 +94,9 @@ public final class RestartDelay {
         : createdAt;
   }
 
-  /** Returns when the restart backoff after an ended task expires. */
+  /**
+   * Returns the earliest time to retry after {@code ended}: its end time plus the restart backoff.
+   */
   public static Instant againAt(Task ended, Instant now) {
     RestartPolicy policy = ended.template().policy().restart();
     return ended.endedAt().plus(wait(policy, failuresAfter(ended, now), ended.id()));

@@ -51,7 +51,10 @@ public record Service(
         Optional.empty());
   }
 
-  /** Returns a copy for the job iteration in {@code status}. */
+  /**
+   * Returns a copy whose job status is {@code status} and whose new tasks belong to that run of the
+   * job.
+   */
   public Service withJob(JobStatus status) {
     return new Service(
         id,

@@ -27,7 +27,7 @@ public record Task(
     List<Claim> claims,
     Attempt attempt) {
 
-  /** Creates a slot's first task, without networks or generic resources. */
+  /** Creates a task without network attachments, generic resources or restart history. */
   public Task(
       TaskId id,
       Meta meta,
@@ -55,12 +55,17 @@ public record Task(
     return status.at().isAfter(meta.updatedAt()) ? meta.updatedAt() : status.at();
   }
 
-  /** Returns when a running task was first reported running. */
+  /**
+   * Returns when the task was first reported running, or {@link #since} if that was not recorded.
+   */
   public Instant runningSince() {
     return attempt.hasRun() ? Instant.ofEpochMilli(attempt.runningAtMillis()) : since();
   }
 
-  /** Returns when an ended task was reported ended. */
+  /**
+   * Returns when the managers learned that the task ended. Meaningful only for a task in a terminal
+   * state.
+   */
   public Instant endedAt() {
     return attempt.endedAtMillis() > 0 ? Instant.ofEpochMilli(attempt.endedAtMillis()) : since();
   }

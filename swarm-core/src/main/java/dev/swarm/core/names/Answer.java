@@ -41,8 +41,8 @@ public sealed interface Answer {
     }
 
     /**
-     * Returns the ID of the container's non-ingress network that contains the server's address, if
-     * any.
+     * Returns the ID of the querying container's network, other than ingress, whose subnet contains
+     * the DNS server {@code server}.
      */
     public Optional<String> networkOf(Ipv4 server) {
       return networks.stream()
@@ -53,8 +53,8 @@ public sealed interface Answer {
     }
 
     /**
-     * Whether external DNS servers may be used. If all networks are internal, DNS must not leak
-     * data out of them.
+     * Whether the query may be forwarded to external DNS servers. False if all of the container's
+     * networks are internal, since DNS could leak data.
      */
     public boolean hasWayOut() {
       return networks.stream().anyMatch(shape -> !shape.internal());

@@ -26,7 +26,8 @@ public record ContainerDns(List<String> servers, List<String> options) {
   }
 
   /**
-   * Returns the settings for a container with the given resolver options.
+   * Returns a container's DNS settings: up to three of this node's addresses as servers, and {@code
+   * options} without {@code ndots} and with {@code attempts:3} as a default.
    *
    * @param node the node's own addresses on the container's networks
    */

@@ -23,7 +23,10 @@ import java.util.TreeSet;
 record DnsRecords(Map<String, SortedSet<Ipv4>> addresses, Map<Ipv4, String> pointers) {
   private static final String TASKS = "tasks.";
 
-  /** Returns the records of a service and its tasks. The service itself may be unknown. */
+  /**
+   * Builds the DNS records for a service's name and aliases, for {@code tasks.<name>}, and for each
+   * task. {@code service} is empty if only the tasks are known.
+   */
   static DnsRecords service(Optional<NetworkService> service, List<NetworkEndpoint> tasks) {
     DnsRecords dnsRecords = new DnsRecords(new TreeMap<>(), new TreeMap<>());
     tasks.forEach(dnsRecords::container);

@@ -41,7 +41,10 @@ public final class Names {
     return self.equals(node);
   }
 
-  /** Returns a resolver for the updated networks, reusing the records of unchanged services. */
+  /**
+   * Returns a resolver that answers from the overlay networks in {@code view}, reusing the DNS
+   * records of unchanged services.
+   */
   public Names after(NetworkView view) {
     Map<String, NetworkDnsZone> next = new HashMap<>();
     view.networks().forEach((id, state) -> next.put(id, names(id, state)));

@@ -52,7 +52,10 @@ final class NetworkDnsZone {
     return new NetworkDnsZone(empty, self, Table.empty(), Table.empty()).after(state, self);
   }
 
-  /** Returns the records for a newer state, reusing those of unchanged services. */
+  /**
+   * Returns this zone updated to the network state {@code next}, reusing the DNS records of
+   * unchanged services.
+   */
   NetworkDnsZone after(NetworkState next, NodeId self) {
     NetworkChange change = NetworkChange.between(state, next);
     Set<ServiceId> services = services(state, next, change);
@@ -80,7 +83,10 @@ final class NetworkDnsZone {
     return new NetworkDnsZone(next, self, names.build(), owners.build());
   }
 
-  /** Returns the records of the changed services and standalone containers, by ID. */
+  /**
+   * Builds the DNS records of {@code services} and of the standalone containers in {@code change},
+   * keyed by service or task ID.
+   */
   private static Map<String, DnsRecords> called(
       NetworkState state, NetworkChange change, Set<ServiceId> services) {
     Map<String, DnsRecords> called = new TreeMap<>();
@@ -143,14 +149,14 @@ final class NetworkDnsZone {
     return state.shape();
   }
 
-  /** Returns the local endpoint with this address. */
+  /** Returns the endpoint of the container on this node that has this IP address. */
   Optional<NetworkEndpoint> asking(Ipv4 address) {
     return Optional.ofNullable(here.get(address));
   }
 
   /**
-   * Whether the endpoint's container is also on this network. A standalone container is a separate
-   * task on each network, so it is matched by name.
+   * Whether the container that sent a DNS query is attached to this zone's network. A standalone
+   * container is a separate task on each network, so it is matched by name.
    */
   boolean has(NetworkEndpoint asking) {
     return state.endpoints().contains(asking.task())

@@ -17,8 +17,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Derives a node's local network state from its node object and assigned tasks, which every manager
- * sends, including Docker Engine managers. The result has no remote endpoints.
+ * Builds a node's overlay network state from only its node object and assigned tasks, which even
+ * Docker Engine managers send. Containers on other nodes are missing from the result.
  */
 public final class AssignedNetworks {
   private AssignedNetworks() {}

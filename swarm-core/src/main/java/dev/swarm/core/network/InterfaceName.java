@@ -25,8 +25,8 @@ public final class InterfaceName {
   }
 
   /**
-   * Returns the prefix from which Docker Engine builds this interface name by appending 0; empty if
-   * there is none.
+   * Strips the trailing 0 from an interface name ({@code eth0} gives {@code eth}), since Docker
+   * Engine appends the index to a prefix itself. Empty if the name is invalid or has another form.
    */
   public static Optional<String> prefix(String name) {
     return isValid(name) && name.length() > 1 && name.endsWith("0")

@@ -21,7 +21,10 @@ public record Ipv6(long high, long low) implements IpAddress, Comparable<Ipv6> {
     return ByteBuffer.allocate(BYTES).putLong(high).putLong(low).array();
   }
 
-  /** Excludes ::/64 (with the loopback address), link-local addresses and multicast addresses. */
+  /**
+   * Whether other machines can send to this address: false for ::/64 (which includes loopback),
+   * link-local and multicast.
+   */
   @Override
   public boolean isHost() {
     return high != 0 && (group(0) & 0xffc0) != 0xfe80 && (group(0) & 0xff00) != 0xff00;

@@ -12,8 +12,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * An incremental update to one network's state. Each entry holds an object's new value, or empty if
- * it was removed.
+ * The endpoints, services and nodes that changed on one overlay network, and its new configuration,
+ * if any. Each map entry holds the new value, or is empty for a removal.
  */
 @PublicApi
 public record NetworkChange(

@@ -50,22 +50,24 @@ public record NetworkEndpoint(
     return given.orElseGet(() -> MacAddress.of(address));
   }
 
-  /** Returns a copy that is marked unhealthy. */
   NetworkEndpoint silent() {
     return new NetworkEndpoint(
         task, address, given, node, service, names, aliases, draining, false);
   }
 
   /**
-   * Returns a placeholder for this endpoint after its task has ended, with only the task ID and
-   * addresses.
+   * Returns a tombstone: a copy with only the task ID and the IP and MAC addresses, kept after the
+   * task ends so that TCP connections to it are reset.
    */
   public NetworkEndpoint tombstone() {
     return new NetworkEndpoint(
         task, address, given, NodeId.NONE, ServiceId.NONE, List.of(), List.of(), false, false);
   }
 
-  /** Whether this only marks the address of an ended task. Workers create such markers locally. */
+  /**
+   * Whether this is a placeholder for an ended task's address, which a node keeps locally to reset
+   * TCP connections to that address.
+   */
   public boolean isTombstone() {
     return node.isNone();
   }

@@ -22,17 +22,22 @@ public record NetworkNode(
     this(id, (IpAddress) dataPath, address, stock);
   }
 
-  /** Creates a node that runs the Swarm daemon. */
+  /** Creates the entry for a node that runs this project's daemon rather than Docker Engine. */
   public NetworkNode(NodeId id, IpAddress tunnelEndpoint, Optional<Ipv4> address) {
     this(id, tunnelEndpoint, address, false);
   }
 
-  /** Creates a node that runs the Swarm daemon and has an IPv4 data path address. */
+  /**
+   * Creates the entry for a node that runs this project's daemon and receives VXLAN packets at an
+   * IPv4 address.
+   */
   public NetworkNode(NodeId id, Ipv4 dataPath, Optional<Ipv4> address) {
     this(id, dataPath, address, false);
   }
 
-  /** The {@link #tunnelEndpoint} if it is an IPv4 address, otherwise 0.0.0.0. */
+  /**
+   * Returns the address at which the node receives VXLAN packets if it is IPv4, otherwise 0.0.0.0.
+   */
   public Ipv4 dataPath() {
     return tunnelEndpoint instanceof Ipv4 ipv4 ? ipv4 : NOWHERE;
   }

@@ -19,7 +19,9 @@ public record NetworkState(
     Table<ServiceId, NetworkService> services,
     Table<NodeId, NetworkNode> nodes) {
 
-  /** Returns the state of an empty network. */
+  /**
+   * Returns the state of a network that has this configuration and no endpoints, services or nodes.
+   */
   public static NetworkState of(NetworkShape shape) {
     return new NetworkState(shape, Table.empty(), Table.empty(), Table.empty());
   }
@@ -61,7 +63,10 @@ public record NetworkState(
         : new NetworkState(shape, edited(endpoints, silent), services, nodes);
   }
 
-  /** Returns a copy without Docker Engine nodes, which makes their tasks unreachable. */
+  /**
+   * Returns a copy that omits the nodes that run Docker Engine's swarm mode. Their tasks stay
+   * listed but cannot be reached.
+   */
   public NetworkState withoutStock() {
     SortedMap<NodeId, Optional<NetworkNode>> stock = new TreeMap<>();
     nodes.stream()

@@ -14,7 +14,7 @@ import java.util.Optional;
 @PublicApi
 public record PublishedPort(
     Transport transport, int published, int target, Optional<Ipv4> hostAddress) {
-  /** A port on all of a node's addresses. */
+  /** Creates a routing mesh port that is open on all of a node's IP addresses. */
   public PublishedPort(Transport transport, int published, int target) {
     this(transport, published, target, Optional.empty());
   }

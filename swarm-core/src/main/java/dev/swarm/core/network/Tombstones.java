@@ -29,13 +29,17 @@ public final class Tombstones {
   private final Map<String, History> networks = new HashMap<>();
 
   /**
-   * Restores the tombstones from {@code saved}, the last result of {@link #addTo} before a restart.
+   * Restores the remembered addresses of ended tasks from {@code saved}, the last result of {@link
+   * #addTo} before the daemon restarted.
    */
   public Tombstones(NetworkView saved) {
     saved.networks().forEach((id, state) -> networks.put(id, new History(state)));
   }
 
-  /** Returns the networks without the endpoints of ended tasks. */
+  /**
+   * Returns {@code view} without the placeholder endpoints that {@link #addTo} added for ended
+   * tasks.
+   */
   public static NetworkView removedFrom(NetworkView view) {
     SortedMap<String, NetworkState> next = new TreeMap<>(view.networks());
     next.replaceAll((_, state) -> removedFrom(state));
@@ -54,8 +58,8 @@ public final class Tombstones {
   }
 
   /**
-   * Returns the networks with a placeholder endpoint for each task seen to have ended. Unchanged
-   * networks are the same instances.
+   * Notes which tasks have disappeared since the last call, and returns {@code view} with a
+   * placeholder endpoint for each ended task. Unchanged networks keep their instance.
    */
   public NetworkView addTo(NetworkView view) {
     networks.keySet().retainAll(view.networks().keySet());
@@ -66,8 +70,8 @@ public final class Tombstones {
   }
 
   /**
-   * Marks as ended the tasks that have been missing since the previous call. Returns whether there
-   * were any.
+   * Marks a task as ended if its endpoint was already missing at the previous call and has not
+   * returned. Returns whether any task was marked.
    */
   public boolean age() {
     boolean changed = false;
@@ -78,7 +82,10 @@ public final class Tombstones {
   }
 
   private record Slot(ServiceId service, String name) {
-    /** Parses the slot from the task's name, {@code service.slot.id}. */
+    /**
+     * Identifies the endpoint's replica from its task name: {@code web.1.<id>} gives {@code web.1}.
+     * Empty for a standalone container.
+     */
     static Optional<Slot> of(NetworkEndpoint endpoint) {
       String name = endpoint.names().isEmpty() ? "" : endpoint.names().getFirst();
       int dot = name.lastIndexOf('.');
@@ -166,8 +173,9 @@ public final class Tombstones {
     }
 
     /**
-     * Rebuilds the network state with placeholders for ended tasks. Drops surplus placeholders only
-     * after they were returned once, so that each causes its TCP reset.
+     * Adds a placeholder endpoint for each ended task to the latest network state. Placeholders
+     * over the per-network limit are dropped only after being returned once, so that each causes
+     * its TCP reset.
      */
     private NetworkState rebuild() {
       while (ended.size() > PER_NETWORK_MAX && wasReturned(ended.firstEntry().getValue())) {

@@ -15,8 +15,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Detects unreachable nodes from probe results, and excludes their tasks from DNS and load
- * balancing. Used while no manager reports failed nodes. Not thread-safe.
+ * Detects unreachable nodes from probes that one node sends over its overlay networks, and excludes
+ * their tasks from DNS and load balancing. Used while no manager is available to report failed
+ * nodes. Not thread-safe.
  */
 @PublicApi
 public final class UnreachableNodes {
@@ -37,7 +38,10 @@ public final class UnreachableNodes {
     }
   }
 
-  /** Returns the nodes to probe: the other nodes that run a load balancer backend. */
+  /**
+   * Returns the nodes to probe for reachability: the other nodes that run a healthy service task on
+   * an overlay network shared with {@code self}.
+   */
   public static List<Target> targets(NetworkView view, NodeId self) {
     SortedMap<NodeId, Target> targets = new TreeMap<>();
     view.networks().values().stream()
@@ -89,8 +93,8 @@ public final class UnreachableNodes {
   }
 
   /**
-   * Marks the backends on unreachable nodes as unhealthy, unless their service has no reachable
-   * backend.
+   * Returns {@code view} with the service tasks on unreachable nodes marked unhealthy, unless that
+   * would leave a service without a healthy task.
    */
   public NetworkView exclude(NetworkView view) {
     Set<NodeId> unreachable = nodes();

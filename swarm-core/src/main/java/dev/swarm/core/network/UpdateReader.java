@@ -19,8 +19,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Reassembles a change to a node's networks from the messages that {@link UpdateWriter} split it
- * into.
+ * Reassembles an update of a node's overlay networks from the protobuf messages into which {@link
+ * UpdateWriter} split it.
  */
 public final class UpdateReader {
   private static final int PORT_MAX = 65_535;

@@ -14,7 +14,10 @@ import java.util.TreeMap;
 @PublicApi
 public record ViewChange(long index, SortedMap<String, News> networks) {
 
-  /** The update for one network. */
+  /**
+   * The update for one overlay network: its full state, an incremental change, or its removal from
+   * the node.
+   */
   public sealed interface News {}
 
   /** The network's full state, sent when the node attaches or resynchronizes. */

@@ -11,8 +11,9 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * Reconciles jobs, whose tasks run to completion. Each completion has its own slot. An update
- * starts a new run and stops the remaining tasks of the previous one.
+ * Creates and stops the tasks of job services, which run to completion. Each required completion
+ * has its own replica number. Updating a job starts a new run and stops the remaining tasks of the
+ * previous run.
  */
 final class JobReconciler {
   private JobReconciler() {}
@@ -38,7 +39,10 @@ final class JobReconciler {
     return outdated.isEmpty();
   }
 
-  /** Creates tasks up to the concurrency limit, until there is one for every completion. */
+  /**
+   * Creates a replicated job's tasks, within its concurrency limit, until there is one for every
+   * required completion.
+   */
   static void fillSlots(
       Snapshot snapshot, Service service, ServiceMode.ReplicatedJob job, Plan.Builder plan) {
     ServiceTasks tasks = snapshot.tasksOf(service.id());

@@ -19,7 +19,10 @@ public final class MassFailure {
 
   private MassFailure() {}
 
-  /** Returns until when a mass failure delays rescheduling, or {@link Instant#MIN}. */
+  /**
+   * Returns when the rescheduling delay after many nodes failed together ends, or {@link
+   * Instant#MIN} if there is no such delay.
+   */
   public static Instant heldUntil(Snapshot snapshot) {
     return snapshot.down().stream()
         .flatMap(id -> snapshot.nodes().find(id).stream())
@@ -29,7 +32,10 @@ public final class MassFailure {
         .orElseGet(() -> derivedHold(snapshot));
   }
 
-  /** Returns the time before which a Down node's tasks are not rescheduled. */
+  /**
+   * Returns when the mass-failure delay ends for a Down node's tasks: the later of the time stored
+   * in the node and the time computed from the nodes that are Down now.
+   */
   static Instant heldUntil(Snapshot snapshot, Node node) {
     Instant derived = derivedHold(snapshot);
     Instant stored = node.status().holdUntil();
@@ -41,8 +47,8 @@ public final class MassFailure {
   }
 
   /**
-   * Returns the node with the end of its mass-failure rescheduling delay recorded; empty if no
-   * update is needed.
+   * If the node went Down together with many others, returns a copy that stores until when its
+   * tasks are not rescheduled. Empty if nothing needs storing.
    */
   static Optional<Node> withStoredHold(Snapshot snapshot, Node node, Instant now) {
     Instant until = derivedHold(snapshot);
@@ -64,7 +70,10 @@ public final class MassFailure {
     return last.equals(Instant.MIN) ? last : last.plus(GRACE);
   }
 
-  /** Whether the node's stored rescheduling delay is long enough to stem from a mass failure. */
+  /**
+   * Whether the node's status records a rescheduling delay that outlasts the window in which node
+   * failures count as simultaneous, which indicates a mass failure.
+   */
   private static boolean hasStoredHold(Node node) {
     return node.status().holdUntil().isAfter(node.status().since().plus(MassDown.WINDOW));
   }

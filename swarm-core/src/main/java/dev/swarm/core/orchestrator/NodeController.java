@@ -15,7 +15,10 @@ import java.time.Instant;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** The controller that reconciles each node's tasks, including those left by removed nodes. */
+/**
+ * The controller that orphans the tasks of removed or long-Down nodes, and evicts tasks whose
+ * reservations no longer fit their node.
+ */
 public final class NodeController implements Controller<NodeKey> {
   /** The work queue key for one node and its tasks. */
   public record NodeKey(NodeId node) implements Key {

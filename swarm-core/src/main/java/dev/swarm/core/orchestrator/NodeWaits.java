@@ -24,7 +24,7 @@ public final class NodeWaits {
 
   private NodeWaits() {}
 
-  /** Why tasks are not replaced. */
+  /** Why a task on a Down node has not been replaced yet. */
   public enum Kind {
     /** The reschedule delay or the hold after a mass failure has not ended. */
     DELAY,
@@ -35,7 +35,8 @@ public final class NodeWaits {
   }
 
   /**
-   * The tasks of one service that wait for one node for the same reason.
+   * The number of a service's tasks on one Down node that have not been replaced, all for the same
+   * reason.
    *
    * @param until when the last of them may be replaced; {@link Instant#MAX} unless the kind is
    *     {@link Kind#DELAY}
@@ -55,7 +56,8 @@ public final class NodeWaits {
   }
 
   /**
-   * Returns all waits, sorted by service and node. The cost is proportional to the waiting tasks.
+   * Returns the unreplaced tasks on Down nodes, grouped and sorted by service, node and reason. The
+   * cost is proportional to the number of such tasks.
    */
   public static List<Wait> of(Snapshot snapshot, Instant now) {
     Map<Wait, Wait> waits = new TreeMap<>(ORDER);

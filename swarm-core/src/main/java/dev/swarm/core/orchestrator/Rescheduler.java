@@ -79,8 +79,8 @@ final class Rescheduler {
   }
 
   /**
-   * Builds a replacement for {@code task} if all active tasks of its slot are due to leave their
-   * Down nodes.
+   * Builds a hypothetical replacement for {@code task}, for a scheduler dry run. Empty unless all
+   * runnable tasks of its replica are on Down nodes and their reschedule delay has passed.
    */
   private Optional<Task> propose(Task task) {
     Slot slot = task.slot();

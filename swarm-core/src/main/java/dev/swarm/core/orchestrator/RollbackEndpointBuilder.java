@@ -10,7 +10,8 @@ final class RollbackEndpointBuilder {
   private RollbackEndpointBuilder() {}
 
   /**
-   * Returns the endpoint for {@code spec}. Dynamically allocated ports keep their current numbers.
+   * Returns {@code current} with the published ports of {@code spec}, the spec being restored.
+   * Dynamically allocated ports keep their current numbers.
    */
   static Endpoint forSpec(Endpoint current, ServiceSpec spec) {
     Endpoint.Builder endpoint = current.toBuilder().setSpec(spec.getEndpoint()).clearPorts();

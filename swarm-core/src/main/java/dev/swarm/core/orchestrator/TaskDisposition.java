@@ -24,7 +24,8 @@ sealed interface TaskDisposition {
   record Held(Instant until) implements TaskDisposition {}
 
   /**
-   * The task's node is Down and the wait is over. The task stays until a replacement has a node.
+   * The task's node is Down and the reschedule delay has passed. The task is not shut down until a
+   * replacement is assigned to another node.
    */
   record StrandedOnDownNode(Cause why) implements TaskDisposition {}
 

@@ -27,7 +27,7 @@ public final class Base36 {
     return text.length() == digits && text.chars().allMatch(Base36::isDigit);
   }
 
-  /** Parses {@code text}, which must satisfy {@link #isNumber}. */
+  /** Parses base 36 digits; the caller must have checked {@code text} with {@link #isNumber}. */
   static BigInteger decode(String text) {
     return new BigInteger(text, RADIX);
   }

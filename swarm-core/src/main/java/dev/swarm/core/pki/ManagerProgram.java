@@ -1,8 +1,9 @@
 package dev.swarm.core.pki;
 
 /**
- * Defines the gRPC header by which a node declares, when it requests a certificate, that it can be
- * a manager. Docker Engine cannot be one, because its Raft protocol is incompatible.
+ * Defines the gRPC header by which a node declares, when it requests a certificate, that its
+ * software can act as a manager. Docker Engine cannot manage this project's clusters, because its
+ * Raft protocol is incompatible.
  */
 public final class ManagerProgram {
   /** The name of the ASCII metadata header. */

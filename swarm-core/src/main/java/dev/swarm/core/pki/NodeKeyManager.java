@@ -9,8 +9,9 @@ import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A TLS key manager that presents the node's certificate if the key type matches. It ignores the
- * peer's issuer list, because both root CAs have the same name during a rotation.
+ * A TLS key manager that presents the node's certificate whenever the handshake accepts its key
+ * type. It ignores the peer's list of accepted issuers, because the old and new root CA have the
+ * same name during a rotation.
  */
 final class NodeKeyManager extends X509ExtendedKeyManager {
   private static final String ALIAS = "node";

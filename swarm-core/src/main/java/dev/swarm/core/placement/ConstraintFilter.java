@@ -43,7 +43,10 @@ final class ConstraintFilter implements Filter.Selecting {
     return "scheduling constraints not satisfied on %d node%s";
   }
 
-  /** Lists the first constraint that each node fails. */
+  /**
+   * Adds the unmet constraints to the scheduling error, counting only the first that each node
+   * fails and naming at most three.
+   */
   @Override
   public String explain(int nodes, Supplier<Stream<Node>> which, Needs needs) {
     List<Constraint> constraints = needs.policy().constraints();

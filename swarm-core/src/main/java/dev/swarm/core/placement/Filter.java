@@ -16,7 +16,10 @@ public sealed interface Filter {
    */
   boolean concerns(Needs needs);
 
-  /** Returns the rejection message format, with %d for the node count and %s for a plural "s". */
+  /**
+   * Returns this filter's part of the "no suitable node" error as a format string, with %d for the
+   * node count and %s for a plural "s".
+   */
   String sentence();
 
   /**
@@ -45,7 +48,7 @@ public sealed interface Filter {
   interface Selecting extends OfNode {
     boolean selects(Node node, TaskPolicy policy);
 
-    /** Returns the condition that the node fails, as the user wrote it. */
+    /** Returns the requirement that the node fails, such as the text of a placement constraint. */
     String unmet(Node node, TaskPolicy policy);
 
     @Override

@@ -4,8 +4,8 @@ import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Node;
 
 /**
- * Passes nodes that can publish a port on one host address. Docker Engine and older daemons would
- * open the port on every address.
+ * A scheduler filter for tasks that publish a port on one specific IP address of the node. It
+ * rejects Docker Engine and older daemons, which would open the port on every address.
  */
 final class HostAddressFilter implements Filter.OfNode {
   @Override

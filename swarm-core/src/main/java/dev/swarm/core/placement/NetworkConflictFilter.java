@@ -2,7 +2,10 @@ package dev.swarm.core.placement;
 
 import dev.swarm.core.model.Node;
 
-/** Rejects nodes where a removed network, still in use, conflicts with the task's networks. */
+/**
+ * A scheduler filter that rejects a node while it still runs tasks of a removed network that
+ * conflicts with one of the new task's networks.
+ */
 final class NetworkConflictFilter implements Filter.OfNode {
   @Override
   public boolean concerns(Needs needs) {

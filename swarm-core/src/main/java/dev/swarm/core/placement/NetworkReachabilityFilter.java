@@ -8,7 +8,10 @@ import java.util.StringJoiner;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** Passes nodes from which a task can reach its overlay network peers, encrypted if required. */
+/**
+ * A scheduler filter for nodes that can exchange traffic with the other nodes on a task's overlay
+ * networks, and can encrypt it if a network requires that.
+ */
 final class NetworkReachabilityFilter implements Filter.OfNode {
   @Override
   public boolean concerns(Needs needs) {

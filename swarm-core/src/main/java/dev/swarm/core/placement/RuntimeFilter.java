@@ -5,8 +5,9 @@ import dev.swarm.core.spec.TaskPolicy;
 import docker.swarmkit.v1.PluginDescription;
 
 /**
- * Passes nodes that support the task's runtime. A Docker Engine node advertises no runtimes and
- * runs containers. A global service gets no task on other nodes, where it could never start.
+ * A scheduler filter for nodes that support the task's runtime, such as containers. A node that
+ * advertises no runtimes, like Docker Engine, runs only containers. A global service gets no task
+ * on a node without the runtime.
  */
 final class RuntimeFilter implements Filter.Selecting {
   @Override
@@ -15,8 +16,8 @@ final class RuntimeFilter implements Filter.Selecting {
   }
 
   /**
-   * Whether the node supports the runtime. An engine outage is ignored here, so that the node keeps
-   * its tasks.
+   * Whether the node supports the task's runtime. A node whose container engine is unresponsive
+   * still counts as supporting containers, so that it keeps its tasks.
    */
   @Override
   public boolean selects(Node node, TaskPolicy policy) {

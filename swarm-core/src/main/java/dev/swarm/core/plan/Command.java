@@ -17,7 +17,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * A state change that a controller requests, with its reason. It is committed as {@code Change}s.
+ * An action that a controller plans, such as creating or stopping a task, with its reason. It is
+ * converted to {@code Change}s for the Raft log.
  */
 public sealed interface Command {
   Cause cause();
@@ -95,7 +96,10 @@ public sealed interface Command {
     return new Make(Change.AdvanceTask.desire(task, desired), Cause.Plain.DUE);
   }
 
-  /** Moves a task to PENDING after its restart delay, so that it is scheduled. */
+  /**
+   * Sets a task's desired state and moves it to PENDING, so that the scheduler places it. Used once
+   * its restart delay has passed.
+   */
   static Command release(TaskId task, TaskState desired, Instant now) {
     TaskStatus status = TaskStatus.of(TaskState.PENDING, now, "pending task scheduling");
     return new Make(

@@ -14,22 +14,29 @@ import java.util.stream.Stream;
  * @param <K> the key type
  */
 public interface Controller<K extends Key> {
-  /** Returns the key type, which no other controller may use. */
+  /**
+   * Returns the class of this controller's work queue keys. No other controller may use the same
+   * class.
+   */
   Class<K> keys();
 
   /**
-   * Returns all keys lazily, in a fixed order. A new leader reconciles each of them to finish its
-   * predecessor's work.
+   * Returns a work queue key for every object that this controller manages, lazily and in a fixed
+   * order. A new leader reconciles each to finish its predecessor's work.
    */
   Stream<K> all(Snapshot snapshot);
 
   /**
-   * Reports the keys to reconcile after a change. Extra keys cost time; missing keys lose work.
+   * Passes to {@code wake} the work queue key of each object that {@code delta} may affect. An
+   * extra key only costs time; a missing key leaves its object unreconciled.
    *
    * @param now the state after the change
    */
   void wake(Snapshot now, Delta delta, Consumer<? super K> wake);
 
-  /** Plans the commands for one key. Reconciling the resulting state again yields no commands. */
+  /**
+   * Plans the commands that bring the object identified by {@code key} to its desired state.
+   * Reconciling the resulting state again yields no commands.
+   */
   Plan reconcile(Snapshot snapshot, K key, Instant now);
 }

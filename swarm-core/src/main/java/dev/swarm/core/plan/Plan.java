@@ -35,7 +35,8 @@ public record Plan(List<Command> commands, Instant wakeAt, boolean more) {
     }
 
     /**
-     * Whether the command limit is reached. A caller that omits commands must call {@link #more}.
+     * Whether the plan has reached {@link Plan#COMMANDS_MAX} commands. A caller that then omits
+     * commands must call {@link #more}, so that the object is reconciled again.
      */
     public boolean isFull() {
       return commands.size() >= COMMANDS_MAX;

@@ -6,8 +6,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Submits requests to the control loop, the only way for other code to change the cluster state.
- * Thread-safe.
+ * Submits write requests to the leader's control loop, the only way for code outside that loop to
+ * change the cluster state, and reads that state. Thread-safe.
  */
 @PublicApi
 public interface Requests {

@@ -66,7 +66,8 @@ public interface AgentLink extends AutoCloseable {
   }
 
   /**
-   * Reports how much of the network state the node has applied to its kernel. A no-op by default.
+   * Reports to the manager how far the node has configured its kernel with the overlay network
+   * updates that it received. A no-op by default.
    */
   default CompletionStage<AppliedResponse> applied(AppliedRequest request) {
     return CompletableFuture.completedFuture(AppliedResponse.getDefaultInstance());
@@ -97,7 +98,7 @@ public interface AgentLink extends AutoCloseable {
   @Override
   void close();
 
-  /** The sending end of one {@code PublishLogs} call. */
+  /** An agent's stream of task log messages to a manager: one gRPC {@code PublishLogs} call. */
   interface LogPublication {
     /** Whether the transport would take a message without buffering it. */
     boolean ready();
@@ -108,7 +109,7 @@ public interface AgentLink extends AutoCloseable {
     /** Whether the manager ended the call, for instance because the subscription is gone. */
     boolean ended();
 
-    /** Ends the call gracefully. */
+    /** Ends the log stream normally. */
     void complete();
   }
 }

@@ -19,14 +19,15 @@ public interface StateMachine {
   void restore(InputStream image) throws IOException;
 
   /**
-   * Returns the state as of the last {@code committed}. It is immutable, so another thread can
-   * write it later.
+   * Captures the state after the last applied entry, for a Raft snapshot. The result is immutable,
+   * so another thread can write it later.
    */
   Image image();
 
   /**
-   * Returns the Raft snapshot policy stored in the state; if empty, the log uses its own. Called
-   * after {@code committed}, on the same thread.
+   * Returns how often to take Raft snapshots and how many to keep, if the replicated state
+   * configures that; otherwise the Raft log uses its own settings. Called after {@code committed},
+   * on the same thread.
    */
   default Optional<SnapshotRule> snapshotRule() {
     return Optional.empty();

@@ -19,8 +19,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Decides, during one scheduling pass, whether a task returns to the node that last held its slot's
- * node-local volume. The task waits if that node is only temporarily unable to take it.
+ * Decides whether to schedule a task on the node that holds its replica's local volume. The task
+ * waits if that node is only temporarily unable to take it.
  */
 final class VolumeAffinity {
   /** The placement decision for a task that has a node-local volume. */
@@ -29,8 +29,8 @@ final class VolumeAffinity {
     record Return(Room room) implements Choice {}
 
     /**
-     * Keep the task pending. {@code until} is {@link Instant#MAX} if only a change can end the
-     * wait.
+     * Keep the task pending for its volume's node. {@code until} is {@link Instant#MAX} if the wait
+     * has no deadline.
      */
     record Wait(String reason, Instant until) implements Choice {}
 
