@@ -63,7 +63,10 @@ public final class DurableFiles {
     publish(unfinished, file);
   }
 
-  /** Writes and syncs a file, not atomically: it must not be read before {@link #publish}. */
+  /**
+   * Writes a file and syncs it to disk. This is not atomic, so write under a temporary name and
+   * then call {@link #publish}.
+   */
   public static void write(Path file, byte[] content, Readers readers) throws IOException {
     try (FileChannel out = create(file, readers)) {
       ByteBuffer buffer = ByteBuffer.wrap(content);

@@ -44,8 +44,8 @@ final class LeadershipHandler implements CommitListener {
   private volatile boolean closed;
 
   /**
-   * Creates a handler that retries waiting calls on {@code events}, and notifies {@code fault} if a
-   * new leader's first commit fails.
+   * Creates a handler. Calls that wait for a leader are retried on {@code events}. {@code fault}
+   * receives an unexpected failure to commit a new or forced cluster.
    */
   LeadershipHandler(
       Requests requests,
@@ -140,7 +140,10 @@ final class LeadershipHandler implements CommitListener {
     }
   }
 
-  /** Commits {@code first} before the leader accepts any request. */
+  /**
+   * Commits {@code first}, which initializes the cluster or forces a new one, and only then starts
+   * accepting requests as the leader.
+   */
   private void submit(Decision<Snapshot> first) {
     requests
         .submit(first)

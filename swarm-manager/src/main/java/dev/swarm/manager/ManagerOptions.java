@@ -115,7 +115,10 @@ public record ManagerOptions(
     return withFounding(cluster.toBootstrap());
   }
 
-  /** Returns a copy that starts a new Raft log from a restored state. */
+  /**
+   * Returns a copy that starts an empty Raft log from {@code state}, a cluster state restored from
+   * a backup.
+   */
   public ManagerOptions withRestored(Snapshot state) {
     return with(mutableOptions -> mutableOptions.restored = Optional.of(state));
   }
@@ -141,9 +144,11 @@ public record ManagerOptions(
   }
 
   /**
-   * Returns a copy with autolock settings, for an application that encrypts its own secrets too.
+   * Returns a copy with autolock settings, for an application that also encrypts its own files with
+   * the unlock key.
    *
    * @param opening the unlock key that decrypts the current files
+   * @param told re-encrypts the application's files when the unlock key changes
    */
   public ManagerOptions withLock(Optional<? extends UnlockKey> opening, Sealing told) {
     return with(
@@ -194,10 +199,16 @@ public record ManagerOptions(
     }
   }
 
-  /** Callback that re-encrypts a manager's other secrets on disk, such as its private key. */
+  /**
+   * A callback that re-encrypts a manager's secrets outside the Raft log, such as its private key,
+   * when the autolock unlock key changes.
+   */
   @FunctionalInterface
   public interface Sealing {
-    /** Re-encrypts the secrets with {@code key}, which is empty if autolock is off. */
+    /**
+     * Re-encrypts the application's secret files with the new unlock key, which is empty if
+     * autolock is off.
+     */
     void seal(Optional<UnlockKey> key) throws IOException;
   }
 }

@@ -12,7 +12,10 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/** Completes futures when the cluster state meets their conditions. Thread-safe. */
+/**
+ * Lets callers wait, through a future, until the committed cluster state satisfies a predicate.
+ * Thread-safe.
+ */
 final class StateConditionNotifier implements CommitListener {
   private record Waiter(Predicate<Snapshot> condition, CompletableFuture<Snapshot> result) {}
 
@@ -73,7 +76,7 @@ final class StateConditionNotifier implements CommitListener {
     waiters.forEach(waiter -> completeIfMet(waiter, snapshot));
   }
 
-  /** Fails all pending and future waits. */
+  /** Fails every future that waits for a condition, including those requested later. */
   void close() {
     closed = true;
     waiters.forEach(this::end);

@@ -11,8 +11,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The host addresses on which a service publishes its ports. An address comes from the port's own
- * field or, for clients that do not know that field, from the service label {@link #LABEL}.
+ * Determines the node IP address to which each published port of a service is restricted, if any.
+ * It comes from the port's host IP field or, for clients that lack that field, from the service
+ * label {@link #LABEL}.
  */
 public final class HostAddresses {
   /**
@@ -30,7 +31,8 @@ public final class HostAddresses {
   private HostAddresses() {}
 
   /**
-   * One entry of the publish-address label.
+   * One entry of the {@code dev.swarm.publish-address} service label, such as {@code
+   * 80/tcp=10.0.0.5}: the IP address on which a port is published.
    *
    * @param published 0 for all ports that no other entry names
    * @param protocol empty for every protocol
@@ -70,7 +72,10 @@ public final class HostAddresses {
     return address.isEmpty() || address.equals(ALL) || address.equals("::");
   }
 
-  /** The spec's ports, each with the address from its own field or else from the label. */
+  /**
+   * Returns the spec's published ports with their host IP set, from the port's own field or else
+   * from {@link #LABEL}. A port with several addresses appears once for each.
+   */
   public static List<PortConfig> ports(ServiceSpec spec) {
     List<Entry> entries = entries(spec.getAnnotations()).orElse(List.of());
     return spec.getEndpoint().getPortsList().stream()
@@ -88,7 +93,10 @@ public final class HostAddresses {
     return chosen.isEmpty() ? List.of("") : chosen.stream().map(Entry::address).distinct().toList();
   }
 
-  /** Returns {@code port} with the host address set; a wildcard is stored as empty. */
+  /**
+   * Returns {@code port} restricted to the node IP {@code address}; a wildcard address is stored as
+   * empty.
+   */
   public static PortConfig on(PortConfig port, String address) {
     return port.toBuilder().setHostIp(isAll(address) ? "" : address).build();
   }

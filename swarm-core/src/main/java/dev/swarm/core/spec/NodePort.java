@@ -4,23 +4,26 @@ import dev.swarm.core.PublicApi;
 import docker.swarmkit.v1.PortConfig;
 
 /**
- * Host port that one task binds on its node.
+ * A host port that a task binds on its node.
  *
- * @param address the host address; empty if the task occupies the port on all addresses
+ * @param address the node's IP address to bind; empty for all addresses
  */
 @PublicApi
 public record NodePort(int port, PortConfig.Protocol protocol, String address) {
-  /** A port on all addresses. */
+  /** Creates a port that is bound on all of the node's IP addresses. */
   public NodePort(int port, PortConfig.Protocol protocol) {
     this(port, protocol, "");
   }
 
-  /** The same port on {@code hostAddress}. */
+  /** Returns a copy that is bound only on the IP address {@code hostAddress}. */
   public NodePort on(String hostAddress) {
     return new NodePort(port, protocol, hostAddress);
   }
 
-  /** Whether one node cannot bind both ports. */
+  /**
+   * Whether both ports have the same number and protocol and overlapping addresses, so that one
+   * node cannot bind both.
+   */
   public boolean conflictsWith(NodePort other) {
     return port == other.port
         && protocol == other.protocol

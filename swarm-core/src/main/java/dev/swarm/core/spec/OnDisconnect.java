@@ -37,7 +37,10 @@ public record OnDisconnect(Duration stopAfter) {
   private static final Duration MAX = Duration.ofHours(24);
   private static final Pattern STOP = Pattern.compile("stop=(\\d{1,6})([smh])");
 
-  /** Parses the service's label; empty if it is absent or malformed. */
+  /**
+   * Reads the policy from the service's {@code dev.swarm.on-disconnect} label; empty if that is
+   * absent or malformed.
+   */
   public static Optional<OnDisconnect> of(Annotations service) {
     return Optional.ofNullable(service.getLabelsMap().get(LABEL)).flatMap(OnDisconnect::parse);
   }
@@ -64,7 +67,7 @@ public record OnDisconnect(Duration stopAfter) {
   }
 
   /**
-   * Returns the time by which the task has stopped on a node that went Down at {@code down},
+   * Returns when a node that was marked Down at {@code down} will have stopped the task on its own,
    * provided that its agent is alive.
    */
   public Instant endedBy(Instant down, TaskSpec spec) {

@@ -37,7 +37,8 @@ public record RescheduleDelay(Optional<Duration> limit) {
   private static final Pattern DURATION = Pattern.compile("0|(?:" + PART + "){1,4}");
 
   /**
-   * The delay of one task.
+   * Returns how long a task waits for its Down node: the service's {@code --reschedule-after}
+   * value, or else a default for the kind of storage that the task writes.
    *
    * @param service the service's current labels, so that a change applies to existing tasks
    * @param task the spec that the task runs
@@ -50,7 +51,10 @@ public record RescheduleDelay(Optional<Duration> limit) {
     return !service.containsLabels(LABEL) || configured(service).isPresent();
   }
 
-  /** Parses a value of the label; empty if it is malformed or out of range. */
+  /**
+   * Parses a {@code --reschedule-after} value, such as {@code 1h30m} or {@code never}; empty if it
+   * is malformed or over 365 days.
+   */
   public static Optional<RescheduleDelay> parse(String text) {
     if (text.equals("never")) {
       return Optional.of(NEVER);

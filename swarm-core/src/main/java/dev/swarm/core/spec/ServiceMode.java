@@ -43,7 +43,7 @@ public sealed interface ServiceMode {
     };
   }
 
-  /** Whether the service has one slot per node. */
+  /** Whether the service runs one task on each eligible node, as a global service or global job. */
   default boolean isGlobal() {
     return switch (this) {
       case Global _, GlobalJob _ -> true;
@@ -51,7 +51,10 @@ public sealed interface ServiceMode {
     };
   }
 
-  /** Whether both modes are of the same kind. An update may change only a mode's counts. */
+  /**
+   * Whether both modes are of the same kind, such as both replicated. An update may change counts
+   * such as the replicas, but not the kind.
+   */
   default boolean isLike(ServiceMode other) {
     return getClass() == other.getClass();
   }

@@ -85,7 +85,10 @@ public record TaskPolicy(
         false);
   }
 
-  /** Parses a validated spec. Every spec that passes validation must parse. */
+  /**
+   * Extracts the scheduling and restart settings from a task spec and its published ports. Must
+   * succeed for every spec that passed validation.
+   */
   public static TaskPolicy parse(TaskSpec spec, Endpoint endpoint) {
     Resources reserved = spec.getResources().getReservations();
     Placement placement = spec.getPlacement();
@@ -113,7 +116,10 @@ public record TaskPolicy(
     return nanoCpus > 0 || memoryBytes > 0 || !generic.isEmpty();
   }
 
-  /** Returns a copy with the placement settings of {@code today}. */
+  /**
+   * Returns a copy with the constraints, spread preferences, platforms and per-node replica limit
+   * of {@code today}.
+   */
   public TaskPolicy withPlacementOf(TaskPolicy today) {
     return new TaskPolicy(
         nanoCpus,

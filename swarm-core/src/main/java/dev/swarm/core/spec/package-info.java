@@ -1,4 +1,7 @@
-/** Specs as users wrote them, parsed once into policies with every default applied. */
+/**
+ * Parses the settings of service specs, such as the mode and the restart and update policies, into
+ * values with defaults applied.
+ */
 @NullMarked
 package dev.swarm.core.spec;
 

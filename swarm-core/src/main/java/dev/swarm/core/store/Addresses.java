@@ -31,7 +31,10 @@ public record Addresses(
     return slash < 0 ? address : address.substring(0, slash);
   }
 
-  /** Returns a copy with the reference count of {@code address} (no prefix length) incremented. */
+  /**
+   * Returns a copy that records {@code address} (no prefix length) as allocated once more, and as
+   * the most recent allocation.
+   */
   public Addresses plus(String address) {
     return new Addresses(count(taken, address, 1), address, holders, present, removed);
   }
@@ -44,17 +47,22 @@ public record Addresses(
     return new Addresses(taken, address, holders, present, removed);
   }
 
-  /** Returns a copy with {@code more} (possibly negative) added to the node's runnable tasks. */
+  /**
+   * Returns a copy in which the node's count of runnable tasks on this network is changed by {@code
+   * more}.
+   */
   Addresses held(NodeId node, int more) {
     return new Addresses(taken, last, count(holders, node, more), present, removed);
   }
 
-  /** Returns a copy with {@code more} (possibly negative) added to the node's attached tasks. */
+  /**
+   * Returns a copy in which the node's count of all tasks on this network, including stopping ones,
+   * is changed by {@code more}.
+   */
   Addresses present(NodeId node, int more) {
     return new Addresses(taken, last, holders, count(present, node, more), removed);
   }
 
-  /** Returns a copy with the removed network set or cleared. */
   Addresses withRemovedNetwork(Optional<Network> gone) {
     return new Addresses(taken, last, holders, present, gone);
   }

@@ -67,7 +67,7 @@ public sealed interface Change {
       Attempt attempt,
       boolean late)
       implements Change {
-    /** Creates a task with no preceding failures. */
+    /** Creates the change for a task whose restart history has no failures. */
     public CreateTask(
         TaskId id, ServiceId service, Slot slot, NodeId node, TaskState desired, boolean restart) {
       this(id, service, slot, node, desired, Attempt.after(restart, 0, Cause.Plain.NONE), false);

@@ -58,7 +58,10 @@ public final class MassDown {
     return isMass(Math.toIntExact(together), snapshot.nodes().size());
   }
 
-  /** Whether the change can alter {@link Snapshot#massDownAt}. */
+  /**
+   * Whether a node change can affect mass failure detection: a node was added or removed, or a
+   * worker's Down status changed.
+   */
   public static boolean dependsOn(Changed<Node> changed) {
     return changed.before().isEmpty()
         || changed.after().isEmpty()

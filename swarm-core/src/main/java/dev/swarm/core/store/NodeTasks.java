@@ -31,7 +31,7 @@ public record NodeTasks(
   public static final NodeTasks EMPTY =
       new NodeTasks(null, Table.empty(), NodeLoad.NONE, List.of());
 
-  /** A task that failed or was rejected on this node. */
+  /** The time at which a task of one service version failed or was rejected on a node. */
   public record Failure(ServiceId service, long specVersion, Instant at) {}
 
   static List<Failure> withFailure(List<Failure> failures, Task task, Instant at) {
@@ -41,7 +41,10 @@ public record NodeTasks(
     return List.copyOf(grown.subList(from, grown.size()));
   }
 
-  /** Whether that service version failed on this node five times in the last five minutes. */
+  /**
+   * Whether tasks of the given service and spec version failed on this node at least five times in
+   * the last five minutes.
+   */
   public boolean isFailing(ServiceId service, long specVersion, Instant now) {
     if (failures.size() < FAILURES_TOLERATED_MAX) {
       return false;

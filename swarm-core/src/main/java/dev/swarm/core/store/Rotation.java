@@ -39,7 +39,10 @@ public record Rotation(String subnet, int vxlanId, int port) {
     return new Rotation(given, id.orElse(vxlanId), port);
   }
 
-  /** Records the last port allocated to a created or updated service. */
+  /**
+   * Returns a copy whose port cursor is the last published port newly auto-assigned to the service
+   * {@code made}, if there is one.
+   */
   Rotation after(Optional<Service> before, Service made) {
     Set<NodePort> known = new HashSet<>();
     before.ifPresent(

@@ -17,9 +17,10 @@ public record SlotNumbers(int last, Table<Slot, Slot> gaps) {
   static final SlotNumbers NONE = new SlotNumbers(0, Table.empty());
 
   /**
-   * Returns up to {@code count} of the lowest free slots from 1 to {@code max}, in order.
+   * Returns up to {@code count} of the lowest unused replica numbers from 1 to {@code max}, in
+   * order.
    *
-   * @param others slots that are in use but may be filled anyway
+   * @param others replicas that still have tasks but count as unused
    */
   public List<Slot> free(int count, int max, Collection<Slot> others) {
     List<Slot> found = new ArrayList<>(gaps.keys());
@@ -32,7 +33,7 @@ public record SlotNumbers(int last, Table<Slot, Slot> gaps) {
     return found.subList(0, Math.min(count, found.size()));
   }
 
-  /** A mutable builder for the slot numbers in use. */
+  /** A mutable builder for the set of replica numbers that a service uses. */
   static final class Edit {
     private int last;
     private final Table.Builder<Slot, Slot> gaps;

@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The contents of a Raft snapshot: all objects, and the state that cannot be derived from them,
- * without indexes.
+ * The contents of a Raft snapshot: all cluster objects, plus state that cannot be derived from
+ * them, such as restart times and IP allocation cursors. Indexes are not stored.
  */
 public record SnapshotImage(
     long index,
@@ -72,7 +72,7 @@ public record SnapshotImage(
         List.of());
   }
 
-  /** The node that last held a slot's node-local volume. */
+  /** The node that last held a service replica's local volume. */
   public record VolumeNode(ServiceId service, Slot slot, NodeId node) {}
 
   /** The tasks of one replica slot, oldest first, and its restart times. */

@@ -19,7 +19,10 @@ public record TakenNames(Table<String, Integer> bearers) {
     return bearers.contains(key(name));
   }
 
-  /** Returns the index after an object was created, updated or removed. */
+  /**
+   * Returns a copy with the name of {@code old} removed and the name of {@code made} added; either
+   * may be null.
+   */
   TakenNames after(@Nullable Payload<?> old, @Nullable Payload<?> made) {
     Table.Builder<String, Integer> edit = bearers.edit();
     if (old != null) {

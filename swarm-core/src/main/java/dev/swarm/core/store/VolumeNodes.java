@@ -16,15 +16,18 @@ import java.util.Optional;
 public final class VolumeNodes {
   private VolumeNodes() {}
 
-  /** The node that last held the slot's volume; it may have been removed since. */
+  /**
+   * Returns the node that last held a replica's local volume. That node may have been removed
+   * since.
+   */
   public static Optional<NodeId> of(Snapshot snapshot, ServiceId service, Slot slot) {
     return recorded(snapshot, service, slot)
         .or(() -> lastHolder(snapshot.tasksIn(service, slot)).map(Task::node));
   }
 
   /**
-   * Returns the task that must not be pruned because nothing else records which node holds the
-   * slot's volume.
+   * Returns the task that must stay in a replica's history because nothing else records which node
+   * holds the replica's local volume.
    */
   public static Optional<Task> onlyEvidence(Snapshot snapshot, ServiceId service, Slot slot) {
     return recorded(snapshot, service, slot).isPresent()

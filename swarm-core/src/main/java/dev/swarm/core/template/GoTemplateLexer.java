@@ -80,7 +80,10 @@ final class GoTemplateLexer {
     return offset;
   }
 
-  /** Skips a comment and returns whether it ends with a trim marker. */
+  /**
+   * Skips a template comment. Returns whether a dash precedes its closing braces, which trims the
+   * white space after it.
+   */
   private boolean comment(int open) {
     int end = source.indexOf("*/", skipSpace(at) + 2);
     if (end < 0) {
@@ -95,7 +98,10 @@ final class GoTemplateLexer {
     return trim;
   }
 
-  /** Tokenizes an action and returns whether it ends with a trim marker. */
+  /**
+   * Tokenizes one {@code {{...}}} action. Returns whether a dash precedes its closing braces, which
+   * trims the white space after it.
+   */
   private boolean action(int open) {
     while (true) {
       int next = skipSpace(at);

@@ -34,7 +34,10 @@ final class GoTemplateParser {
     return parts;
   }
 
-  /** Parses parts up to an {@code else}, an {@code end} or the end of the template. */
+  /**
+   * Parses literal text and actions up to an {@code else}, an {@code end} or the end of the
+   * template.
+   */
   private List<Part> parts() {
     List<Part> parts = new ArrayList<>();
     while (at < tokens.size() && !atWord("end") && !atWord("else")) {

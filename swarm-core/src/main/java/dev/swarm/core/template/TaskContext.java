@@ -53,8 +53,8 @@ public final class TaskContext {
   }
 
   /**
-   * Returns the task's name, by default {@code service.slot.id}. A global task uses its node ID as
-   * the slot.
+   * Returns the task's name, by default like {@code web.1.<task ID>}. A global task has its node ID
+   * in place of the replica number.
    */
   public static String nameOf(Task task) {
     String own = task.getAnnotations().getName();
@@ -63,7 +63,9 @@ public final class TaskContext {
         : own;
   }
 
-  /** Returns the task name {@code service.slot.task}. */
+  /**
+   * Joins a service name, a replica number or node ID, and a task ID with dots to form a task name.
+   */
   public static String nameOf(String service, String slot, String task) {
     return service + "." + slot + "." + task;
   }
@@ -73,7 +75,7 @@ public final class TaskContext {
   }
 
   /**
-   * Renders {@code source}.
+   * Renders the Go template {@code source} with this task's service, node and task values.
    *
    * @param more additional functions by name
    * @throws TemplateError with the position and cause

@@ -163,7 +163,10 @@ public final class ToWire {
             .build();
   }
 
-  /** Converts attachments, embedding each network. Skips removed networks. */
+  /**
+   * Converts network attachments to protobuf, each with its full network object and its aliases
+   * from {@code configs}. Skips removed networks.
+   */
   private static List<NetworkAttachment> attachments(
       List<Attachment> attachments,
       List<NetworkAttachmentConfig> configs,

@@ -32,8 +32,9 @@ public final class HostNetworks {
   private HostNetworks() {}
 
   /**
-   * Returns the networks in CIDR notation, skipping unreadable sources. Interface networks come
-   * first and keep the host address, as in {@code 10.0.0.7/24}.
+   * Returns up to 32 IPv4 subnets of this machine in CIDR notation: first its interface addresses,
+   * such as {@code 10.0.0.7/24}, then its route destinations. If the interfaces or {@code
+   * /proc/net/route} cannot be read, that part is omitted.
    */
   public static List<String> current() {
     List<String> routes;

@@ -47,7 +47,8 @@ public final class DockerConfig {
   }
 
   /**
-   * Returns the configuration in {@code directory} only.
+   * Returns a credential lookup that reads {@code config.json} in {@code directory} and ignores
+   * {@code DOCKER_AUTH_CONFIG}.
    *
    * @param environment for credential helpers
    */
@@ -134,7 +135,10 @@ public final class DockerConfig {
     return found.isEmpty() ? Optional.empty() : Optional.of(found);
   }
 
-  /** Normalizes a registry key, which some clients write with a scheme or path. */
+  /**
+   * Normalizes a registry name from the {@code auths} section by dropping any scheme and path.
+   * Docker Hub's names map to its canonical URL.
+   */
   private static String canonical(String key) {
     String host = key.replaceFirst("^https?://", "").split("/", 2)[0];
     return host.equals("docker.io") || host.equals("index.docker.io") ? HUB_KEY : host;

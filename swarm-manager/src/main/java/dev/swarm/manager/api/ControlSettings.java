@@ -11,8 +11,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * The dependencies that control requests need besides the cluster state. They may be called from
- * any thread and must not block.
+ * The callbacks that the Control gRPC service needs besides the cluster state, such as Raft member
+ * status and token generation. They may be called from any thread and must not block.
  *
  * @param managers returns a node's Raft member status; empty for a non-member
  * @param secrets generates the cluster's tokens and keys

@@ -27,8 +27,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /**
- * The leader's gRPC service for backups and restores. It supplies the Raft read index, reports and
- * completes a restore, and readmits nodes.
+ * The leader's gRPC service for backups and recovery. It supplies the Raft read index for
+ * linearizable reads, reports on and finishes a restore from backup, and issues tokens with which a
+ * node can rejoin under its old ID.
  */
 public final class RecoveryService extends RecoveryGrpc.RecoveryImplBase {
   private final Requests requests;
@@ -36,7 +37,8 @@ public final class RecoveryService extends RecoveryGrpc.RecoveryImplBase {
   private final Supplier<CompletionStage<List<Returned>>> returned;
 
   /**
-   * Creates the service. {@code returned} supplies the connected nodes and their reported tasks.
+   * Creates the service. {@code returned} supplies the tasks that each connected node reports after
+   * a restore from backup.
    */
   public RecoveryService(
       Requests requests, ReplicatedLog log, Supplier<CompletionStage<List<Returned>>> returned) {

@@ -88,8 +88,8 @@ public final class CertificateIssuer {
   }
 
   /**
-   * Creates an issuer that calls {@code outside}, on {@code blocking}, if the cluster uses external
-   * CAs.
+   * Creates an issuer that, if the cluster uses external CAs, has {@code outside} sign certificates
+   * on the {@code blocking} executor.
    */
   public CertificateIssuer(
       Requests requests,
@@ -231,8 +231,8 @@ public final class CertificateIssuer {
   }
 
   /**
-   * Returns whether the token is a join token of this cluster (even a used-up one) or a valid
-   * readmission token. Also true if no cluster exists yet.
+   * Whether the request carries a join token of this cluster (even a used-up one), or a valid token
+   * for an existing node to rejoin. Also true if no cluster exists yet.
    */
   boolean isKnownToken(IssueNodeCertificateRequest request) {
     Snapshot now = requests.snapshot();
@@ -364,8 +364,8 @@ public final class CertificateIssuer {
   }
 
   /**
-   * Returns a node's certificate and its status. The certificate is issued before the node is
-   * stored.
+   * Returns a node's certificate and issuance status. A new node never sees a pending status,
+   * because its certificate is signed before the node is stored.
    */
   public NodeCertificateStatusResponse status(NodeId id) throws RejectedException {
     Node node = requests.snapshot().nodes().get(id);

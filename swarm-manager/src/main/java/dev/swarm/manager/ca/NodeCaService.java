@@ -37,8 +37,8 @@ public final class NodeCaService extends NodeCAGrpc.NodeCAImplBase {
   }
 
   /**
-   * Returns an interceptor that reads the caller's Raft protocol version header. Install it around
-   * this service.
+   * Returns an interceptor that reads the header by which a caller declares that it speaks this
+   * project's Raft protocol and so may join as a manager. Install it around this service.
    */
   public static ServerInterceptor program() {
     return new ServerInterceptor() {

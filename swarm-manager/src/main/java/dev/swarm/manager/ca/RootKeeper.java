@@ -11,8 +11,9 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Drives root CA rotations to completion while this manager is the leader. It checks shortly after
- * a node or the cluster changes, so that concurrent changes are handled in one batch.
+ * Advances a root CA rotation to completion while this manager is the leader. The next step runs
+ * 100 ms after a node or the cluster object changes, so that concurrent changes are handled in one
+ * batch.
  */
 public final class RootKeeper implements CommitListener {
   private static final Duration A_MOMENT = Duration.ofMillis(100);

@@ -34,7 +34,10 @@ public final class TokenGuesses {
             .build();
   }
 
-  /** Counts a wrong token and returns the error for its sender. */
+  /**
+   * Counts a wrong join token from {@code address} and returns the gRPC error for it: invalid token
+   * or, after 10 in a minute, too many attempts.
+   */
   Status wrong(String address) {
     String source = Source.of(address);
     long now = clock.nanoTime();
