@@ -7,7 +7,7 @@ import java.io.OutputStream;
 /** A backup of a swarm's state at one moment, which can be written to a stream. */
 @PublicApi
 public final class Backup {
-  /** Encodes and encrypts the state. */
+  /** Writes the cluster state to a stream as an encrypted backup file. */
   @FunctionalInterface
   public interface Writer {
     void write(OutputStream out) throws IOException;

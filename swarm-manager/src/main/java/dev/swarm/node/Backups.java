@@ -25,7 +25,10 @@ final class Backups {
     this.random = random;
   }
 
-  /** Encrypts the state with the given key, or with a new key if {@code keyText} is empty. */
+  /**
+   * Returns a backup of {@code state}, encrypted with {@code keyText} or, if that is empty, a new
+   * key.
+   */
   Backup create(Snapshot state, String keyText) {
     BackupKey key = keyText.isEmpty() ? BackupKey.create(random) : key(keyText);
     Instant now = clock.now();
@@ -33,7 +36,7 @@ final class Backups {
         key.text(), out -> BackupFile.write(state, key, now, SwarmVersion.CURRENT, random, out));
   }
 
-  /** Decrypts a backup. A wrong key or a damaged file causes an {@link InvalidRequestException}. */
+  /** A wrong key or a damaged file causes an {@link InvalidRequestException}. */
   RestoredCluster open(InputStream backup, String keyText) {
     BackupKey key = key(keyText);
     try {

@@ -13,8 +13,8 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 
 /**
- * Detects that this manager was demoted when the leader rejects one of its gRPC calls, and replaces
- * the error with "not a manager".
+ * A gRPC client interceptor that recognizes the leader's error for calls from a demoted or removed
+ * manager. It notifies this node, and gives the caller the "not a manager" error instead.
  */
 final class DemotionInterceptor implements ClientInterceptor {
   private final Runnable noticed;

@@ -85,10 +85,7 @@ final class ForceNewClusterConfigurer {
     }
   }
 
-  /**
-   * Sets the node's availability, except "active": clients send that by default, which would undo a
-   * drain.
-   */
+  /** Skips "active": clients send that by default, which would undo a drain. */
   private static void availability(
       Manager manager, NodeSpec.Availability availability, String nodeId) {
     if (availability != NodeSpec.Availability.ACTIVE) {

@@ -12,7 +12,10 @@ import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.Optional;
 
-/** Validates and applies the cluster settings of an init request. */
+/**
+ * Validates the options of {@code swarm init}, such as autolock, and applies them to a cluster
+ * spec.
+ */
 record InitSettingsApplier(InitRequest request) {
   /**
    * Returns {@code before} with the request's settings applied.

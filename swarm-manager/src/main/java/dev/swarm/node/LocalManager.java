@@ -43,8 +43,8 @@ final class LocalManager implements ManagerRole {
 
   record Settings(Measures measures, Optional<Validity> certificateValidity) {
     /**
-     * Returns a factory for local managers. {@code firstStart} adjusts the options of the first
-     * start only.
+     * Returns a factory for this node's manager. {@code firstStart} adjusts the options of its
+     * first start only, for example to restore a backup.
      */
     ManagerRole.Factory factory(UnaryOperator<ManagerOptions> firstStart) {
       return context -> new LocalManager(context, this, firstStart);
@@ -77,7 +77,7 @@ final class LocalManager implements ManagerRole {
     return supervisor.get();
   }
 
-  /** A channel to the leader's services, if the manager runs. */
+  /** A gRPC channel to the leader through this node's manager; empty if no manager runs here. */
   Optional<Channel> channel() {
     return running().map(own -> ClientInterceptors.intercept(own.localChannel(), demotion));
   }
@@ -135,7 +135,7 @@ final class LocalManager implements ManagerRole {
     return settings.certificateValidity().map(options::withCertificateValidity).orElse(options);
   }
 
-  /** Waits briefly for a manager that has just started to learn the leader. */
+  /** Waits up to 3 s for this node's newly started manager to learn who leads. */
   void awaitFirstLeader() {
     Optional<Manager> own = running();
     if (own.isPresent() && !own.get().isReady()) {
@@ -183,7 +183,10 @@ final class LocalManager implements ManagerRole {
     return running().filter(Manager::leads).map(own -> own.link(nodeId()));
   }
 
-  /** Whether another manager is the leader and accepts forwarded calls. False during a demotion. */
+  /**
+   * Whether this node's manager can forward calls to a leader on another node. False while it is
+   * being demoted.
+   */
   @Override
   public boolean forwardsToLeader() {
     return running()

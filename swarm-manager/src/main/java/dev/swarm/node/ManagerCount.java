@@ -12,14 +12,13 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Counts a cluster's managers, to warn a leaving manager about a loss of quorum.
+ * The number of a cluster's managers, used to warn a leaving manager about a loss of quorum.
  *
  * @param reachable the managers that the leader can reach, including this one
  */
 record ManagerCount(int reachable, int all) {
   private static final int SECONDS_MAX = 3;
 
-  /** Fetches the counts from the leader. Returns empty if the request fails. */
   static Optional<ManagerCount> ask(Channel leader) {
     try {
       List<ManagerStatus> managers =

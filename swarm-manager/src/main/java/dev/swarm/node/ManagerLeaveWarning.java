@@ -14,7 +14,7 @@ final class ManagerLeaveWarning {
 
   private ManagerLeaveWarning() {}
 
-  /** Returns the warning. {@code count} is empty if there is no leader. */
+  /** Returns the error text. {@code count} is empty if the leader could not be asked. */
   static String of(Optional<ManagerCount> count) {
     if (count.isEmpty()) {
       return ATTEMPT + "Doing so may lose the consensus of your cluster. " + RESTORED_ONLY;

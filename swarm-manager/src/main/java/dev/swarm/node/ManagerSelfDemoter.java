@@ -25,7 +25,10 @@ final class ManagerSelfDemoter {
 
   private ManagerSelfDemoter() {}
 
-  /** Requests the worker role and waits a few seconds for it. Does nothing on the last manager. */
+  /**
+   * Asks the leader to demote this node, and waits up to 8 s. Does nothing on the last manager or
+   * without a leader.
+   */
   static void demote(Manager manager, String nodeId) {
     ControlGrpc.ControlBlockingStub control = ControlGrpc.newBlockingStub(manager.localChannel());
     try {
@@ -60,9 +63,7 @@ final class ManagerSelfDemoter {
     }
   }
 
-  /**
-   * Returns whether the node is a worker. Throws if the leader rejects the call, ending the wait.
-   */
+  /** Throws if the leader rejects the call, which ends the wait. */
   private static boolean isWorker(ControlGrpc.ControlBlockingStub control, String nodeId) {
     try {
       return get(control, nodeId).getRole() != NodeRole.MANAGER;

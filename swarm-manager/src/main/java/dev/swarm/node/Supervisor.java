@@ -24,7 +24,9 @@ final class Supervisor<T> implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Supervisor.class);
   private static final Backoff RETRIES = new Backoff(Duration.ofSeconds(1), Duration.ofSeconds(30));
 
-  /** Starts and stops the component. Only {@link #isWanted} is called concurrently. */
+  /**
+   * The service that a supervisor starts and stops. Only {@link #isWanted} is called concurrently.
+   */
   interface Component<T> {
     boolean isWanted();
 
@@ -48,8 +50,8 @@ final class Supervisor<T> implements AutoCloseable {
     void clear() throws IOException;
 
     /**
-     * Called when the component has ended normally. The owner must decide whether it should run
-     * again.
+     * Called when the component stopped by itself without an error. It restarts only after {@link
+     * Supervisor#reconcile}.
      */
     void dismissed();
 
@@ -77,7 +79,6 @@ final class Supervisor<T> implements AutoCloseable {
   private Duration retry = RETRIES.first(); // guarded by this
   private Cancellable timer = () -> {}; // guarded by this
 
-  /** Schedules retries on {@code loop}, and starts and stops the component on {@code blocking}. */
   Supervisor(Component<T> component, EventLoop loop, Executor blocking) {
     this.component = component;
     this.loop = loop;
@@ -93,7 +94,10 @@ final class Supervisor<T> implements AutoCloseable {
     return problem;
   }
 
-  /** Whether an instance ended normally and {@link #reconcile} has not been called since. */
+  /**
+   * Whether the component stopped by itself without an error, and waits for {@link #reconcile} to
+   * restart it.
+   */
   boolean awaitsDecision() {
     return dismissed;
   }
@@ -208,7 +212,7 @@ final class Supervisor<T> implements AutoCloseable {
     component.ended(started).whenComplete((done, failure) -> ended(started, failure));
   }
 
-  /** Resets the backoff once an instance has run a while. */
+  /** Resets the restart backoff if {@code started} is still running, 30 s after its start. */
   private synchronized void resetBackoff(T started) {
     if (running.equals(Optional.of(started))) {
       retry = RETRIES.first();
@@ -243,8 +247,8 @@ final class Supervisor<T> implements AutoCloseable {
   }
 
   /**
-   * Marks a start or stop as finished, then runs any check requested meanwhile or retries a
-   * failure.
+   * Ends a start or stop. Checks the desired state again if requested meanwhile, or else schedules
+   * a retry after a failure.
    */
   private synchronized void finishStep(Optional<Exception> failure) {
     boolean interrupted = Thread.interrupted() || stepCancelled;
@@ -261,7 +265,6 @@ final class Supervisor<T> implements AutoCloseable {
     }
   }
 
-  /** Stops the component and waits for it. */
   @Override
   public void close() {
     boolean interrupted = false;

@@ -91,8 +91,8 @@ public final class SwarmNode implements AutoCloseable {
   }
 
   /**
-   * Reconnects a node from {@link Builder#open} to the swarm recorded in its data directory. If
-   * that fails, {@link #status} reports the reason.
+   * Reconnects a node created by {@link Builder#open} to the swarm recorded in its data directory.
+   * If that fails, {@link #status} reports the reason.
    */
   public void resume() throws IOException {
     lifecycle.resume();
@@ -123,7 +123,7 @@ public final class SwarmNode implements AutoCloseable {
     return lifecycle.id();
   }
 
-  /** The current state of the node's lifecycle. */
+  /** The node's membership state, such as inactive (in no swarm) or locked. */
   public NodePhase phase() {
     return lifecycle.phase();
   }
@@ -187,7 +187,10 @@ public final class SwarmNode implements AutoCloseable {
     return SwarmClient.of(this::clientChannel);
   }
 
-  /** Throws UNAVAILABLE while the local manager restarts, so that the client retries. */
+  /**
+   * Returns a channel to the leader. Throws UNAVAILABLE while this node's manager restarts, so that
+   * the client retries.
+   */
   private Channel clientChannel() {
     Membership member =
         lifecycle.membership().filter(Membership::isManager).orElseThrow(lifecycle::notManager);
@@ -269,8 +272,10 @@ public final class SwarmNode implements AutoCloseable {
   }
 
   /**
-   * Waits until this manager's key files match the autolock setting of cluster version {@code
-   * clusterVersion} or later. Returns immediately on a worker.
+   * Waits until this manager has rewritten its key files after an autolock change. Returns
+   * immediately on a worker.
+   *
+   * @param clusterVersion the version of the cluster object that contains the change
    */
   public void awaitKeysStored(long clusterVersion) {
     Optional<LocalManager> local = localManager();
@@ -286,7 +291,10 @@ public final class SwarmNode implements AutoCloseable {
     }
   }
 
-  /** Like {@link #status}, but waits up to 3 seconds for a manager that has just started. */
+  /**
+   * Returns {@link #status}, after waiting up to 3 seconds for a newly started manager to learn who
+   * leads.
+   */
   public LocalNodeStatus awaitManagerStatus() {
     localManager().ifPresent(LocalManager::awaitFirstLeader);
     return status();
@@ -302,7 +310,9 @@ public final class SwarmNode implements AutoCloseable {
     }
   }
 
-  /** The problems of this node's overlay networks and Raft log. */
+  /**
+   * Warnings about this node's overlay networks, and about damaged Raft entries that it discarded.
+   */
   public List<String> warnings() {
     List<String> warnings = new ArrayList<>(lifecycle.networkWarnings());
     try {
@@ -343,7 +353,10 @@ public final class SwarmNode implements AutoCloseable {
     return lifecycle.membership().flatMap(member -> member.attachments().attach(request));
   }
 
-  /** Releases an attachment that no container uses. Such an attachment also expires by itself. */
+  /**
+   * Releases a network attachment from {@link #attachContainer} that no container uses. An unused
+   * attachment also expires by itself.
+   */
   public void releaseAttachment(ContainerAttachment attachment) {
     lifecycle.membership().ifPresent(member -> member.attachments().release(attachment));
   }
@@ -417,7 +430,7 @@ public final class SwarmNode implements AutoCloseable {
       return this;
     }
 
-    /** Receives the manager's metrics. */
+    /** Sets the receiver of the manager's metrics. By default, none are collected. */
     public Builder measures(Measures receiver) {
       measures = receiver;
       return this;
@@ -430,7 +443,7 @@ public final class SwarmNode implements AutoCloseable {
     }
 
     /**
-     * Starts the node, and resumes the membership in its directory if there is one.
+     * Starts the node, which reconnects to the swarm recorded in its data directory, if any.
      *
      * @throws IOException if the directory cannot be read, or another node uses it
      */

@@ -1,4 +1,6 @@
-/** The entry point for a program that embeds a swarm node. All public types here are supported. */
+/**
+ * The entry point for a program that embeds a swarm node. All public types here are supported API.
+ */
 @NullMarked
 @PublicApi
 package dev.swarm.node;

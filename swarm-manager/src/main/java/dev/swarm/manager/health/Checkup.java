@@ -43,8 +43,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds the cluster health report by querying every manager, and the leader for node heartbeats.
- * It completes within about 5 s even without a leader. Thread-safe.
+ * Builds the report of {@code swarm health}. It asks every manager for a self-check, and the leader
+ * for the nodes' last heartbeats. Completes within about 5 s even without a leader. Thread-safe.
  */
 public final class Checkup {
   private static final long ANSWER_MILLIS_MAX = 5000;

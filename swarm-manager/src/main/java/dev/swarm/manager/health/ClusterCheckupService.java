@@ -27,8 +27,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /**
- * Implements the health check calls that only the leader can serve: a quorum read, a test commit
- * and node heartbeat data.
+ * The leader's gRPC service for health checks. It confirms its quorum, commits an empty Raft entry
+ * as a test, and lists each node's last heartbeat.
  */
 public final class ClusterCheckupService extends ClusterCheckupGrpc.ClusterCheckupImplBase {
   /** A no-op Raft entry: its sequence number 0 is never valid, so all managers skip it. */
@@ -43,9 +43,8 @@ public final class ClusterCheckupService extends ClusterCheckupGrpc.ClusterCheck
   /**
    * Creates the service.
    *
-   * @param beats each node's last heartbeat
    * @param silences each node's time since its last heartbeat, for the next leader
-   * @param setAside describes the objects quarantined after an internal error
+   * @param setAside describes the objects that cannot be reconciled because of an internal error
    */
   public ClusterCheckupService(
       ReplicatedLog log,

@@ -4,7 +4,10 @@ import dev.swarm.core.port.Reason;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 
-/** Describes and classifies the failures of health check calls to a manager. */
+/**
+ * Turns a failed health check call into a message, and decides whether the called manager is
+ * unreachable.
+ */
 final class HealthCheckErrorClassifier {
   private HealthCheckErrorClassifier() {}
 

@@ -9,7 +9,10 @@ import dev.swarm.v1.TellFeatureLevelRequest;
 import dev.swarm.v1.TellFeatureLevelResponse;
 import io.grpc.stub.StreamObserver;
 
-/** Reports this manager's health and supported feature level to other managers over gRPC. */
+/**
+ * The gRPC service through which other managers fetch this manager's health and the newest Raft log
+ * format version that it supports.
+ */
 public final class ManagerCheckupService extends ManagerCheckupGrpc.ManagerCheckupImplBase {
   private final OwnCheckup own;
 

@@ -28,13 +28,14 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks this manager's health with a quorum read and a test commit, and measures its disk. A
- * successful result is cached for 10 s unless the leadership changes. Thread-safe.
+ * Checks that this manager can get a read confirmed and an empty Raft entry committed by the
+ * leader, and measures its free disk space. Success is cached for 10 s unless the leadership
+ * changes. Thread-safe.
  */
 public final class OwnCheckup {
   private static final Duration EVERY = Duration.ofSeconds(10);
 
-  /** How long a failed result is cached. Short, because a failed check commits nothing. */
+  /** Cached briefly, because a failed check commits nothing. */
   private static final Duration AFTER_FAILURE = Duration.ofSeconds(2);
 
   /** Deadline of a test call; longer than a call's wait for a leader election. */
@@ -53,7 +54,7 @@ public final class OwnCheckup {
   /**
    * Creates a health checker.
    *
-   * @param leader the channel that client requests also use
+   * @param leader reaches the leader by the same path as API requests
    * @param directory the Raft log directory; empty for an in-memory log
    */
   public OwnCheckup(

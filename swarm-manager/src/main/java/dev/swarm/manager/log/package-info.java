@@ -1,4 +1,4 @@
-/** Deprecated adapters for programs written against release 414014ca. */
+/** Deprecated class names, kept so that programs written against release 414014ca still compile. */
 @NullMarked
 package dev.swarm.manager.log;
 

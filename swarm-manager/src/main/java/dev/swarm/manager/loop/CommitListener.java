@@ -22,8 +22,8 @@ public interface CommitListener {
   default void restored(Snapshot snapshot) {}
 
   /**
-   * Called once, when the state includes everything committed before this manager started. Earlier
-   * states may be stale. Precedes this manager becoming the leader.
+   * Called once, when this manager has applied every Raft entry committed before it started.
+   * Earlier cluster states may be stale. Always precedes this manager becoming the leader.
    */
   default void current() {}
 

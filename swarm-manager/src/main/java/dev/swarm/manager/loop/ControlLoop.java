@@ -34,8 +34,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides every change to the cluster state. Each iteration batches queued requests, status reports
- * and reconciliation results into one Raft entry (group commit), and replies after the commit.
+ * The leader's main loop, which makes every change to the cluster state. Each iteration batches API
+ * requests, task status reports and orchestration decisions into one Raft entry (group commit), and
+ * replies after the commit.
  *
  * <p>One entry is in flight at a time; later work goes into the next. Only the event loop accesses
  * the fields, unless noted.
@@ -43,7 +44,6 @@ import org.slf4j.LoggerFactory;
 public final class ControlLoop implements Requests {
   private static final Logger LOG = LoggerFactory.getLogger(ControlLoop.class);
 
-  /** The Raft entry size at which no more API requests are added. */
   private static final int REQUESTS_UNTIL_BYTES = 512 << 10;
 
   private static final int KEYS_UNTIL_BYTES = 768 << 10;
@@ -102,22 +102,24 @@ public final class ControlLoop implements Requests {
     return replica;
   }
 
-  /** Adds a listener; call before the log is started. */
+  /** Subscribes to commits and leader changes. Call before the Raft log is started. */
   public void listen(CommitListener listener) {
     replica.listen(listener);
   }
 
-  /** Wraps each iteration in {@code runner}, on the event loop; call before the log is started. */
+  /**
+   * Sets a wrapper that runs each loop iteration on the event loop, for example to time it. Call
+   * before the Raft log is started.
+   */
   public void runTurnsBy(Consumer<Runnable> runner) {
     turns = runner;
   }
 
-  /** Returns the number of queued requests. Thread-safe. */
+  /** Counts queued requests. Thread-safe. */
   public int waiting() {
     return requests.count();
   }
 
-  /** Returns this manager's handler for internal errors. */
   public Faults faults() {
     return faults;
   }
@@ -184,7 +186,7 @@ public final class ControlLoop implements Requests {
     return reportCall.reply;
   }
 
-  /** Describes the objects that are quarantined because their controller throws. Thread-safe. */
+  /** Describes the objects, such as services, whose reconciliation keeps throwing. Thread-safe. */
   public List<String> setAside() {
     Snapshot now = snapshot();
     return setAside.stream().map(key -> key.describe(now)).toList();
@@ -213,7 +215,10 @@ public final class ControlLoop implements Requests {
     }
   }
 
-  /** Schedules reconciliation for an entry that was committed after its proposal had failed. */
+  /**
+   * Schedules reconciliation of the objects changed by a Raft entry that was committed although its
+   * proposal had failed.
+   */
   private void onUnexpectedCommit(Snapshot snapshot, List<Delta> deltas) {
     if (leading) {
       try {
@@ -380,7 +385,6 @@ public final class ControlLoop implements Requests {
     events.schedule(RETRY, this::wakeUp);
   }
 
-  /** Runs another iteration if work remains, otherwise sleeps until the next timer. */
   private void scheduleNextIteration(Instant now) {
     if (!keys.isEmpty() || !requests.isEmpty() || !statusReportQueue.isEmpty()) {
       wakeUp();

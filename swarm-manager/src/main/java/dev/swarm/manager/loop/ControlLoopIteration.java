@@ -34,8 +34,8 @@ final class ControlLoopIteration {
   }
 
   /**
-   * Defers a request's rejection until the commit, because a change that it conflicts with may
-   * still fail.
+   * Rejects a request only after this iteration's Raft entry commits, because the rejection may
+   * rest on an earlier change in that entry.
    */
   void refuse(CompletableFuture<?> reply, RejectedException why) {
     asked.add(reply);
@@ -65,7 +65,10 @@ final class ControlLoopIteration {
     reported.forEach(report -> report.from().forEach(StatusReportQueue.ReportCall::done));
   }
 
-  /** Fails all requests and reports of this iteration, whose commit was not confirmed. */
+  /**
+   * Fails this iteration's API requests and task status reports, because its commit was not
+   * confirmed.
+   */
   void failed(Throwable why) {
     asked.forEach(reply -> reply.completeExceptionally(why));
     reported.forEach(report -> StatusReportQueue.fail(report, why));

@@ -4,9 +4,9 @@ import dev.swarm.core.port.Clock;
 import java.time.Instant;
 
 /**
- * Supplies timestamps for Raft entries that follow the system clock but never go backward. If the
- * system clock is behind the latest entry, time advances at half speed until the clock catches up.
- * A delay therefore at most doubles, however large the skew.
+ * Supplies Raft entry timestamps that follow the system clock but never go backward. While the
+ * system clock is behind the latest entry, time advances at half speed. A timer, such as a restart
+ * delay, therefore takes at most twice as long, however large the skew.
  */
 final class EntryTimestampClock {
   private final Clock clock;

@@ -33,8 +33,8 @@ public final class Faults {
   }
 
   /**
-   * Rethrows a fatal error and logs any other. The first of a kind gets a stack trace; the 2nd,
-   * 4th, 8th and so on get one line. Thread-safe.
+   * Rethrows a fatal JVM error and logs any other. Errors are grouped by class and throw site: the
+   * first gets a stack trace; the 2nd, 4th, 8th and so on get one line. Thread-safe.
    *
    * @param where describes the failed operation
    */
@@ -50,7 +50,7 @@ public final class Faults {
     }
   }
 
-  /** Returns the number of non-fatal errors so far. Thread-safe. */
+  /** Counts non-fatal errors. Thread-safe. */
   public synchronized long total() {
     return total;
   }

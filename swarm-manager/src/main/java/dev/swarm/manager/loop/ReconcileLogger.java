@@ -10,8 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs the changes that controllers plan, and the objects quarantined because their controller
- * throws.
+ * Logs the leader's orchestration decisions, and the objects whose reconciliation throws or
+ * recovers.
  */
 final class ReconcileLogger implements KeyEvents {
   private static final Logger LOG = LoggerFactory.getLogger(ReconcileLogger.class);

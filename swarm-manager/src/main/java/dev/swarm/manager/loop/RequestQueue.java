@@ -18,7 +18,6 @@ import java.util.function.Supplier;
  * Bounded queue of API requests for the control loop. Only the event loop uses it, unless noted.
  */
 final class RequestQueue {
-  /** Maximum queue length; further requests are rejected. */
   static final int COUNT_MAX = 20_000;
 
   /**
@@ -36,8 +35,8 @@ final class RequestQueue {
   private record PendingRequest<R>(Decision<R> decision, CompletableFuture<R> reply) {}
 
   /**
-   * Creates a queue that builds replies from {@code committed} and passes each request's changes to
-   * {@code effects}.
+   * Creates a queue. {@code committed} supplies the cluster state for replies; {@code effects}
+   * receives each accepted request's changes.
    */
   RequestQueue(Faults faults, Supplier<Snapshot> committed, BiConsumer<Snapshot, Delta> effects) {
     this.faults = faults;
@@ -49,7 +48,7 @@ final class RequestQueue {
     return waiting.isEmpty();
   }
 
-  /** Returns the number of queued requests. Thread-safe. */
+  /** Thread-safe. */
   int count() {
     return count.get();
   }
@@ -67,14 +66,16 @@ final class RequestQueue {
     waiting.add(new PendingRequest<>(decision, reply));
   }
 
-  /** Fails and removes all queued requests. */
   void refuse(Throwable why) {
     waiting.forEach(pendingRequest -> pendingRequest.reply.completeExceptionally(why));
     count.addAndGet(-waiting.size());
     waiting.clear();
   }
 
-  /** Processes requests in order until the next Raft entry reaches {@code bytesMax}. */
+  /**
+   * Accepts or rejects queued requests in order, adding their changes to the iteration's Raft entry
+   * until it reaches {@code bytesMax}.
+   */
   void decide(ControlLoopIteration controlLoopIteration, int bytesMax) {
     while (!waiting.isEmpty() && controlLoopIteration.draft().bytes() < bytesMax) {
       PendingRequest<?> pendingRequest = waiting.poll();

@@ -1,6 +1,6 @@
 /**
- * The control loop, which turns requests and controller plans into Raft entries, and applies
- * committed entries to the cluster state.
+ * The control loop, which turns API requests and orchestration decisions into Raft entries, and
+ * applies committed entries to the cluster state.
  */
 @NullMarked
 package dev.swarm.manager.loop;

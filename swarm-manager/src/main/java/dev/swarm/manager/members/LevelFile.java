@@ -16,8 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Records the cluster's feature level (data format version) in a file, so that an older release can
- * check it before opening the Raft log. Runs on an event loop, which it blocks while writing.
+ * Copies the cluster's Raft log format version ("feature level") to a file, so that an older
+ * release can refuse to start before it opens the log. Runs on an event loop, which it blocks while
+ * writing.
  */
 public final class LevelFile implements CommitListener {
   private static final Logger LOG = LoggerFactory.getLogger(LevelFile.class);
@@ -32,9 +33,10 @@ public final class LevelFile implements CommitListener {
   }
 
   /**
-   * Checks that this release supports the feature level in {@code file}.
+   * Checks that this release can read the Raft log format version recorded in {@code file}, if the
+   * file exists.
    *
-   * @throws IOException with a user-facing message if it does not
+   * @throws IOException with a user-facing message if it cannot
    */
   public static void requireKnown(Path file) throws IOException {
     if (!Files.exists(file)) {

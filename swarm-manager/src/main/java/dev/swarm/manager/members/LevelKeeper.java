@@ -18,9 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Raises the cluster's feature level (data format version) once every voting manager reports that
- * it supports a higher one. An unresponsive manager delays this. Runs on the leader, on an event
- * loop.
+ * Raises the cluster's Raft log format version ("feature level") once every voting manager reports
+ * that it supports a higher one. An unresponsive manager delays this. Runs on the leader, on an
+ * event loop.
  */
 public final class LevelKeeper implements CommitListener {
   private static final Logger LOG = LoggerFactory.getLogger(LevelKeeper.class);
@@ -36,8 +36,8 @@ public final class LevelKeeper implements CommitListener {
   private boolean asking; // on the event loop
 
   /**
-   * Creates the upgrader on manager {@code self}, which supports feature levels up to {@code
-   * known}. {@code ask} fetches another manager's highest level.
+   * Creates the upgrader on manager {@code self}, which supports Raft log format versions up to
+   * {@code known}. {@code ask} fetches another manager's highest version.
    */
   public LevelKeeper(
       ReplicatedLog log,

@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Read-only view of the Raft membership for request validation, node status and agents' manager
- * lists. Thread-safe.
+ * Read-only view of the Raft voters. It reports which managers vote and are reachable, and whether
+ * the quorum survives removing one. Thread-safe.
  */
 public final class LogVoters implements Voters {
   /** The weight of every manager in agents' manager lists, as in Docker Engine. */
@@ -23,7 +23,10 @@ public final class LogVoters implements Voters {
   private final ReplicatedLog log;
   private final boolean shared;
 
-  /** Creates a view of {@code log}, which other managers can join if {@code shared}. */
+  /**
+   * Creates a view of the voters of {@code log}. {@code shared} is false if no other manager can
+   * join that log.
+   */
   public LogVoters(ReplicatedLog log, boolean shared) {
     this.log = log;
     this.shared = shared;
@@ -71,7 +74,7 @@ public final class LogVoters implements Voters {
                     .build());
   }
 
-  /** Returns the list of managers that is sent to agents. */
+  /** Returns all voting managers with equal weights, for agents to choose one to connect to. */
   public List<WeightedPeer> weighted() {
     return log.peers().stream()
         .map(

@@ -28,8 +28,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Joins this manager to an existing Raft group. It retries the known managers until it is a voter
- * at its current address. Methods block and can be interrupted safely.
+ * Joins this manager to an existing Raft group, by asking the other managers until it is a voter at
+ * its current address. Methods block and can be interrupted safely.
  */
 public final class ManagerJoin {
   private static final Logger LOG = LoggerFactory.getLogger(ManagerJoin.class);
@@ -47,7 +47,9 @@ public final class ManagerJoin {
   private final Function<Peer, ManagedChannel> dial;
   private final Clock clock;
 
-  /** Creates a joiner that rereads {@code managers} before each round of attempts. */
+  /**
+   * Creates a joiner. {@code managers} supplies the addresses to ask, and is reread on each retry.
+   */
   public ManagerJoin(
       Peer self,
       Supplier<List<String>> managers,
@@ -71,7 +73,10 @@ public final class ManagerJoin {
    */
   public record Prepared(DataKeys keys, boolean outside) {}
 
-  /** Fetches the encryption keys and the voter status that this manager needs to start its log. */
+  /**
+   * Asks the leader for the Raft log's encryption keys and whether this manager is a voter. Retries
+   * for about 20 s.
+   */
   public Prepared prepare() throws IOException {
     PrepareManagerResponse told =
         ask(
@@ -148,7 +153,6 @@ public final class ManagerJoin {
     }
   }
 
-  /** Tries each manager in turn until one succeeds, and repeats until {@code patience} elapses. */
   private <T> T ask(Duration patience, ManagerCall<T> managerCall) throws IOException {
     long startNanos = clock.nanoTime();
     while (true) {

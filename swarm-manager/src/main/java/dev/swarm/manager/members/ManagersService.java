@@ -37,7 +37,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The gRPC service through which new managers fetch the encryption keys and join the Raft group.
+ * The gRPC service through which a new manager fetches the Raft log's encryption keys and becomes a
+ * voter.
  */
 public final class ManagersService extends ManagersGrpc.ManagersImplBase {
   private static final Logger LOG = LoggerFactory.getLogger(ManagersService.class);
@@ -51,10 +52,6 @@ public final class ManagersService extends ManagersGrpc.ManagersImplBase {
   private final Executor blocking;
   private final Function<Peer, CompletionStage<Void>> enter;
 
-  /**
-   * Creates the service. {@code keys} supplies the Raft log's encryption keys; {@code enter} adds a
-   * voter.
-   */
   public ManagersService(
       Requests requests,
       ReplicatedLog log,
@@ -160,7 +157,7 @@ public final class ManagersService extends ManagersGrpc.ManagersImplBase {
             });
   }
 
-  /** Probes a prospective voter's address; returns the error if it is unreachable. */
+  /** Returns the error if the peer is unreachable. */
   private Optional<String> probe(Peer peer) {
     ManagedChannel channel = dial.apply(peer);
     try {

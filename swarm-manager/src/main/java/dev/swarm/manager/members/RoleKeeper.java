@@ -138,7 +138,7 @@ public final class RoleKeeper implements CommitListener {
     leading(leading);
   }
 
-  /** Starts the next join or role change. Raft allows one membership change at a time. */
+  /** Raft allows one membership change at a time. */
   private void startNext() {
     if (!leading) {
       refuseEntering();
@@ -182,7 +182,10 @@ public final class RoleKeeper implements CommitListener {
                     }));
   }
 
-  /** Starts the next step of the node's role change, if one is needed. */
+  /**
+   * Starts the next step of a promotion or demotion: storing the role, removing the voter or
+   * transferring leadership. Empty if none is needed.
+   */
   private Optional<CompletionStage<?>> change(NodeId id) {
     return switch (RoleDecisions.next(
         requests.snapshot().nodes().find(id), votes(id), id.value().equals(self))) {

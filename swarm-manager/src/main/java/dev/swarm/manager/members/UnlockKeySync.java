@@ -17,16 +17,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Re-encrypts this manager's secrets on disk when the cluster's unlock key (autolock) is set,
- * rotated or removed. After a start it waits until the manager has caught up, because a stale state
- * could decrypt the files or encrypt them with a discarded key. Level-triggered; runs on an event
+ * Re-encrypts this manager's key files when the cluster's unlock key (autolock) is set, rotated or
+ * removed. After a start it first waits to catch up with the Raft log, because a stale state could
+ * decrypt the files or encrypt them with a discarded key. Failures are retried. Runs on an event
  * loop, which it blocks while writing.
  */
 public final class UnlockKeySync implements CommitListener {
   private static final Logger LOG = LoggerFactory.getLogger(UnlockKeySync.class);
   private static final Duration RETRY = Duration.ofSeconds(5);
 
-  /** Callback that rewrites the secret files with the given unlock key, or unencrypted. */
+  /** Rewrites this manager's key files, encrypted with the given unlock key or else unencrypted. */
   @FunctionalInterface
   public interface Seal {
     void with(Optional<UnlockKey> key) throws IOException;
@@ -41,7 +41,9 @@ public final class UnlockKeySync implements CommitListener {
   private boolean current; // on the event loop
   private boolean halfDone; // on the event loop; a re-encryption failed partway
 
-  /** Starts from {@code inForce}, the key that now encrypts the secret files. */
+  /**
+   * Creates the synchronizer. {@code inForce} is the unlock key that now encrypts the key files.
+   */
   public UnlockKeySync(EventLoop events, Optional<UnlockKey> inForce, Seal seal) {
     this.events = events;
     this.seal = seal;
@@ -77,8 +79,8 @@ public final class UnlockKeySync implements CommitListener {
   }
 
   /**
-   * Applies the lock settings of {@code cluster}, or later ones, without waiting for the manager to
-   * catch up. The stage fails if the write fails; the write is still retried.
+   * Rewrites the key files to match the autolock setting of {@code cluster} or a later version,
+   * without waiting to catch up with the Raft log. A failed write fails the stage and is retried.
    *
    * @param cluster must have been committed after this manager started
    */

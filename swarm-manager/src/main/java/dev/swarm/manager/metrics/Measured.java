@@ -19,8 +19,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /**
- * Wraps a manager's components with timers. If metrics are disabled, each component is returned
- * unchanged.
+ * Adds metrics to a manager's Raft log, state machine, control loop and API by wrapping them. If
+ * metrics are disabled, each is returned unchanged.
  */
 public final class Measured {
   private final Measures measures;
@@ -39,7 +39,6 @@ public final class Measured {
     measures.took(work, clock.nanoTime() - sinceNanos);
   }
 
-  /** Returns a runner that times each iteration of the control loop. */
   public Consumer<Runnable> turns() {
     return isOn() ? this::turn : Runnable::run;
   }
@@ -50,12 +49,10 @@ public final class Measured {
     took(Work.TURN, start);
   }
 
-  /** Wraps {@code log} to time its commits. */
   public ReplicatedLog log(ReplicatedLog log) {
     return isOn() ? new TimedReplicatedLog(log, start -> took(Work.COMMIT, start), clock) : log;
   }
 
-  /** Wraps {@code machine} to count applied entries and time snapshots. */
   public StateMachine machine(StateMachine machine) {
     return isOn()
         ? new TimedStateMachine(
@@ -63,7 +60,7 @@ public final class Measured {
         : machine;
   }
 
-  /** Wraps {@code requests} to time writes. */
+  /** Wraps {@code requests} to time API writes until they are committed or rejected. */
   public Requests requests(Requests requests) {
     return isOn() ? new TimedRequests(requests) : requests;
   }

@@ -40,6 +40,6 @@ public interface Measures {
 
   void took(Work work, long nanos);
 
-  /** Records that an entry of this size was applied. Called on every manager. */
+  /** Records that a Raft entry of this size was applied. Called on every manager. */
   void applied(int bytes);
 }

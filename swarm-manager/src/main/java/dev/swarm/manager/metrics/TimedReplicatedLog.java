@@ -14,7 +14,7 @@ final class TimedReplicatedLog implements ReplicatedLog {
   private final LongConsumer committed;
   private final Clock clock;
 
-  /** Wraps {@code log}, and passes each committed proposal's start time to {@code committed}. */
+  /** {@code committed} receives the {@code nanoTime} at which each committed entry was proposed. */
   TimedReplicatedLog(ReplicatedLog log, LongConsumer committed, Clock clock) {
     this.log = log;
     this.committed = committed;

@@ -30,12 +30,12 @@ public final class ClusterGauges implements MeterBinder {
   private final Supplier<Optional<Manager>> manager;
   private volatile TaskCounts tasks = TaskCounts.of(Snapshot.EMPTY);
 
-  /** Creates gauges for the running manager, if any. */
+  /** Creates the gauges. {@code manager} supplies this node's manager, or empty while none runs. */
   public ClusterGauges(Supplier<Optional<Manager>> manager) {
     this.manager = manager;
   }
 
-  /** Task counts by state, computed once per cluster state for all task gauges. */
+  /** Computed once per cluster state for all task gauges. */
   private record TaskCounts(Snapshot of, long[] byState) {
     static TaskCounts of(Snapshot state) {
       long[] counts = new long[TaskState.values().length];
@@ -142,7 +142,7 @@ public final class ClusterGauges implements MeterBinder {
     return counted.byState()[state.ordinal()];
   }
 
-  /** Registers gauges for the last health report, which are NaN before the first report. */
+  /** These gauges are NaN before the first health report. */
   private void health(MeterRegistry registry) {
     health(
         registry,

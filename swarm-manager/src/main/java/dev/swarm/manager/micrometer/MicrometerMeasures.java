@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Records a manager's timers and counters in a Micrometer registry. Metrics that Docker Engine also
- * has get the same names after the registry's name conversion.
+ * Records a manager's timers and counters in a Micrometer registry. In Prometheus, the metrics that
+ * Docker Engine also exports have Docker's names.
  */
 @PublicApi
 public final class MicrometerMeasures implements Measures {

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.function.ToIntFunction;
 
 /**
- * Gauges for each service, labelled with its name. They reveal service names to every reader of the
- * registry, so they are separate from {@link ClusterGauges}. Thread-safe.
+ * Micrometer gauges per service, such as desired and running tasks. Their labels reveal service
+ * names, so they are separate from {@link ClusterGauges}. Thread-safe.
  */
 public final class ServiceGauges {
   private record Family(MultiGauge gauge, ToIntFunction<ServiceHealth> value) {}

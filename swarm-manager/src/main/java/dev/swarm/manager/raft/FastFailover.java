@@ -24,9 +24,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Speeds up failover by starting an election soon after the leader's heartbeats stop. Ratis checks
- * only when its own timeout expires, which can take two timeouts. Like Ratis, this class holds a
- * pre-vote and proceeds only if a majority has lost the leader.
+ * Starts a Raft election soon after the leader's heartbeats stop; Ratis alone can take two election
+ * timeouts to notice. Like Ratis, this class holds a pre-vote and proceeds only if a majority has
+ * lost the leader.
  *
  * <p>Followers try at staggered times to avoid split votes. A recently elected leader is left to
  * Ratis's timeouts, because machines that often pause would otherwise cause constant elections.
@@ -41,7 +41,6 @@ final class FastFailover {
   /** Margin added to the minimum election timeout, because peers reject earlier pre-votes. */
   private static final Duration BEYOND_TIMEOUT = Duration.ofMillis(100);
 
-  /** A leader counts as established after this many minimum election timeouts. */
   private static final int ESTABLISHED_AFTER_TIMEOUTS = 10;
 
   private static final Duration CONNECT_EVERY = Duration.ofSeconds(5);
@@ -59,7 +58,6 @@ final class FastFailover {
   private Timestamp askedAt = Timestamp.currentTime();
   private Timestamp connectedAt = Timestamp.currentTime();
 
-  /** Creates the monitor for a minimum election timeout of {@code timeoutMin}. */
   FastFailover(
       RaftServer server,
       RaftServer.Division division,
@@ -72,7 +70,10 @@ final class FastFailover {
     ledForMin = timeoutMin.multipliedBy(ESTABLISHED_AFTER_TIMEOUTS);
   }
 
-  /** Checks the leader periodically until {@code timer} shuts down. */
+  /**
+   * Checks every 50 ms whether the leader's heartbeats have stopped, until {@code timer} shuts
+   * down.
+   */
   void watch(ScheduledExecutorService timer) {
     var _ =
         timer.scheduleWithFixedDelay(

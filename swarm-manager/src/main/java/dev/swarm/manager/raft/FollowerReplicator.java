@@ -38,7 +38,7 @@ final class FollowerReplicator extends LogAppenderBase {
   private static final long SNAPSHOT_PAUSE_MILLIS_MIN = 20;
   private static final long FILLING_MILLIS = 1000;
 
-  /** How long to wait for new entries to piggyback the commit index on. */
+  /** How long to wait for new entries to carry the commit index. */
   private static final long COMMIT_NOTIFY_DELAY_MILLIS = 15;
 
   private final RaftTransport transport;
@@ -91,7 +91,6 @@ final class FollowerReplicator extends LogAppenderBase {
     signals.release();
   }
 
-  /** Returns how long the appender may sleep unless it is signalled. */
   private long waitMillis() {
     long heartbeat = heartbeatsUnderWay < HEARTBEATS_MAX ? heartbeatDueMillis() : 100;
     long pause = pauseLeftMillis();
@@ -254,7 +253,9 @@ final class FollowerReplicator extends LogAppenderBase {
     pause(Math.min(PAUSE_MILLIS_MAX, PAUSE_MILLIS_MIN << Math.min(failures, 4)));
   }
 
-  /** Waits between polls of a follower's snapshot download, with exponential backoff. */
+  /**
+   * Delays the next poll of a follower that is downloading a Raft snapshot, 10% longer each time.
+   */
   private void pauseForSnapshot() {
     pause(snapshotPauseMillis);
     snapshotPauseMillis =
@@ -271,8 +272,8 @@ final class FollowerReplicator extends LogAppenderBase {
   }
 
   /**
-   * When a follower replies, records the time immediately and queues the handling for the
-   * replication thread.
+   * Records a follower's reply time immediately, and queues the reply for the replication thread.
+   * {@code first} runs before either handler.
    */
   private <R> void onReply(
       CompletableFuture<R> future, Runnable first, Consumer<R> handle, Consumer<Throwable> fail) {
@@ -315,7 +316,7 @@ final class FollowerReplicator extends LogAppenderBase {
     return Comparator.naturalOrder();
   }
 
-  /** Disables Ratis's own wait, because this class does its own backoff. */
+  /** Returns zero to disable Ratis's pause between requests; this class does its own backoff. */
   @Override
   protected TimeDuration getRemainingWaitTime() {
     return TimeDuration.ZERO;

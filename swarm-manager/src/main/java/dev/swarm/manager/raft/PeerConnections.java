@@ -13,11 +13,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * Holds the other managers' addresses and lazily opens Raft connections to them, one per traffic
- * class ({@link TrafficClass}). Thread-safe.
+ * Holds the other managers' addresses and lazily opens two gRPC connections to each: one for Raft
+ * votes and heartbeats, one for entries and snapshots. Thread-safe.
  */
 final class PeerConnections implements AutoCloseable {
-  /** Traffic classes. Each has its own connection, so heartbeats never queue behind bulk data. */
+  /** Each has its own connection, so heartbeats never queue behind bulk data. */
   enum TrafficClass {
     CONTROL,
     BULK
@@ -41,7 +41,8 @@ final class PeerConnections implements AutoCloseable {
   }
 
   /**
-   * Returns the peer's connection for {@code trafficClass}, resetting its backoff if it is down.
+   * Returns the connection to a manager, opening it if needed. A failed one reconnects without
+   * gRPC's backoff.
    */
   synchronized ManagedChannel to(String peerId, TrafficClass trafficClass) throws IOException {
     if (closed) {

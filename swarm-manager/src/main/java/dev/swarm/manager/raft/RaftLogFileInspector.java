@@ -32,7 +32,6 @@ final class RaftLogFileInspector {
   private final UUID group;
   private final Path current;
 
-  /** Creates an inspector of Ratis's storage directory, which may be absent. */
   RaftLogFileInspector(Path storage, UUID group) {
     this.storage = storage;
     this.group = group;
@@ -43,12 +42,10 @@ final class RaftLogFileInspector {
     return UUID.nameUUIDFromBytes(("swarm " + clusterId).getBytes(StandardCharsets.UTF_8));
   }
 
-  /** Returns whether a log segment or a voter list is stored. */
   boolean exist() throws IOException {
     return Files.exists(current.resolve(VOTERS)) || !segments().isEmpty();
   }
 
-  /** Throws if the directory contains another cluster's log. */
   void checkCluster() throws IOException {
     if (!Files.isDirectory(storage)) {
       return;
@@ -178,7 +175,7 @@ final class RaftLogFileInspector {
     }
   }
 
-  /** Deletes all segments. Call only if a snapshot covers them. */
+  /** Deletes all log segment files. Call only if a Raft snapshot covers their entries. */
   void drop() throws IOException {
     for (Segment segment : segments()) {
       Files.delete(segment.file());
@@ -196,7 +193,7 @@ final class RaftLogFileInspector {
   record LastEntry(long term, long index) {}
 
   /**
-   * Returns whether the stored voter list has only {@code peerId}. A hint: the log may be newer.
+   * Returns whether Ratis's voter file lists only {@code peerId}. The log may hold a newer list.
    */
   boolean isOnlyVoter(String peerId) throws IOException {
     Path file = current.resolve(VOTERS);
@@ -212,9 +209,8 @@ final class RaftLogFileInspector {
   }
 
   /**
-   * Stores a voter list with only {@code self}, which overrides all lists in the log.
-   *
-   * @param last the log's last entry
+   * Rewrites Ratis's voter file to list only {@code self}. It is indexed after {@code last}, the
+   * log's last entry, so it overrides every membership change in the log.
    */
   void makeOnlyVoter(Peer self, LastEntry last) throws IOException {
     var voters =

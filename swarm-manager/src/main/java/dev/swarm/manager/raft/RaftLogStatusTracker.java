@@ -13,7 +13,6 @@ final class RaftLogStatusTracker implements RatisStateMachineAdapter.Listener {
   private volatile Leadership announced = NO_LEADER;
   private volatile boolean expected;
 
-  /** Completes with the first failure that stopped the log. */
   CompletableFuture<Throwable> failure() {
     return failure;
   }
@@ -23,12 +22,15 @@ final class RaftLogStatusTracker implements RatisStateMachineAdapter.Listener {
     return ended;
   }
 
-  /** Returns the leadership that was last reported to the state machine. */
+  /** Returns the leader and term that were last reported to the state machine. */
   Leadership announced() {
     return announced;
   }
 
-  /** Marks the log's next stop as expected, after a close or this manager's removal. */
+  /**
+   * Records that the log is being closed or this manager was removed, so the coming stop is no
+   * failure.
+   */
   void expectEnd() {
     expected = true;
   }

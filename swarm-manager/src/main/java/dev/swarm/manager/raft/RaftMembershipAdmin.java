@@ -29,7 +29,10 @@ final class RaftMembershipAdmin {
   private final Duration timeout;
   private final Duration transferTimeout;
 
-  /** Creates an admin that gives each candidate {@code transferTimeout} to take over leadership. */
+  /**
+   * {@code timeout} limits a voter change; {@code transferTimeout} limits each attempt to transfer
+   * leadership.
+   */
   RaftMembershipAdmin(
       RaftServer server,
       RaftServer.Division division,
@@ -47,7 +50,7 @@ final class RaftMembershipAdmin {
     return raftPeer(peer, 0);
   }
 
-  /** Converts a peer to Ratis's type. All managers must have the same priority. */
+  /** All managers must have the same priority. */
   private static RaftPeer raftPeer(Peer peer, int priority) {
     return RaftPeer.newBuilder()
         .setId(peer.id())

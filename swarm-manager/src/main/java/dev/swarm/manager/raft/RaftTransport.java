@@ -52,10 +52,7 @@ final class RaftTransport implements RaftServerRpc {
 
   private static final Duration VOTE_AGAIN_AFTER = Duration.ofMillis(50);
 
-  /**
-   * gRPC deadlines for votes and heartbeats ({@code control}) and for data transfers ({@code
-   * bulk}).
-   */
+  /** gRPC deadlines for votes and heartbeats, and for bulk data. */
   record Deadlines(Duration control, Duration bulk) {}
 
   private final RaftPeerId self;
@@ -70,7 +67,8 @@ final class RaftTransport implements RaftServerRpc {
   /**
    * Creates a transport.
    *
-   * @param candidate runs when this manager requests a vote, so knows no leader
+   * @param candidate runs whenever this manager requests a vote, which means that it knows no
+   *     leader
    * @param removed runs when a peer reports that this manager is no longer a voter
    */
   RaftTransport(
@@ -90,7 +88,6 @@ final class RaftTransport implements RaftServerRpc {
     this.removed = removed;
   }
 
-  /** Returns whether {@code peerId} responded to any call in the last {@code within}. */
   boolean answered(String peerId, Duration within) {
     Timestamp at = answeredAt.get(peerId);
     return at != null && at.elapsedTimeMs() < within.toMillis();
@@ -145,7 +142,9 @@ final class RaftTransport implements RaftServerRpc {
     return reply;
   }
 
-  /** Opens connections to {@code peerId} in advance, unless it is this manager. */
+  /**
+   * Connects to another manager in advance, so that an election need not wait for the connection.
+   */
   void connect(String peerId) {
     if (!peerId.equals(self.toString())) {
       try {
@@ -247,7 +246,6 @@ final class RaftTransport implements RaftServerRpc {
     // The connections belong to the log, which closes them after the server.
   }
 
-  /** Parses a reply. Ratis's shaded parse exception is an IOException. */
   private interface Parser<R> {
     R parse(byte[] bytes) throws IOException;
   }

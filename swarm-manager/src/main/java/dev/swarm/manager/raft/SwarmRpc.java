@@ -11,8 +11,8 @@ import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
 
 /**
- * Plugs the gRPC transport into Ratis, which instantiates this class by name. Each log passes its
- * own transport in the Ratis parameters.
+ * A Ratis RPC type that makes Ratis send its messages through {@link RaftTransport}. Ratis
+ * instantiates this class by name, so each Raft log passes its transport in the Ratis parameters.
  */
 public final class SwarmRpc implements RpcType {
   private static final String TRANSPORT = "swarm.transport";

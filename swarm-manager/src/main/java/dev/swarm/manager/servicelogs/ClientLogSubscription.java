@@ -23,8 +23,8 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * The state of one client's log request: the nodes involved and the buffered messages. Confined to
- * the broker's event loop.
+ * One client's service log stream: the nodes asked for logs, and the messages not yet delivered.
+ * Confined to the log broker's event loop.
  */
 final class ClientLogSubscription {
   /** Agents are paused while this many bytes are buffered. */
@@ -77,7 +77,10 @@ final class ClientLogSubscription {
     return services.contains(task.serviceId().value()) || tasks.contains(task.id().value());
   }
 
-  /** Returns the selected nodes, and the nodes of the selected tasks and services. */
+  /**
+   * Returns the nodes to ask for logs: those that the client named, and those that host the tasks
+   * and services it named.
+   */
   Set<NodeId> match(Snapshot snapshot) {
     Set<NodeId> nodes = new TreeSet<>();
     selector.getNodeIdsList().forEach(id -> nodes.add(new NodeId(id)));
@@ -97,7 +100,10 @@ final class ClientLogSubscription {
         .flatMap(id -> snapshot.tasks().find(id).stream());
   }
 
-  /** Returns the task's node. If a runnable task has none yet, records the task as unscheduled. */
+  /**
+   * Returns the task's node. A runnable task without one is remembered for the "incomplete log
+   * stream" warning.
+   */
   Optional<NodeId> place(Task task) {
     if (!task.node().isNone()) {
       unscheduled.remove(task.id());
@@ -121,7 +127,7 @@ final class ClientLogSubscription {
     }
   }
 
-  /** Buffers a message from an agent. Returns false if the buffer limit would be exceeded. */
+  /** Returns false if the buffer limit would be exceeded. */
   boolean offer(SubscribeLogsMessage message) {
     int bytes = message.getSerializedSize();
     if (!queue.isEmpty() && queuedBytes + bytes > BUFFERED_BYTES_MAX) {
@@ -142,7 +148,6 @@ final class ClientLogSubscription {
     paused.add(publication);
   }
 
-  /** Delivers buffered messages while the reader is ready. */
   void drain() {
     while (!closed && reader.ready()) {
       SubscribeLogsMessage message = queue.poll();
@@ -175,7 +180,6 @@ final class ClientLogSubscription {
     }
   }
 
-  /** Ends the stream immediately and discards the buffer. */
   void abort(String cause) {
     drop();
     end(cause);

@@ -37,7 +37,8 @@ public final class LogBroker implements CommitListener, AutoCloseable {
   }
 
   /**
-   * Sends the log subscriptions for {@code node} to {@code receiver}, until cancelled or replaced.
+   * Registers a node's agent to receive requests for its tasks' logs, until cancelled or the node
+   * registers again.
    */
   public Cancellable listen(NodeId node, StreamReceiver<SubscriptionMessage> receiver) {
     loop.execute(() -> registry.listen(node, receiver));
@@ -45,10 +46,9 @@ public final class LogBroker implements CommitListener, AutoCloseable {
   }
 
   /**
-   * Opens one {@code PublishLogs} call of {@code node}.
+   * Starts receiving one log upload ({@code PublishLogs} call) from the agent of {@code node}.
    *
-   * @param changed run on the event loop when the publication is ready for another message or has
-   *     ended
+   * @param changed runs on the event loop when the upload may send another message or has ended
    */
   public Publication publish(NodeId node, Runnable changed) {
     return new Publication(loop, registry, node, changed);
@@ -104,7 +104,10 @@ public final class LogBroker implements CommitListener, AutoCloseable {
     }
   }
 
-  /** Adds new tasks to followed subscriptions and stops waiting for failed nodes. */
+  /**
+   * Extends {@code --follow} log streams to newly scheduled tasks, and stops waiting for nodes that
+   * are Down.
+   */
   @Override
   public void committed(Snapshot snapshot, List<Delta> deltas) {
     deltas.forEach(this::committed);
@@ -123,7 +126,7 @@ public final class LogBroker implements CommitListener, AutoCloseable {
     }
   }
 
-  /** Ends every stream, for instance because this manager no longer leads. */
+  /** Ends all log streams of clients and agents, for example after a loss of leadership. */
   public void stop(String cause) {
     loop.execute(() -> registry.closeAll(cause));
   }

@@ -16,7 +16,9 @@ final class LogSelectorValidator {
 
   private LogSelectorValidator() {}
 
-  /** Returns a rejection if the selector is empty, too large or names a missing object. */
+  /**
+   * Rejects a log request that names no ID, over 1,000 IDs, or an unknown service, task or node.
+   */
   static Optional<Rejection> check(LogSelector selector, Snapshot snapshot) {
     int count =
         selector.getServiceIdsCount() + selector.getTaskIdsCount() + selector.getNodeIdsCount();
@@ -45,7 +47,7 @@ final class LogSelectorValidator {
                     id -> snapshot.nodes().contains(new NodeId(id))));
   }
 
-  /** Returns whether the service exists, or was removed but still has tasks. */
+  /** A removed service counts while it has tasks. */
   private static boolean isKnown(ServiceId id, Snapshot snapshot) {
     return snapshot.services().contains(id) || !snapshot.tasksOf(id).slots().isEmpty();
   }

@@ -4,7 +4,7 @@ import dev.swarm.core.port.Cancellable;
 
 /** A client's handle for resuming or cancelling its service log stream. Thread-safe. */
 public interface LogSubscription extends Cancellable {
-  /** Resumes delivery because the reader is ready again. */
+  /** Resumes delivery. Call when {@link ServiceLogReader#ready} has become true again. */
   void resume();
 
   /** Ends the stream and asks the agents to stop sending. */

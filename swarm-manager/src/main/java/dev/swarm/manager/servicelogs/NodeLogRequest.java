@@ -8,8 +8,8 @@ import docker.swarmkit.v1.SubscriptionMessage;
 import java.time.Instant;
 
 /**
- * A request for one node's logs within a subscription. Each attempt gets a new ID that other nodes
- * cannot guess, because an agent ignores IDs it has already seen.
+ * The manager's request to one node for its part of a client's service logs. Each attempt gets a
+ * new ID, because an agent ignores IDs that it has seen. Other nodes cannot guess the ID.
  */
 final class NodeLogRequest {
   enum State {
@@ -39,7 +39,9 @@ final class NodeLogRequest {
     }
   }
 
-  /** Builds the log request, which resumes after the newest line if one was received. */
+  /**
+   * Builds the request to the agent. A repeated request starts after the newest log line received.
+   */
   SubscriptionMessage ask() {
     LogSubscriptionOptions options = subscription.options;
     if (newest.isAfter(Instant.MIN)) {

@@ -78,7 +78,6 @@ public final class Publication implements AgentLink.LogPublication {
     loop.execute(() -> finish(Optional.empty()));
   }
 
-  /** Ends the call because the sender's connection was lost. */
   public void abort() {
     loop.execute(() -> finish(Optional.of("node " + node + " disconnected unexpectedly")));
   }
@@ -150,7 +149,7 @@ public final class Publication implements AgentLink.LogPublication {
     }
   }
 
-  /** Resumes a paused sender after the client has read. Event loop only. */
+  /** Lets a paused agent send logs again, once the client's buffer has drained. Event loop only. */
   void wake() {
     if (paused) {
       paused = false;

@@ -19,8 +19,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Tracks log subscriptions, listening agents and the open log requests to nodes. Confined to the
- * broker's event loop.
+ * Tracks clients' service log streams, and asks the connected agents for the logs that each stream
+ * needs. Confined to the log broker's event loop.
  */
 final class SubscriptionRegistry {
   private final IdSource ids;
@@ -156,12 +156,10 @@ final class SubscriptionRegistry {
     return Optional.ofNullable(asked.get(id));
   }
 
-  /** Returns whether the log request {@code part} is still open under {@code id}. */
   boolean isCurrent(String id, NodeLogRequest part) {
     return asked.get(id) == part;
   }
 
-  /** Records that the node has sent all its logs or has failed. */
   void done(NodeLogRequest part, Optional<String> problem) {
     asked.remove(part.id, part);
     part.state = NodeLogRequest.State.DONE;

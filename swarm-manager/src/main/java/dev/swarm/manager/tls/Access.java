@@ -6,7 +6,6 @@ public enum Access {
   ANYONE,
   /** Every member of the cluster, worker or manager. */
   NODE,
-  /** Managers only. */
   MANAGER,
   /**
    * Any holder of a manager certificate, unless known to be demoted or removed. These calls bring a

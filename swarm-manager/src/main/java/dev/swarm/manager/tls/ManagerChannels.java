@@ -25,8 +25,8 @@ public final class ManagerChannels {
   private final Optional<Executor> lookups;
 
   /**
-   * Creates a factory that uses the caller's NIO {@code loops} and delivers replies on {@code
-   * callbacks}.
+   * Creates a channel factory that does I/O on the NIO {@code loops} and runs gRPC callbacks on
+   * {@code callbacks}.
    */
   public ManagerChannels(IdentityHolder identity, EventLoopGroup loops, Executor callbacks) {
     this(identity, loops, callbacks, Optional.empty());
@@ -47,8 +47,8 @@ public final class ManagerChannels {
   }
 
   /**
-   * Opens a channel that connects on its first call and reconnects with the then current
-   * certificate. The caller must shut it down.
+   * Opens a channel that connects on its first call. Each reconnection presents this manager's
+   * latest certificate. The caller must shut the channel down.
    */
   public ManagedChannel open(HostPort manager) {
     return NettyChannelBuilder.forAddress(manager.host(), manager.port())

@@ -16,8 +16,8 @@ public final class SnapshotFetch {
   private final SnapshotSource source;
 
   /**
-   * Creates a downloader that stores into {@code snapshots}. Managers outside {@code clusterId}
-   * reject it.
+   * Creates a downloader that stores into {@code snapshots}. Requests carry {@code clusterId}, so
+   * managers of other clusters reject them.
    */
   public SnapshotFetch(String clusterId, Snapshots snapshots, SnapshotSource source) {
     this.clusterId = clusterId;

@@ -71,12 +71,14 @@ public final class Snapshots {
     return latest;
   }
 
-  /** Writes a new log's initial state as the snapshot before its first entry. */
+  /**
+   * Writes a restored cluster state as the snapshot at index 0, from which a new Raft log starts.
+   */
   public void begin(Image image) throws IOException {
     write(0, 0, image);
   }
 
-  /** Writes {@code image} as the snapshot that ends with entry {@code index}; drops old ones. */
+  /** Writes the snapshot that ends with entry {@code index}, and deletes old ones. */
   Stored write(long term, long index, Image image) throws IOException {
     Path temporary = temporary("written", term, index);
     try (FileChannel channel = DurableFiles.create(temporary)) {
@@ -178,7 +180,7 @@ public final class Snapshots {
     return new Stored(file, term, index, Files.size(file));
   }
 
-  /** Returns the stored snapshots, newest first. */
+  /** Newest first. */
   private List<Stored> list() throws IOException {
     List<Stored> all = new ArrayList<>();
     for (Path file : files()) {
@@ -207,7 +209,10 @@ public final class Snapshots {
     return "snapshot-%016x-%016x".formatted(term, index);
   }
 
-  /** Returns the associated data for a snapshot's frames, which prevents swapping snapshots. */
+  /**
+   * Returns the AES-GCM associated data of a snapshot, so that it does not decrypt under another
+   * snapshot's name.
+   */
   private static byte[] identity(long term, long index) {
     return ByteBuffer.allocate(FORMAT.length + 2 * Long.BYTES)
         .put(FORMAT)

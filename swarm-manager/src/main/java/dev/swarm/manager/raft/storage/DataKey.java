@@ -26,7 +26,7 @@ public final class DataKey {
     return new DataKey(random.nextLong(), key);
   }
 
-  /** Returns the random, non-secret ID that identifies this key in ciphertext headers. */
+  /** Returns the non-secret ID that identifies this key in ciphertext headers. */
   public long id() {
     return id;
   }

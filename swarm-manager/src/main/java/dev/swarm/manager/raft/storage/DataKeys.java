@@ -41,12 +41,11 @@ public final class DataKeys {
     this.keys = List.copyOf(keys);
   }
 
-  /** Creates a key set with one random key. */
   public static DataKeys create(SecureRandom random) {
     return new DataKeys(List.of(DataKey.create(random)));
   }
 
-  /** Wraps an externally stored key. Its ID is derived from its SHA-256 hash. */
+  /** Returns a key set with only this 32-byte key, whose ID is derived from its SHA-256 hash. */
   public static DataKeys of(byte[] key) {
     try {
       byte[] hash = MessageDigest.getInstance("SHA-256").digest(key);
@@ -95,7 +94,6 @@ public final class DataKeys {
     return bytes.toByteArray();
   }
 
-  /** The inverse of {@link #encode}. */
   public static DataKeys decode(byte[] encoded) throws IOException {
     try (var in = new DataInputStream(new ByteArrayInputStream(encoded))) {
       int count = in.readInt();
@@ -149,7 +147,6 @@ public final class DataKeys {
     };
   }
 
-  /** Returns whether {@code file} is encrypted with an unlock key. */
   static boolean isSealed(Path file) throws IOException {
     List<String> lines = Files.readAllLines(file, StandardCharsets.US_ASCII);
     return !lines.isEmpty() && lines.getFirst().equals(SEALED);

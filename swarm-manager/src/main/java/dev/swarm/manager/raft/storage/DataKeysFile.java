@@ -8,9 +8,9 @@ import java.security.SecureRandom;
 import java.util.Optional;
 
 /**
- * The file in which a manager stores the Raft log's encryption keys. It is re-encrypted in two
- * steps, and other secrets are re-encrypted in between. After a crash, either the old or the new
- * unlock key therefore opens everything.
+ * The file that holds the Raft log's encryption keys. To change the unlock key, call {@link
+ * #prepare}, re-encrypt the node's TLS key, then call {@link #finish}. After a crash, one of the
+ * two unlock keys then still opens both files.
  */
 public final class DataKeysFile {
   private static final String NEXT = ".next";
@@ -55,7 +55,6 @@ public final class DataKeysFile {
     return DataKeys.load(file, unlock);
   }
 
-  /** Whether an unlock key is needed to read the file. */
   public boolean isEncrypted() throws IOException {
     return DataKeys.isSealed(file);
   }

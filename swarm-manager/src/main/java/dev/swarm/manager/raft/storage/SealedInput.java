@@ -22,7 +22,10 @@ public final class SealedInput extends InputStream {
   private long frames;
   private boolean last;
 
-  /** Wraps an encrypted stream, which {@code what} names in exceptions. */
+  /**
+   * Wraps an encrypted stream. {@code identity} must be the associated data used to encrypt it;
+   * {@code what} names the stream in exceptions.
+   */
   public SealedInput(InputStream in, Sealer sealer, byte[] identity, String what) {
     this.in = new DataInputStream(in);
     this.sealer = sealer;
@@ -54,7 +57,6 @@ public final class SealedInput extends InputStream {
     in.close();
   }
 
-  /** Reads frames until a byte is available; returns false at the end of the stream. */
   private boolean advance() throws IOException {
     while (position == frame.length) {
       if (last) {

@@ -21,7 +21,10 @@ public final class SealedOutput extends OutputStream {
   private int filled;
   private long frames;
 
-  /** Wraps {@code out}. {@code identity} is associated data, which decryption needs too. */
+  /**
+   * Encrypts to {@code out}. {@code identity} is AES-GCM associated data; decryption needs the same
+   * bytes.
+   */
   public SealedOutput(OutputStream out, Sealer sealer, byte[] identity) {
     this.out = new DataOutputStream(out);
     this.sealer = sealer;
@@ -49,7 +52,6 @@ public final class SealedOutput extends OutputStream {
     }
   }
 
-  /** Writes the last frame and flushes. */
   public void finish() throws IOException {
     writeFrame(true);
     out.flush();

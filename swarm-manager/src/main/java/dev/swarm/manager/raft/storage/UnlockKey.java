@@ -10,7 +10,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The key that an operator keeps to unlock a manager. It encrypts the file of data keys.
+ * The key that an operator enters to unlock a manager when autolock is on. It encrypts the file
+ * that holds the Raft log's encryption keys.
  *
  * <p>The class is not final only because a deprecated subclass keeps its former name.
  */

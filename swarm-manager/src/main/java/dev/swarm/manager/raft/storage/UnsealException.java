@@ -6,7 +6,6 @@ import java.io.IOException;
 public final class UnsealException extends IOException {
   private static final long serialVersionUID = 1L;
 
-  /** Creates an exception about the file or log entry {@code what}. */
   public UnsealException(String what, String why) {
     super("cannot open " + what + ": " + why);
   }
