@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * Reports a persistent overlay network failure as a health condition in the node's description. A
- * failure that the next retry repairs is not reported. Thread-safe.
+ * Reports to the managers that this node cannot configure its overlay networks, once the failure
+ * has lasted 10 s. Thread-safe.
  */
 final class NetworkFailureMonitor {
   private static final Duration REPORT_AFTER = Duration.ofSeconds(10);
@@ -19,15 +19,15 @@ final class NetworkFailureMonitor {
   private long failingSinceNanos;
   private List<NodeCondition> reported = List.of();
 
-  /** Creates a monitor. {@code problem} supplies the data plane's current error, or "". */
+  /** {@code problem} supplies the current error in configuring overlay networks, or "". */
   NetworkFailureMonitor(Supplier<String> problem, Clock clock) {
     this.problem = problem;
     this.clock = clock;
   }
 
   /**
-   * Samples the data plane. The first reported error is kept until the failure ends, because each
-   * change of a condition makes the node register again.
+   * Returns the network failure to report, if any. The error text stays fixed until the failure
+   * ends, because each change makes the node register again.
    */
   synchronized List<NodeCondition> conditions() {
     String error = problem.get();

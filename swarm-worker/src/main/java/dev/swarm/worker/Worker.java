@@ -232,7 +232,8 @@ public final class Worker implements AutoCloseable {
   /**
    * Replaces the known managers with {@code addresses} (host:port) and reconnects.
    *
-   * @return completes on registration; fails if the manager predates a restore of the cluster
+   * @return completes on registration; fails if the manager is left over from before the cluster
+   *     was restored from a backup
    */
   public CompletionStage<Void> seek(List<String> addresses) {
     CompletableFuture<Void> found = promises.open();
@@ -481,8 +482,8 @@ public final class Worker implements AutoCloseable {
     }
 
     /**
-     * Acknowledges a network update. A lost acknowledgement is not retried: the next one replaces
-     * it.
+     * Tells the manager that an overlay network update was applied. Not retried: the next
+     * acknowledgement replaces a lost one.
      */
     private static void acknowledge(AgentLink link, String sessionId, long index) {
       var _ =
@@ -581,8 +582,8 @@ public final class Worker implements AutoCloseable {
     }
 
     /**
-     * Sets the storage for task records ({@code task-*}) and the cluster's {@code generation}. The
-     * default is in memory.
+     * Sets where the worker stores its task records and the cluster's restore count ({@code
+     * generation}). The default is in memory.
      */
     public Builder disk(Disk disk) {
       this.disk = disk;
@@ -640,8 +641,8 @@ public final class Worker implements AutoCloseable {
     }
 
     /**
-     * Sets the data plane that configures overlay networks. The worker does not close it. Without a
-     * data plane, the engine should not advertise overlay support.
+     * Sets the component that configures overlay networks in the kernel. The worker does not close
+     * it. Without one, the engine should not advertise overlay support.
      */
     public Builder dataPlane(DataPlane dataPlane) {
       this.dataPlane = dataPlane;
@@ -649,8 +650,8 @@ public final class Worker implements AutoCloseable {
     }
 
     /**
-     * Sets the gossip source of overlay endpoints, for clusters with Docker Engine managers.
-     * Without it, the node cannot use such a cluster's overlay networks.
+     * Sets the gossip client that learns other nodes' overlay endpoints if the managers are Docker
+     * Engines. Without it, the node cannot use such a cluster's overlay networks.
      *
      * @param reachedAt the address to which other nodes send overlay traffic
      */
@@ -661,7 +662,8 @@ public final class Worker implements AutoCloseable {
     }
 
     /**
-     * Sets the address for overlay traffic. The default is the agent connection's source address.
+     * Sets the address to which other nodes send overlay traffic. The default is the source address
+     * of its manager connection.
      */
     public Builder dataPathAddr(Supplier<String> dataPathAddr) {
       this.dataPathAddr = dataPathAddr;

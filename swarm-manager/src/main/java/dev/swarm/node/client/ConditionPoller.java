@@ -49,7 +49,7 @@ final class ConditionPoller {
     }
   }
 
-  /** Returns the time left, but at least 5 s, so that the last poll can still finish. */
+  /** At least 5 s, so that the last poll can still finish. */
   private static Duration pollTimeout(Deadline deadline) {
     return Duration.ofSeconds(Math.max(5, deadline.timeRemaining(TimeUnit.SECONDS)));
   }

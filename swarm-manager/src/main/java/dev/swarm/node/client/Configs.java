@@ -14,7 +14,9 @@ import docker.swarmkit.v1.UpdateConfigRequest;
 import java.util.List;
 import java.util.Map;
 
-/** The operations on configs. Unlike secrets, configs are returned with their data. */
+/**
+ * Creates, reads and removes swarm configs. Unlike secrets, configs are returned with their data.
+ */
 @PublicApi
 public final class Configs extends SwarmObjects<Config> {
   Configs(Connection connection) {

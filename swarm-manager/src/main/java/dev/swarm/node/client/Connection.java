@@ -20,8 +20,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Sends requests to a manager. Retries transient failures, and converts other gRPC errors to client
- * exceptions.
+ * Sends the swarm client's gRPC requests to a manager. Retries transient failures, such as a
+ * missing leader, and converts other errors to {@link SwarmException}s.
  */
 final class Connection {
   static final Backoff BACKOFF = new Backoff(Duration.ofMillis(20), Duration.ofMillis(500));
@@ -57,7 +57,7 @@ final class Connection {
   }
 
   /**
-   * Sends a request until a manager accepts or rejects it.
+   * Sends a request, retrying transient failures until the client's timeout.
    *
    * @param outcomeUnknown called after each failed attempt that may have taken effect
    */

@@ -36,9 +36,9 @@ public sealed interface Event<T> {
   record Removed<T>(T object) implements Event<T> {}
 
   /**
-   * The feed reconnected and may have missed events, for example because the leader failed or the
-   * reader was too slow. Managers do not keep past events, so list the objects again. The feed
-   * includes all changes after this event.
+   * Signals that the event stream reconnected and may have missed events, for example because the
+   * leader failed or the reader was too slow. Managers do not keep past events, so list the objects
+   * again. Later changes are delivered as usual.
    *
    * @param <T> the object's protobuf message
    */

@@ -17,8 +17,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Converts responses of the manager's gRPC Logs service to log lines. A subscription cannot be
- * resumed, so after a reconnection this class requests old lines again and skips duplicates.
+ * Converts responses of the manager's gRPC Logs service to log lines. That service cannot resume a
+ * stream, so after reconnecting this class requests earlier lines again and skips those already
+ * delivered.
  */
 final class LogLineSource
     implements ResumingFeed.Source<SubscribeLogsRequest, SubscribeLogsMessage, LogLine> {

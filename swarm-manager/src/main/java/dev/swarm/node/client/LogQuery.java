@@ -7,10 +7,11 @@ import docker.swarmkit.v1.LogSubscriptionOptions;
 import java.time.Instant;
 
 /**
- * Selects log lines. Instances are immutable: {@code LogQuery.tail(100).follow()}.
+ * Selects the service or task log lines to read. Instances are immutable: {@code
+ * LogQuery.tail(100).follow()}.
  *
- * <p>A feed that does not follow ends after the existing lines. If some nodes could not deliver
- * their logs, the feed then throws a {@link SwarmException} that names them.
+ * <p>Without {@link #follow}, the stream ends after the existing lines. If some nodes could not
+ * deliver their logs, it then throws a {@link SwarmException} that names them.
  */
 @PublicApi
 public final class LogQuery {

@@ -12,7 +12,7 @@ import docker.swarmkit.v1.RemoveNetworkRequest;
 import java.util.List;
 import java.util.Map;
 
-/** The operations on swarm-scoped networks. */
+/** Creates, reads and removes swarm-scoped networks. */
 @PublicApi
 public final class Networks extends SwarmObjects<Network> {
   Networks(Connection connection) {

@@ -21,8 +21,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A feed that reads a server-streaming gRPC call, and reopens the call after transient failures.
- * The reader's thread does all the work, and requests one response at a time.
+ * Reads events or log lines from a server-streaming gRPC call, and reopens the call after transient
+ * failures. The reader's thread does all the work, and requests one response at a time.
  */
 final class ResumingFeed<Q, R, T> implements Feed<T> {
   /**
@@ -30,7 +30,7 @@ final class ResumingFeed<Q, R, T> implements Feed<T> {
    * it.
    */
   interface Source<Q, R, T> {
-    /** Returns the request for the first call, or for a call that resumes the feed. */
+    /** Returns the gRPC request that opens the stream, or reopens it after a failure. */
     Q request();
 
     List<T> items(R response);

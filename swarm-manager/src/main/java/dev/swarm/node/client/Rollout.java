@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A service spec that was committed, and whose tasks may still be starting. The waits continue
- * through leader changes. A timeout ends only the wait, not the rollout.
+ * A handle for waiting until a created or updated service's tasks run or complete. Waiting
+ * continues through leader changes. A timeout does not cancel the update.
  */
 @PublicApi
 public final class Rollout {

@@ -84,7 +84,10 @@ public final class Secrets extends SwarmObjects<Secret> {
             control.removeSecret(RemoveSecretRequest.newBuilder().setSecretId(id).build()));
   }
 
-  /** Compares the data by sending it in an update, which managers reject if the data differs. */
+  /**
+   * Tests whether a secret has this data. Managers never return the data, but reject an update that
+   * changes it.
+   */
   private boolean hasData(Secret secret, ByteString data) {
     try {
       var _ = write(secret.getId(), spec -> spec.setData(data));

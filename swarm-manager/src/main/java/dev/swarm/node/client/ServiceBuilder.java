@@ -250,8 +250,8 @@ public final class ServiceBuilder {
   }
 
   /**
-   * Returns the spec. {@link Services} adds the IDs of secrets and configs, and the managers
-   * validate the result.
+   * Returns the service spec. Secret and config IDs are looked up, and the spec is validated, when
+   * it is submitted.
    */
   public ServiceSpec build() {
     return spec.build();
@@ -281,7 +281,10 @@ public final class ServiceBuilder {
     return put(env, name + "=" + value, other -> other.split("=", 2)[0].equals(name));
   }
 
-  /** Replaces matching elements in place, or else appends. Reordering would restart the tasks. */
+  /**
+   * Replaces matching elements in place, or else appends. Reordering a spec's list would restart
+   * the tasks.
+   */
   private static <T> List<T> put(List<T> list, T element, Predicate<T> replaced) {
     return list.stream().anyMatch(replaced)
         ? list.stream().map(other -> replaced.test(other) ? element : other).toList()

@@ -24,7 +24,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Decides from one poll whether a service has converged, and explains why not.
+ * A service and its tasks at one moment. Decides whether the desired tasks are running or complete,
+ * and explains why not.
  *
  * @param tasks all of the service's tasks, including its history
  * @param upToDate the IDs of the tasks that have the service's current spec
@@ -60,7 +61,10 @@ record ServiceProgress(
     return new ServiceProgress(service, tasks, upToDate, unavailable);
   }
 
-  /** Returns why the rollout of {@code requested} has failed permanently, if it has. */
+  /**
+   * Returns why deploying {@code requested} has failed permanently: a paused or rolled back update,
+   * or a failed task that is not restarted.
+   */
   Optional<String> failure(ServiceSpec requested) {
     UpdateStatus update = service.getUpdateStatus();
     boolean updateFailed =
@@ -125,8 +129,8 @@ record ServiceProgress(
   }
 
   /**
-   * Returns the tasks to list in an error: pending tasks, and the last ended task of each
-   * unconverged slot.
+   * Returns the tasks to list in a timeout error: those pending, and the last ended task of each
+   * missing replica.
    */
   private List<Task> explanation(List<Task> converged, List<Task> pending) {
     Set<String> healthy =

@@ -132,8 +132,7 @@ public final class Services extends SwarmObjects<Service> {
   }
 
   /**
-   * Returns the rollout of a service's current spec, for example to wait for replacement tasks
-   * after a node was drained.
+   * Returns a handle for waiting until a service's tasks run, for example after a node was drained.
    *
    * @throws NotFoundException if the service does not exist
    */

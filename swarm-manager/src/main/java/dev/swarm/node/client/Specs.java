@@ -59,7 +59,7 @@ public final class Specs {
         .task(task -> task.getGenericBuilder().setKind(runtime).setPayload(Any.pack(payload)));
   }
 
-  /** Starts from an existing service spec. */
+  /** Returns a builder initialized with an existing service spec. */
   public static ServiceBuilder from(ServiceSpec spec) {
     return new ServiceBuilder(spec.toBuilder());
   }

@@ -13,8 +13,8 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * The read operations that all kinds of object share. Reads are linearizable: they reflect every
- * write that was acknowledged before the call.
+ * Lists, looks up and watches one kind of swarm object, such as services. Reads are linearizable:
+ * they reflect every write that was acknowledged before the call.
  *
  * <p>A parameter called {@code nameOrId} takes an object's full ID or its exact name. An ID takes
  * precedence.
@@ -60,7 +60,7 @@ public abstract sealed class SwarmObjects<T extends Message>
   }
 
   /**
-   * Returns an object if it exists.
+   * Returns the object with this ID or name, if any.
    *
    * @throws InvalidRequestException if several objects have that name
    */
@@ -76,7 +76,7 @@ public abstract sealed class SwarmObjects<T extends Message>
   }
 
   /**
-   * Returns an object.
+   * Returns the object with this ID or name.
    *
    * @throws NotFoundException if the object does not exist
    * @throws InvalidRequestException if several objects have that name

@@ -27,7 +27,7 @@ final class TaskErrorFormatter {
         : shown;
   }
 
-  /** Returns the name that all tasks of a slot share, such as {@code web.1}. */
+  /** Returns the name that a task shares with its replacements, such as {@code web.1}. */
   static String name(Task task) {
     // The slots of a replicated job start at 0, but a global service's slots are its nodes.
     boolean global = task.getSlot() == 0 && !task.getNodeId().isEmpty();

@@ -5,8 +5,8 @@ import dev.swarm.worker.api.SwarmException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A wait timed out. The message explains what was still missing, such as which tasks were not
- * running and why.
+ * A node or service did not reach the awaited state in time. The message says what was missing,
+ * such as which tasks were not running and why.
  */
 @PublicApi
 public final class WaitTimeoutException extends SwarmException {

@@ -6,7 +6,10 @@ import dev.swarm.worker.api.InvalidRequestException;
 import java.util.List;
 import java.util.Set;
 
-/** Validates the syntax of addresses and address pools before they are resolved or used. */
+/**
+ * Validates the addresses, VXLAN port and address pools given to {@code swarm init} or {@code
+ * join}, without resolving names.
+ */
 public final class AddressRules {
   private static final int SUBNET_SIZE_DEFAULT = 24;
   private static final int SUBNET_SIZE_MAX = 29;

@@ -5,7 +5,10 @@ import dev.swarm.worker.engine.Engine;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** Creates an engine that depends on the node's ID or keeps files in the node's directory. */
+/**
+ * Creates a task runtime that needs the node's ID or state directory, which exist only once the
+ * node is in a swarm.
+ */
 @FunctionalInterface
 @PublicApi
 public interface EngineFactory {

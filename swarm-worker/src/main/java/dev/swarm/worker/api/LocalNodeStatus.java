@@ -55,7 +55,7 @@ public record LocalNodeStatus(
     remoteManagers = List.copyOf(remoteManagers);
   }
 
-  /** A node in no swarm. */
+  /** The status of a node that is in no swarm. */
   public static LocalNodeStatus inactive() {
     return INACTIVE;
   }
@@ -74,7 +74,10 @@ public record LocalNodeStatus(
     return new LocalNodeStatus(State.PENDING, "", "", false, false, error, List.of());
   }
 
-  /** A node that cannot resume its membership, or whose join was refused. */
+  /**
+   * The status of a node that cannot reconnect to its swarm from its files, or whose join was
+   * refused.
+   */
   public static LocalNodeStatus failed(String error) {
     return new LocalNodeStatus(State.ERROR, "", "", false, false, error, List.of());
   }

@@ -3,7 +3,10 @@ package dev.swarm.worker.api;
 import dev.swarm.core.PublicApi;
 import java.util.Set;
 
-/** The states of a node's lifecycle, and the transitions between them. */
+/**
+ * A node's swarm membership state, such as inactive, joining, member or locked, with the allowed
+ * transitions.
+ */
 @PublicApi
 public enum NodePhase {
   /** The node holds its data directory, but has not read its membership yet. */

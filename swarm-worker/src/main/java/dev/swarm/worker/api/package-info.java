@@ -1,4 +1,4 @@
-/** The requests, status types and exceptions of the node API. All types here are supported. */
+/** The requests, status types and exceptions for embedding a swarm node. All are supported API. */
 @NullMarked
 @PublicApi
 package dev.swarm.worker.api;

@@ -44,14 +44,17 @@ public record AssignmentSet(
     return new AssignmentSet("", byId, new TreeMap<>(), new TreeMap<>());
   }
 
-  /** Returns the same assignments for a new session, which must begin with a complete message. */
+  /**
+   * Returns a copy without a version, so that a new manager session must first send the complete
+   * set.
+   */
   public AssignmentSet newSession() {
     return new AssignmentSet("", tasks, secrets, configs);
   }
 
   /**
-   * Applies {@code message}. Returns {@link Outcome.Gap} if its type is unknown, or if it is
-   * incremental and based on a different version of this set.
+   * Applies a manager's full or incremental assignment update. Returns {@link Outcome.Gap} if its
+   * type is unknown, or if it builds on another version of this set.
    */
   public Outcome apply(AssignmentsMessage message) {
     return switch (message.getType()) {

@@ -14,7 +14,6 @@ public record TaskChanges(List<Task> started, List<Task> updated, List<String> r
     removed = List.copyOf(removed);
   }
 
-  /** Returns the updated and the newly assigned tasks. */
   public List<Task> wanted() {
     return Stream.concat(updated.stream(), started.stream()).toList();
   }

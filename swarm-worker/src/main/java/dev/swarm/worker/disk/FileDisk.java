@@ -12,8 +12,8 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
- * Stores each value as a file of mode 0600 in one directory of mode 0700. Safe for use by many
- * threads.
+ * Stores a worker's state, such as task records, as one file (mode 0600) per value in a directory
+ * of mode 0700. Thread-safe.
  */
 @PublicApi
 public final class FileDisk implements Disk {

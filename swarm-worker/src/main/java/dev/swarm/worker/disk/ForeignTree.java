@@ -81,7 +81,7 @@ public final class ForeignTree {
             + " removes them");
   }
 
-  /** Makes one deletion pass over the tree's top directory. Returns whether it had entries. */
+  /** Returns whether the top directory had entries. */
   private boolean clearOnePass() throws IOException {
     boolean any = false;
     try (SecureDirectoryStream<Path> entries = open(top, HERE)) {
@@ -114,8 +114,8 @@ public final class ForeignTree {
   }
 
   /**
-   * Deletes the entry {@code name} from the directory {@code below}, which is at {@code path}. A
-   * non-empty subdirectory is moved to the top of the tree instead.
+   * Deletes {@code name} from {@code below} (at {@code path}), or moves a non-empty directory to
+   * the top level.
    */
   private void deleteOrMoveUp(SecureDirectoryStream<Path> below, Path name, Path path)
       throws IOException {
@@ -133,9 +133,6 @@ public final class ForeignTree {
     }
   }
 
-  /**
-   * Returns whether the daemon lacks full access to a directory, for example after a task's chmod.
-   */
   private static boolean isInaccessible(Path directory) {
     return !Files.isWritable(directory)
         || !Files.isReadable(directory)
@@ -143,8 +140,8 @@ public final class ForeignTree {
   }
 
   /**
-   * Restores the owner's permissions, unless the daemon is root. Following a symlink is harmless
-   * here, because the tasks then run as the daemon's user.
+   * Gives the owner full access to a directory that a task made inaccessible. Skipped as root;
+   * otherwise tasks run as the daemon's user, so following a symlink is harmless.
    */
   private static void restorePermissions(Path directory) throws IOException {
     if (!Integer.valueOf(0).equals(Files.getAttribute(Path.of("/proc/self"), "unix:uid"))) {

@@ -78,7 +78,6 @@ public final class PrivateDirectory {
     return above;
   }
 
-  /** Rejects a parent directory in which other users can rename the daemon's entries. */
   private static void requireSafeParent(Path above) throws IOException {
     int mode = Files.getAttribute(above, "unix:mode") instanceof Integer bits ? bits : WRITABLE;
     if ((mode & WRITABLE) != 0 && (mode & STICKY) == 0) {

@@ -8,9 +8,7 @@ import java.util.Optional;
 /** The secrets and configs that were assigned to this node. An immutable view. */
 @PublicApi
 public interface Dependencies {
-  /**
-   * Returns the secret {@code id}, preferring a version created specifically for {@code taskId}.
-   */
+  /** Returns the secret {@code id}, or the task's own copy of it if the manager sent one. */
   Optional<Secret> secret(String id, String taskId);
 
   Optional<Config> config(String id);

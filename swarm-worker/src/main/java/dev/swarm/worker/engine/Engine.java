@@ -10,12 +10,14 @@ import java.util.concurrent.Flow;
 
 /**
  * A runtime that executes tasks, for example as containers or processes. Tasks are identified by
- * ID. Every operation is idempotent, and after a daemon restart it adopts what already exists.
+ * ID. Every operation is idempotent, and after a daemon restart it reuses the containers or
+ * processes that already exist.
  *
  * <p>No method blocks, and stages may complete on any thread. A stage fails with an {@link
  * EngineException}, whose message becomes the task's error; if the engine was unreachable, the
- * worker retries instead. {@link #stop} and {@link #remove} cancel a {@link #prepare} or {@link
- * #start} in progress, whose remaining effects must be skipped or undone.
+ * worker retries instead. {@link #stop} and {@link #remove} may arrive during {@link #prepare} or
+ * {@link #start}. The engine must then skip or undo the rest of that call, so that the task does
+ * not start late.
  *
  * <p>The worker treats an exception, a null stage, a null result or a missed time limit as a
  * failure of that operation. {@link #prepare}, {@link #start} and {@link #await} have no time
@@ -36,8 +38,8 @@ public interface Engine extends AutoCloseable {
   default void whenOfferChanges(Runnable changed) {}
 
   /**
-   * Pulls and creates everything the task needs, without starting it. The resulting container
-   * appears in the task's status; return {@link Unit#NONE} if there is none yet.
+   * Pulls images and creates the task's container or other resources, without starting the task.
+   * The result goes into the task's status; return {@link Unit#NONE} if there is no container yet.
    */
   CompletionStage<Unit> prepare(Task task, Dependencies dependencies);
 

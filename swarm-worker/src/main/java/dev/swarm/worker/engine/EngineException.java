@@ -3,7 +3,7 @@ package dev.swarm.worker.engine;
 import dev.swarm.core.PublicApi;
 import docker.swarmkit.v1.ContainerStatus;
 
-/** An operation that an engine could not carry out. The message is for users. */
+/** A task runtime failed an operation, such as starting a container. The message is for users. */
 @PublicApi
 public final class EngineException extends RuntimeException {
   private static final long serialVersionUID = 1L;

@@ -27,7 +27,10 @@ public record EngineOffer(Platform platform, Resources resources, EngineDescript
     Objects.requireNonNull(engine, "engine");
   }
 
-  /** Adds conditions for {@code swarm health}, sorted so that the description is stable. */
+  /**
+   * Returns a copy that reports node problems, such as low disk space, to {@code swarm health}.
+   * They are sorted, so equal problems give an equal description.
+   */
   public EngineOffer withConditions(Collection<NodeCondition> conditions) {
     EngineDescription.Builder extended = engine.toBuilder();
     conditions.stream()
@@ -40,7 +43,8 @@ public record EngineOffer(Platform platform, Resources resources, EngineDescript
   }
 
   /**
-   * Returns a copy that marks the engine as unreachable: its only runtime is {@code engine-away}.
+   * Returns a copy that tells the managers that the engine is unreachable, by listing {@code
+   * engine-away} as its only runtime.
    */
   public EngineOffer away() {
     EngineDescription.Builder less = engine.toBuilder().clearPlugins();

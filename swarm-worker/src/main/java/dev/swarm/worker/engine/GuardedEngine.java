@@ -19,13 +19,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * An engine decorator that enforces the {@link Engine} contract. An exception, a null result or a
- * timeout fails only the affected operation. Thread-safe.
+ * Protects the worker from a faulty task runtime: an exception, a null result or a timeout fails
+ * only the affected call. Thread-safe.
  *
  * <p>Preparing, starting and awaiting a task have no timeout, because a stop cancels them.
  */
 public final class GuardedEngine implements Engine {
-  /** The timeout for listing tasks and for opening a log stream. */
+  /** For listing tasks and opening a log stream. */
   static final Duration QUERY_TIMEOUT = Duration.ofSeconds(30);
 
   static final Duration DESCRIBE = Duration.ofSeconds(10);
@@ -125,7 +125,6 @@ public final class GuardedEngine implements Engine {
     return limited(limit, what, checked(what, call));
   }
 
-  /** Invokes {@code call}, and fails the returned stage if the result is null. */
   private static <T> CompletionStage<T> checked(String what, Supplier<CompletionStage<T>> call) {
     return begin(what, call)
         .thenApply(

@@ -13,7 +13,7 @@ public final class Permits implements Flow.Subscription {
   private final Runnable onCancel;
   private volatile boolean cancelled;
 
-  /** Creates a subscription. {@code onCancel} must unblock a producer that waits for input. */
+  /** {@code onCancel} must wake a producer that is blocked reading its input. */
   public Permits(Runnable onCancel) {
     this.onCancel = onCancel;
   }

@@ -18,13 +18,13 @@ public final class TaskContext {
     this.log = log;
   }
 
-  /** Returns the task with its ID, slot, spec and the name and labels of its service. */
+  /** Returns the task, including its spec and its service's name and labels. */
   public Task task() {
     return task;
   }
 
   /**
-   * Returns the service's text payload.
+   * Returns the text that the service's spec passes to its custom runtime.
    *
    * @throws EngineException if the payload is not a {@link StringValue}
    */
@@ -33,7 +33,7 @@ public final class TaskContext {
   }
 
   /**
-   * Returns the service's protobuf payload.
+   * Returns the protobuf message that the service's spec passes to its custom runtime.
    *
    * @throws EngineException if the payload has another type or is malformed
    */

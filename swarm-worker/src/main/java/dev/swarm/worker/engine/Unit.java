@@ -22,7 +22,7 @@ public record Unit(ContainerStatus container, List<PortConfig> ports, List<Strin
     warnings = List.copyOf(warnings);
   }
 
-  /** Creates a state without warnings. */
+  /** Creates a container state without warnings. */
   public Unit(ContainerStatus container, List<PortConfig> ports) {
     this(container, ports, List.of());
   }

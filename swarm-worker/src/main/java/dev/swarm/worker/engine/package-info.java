@@ -1,4 +1,4 @@
-/** Engines, which run tasks: the interface, and the composite that routes by runtime. */
+/** The interface of task runtimes ({@code Engine}), with base classes and wrappers. */
 @NullMarked
 package dev.swarm.worker.engine;
 

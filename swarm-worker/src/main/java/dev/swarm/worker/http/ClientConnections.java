@@ -43,9 +43,9 @@ public final class ClientConnections extends HttpConnectionFactory {
     }
 
     /**
-     * Serializes reads. After rejecting a malformed request, Jetty resumes reading on the replying
-     * thread while the first thread may still be reading. The first thread then releases its buffer
-     * to the pool, and the second corrupts the data of the next connection that takes the buffer.
+     * Lets one thread read at a time. After rejecting a malformed request, Jetty may read on two
+     * threads. One then returns the buffer to the pool while the other writes to it, corrupting
+     * another connection's data.
      */
     @Override
     public void onFillable() {

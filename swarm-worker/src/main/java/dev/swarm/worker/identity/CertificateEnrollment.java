@@ -92,7 +92,7 @@ final class CertificateEnrollment {
     }
   }
 
-  /** Returns the certificate chain if the manager has signed this exact request. */
+  /** Returns the certificate chain, once the manager has signed the CSR {@code request}. */
   private static Optional<ByteString> poll(Channel channel, String nodeId, ByteString request)
       throws JoinException, InterruptedException {
     NodeCertificateStatusResponse reply;
@@ -179,7 +179,7 @@ final class CertificateEnrollment {
     };
   }
 
-  /** Returns the root cause's message, because the outer ones are generic I/O errors. */
+  /** The outer messages are generic I/O errors. */
   private static String rootCauseMessage(Throwable thrown) {
     Throwable at = thrown;
     for (int depth = 0; at.getCause() != null && depth < 16; depth++) {

@@ -72,7 +72,7 @@ public final class DispatcherChannels implements AutoCloseable {
             () -> TlsContexts.anonymous(root, name, clock), Optional.of(name)));
   }
 
-  /** A channel that does not verify the server. */
+  /** Opens a TLS channel that does not verify the server, to fetch the root CA before a join. */
   ManagedChannel openUnverified(HostPort manager) {
     return build(
         manager,

@@ -37,10 +37,6 @@ public final class IdentityFiles {
   private final SecureRandom random;
   private Optional<String> passphrase = Optional.empty();
 
-  /**
-   * Creates a store in {@code directory}, which is created on demand. {@code random} is used to
-   * encrypt the private key.
-   */
   public IdentityFiles(Path directory, SecureRandom random) {
     this.directory = directory;
     this.random = random;
@@ -63,7 +59,10 @@ public final class IdentityFiles {
     }
   }
 
-  /** Whether a crash left the certificate's private key only in the encrypted temporary file. */
+  /**
+   * Whether an interrupted {@link #store} left the certificate's private key only in the encrypted
+   * {@code .next} file.
+   */
   private boolean needsEncryptedPendingKey(byte[] key) throws IOException, CredentialException {
     Optional<byte[]> pending = read(KEY + NEXT);
     if (pending.isEmpty() || !PrivateKeys.isEncrypted(pending.get())) {
@@ -80,7 +79,8 @@ public final class IdentityFiles {
   }
 
   /**
-   * Returns false only if the certificate is missing or names another node. Needs no passphrase.
+   * Returns whether the stored certificate is for {@code nodeId} or is unreadable; false if it is
+   * missing. Needs no passphrase.
    */
   public boolean mayBelongTo(String nodeId) {
     try {
@@ -149,10 +149,7 @@ public final class IdentityFiles {
     }
   }
 
-  /**
-   * Finishes an interrupted {@link #store} by installing the temporary key, if it matches the
-   * certificate.
-   */
+  /** Installs the key of an interrupted {@link #store}, if it matches the certificate. */
   private Optional<NodeIdentity> finish(RootCertificate root, byte[] chain, byte[] pendingKey)
       throws IOException {
     NodeIdentity identity;

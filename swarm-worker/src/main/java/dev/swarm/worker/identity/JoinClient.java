@@ -92,7 +92,7 @@ public final class JoinClient {
     }
   }
 
-  /** Fetches the manager's root CA and verifies it against the token's digest. */
+  /** Verifies the root CA against the token's digest. */
   private RootCertificate fetchRoot(HostPort manager, Optional<JoinToken> token)
       throws JoinException, InterruptedException {
     ManagedChannel channel = channels.openUnverified(manager);

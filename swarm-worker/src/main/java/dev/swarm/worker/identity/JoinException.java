@@ -6,13 +6,11 @@ public final class JoinException extends Exception {
 
   public enum Kind {
     ADDRESS,
-    /** No connection to the manager. */
     UNREACHABLE,
     /** The manager's root CA does not match the token. */
     FINGERPRINT,
     /** The manager does not know the token's secret. */
     TOKEN,
-    /** The manager did not issue a certificate in time. */
     TIMEOUT,
     /** The manager refused the request, or this node rejected the manager's reply. */
     REFUSED;

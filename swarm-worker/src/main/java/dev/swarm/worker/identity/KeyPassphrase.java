@@ -2,7 +2,7 @@ package dev.swarm.worker.identity;
 
 import dev.swarm.core.pki.UnlockKeyText;
 
-/** The cluster's autolock unlock key, which encrypts a manager's private key on disk. Secret. */
+/** The cluster's secret unlock key (autolock), which encrypts a manager's private key on disk. */
 public final class KeyPassphrase {
   private final byte[] key;
 

@@ -7,7 +7,7 @@ import java.nio.file.Files;
 import java.util.Optional;
 
 /**
- * Writes a node's certificate and addresses while it is in a swarm. Ignores writes after {@link
+ * Writes a node's certificate and addresses while it is in a swarm. Nothing is written after {@link
  * #close}, so late background work cannot change the files of a later join. Thread-safe.
  */
 public final class MembershipFiles implements AutoCloseable {
@@ -22,10 +22,7 @@ public final class MembershipFiles implements AutoCloseable {
     Optional<KeyPassphrase> fetch(NodeIdentity manager) throws IOException;
   }
 
-  /**
-   * Creates a writer. {@code stored} is the identity now on disk, and {@code unlock} encrypts its
-   * key.
-   */
+  /** {@code stored} is the certificate and key now on disk; {@code unlock} encrypts that key. */
   public MembershipFiles(
       NodeDirectory directory, NodeIdentity stored, Optional<KeyPassphrase> unlock) {
     this.directory = directory;
@@ -42,12 +39,15 @@ public final class MembershipFiles implements AutoCloseable {
     write(stored, key);
   }
 
-  /** Stores an identity whose private key is already on disk. */
+  /** Stores a certificate and its private key, keeping the current encryption setting. */
   public synchronized void store(NodeIdentity identity) throws IOException {
     write(identity, unlock);
   }
 
-  /** Stores an identity with a new private key, which is encrypted first if autolock is on. */
+  /**
+   * Stores a renewed certificate and key. For a manager, first asks {@code source} for the unlock
+   * key if needed, so that autolock covers the first write.
+   */
   public void storeRenewed(NodeIdentity renewed, UnlockKeySource source) throws IOException {
     if (!needsClusterKey(renewed)) {
       store(renewed);
@@ -61,8 +61,8 @@ public final class MembershipFiles implements AutoCloseable {
   }
 
   /**
-   * Whether storing a renewed certificate needs the unlock key fetched first. False if the Raft log
-   * is already encrypted, as only the running manager may change its key.
+   * Whether the unlock key must be fetched to store this manager certificate. False if this node's
+   * Raft log is already locked, as only its running manager may change that key.
    */
   private synchronized boolean needsClusterKey(NodeIdentity renewed) {
     return renewed.role() == NodeRole.MANAGER
@@ -80,7 +80,6 @@ public final class MembershipFiles implements AutoCloseable {
     unlock = key;
   }
 
-  /** Stores the node's addresses, unless this writer is closed. */
   public synchronized void store(NodeDirectory.State state) throws IOException {
     if (!closed) {
       directory.store(state);

@@ -68,7 +68,10 @@ public final class NodeDirectory {
     return identity;
   }
 
-  /** Stores an identity. Only a manager's private key is encrypted: workers are never locked. */
+  /**
+   * Stores a node's certificate and private key. Only a manager's key is encrypted: workers are
+   * never locked.
+   */
   public void storeIdentity(NodeIdentity node, Optional<KeyPassphrase> unlock) throws IOException {
     identity.lock(unlock.filter(_ -> node.role() == NodeRole.MANAGER).map(KeyPassphrase::text));
     identity.store(node);
@@ -79,7 +82,7 @@ public final class NodeDirectory {
     return root.resolve("manager");
   }
 
-  /** The directory of task records. */
+  /** The directory in which the agent records its tasks. */
   public Path worker() {
     return root.resolve("worker");
   }

@@ -31,13 +31,12 @@ public final class RenewalSchedule implements AutoCloseable {
   // A long timer ignores time spent in suspend, so check the wall clock periodically.
   private static final Duration CHECK_EVERY = Duration.ofHours(1);
 
-  /** Requests a new certificate once. Blocks. */
   @FunctionalInterface
   public interface Attempt {
     NodeIdentity renew() throws JoinException, InterruptedException;
   }
 
-  /** Persists an identity before it is used. */
+  /** Writes a renewed certificate and key to disk before they are used. */
   @FunctionalInterface
   public interface Store {
     void store(NodeIdentity identity) throws IOException;
@@ -93,7 +92,7 @@ public final class RenewalSchedule implements AutoCloseable {
     loop.execute(() -> dueAt(identity.current().renewAt(random.getAsDouble())));
   }
 
-  /** Renews now, because a manager asked for it or the role changed. */
+  /** Renews the certificate now, for example because a manager asked for it. */
   public void renewNow() {
     loop.execute(
         () -> {
@@ -104,8 +103,8 @@ public final class RenewalSchedule implements AutoCloseable {
   }
 
   /**
-   * Renews the certificate if it does not have {@code role}, unless a running renewal yields that
-   * role.
+   * Renews the certificate now if it lacks {@code role}, as after a promotion, unless a renewal in
+   * progress yields that role.
    */
   public void renewFor(NodeRole role) {
     loop.execute(
@@ -200,7 +199,8 @@ public final class RenewalSchedule implements AutoCloseable {
   }
 
   /**
-   * Returns an exponential delay, capped so that a short-lived certificate gets several attempts.
+   * Returns the retry delay after a failed renewal, capped so that a short-lived certificate gets
+   * several attempts.
    */
   private Duration backOff() {
     long most =

@@ -17,8 +17,8 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Fetches the cluster's unlock key with a manager certificate that is not stored yet, so that the
- * certificate's private key can be encrypted before its first write.
+ * Fetches the cluster's unlock key for a node that has just received a manager certificate, so that
+ * its private key is never written unencrypted under autolock.
  */
 public final class UnlockKeyClient {
   private final DispatcherChannels channels;

@@ -22,7 +22,6 @@ public final class ApiException extends RuntimeException {
     return new ApiException(UNANSWERED, what + ": " + why, why);
   }
 
-  /** Returns the engine's error message, or the reason why it did not respond. */
   public String text() {
     return text;
   }

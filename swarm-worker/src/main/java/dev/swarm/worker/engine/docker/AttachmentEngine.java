@@ -71,8 +71,8 @@ public final class AttachmentEngine implements Engine {
   }
 
   /**
-   * Completes with the network attachment when task {@code id} is prepared. Fails if the task
-   * fails.
+   * Completes with the local network and the IP address that attachment task {@code id} reserves.
+   * Fails if preparing the task fails.
    */
   public CompletionStage<ContainerNetwork> place(String id) {
     return held(id).ready;
@@ -88,8 +88,8 @@ public final class AttachmentEngine implements Engine {
   }
 
   /**
-   * Describes this engine. Bridge networks that an old release created instead of overlays are
-   * reported as health conditions.
+   * Reports no resources, only a warning for each bridge network in use that an old release created
+   * instead of an overlay.
    */
   @Override
   public CompletionStage<EngineOffer> describe() {

@@ -26,9 +26,6 @@ final class ContainerCreateRequest {
 
   private ContainerCreateRequest() {}
 
-  /**
-   * The container's name: {@code <service>.<slot or node id>.<task id>} unless the task has one.
-   */
   static String name(Task task) {
     return TaskContext.nameOf(task);
   }

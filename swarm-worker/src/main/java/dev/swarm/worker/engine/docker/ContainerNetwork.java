@@ -44,7 +44,6 @@ public record ContainerNetwork(
     this(network, predefined, address, resolver, nameservers, Map.of(), false);
   }
 
-  /** Returns an attachment to a node-local network, where the engine chooses the address. */
   static ContainerNetwork local(String network, boolean predefined) {
     return new ContainerNetwork(network, predefined, "", Optional.empty(), List.of());
   }
@@ -78,7 +77,7 @@ public record ContainerNetwork(
     return predefined && network.equals("host");
   }
 
-  /** Returns the endpoint settings for the Engine API. */
+  /** Returns this attachment as the Engine API's {@code EndpointSettings} JSON. */
   ObjectNode endpoint() {
     ObjectNode endpoint = EngineApi.JSON.createObjectNode();
     if (!address.isEmpty()) {

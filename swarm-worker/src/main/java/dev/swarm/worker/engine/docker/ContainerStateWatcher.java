@@ -152,7 +152,7 @@ final class ContainerStateWatcher implements AutoCloseable {
     }
   }
 
-  /** Stops watching. Pending stages are not completed. */
+  /** Stops watching containers. Futures from {@link #until} are not completed. */
   @Override
   public void close() {
     closed = true;

@@ -67,9 +67,7 @@ public final class DockerEngine implements Engine {
   private final ConcurrentHashMap<String, TaskHandle> handles = new ConcurrentHashMap<>();
   private volatile Optional<EngineOffer> known = Optional.empty();
 
-  /**
-   * The in-memory state of one task. Its lock is held only for short calls, never while waiting.
-   */
+  /** The lock is held only for short calls, never while waiting for a pull or an exit. */
   private static final class TaskHandle {
     private final ReentrantLock lock = new ReentrantLock();
     private final CompletableFuture<Void> cancelled = new CompletableFuture<>();
@@ -138,8 +136,8 @@ public final class DockerEngine implements Engine {
   }
 
   /**
-   * Returns an engine that attaches standalone containers to swarm networks. It works until this
-   * engine closes.
+   * Returns an {@link Engine} that reserves swarm network addresses for standalone containers.
+   * Usable until this engine closes.
    */
   public AttachmentEngine attachments(Optional<Latecomers> latecomers) {
     return new AttachmentEngine(api, networks, latecomers, executor);
@@ -166,8 +164,8 @@ public final class DockerEngine implements Engine {
   }
 
   /**
-   * Returns the engine's new description {@code offer}, or during an outage the last one, marked
-   * unavailable.
+   * Returns Docker Engine's fresh description. After 10 s without a response, returns the last
+   * known one, marked unreachable; throws on other failures.
    */
   private EngineOffer described(@Nullable EngineOffer offer, @Nullable Throwable error) {
     if (offer != null) {
@@ -184,7 +182,6 @@ public final class DockerEngine implements Engine {
     throw error instanceof CompletionException known ? known : new CompletionException(error);
   }
 
-  /** Returns the description to use if the engine has never responded. */
   private static EngineOffer unknown() {
     return new EngineOffer(
         Machine.platform(), Machine.resources(), EngineDescription.getDefaultInstance());
@@ -338,7 +335,6 @@ public final class DockerEngine implements Engine {
         });
   }
 
-  /** Finds the task's container after any create or start in progress has finished. */
   private Optional<String> findAfterPendingCalls(String taskId) {
     TaskHandle taskHandle = handles.computeIfAbsent(taskId, id -> new TaskHandle());
     taskHandle.lock.lock();
@@ -387,7 +383,7 @@ public final class DockerEngine implements Engine {
     return async(() -> containers.tasksOf(nodeId.get()));
   }
 
-  /** Polls the containers now, to detect changes that produced no event. */
+  /** Detects changes that produced no event. */
   void checkContainers() {
     watch.checkAll();
   }

@@ -43,7 +43,7 @@ public final class EngineApi implements AutoCloseable {
   private static final int ERROR_BYTES_MAX = 1 << 20;
   private static final int REPLY_BYTES_MAX = 64 << 20;
 
-  /** The connection limit. Each open stream holds one connection. */
+  /** Each open stream holds one connection. */
   private static final int CONNECTIONS_MAX = 4096;
 
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
@@ -140,7 +140,10 @@ public final class EngineApi implements AutoCloseable {
     return call(request("DELETE", path).build());
   }
 
-  /** Opens a streaming response, which the caller must close. */
+  /**
+   * Sends a request without a timeout and returns the streaming response, which the caller must
+   * close.
+   */
   Response stream(String method, String path, Map<String, String> headers) {
     Request request = request(method, path).putAllHeaders(headers).build();
     Response response = execute(request);

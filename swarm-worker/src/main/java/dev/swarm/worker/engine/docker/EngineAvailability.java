@@ -42,7 +42,10 @@ final class EngineAvailability {
     }
   }
 
-  /** Records an unanswered engine call. An outage begins only at a later such call, after 10 s. */
+  /**
+   * Records that Docker Engine did not answer. Declares an outage if calls have been failing for 10
+   * s.
+   */
   void unanswered() {
     boolean gone = false;
     synchronized (this) {

@@ -34,7 +34,7 @@ record EngineCallRunner(Executor executor) {
     }
   }
 
-  /** Returns whether a stage failed only because the engine was unreachable. */
+  /** Returns whether {@code error} means that Docker Engine was unreachable. */
   static boolean isAway(Throwable error) {
     Throwable cause =
         error instanceof CompletionException && error.getCause() != null ? error.getCause() : error;

@@ -65,7 +65,7 @@ final class EngineDescriptionMapper {
             .build());
   }
 
-  /** Detects a rootless engine, whose namespaces cannot be connected to this node's overlays. */
+  /** A rootless engine's namespaces cannot be connected to this node's overlays. */
   private static boolean isRootless(JsonNode info) {
     return hasSecurityOption(info, "rootless");
   }
@@ -77,7 +77,10 @@ final class EngineDescriptionMapper {
         .anyMatch(option -> option.asText().split(",", 2)[0].equals("name=" + name));
   }
 
-  /** Adds the drivers of a managed plugin, if it is enabled. {@code /info} omits them. */
+  /**
+   * Adds the volume, log and network drivers of an enabled Docker plugin, which {@code /info}
+   * omits.
+   */
   private static void addManaged(Set<PluginDescription> plugins, JsonNode plugin) {
     if (!plugin.path("Enabled").asBoolean()) {
       return;
@@ -110,14 +113,11 @@ final class EngineDescriptionMapper {
     return plugins;
   }
 
-  /**
-   * Returns the plugin entry that advertises image mounts, if the engine version is 28 or later.
-   */
+  /** Advertises support for {@code type=image} mounts on Docker Engine 28 or later. */
   private static List<PluginDescription> mounts(String version) {
     return major(version) >= MOUNTS_IMAGES_SINCE ? List.of(TaskPolicy.IMAGE_MOUNTS) : List.of();
   }
 
-  /** Returns the major version, or 0. */
   static int major(String version) {
     Matcher major = MAJOR.matcher(version);
     return major.lookingAt() ? Integer.parseInt(major.group()) : 0;

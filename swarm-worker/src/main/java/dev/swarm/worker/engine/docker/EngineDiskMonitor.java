@@ -35,7 +35,8 @@ final class EngineDiskMonitor {
   }
 
   /**
-   * Returns a condition for each directory that is low on space. May block on the filesystem.
+   * Returns a low-disk warning for each of Docker Engine's storage directories that is almost full.
+   * May block.
    *
    * @param info the engine's reply to {@code GET /info}
    */

@@ -88,7 +88,7 @@ final class EngineEventReader implements AutoCloseable {
     }
   }
 
-  /** Delivers one event. A handler's exception is logged, so that later events still arrive. */
+  /** Logs a handler's exception, so that later events still arrive. */
   private void deliver(JsonNode what) {
     try {
       event.accept(what);

@@ -32,9 +32,9 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Creates swarm networks in the local engine on demand, and removes them when they are unused.
- * Overlay networks use the daemon's network driver; node-local networks use the driver in their
- * spec. Thread-safe.
+ * Creates swarm networks in the local Docker Engine when a task needs them, and removes them when
+ * unused. Overlay networks use this daemon's network plugin; others use the driver in their spec.
+ * Thread-safe.
  */
 final class EngineNetworkManager {
   private static final String NETWORK = dev.swarm.core.model.Network.ID_LABEL + "=";
@@ -102,7 +102,7 @@ final class EngineNetworkManager {
         });
   }
 
-  /** Lets the task's networks be removed again, once its container has connected or never will. */
+  /** Undoes {@link #reserve}, once the task's container has connected or never will. */
   void endReservation(String taskId) {
     reserved.remove(taskId);
   }
@@ -204,7 +204,7 @@ final class EngineNetworkManager {
         .orElseThrow();
   }
 
-  /** Creates the network if it is missing, and returns its name in the engine. */
+  /** Returns the network's name in the engine. */
   private String ensure(Network network, boolean sortsFirst) {
     String name = (sortsFirst ? SORTS_FIRST : "") + network.getSpec().getAnnotations().getName();
     making.lock();
@@ -293,7 +293,10 @@ final class EngineNetworkManager {
     return body;
   }
 
-  /** Returns the options for the daemon's driver. Of the user's options, only the MTU applies. */
+  /**
+   * Returns the driver options for creating an overlay network: its swarm ID, the ingress gateway
+   * and the user's MTU. Other user options are dropped.
+   */
   private Map<String, String> options(Network network) {
     Map<String, String> options =
         new LinkedHashMap<>(network.getSpec().getDriverConfig().getOptionsMap());
@@ -330,7 +333,8 @@ final class EngineNetworkManager {
   }
 
   /**
-   * Removes the unused bridge networks that release 414014ca created instead of overlays.
+   * Removes unused bridge networks that an old release (414014ca) created in place of overlay
+   * networks.
    *
    * @return the names of such bridges that containers still use
    */
@@ -362,7 +366,7 @@ final class EngineNetworkManager {
     return swarmDriver.equals(Node.OVERLAY) && network.path("Driver").asText().equals("bridge");
   }
 
-  /** Returns whether a network is reserved or in use. Exited task containers do not count. */
+  /** A reservation counts as use; an exited task container does not. */
   private boolean isUsed(JsonNode bridge) {
     if (reserved.values().stream().anyMatch(names -> names.contains(name(bridge)))) {
       return true;

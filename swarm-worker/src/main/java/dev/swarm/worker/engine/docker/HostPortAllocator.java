@@ -20,10 +20,6 @@ final class HostPortAllocator {
   /** Recently picked ports, which may still be unbound and must not be picked twice. */
   private final SequencedSet<Integer> recent = new LinkedHashSet<>();
 
-  /**
-   * Assigns a free port to each host-mode port that lacks one, if the task is on the ingress
-   * network.
-   */
   Task assign(Task task) {
     if (!PortBindingConverter.isOnIngress(task)) {
       return task;

@@ -109,8 +109,8 @@ final class ImagePullClient {
   }
 
   /**
-   * Returns the API path that pulls {@code image}. It names a tag or digest, or all tags would be
-   * pulled.
+   * Returns the Engine API path that pulls {@code image}. It always includes a tag or digest;
+   * otherwise Docker would pull all tags.
    */
   static String path(String image) {
     ImageReference name = ImageReference.parse(image);

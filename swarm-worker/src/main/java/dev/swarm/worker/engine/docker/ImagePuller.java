@@ -31,7 +31,7 @@ final class ImagePuller {
 
   private static final Logger LOG = LoggerFactory.getLogger(ImagePuller.class);
 
-  /** The key under which tasks share a pull. Tasks with different credentials do not share one. */
+  /** Tasks share a pull only if both image and credentials match. */
   private record Request(String image, String registryAuth) {
     @Override
     public String toString() {
@@ -39,7 +39,9 @@ final class ImagePuller {
     }
   }
 
-  /** The key for reusing a local image after a failed pull. A service update changes the key. */
+  /**
+   * Identifies a recently failed pull. Includes the spec version, so a service update pulls again.
+   */
   private record FallbackKey(Request request, String serviceId, long specVersion) {}
 
   private record Fallback(Image image, long sinceNanos) {}
@@ -162,8 +164,8 @@ final class ImagePuller {
   }
 
   /**
-   * Retries a failed pull with the node's credentials, unless it was a network error. Registries
-   * may report denied access as "not found" or a rate limit.
+   * Retries a failed pull with this node's registry login. Only network errors are not retried,
+   * because registries may report denied access as "not found" or a rate limit.
    */
   private Optional<PullFailure> retryWithNodeCredentials(Request request, PullFailure first) {
     if (nodeCredentials.isEmpty() || first.unreachable()) {

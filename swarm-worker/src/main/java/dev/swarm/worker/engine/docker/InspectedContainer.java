@@ -37,7 +37,7 @@ record InspectedContainer(JsonNode inspected) {
     return health().equals("unhealthy");
   }
 
-  /** Returns whether the health check has a result, or there is no health check. */
+  /** Returns false while the container's health status is "starting". */
   boolean isSettled() {
     return !health().equals("starting");
   }
@@ -50,7 +50,7 @@ record InspectedContainer(JsonNode inspected) {
     return inspected.path("Config").path("Tty").asBoolean();
   }
 
-  /** Returns whether the log driver is configured to store attributes with each line. */
+  /** Returns whether the container's log options add labels, variables or a tag to each line. */
   boolean logsAttributes() {
     JsonNode options = inspected.path("HostConfig").path("LogConfig").path("Config");
     return LOG_ATTRIBUTES.stream().anyMatch(options::has);

@@ -3,7 +3,7 @@ package dev.swarm.worker.engine.docker;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Optional;
 
-/** Looks up images in the engine's store. Calls block and throw if the engine is unavailable. */
+/** Looks up Docker Engine's local images. Calls block and throw if it is unavailable. */
 record LocalImageFinder(EngineApi api) {
   boolean has(String image) {
     return api.find("/images/" + image + "/json").isPresent();

@@ -34,8 +34,8 @@ final class LocalNetworkRequestBuilder {
   }
 
   /**
-   * Copies a config-only network's settings. {@code ConfigFrom} cannot be used, because the engine
-   * then forbids the labels that identify swarm networks.
+   * Copies a config-only network's settings into a create request. With {@code ConfigFrom}, Docker
+   * Engine would reject the labels that identify swarm networks.
    */
   static ObjectNode copyOf(JsonNode configOnly) {
     return configOnly

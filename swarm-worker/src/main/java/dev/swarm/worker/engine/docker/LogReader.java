@@ -43,8 +43,8 @@ final class LogReader {
   }
 
   /**
-   * Streams the container's log. Requests per-line attributes only if the log driver stores them,
-   * because not every engine sends them.
+   * Streams the container's log. Requests {@code --details} only if the container's log options
+   * define any, because not every engine sends them.
    */
   void read(InspectedContainer inspectedContainer, LogOptions options) {
     boolean attributes = inspectedContainer.logsAttributes();

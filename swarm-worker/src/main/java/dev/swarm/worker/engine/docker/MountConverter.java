@@ -127,7 +127,7 @@ final class MountConverter {
     return node;
   }
 
-  /** Parses tmpfs options, which the protobuf message stores as a JSON string. */
+  /** The protobuf message stores tmpfs options as a JSON string. */
   private static JsonNode json(String text) {
     try {
       return EngineApi.JSON.readTree(text);

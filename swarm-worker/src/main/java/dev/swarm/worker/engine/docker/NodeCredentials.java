@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A node's own registry credentials, used when a pull fails with the service's credentials. Any
- * service scheduled on the node can run every image that they can pull.
+ * A node's own registry login, used when a pull fails with the service's credentials. Any service
+ * on the node can therefore run any image that this login can pull.
  */
 @PublicApi
 public final class NodeCredentials {

@@ -39,7 +39,7 @@ public final class NodeLeftovers implements AutoCloseable {
     api = new EngineApi(engine, CALL_TIMEOUT);
   }
 
-  /** The ids of the nodes that created the engine's networks with the swarm driver. */
+  /** Returns the IDs of the swarm nodes that created overlay networks in this Docker Engine. */
   public SortedSet<String> overlayOwners() {
     SortedSet<String> owners = new TreeSet<>();
     for (JsonNode network : networks(Network.NODE_LABEL)) {
@@ -50,7 +50,10 @@ public final class NodeLeftovers implements AutoCloseable {
     return owners;
   }
 
-  /** Probes whether the engine routes the swarm network driver's calls to {@code plugin}. */
+  /**
+   * Returns whether Docker Engine uses {@code plugin}, not another daemon's, as its swarm network
+   * driver. Sends an invalid create request marked with {@code nonce}.
+   */
   public boolean isServedBy(NetworkPlugin plugin, String nonce) {
     ObjectNode request = EngineApi.JSON.createObjectNode();
     request.put("Name", "swarm-probe-" + nonce).put("Driver", NetworkPlugin.DRIVER);

@@ -70,8 +70,8 @@ final class PortBindingConverter {
   }
 
   /**
-   * Returns the host port that the engine bound for {@code port}, or 0 if none. Ignores host ports
-   * in {@code accounted}.
+   * Returns the host port that Docker Engine picked for {@code port}, or 0. Skips ports already
+   * listed in {@code accounted}.
    */
   private static int chosen(PortConfig port, JsonNode bindings, List<PortConfig> accounted) {
     for (JsonNode binding : bindings) {

@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 record PullFailure(String reason, boolean unreachable) {
   private static final int REASON_BYTES_MAX = 600;
 
-  /** Matches the request details that precede the cause in an engine error. */
+  /** The request details that precede the cause in an engine error. */
   private static final Pattern REQUEST =
       Pattern.compile(
           "^(?:(?:unknown|failed to do request|failed to resolve reference \"[^\"]*\""
@@ -35,7 +35,6 @@ record PullFailure(String reason, boolean unreachable) {
     return new PullFailure(Printable.of(reason), NETWORK.matcher(message).find());
   }
 
-  /** Returns a copy that also gives the error of a retry with the node's registry credentials. */
   PullFailure withRetry(String outcome) {
     return new PullFailure(reason + "; with the node's credentials: " + outcome, unreachable);
   }

@@ -6,7 +6,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** Tracks the progress messages of one pull and decides when it has stalled. Thread-safe. */
+/** Decides from an image pull's progress messages when the pull has stalled. Thread-safe. */
 final class PullStallDetector {
   /**
    * The wait for a pull's first message. Longer than the engine's timeouts, whose errors are more
@@ -30,8 +30,8 @@ final class PullStallDetector {
   }
 
   /**
-   * Records a message. The containerd image store repeats its messages while nothing arrives, so
-   * only a change counts.
+   * Records a pull's progress message. Only a changed message counts, because the containerd image
+   * store repeats messages while no data arrives.
    *
    * @return whether the pull advanced
    */

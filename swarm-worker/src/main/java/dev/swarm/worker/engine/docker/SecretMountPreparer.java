@@ -27,9 +27,7 @@ import java.util.regex.Pattern;
  *     recreates as a directory.
  */
 record SecretMountPreparer(EngineApi api, SecretFiles secrets, ExternalCommand chcon) {
-  /**
-   * Matches the {@code UID.GID} suffix of the engine's data root under user namespace remapping.
-   */
+  /** The {@code UID.GID} suffix of Docker's data root under userns-remap. */
   private static final Pattern REMAPPED_ROOT = Pattern.compile("/(\\d{1,10})\\.(\\d{1,10})/?$");
 
   /** A task's secret and config mounts, and whether they need the container's SELinux label. */

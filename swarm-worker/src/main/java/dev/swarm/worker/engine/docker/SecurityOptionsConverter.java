@@ -6,7 +6,10 @@ import docker.swarmkit.v1.Privileges.SELinuxContext;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Converts the privileges of a container to the Engine API's form. */
+/**
+ * Converts a task's SELinux, seccomp and other privileges to Engine API {@code SecurityOpt}
+ * strings.
+ */
 final class SecurityOptionsConverter {
   private SecurityOptionsConverter() {}
 

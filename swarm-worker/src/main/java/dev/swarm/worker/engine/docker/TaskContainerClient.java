@@ -30,7 +30,7 @@ final class TaskContainerClient {
     this.dns = new TaskDnsConfigurer(api, DnsDefaults.ofThisHost());
   }
 
-  /** Creates and connects the task's container, and returns its ID. */
+  /** Creates the task's container, connects it to its networks and returns its ID. */
   String create(Task task, List<FileMount> files, List<ContainerNetwork> places) {
     String id =
         api.post(
@@ -45,7 +45,10 @@ final class TaskContainerClient {
     return id;
   }
 
-  /** Connects a container to its remaining networks. Older engines accept only one at creation. */
+  /**
+   * Connects a container to all its networks but the first, the only one that older engines accept
+   * at creation.
+   */
   void connect(Task task, String containerId, List<ContainerNetwork> places) {
     List<ContainerNetwork> further =
         TaskDnsConfigurer.ingressLast(task, places).stream()

@@ -10,7 +10,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** Makes a task's resolv.conf and /etc/hosts match those in a Docker swarm. Thread-safe. */
+/**
+ * Adjusts a task container's DNS options and network order, so that its resolv.conf and /etc/hosts
+ * look as in Docker's swarm mode. Thread-safe.
+ */
 final class TaskDnsConfigurer {
   private final EngineApi api;
   private final DnsDefaults defaults;
@@ -50,7 +53,10 @@ final class TaskDnsConfigurer {
         .toList();
   }
 
-  /** Returns the settings for connecting an existing container to {@code network}. */
+  /**
+   * Returns the endpoint settings for connecting a container to {@code network}. For ingress, they
+   * name its /etc/hosts file, to keep that address out.
+   */
   ObjectNode endpoint(Task task, String containerId, ContainerNetwork network) {
     ObjectNode endpoint = network.endpoint();
     if (isIngress(task, network)) {

@@ -30,8 +30,8 @@ final class TaskNetworkMapper {
   }
 
   /**
-   * Makes the ingress network the default route, so that replies reach clients. Renames the ingress
-   * interface to "ingress0" if another network requests an ethN name.
+   * Gives the ingress network priority as default route, so that replies reach clients. Names its
+   * interface "ingress0" if another network requests an ethN name.
    */
   private static ContainerNetwork onIngress(ContainerNetwork ingress, Task task) {
     boolean claimsDefaultName =

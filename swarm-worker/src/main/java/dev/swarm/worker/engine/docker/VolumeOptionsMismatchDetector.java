@@ -32,9 +32,6 @@ record VolumeOptionsMismatchDetector(EngineApi api) {
         .toList();
   }
 
-  /**
-   * Returns whether {@code mount} is a named volume that has driver options or belongs to a stack.
-   */
   private static boolean definesVolume(Mount mount) {
     Mount.VolumeOptions options = mount.getVolumeOptions();
     return mount.getType() == Mount.Type.VOLUME

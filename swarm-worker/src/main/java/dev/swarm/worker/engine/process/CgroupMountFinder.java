@@ -79,9 +79,7 @@ final class CgroupMountFinder {
         .findFirst();
   }
 
-  /**
-   * Returns {@code group} relative to the mount's root, which may be a subtree of the hierarchy.
-   */
+  /** Returns a cgroup path relative to {@code shown}, the subtree that a cgroup mount exposes. */
   private static String relative(String shown, String group) {
     String rest =
         !shown.equals("/") && group.startsWith(shown) ? group.substring(shown.length()) : group;

@@ -62,8 +62,8 @@ final class LaunchScriptBuilder {
   }
 
   /**
-   * Returns shell code that sets {@code $@} to an {@code env} command prefix for {@code variables},
-   * or to nothing if none is needed.
+   * Returns shell code that sets {@code $@} to an {@code env} command, which passes variables that
+   * the shell cannot export. {@code $@} is empty if none is needed.
    */
   private static String words(Path env, List<String> variables) {
     String set = "set -- " + quoted(env.toString()) + " -u SHLVL -u _";

@@ -12,9 +12,9 @@ import java.nio.file.Path;
 import java.util.OptionalLong;
 
 /**
- * Reads a process's stdout or stderr from the numbered segment files that its supervisor writes,
- * and deletes the segments it has read. If the reader falls behind, the supervisor deletes the
- * oldest segment. Not thread-safe.
+ * Reads a task's stdout or stderr from the numbered files (segments) that its wrapper script
+ * writes, and deletes the files once read. If the reader falls behind, the script deletes the
+ * oldest file. Not thread-safe.
  */
 final class OutputSegmentReader {
   private static final int PART_BYTES = 64 << 10;
@@ -42,7 +42,6 @@ final class OutputSegmentReader {
     }
   }
 
-  /** Returns the next chunk of output, which is empty if there is none yet. */
   Chunk next() throws IOException {
     if (number < 0) {
       readMark();
@@ -79,7 +78,6 @@ final class OutputSegmentReader {
     }
   }
 
-  /** Returns the number of the next existing output segment file. */
   private OptionalLong later() throws IOException {
     if (Files.exists(file(number + 1))) {
       return OptionalLong.of(number + 1);

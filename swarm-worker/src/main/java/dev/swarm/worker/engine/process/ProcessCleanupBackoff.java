@@ -14,7 +14,10 @@ final class ProcessCleanupBackoff {
   private int failures;
   private long notBefore;
 
-  /** Claims a cleanup attempt. Returns false if none is due or one is already claimed. */
+  /**
+   * Returns whether the caller should try to kill the leftover processes now. False while backing
+   * off, or once an attempt runs or has succeeded.
+   */
   synchronized boolean begin(long now) {
     if (begun || (failures > 0 && now - notBefore < 0)) {
       return false;

@@ -266,9 +266,7 @@ public final class ProcessEngine implements Engine {
     T on(TaskProcessController process) throws IOException, InterruptedException;
   }
 
-  /**
-   * Prevents further starts of the task, then runs {@code processOperation} under the task's lock.
-   */
+  /** Prevents further starts of the task, then runs the operation under its lock. */
   private <T> CompletionStage<T> cancelled(String taskId, ProcessOperation<T> processOperation) {
     try {
       process(taskId).cancel();

@@ -16,7 +16,10 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Bundles the settings and helpers that all process tasks on a node share. */
+/**
+ * The settings, process launcher, cgroup manager and UID allocator that a node's process tasks
+ * share.
+ */
 record ProcessEngineContext(
     ProcessSettings settings,
     Clock clock,
@@ -27,8 +30,8 @@ record ProcessEngineContext(
   private static final Logger LOG = LoggerFactory.getLogger(ProcessEngineContext.class);
 
   /**
-   * Creates the context. A root daemon needs a configured task user, or creating a service would
-   * grant root on every host.
+   * Sets up the process runtime. A root daemon needs a configured task user; otherwise anyone who
+   * creates a service would get root on every host.
    *
    * @throws IllegalArgumentException if that user is missing
    */
@@ -104,7 +107,8 @@ record ProcessEngineContext(
   }
 
   /**
-   * Returns the node's cgroup name, derived from its directory so that it is unique on the host.
+   * Returns the name of the cgroup that holds this node's tasks: a hash of {@code directory}, so
+   * that nodes on one host differ.
    */
   static String name(Path directory) {
     try {
@@ -127,7 +131,9 @@ record ProcessEngineContext(
         groups.create(directory.path().getFileName().toString()));
   }
 
-  /** Removes the node's cgroup if it is unused. Synchronized against the creation of a task. */
+  /**
+   * Removes the tasks' parent cgroup if it is empty. Synchronized against the creation of a task.
+   */
   synchronized void removeUnusedCgroup() {
     groups.removeIfUnused();
   }

@@ -18,7 +18,7 @@ import java.util.concurrent.CompletableFuture;
 record ProcessIdentity(long pid, String startStamp) {
   private static final Path BOOT = Path.of("/proc/sys/kernel/random/boot_id");
 
-  /** Parses the supervisor's PID file: the PID, the boot ID and the {@code /proc/pid/stat} line. */
+  /** Parses a PID file that holds a PID, the boot ID and the {@code /proc/pid/stat} line. */
   static Optional<ProcessIdentity> read(Path file) {
     try {
       List<String> lines = Files.readAllLines(file, StandardCharsets.ISO_8859_1);

@@ -16,9 +16,9 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * The timestamped log of one process task. The task's supervisor writes raw output to bounded
- * segment files, even while the daemon is down. {@link #pump} moves complete lines from there into
- * a rotating log of two files, each half the size limit. One thread pumps at a time.
+ * The timestamped log of a task that runs as a plain process. A wrapper script writes raw output to
+ * size-limited files, even while the daemon is down. {@link #pump} moves complete lines from them
+ * into two rotating log files, each half the size limit. One thread pumps at a time.
  */
 final class ProcessLog {
   static final int LINE_BYTES_MAX = 16 << 10;
@@ -49,7 +49,10 @@ final class ProcessLog {
     return directory.resolve("log.1");
   }
 
-  /** Moves a batch of new output into the log. Returns whether there may be more. */
+  /**
+   * Moves a batch of the task's raw output into its timestamped log. Returns whether there may be
+   * more.
+   */
   synchronized boolean pump() throws IOException {
     boolean more = out.pump();
     return err.pump() || more;
@@ -135,7 +138,7 @@ final class ProcessLog {
       line.write(bytes, begin, bytes.length - begin);
     }
 
-    /** Appends the buffered line as {@code time stream text}, and clears the buffer. */
+    /** Writes the buffered line as {@code time stream text}. */
     private void record(ByteArrayOutputStream records, byte[] head) {
       records.writeBytes(head);
       records.writeBytes(line.toByteArray());

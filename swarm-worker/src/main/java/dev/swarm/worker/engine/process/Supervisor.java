@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 final class Supervisor {
   private static final Logger LOG = LoggerFactory.getLogger(Supervisor.class);
 
-  /** The timeout for checking a path, which may be on a hung network mount. */
+  /** A path may be on a hung network mount. */
   private static final Duration PATH_CHECK_TIMEOUT = Duration.ofSeconds(10);
 
   static final int SEGMENT_BYTES_MAX = 512 << 10;
@@ -159,9 +159,6 @@ final class Supervisor {
         startWithScript(commandLine(directory, groups), script(task, processCommand, directory));
   }
 
-  /**
-   * Starts a command line that ends in a shell, and writes {@code script} to its standard input.
-   */
   private static Process startWithScript(List<String> line, String script) throws IOException {
     Process process = bare(line).redirectInput(Redirect.PIPE).start();
     try (OutputStream input = process.getOutputStream()) {

@@ -29,7 +29,10 @@ public record SystemPrograms(
   private static final int OTHERS_WRITE = 0002;
   private static final int GROUP_WRITE = 0020;
 
-  /** Locates the commands, and throws if one is missing or cannot be trusted. */
+  /**
+   * Locates {@code sh}, {@code setsid} and the other commands. Throws if one is missing or a
+   * non-root user can modify it.
+   */
   public static SystemPrograms find() throws IOException {
     return findIn(DIRECTORIES);
   }

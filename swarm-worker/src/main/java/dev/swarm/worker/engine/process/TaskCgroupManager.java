@@ -17,8 +17,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Manages one cgroup per task, so that all of a task's descendants can be killed even if they call
- * {@code setsid}. Supervisor scripts run in the parent cgroup, so they survive when a task's or the
- * daemon's cgroup is killed.
+ * {@code setsid}. The wrapper scripts that record exit codes run in the parent cgroup, so they
+ * survive when a task's or the daemon's cgroup is killed.
  *
  * @param supervisors the parent of the tasks' cgroups; empty if cgroups cannot be created
  */
@@ -34,9 +34,10 @@ record TaskCgroupManager(Optional<Path> supervisors) {
   }
 
   /**
-   * Creates the node's cgroup in the first hierarchy that allows it.
+   * Creates the tasks' parent cgroup under the first of {@code hierarchies} that lets a child
+   * process join it.
    *
-   * @param name the name of the node's cgroup, unique on the host
+   * @param name the cgroup's name, unique on the host
    */
   static TaskCgroupManager find(List<Path> hierarchies, String name, JoinProbe joinProbe)
       throws InterruptedException {
@@ -55,7 +56,6 @@ record TaskCgroupManager(Optional<Path> supervisors) {
     return NONE;
   }
 
-  /** Returns the {@code cgroup.procs} file, which lists and accepts member PIDs. */
   static Path members(Path group) {
     return group.resolve("cgroup.procs");
   }
@@ -93,7 +93,7 @@ record TaskCgroupManager(Optional<Path> supervisors) {
             + " in the task's cgroup are still running after being killed");
   }
 
-  /** Kills the processes one by one, with the cgroup frozen so that none can fork. */
+  /** Freezes the cgroup meanwhile, so that no process can fork. */
   private static void killEach(Path group, List<String> members) throws IOException {
     freeze(group, true);
     for (String member : members) {

@@ -13,12 +13,11 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * The on-disk state of one process task: its PIDs, user, exit code and output. Only the supervisor
- * and the daemon write these files; the task can access only {@link #work}.
+ * The on-disk state of one process task: its PIDs, user, exit code and output. Only the daemon and
+ * the task's wrapper script (supervisor) write these files; the task can access only {@link #work}.
  *
- * <p>The supervisor writes {@code shim} and {@code child} at the start and {@code exit} at the end,
- * so a restarted daemon can recover the state. A file that a power loss left empty or corrupt
- * counts as missing.
+ * <p>The script writes the PID files at the start and the exit code at the end, so a restarted
+ * daemon can recover the state. A file that a power loss left empty or corrupt counts as missing.
  */
 record TaskDirectory(Path path) {
   private static final Pattern ID = Pattern.compile("[A-Za-z0-9_-]{1,64}");
@@ -46,7 +45,7 @@ record TaskDirectory(Path path) {
     return path.resolve("work");
   }
 
-  /** Returns the path of a segment of raw output that is not yet in the log. */
+  /** Returns one of the numbered files that buffer the task's raw stdout or stderr. */
   Path segment(boolean stderr, long number) {
     return path.resolve(segmentPrefix(stderr) + number);
   }
@@ -55,12 +54,11 @@ record TaskDirectory(Path path) {
     return stderr ? "err." : "out.";
   }
 
-  /** Returns the file that records how much raw output has been read. */
+  /** Returns the file that stores the daemon's read position in the task's stdout or stderr. */
   Path mark(boolean stderr) {
     return path.resolve(stderr ? "read.err" : "read.out");
   }
 
-  /** Creates the task's missing files and directories. */
   void create(Optional<TaskUser> user, Optional<Path> group) throws IOException {
     if (!exists()) {
       Files.createDirectory(path, OWNER);
@@ -110,7 +108,7 @@ record TaskDirectory(Path path) {
     return read("group").filter(group -> group.startsWith("/")).map(Path::of);
   }
 
-  /** Returns the supervisor process, alive or not, or empty if none was started. */
+  /** Returns the task's wrapper script process, alive or not; empty if none was started. */
   Optional<ProcessIdentity> shim() {
     return ProcessIdentity.read(path.resolve("shim"));
   }

@@ -94,12 +94,15 @@ final class TaskProcessController {
     }
   }
 
-  /** Moves a batch of output into the log. Returns whether there may be more. */
+  /** Moves a batch of the task's output into its log. Returns whether there may be more. */
   boolean takeOutput() throws IOException {
     return !finished && directory.exists() && log.pump();
   }
 
-  /** Returns whether the process has exited and the caller must now call {@link #sweep}. */
+  /**
+   * Returns whether the task has exited and the caller must now kill its leftover processes with
+   * {@link #sweep}.
+   */
   boolean beginSweep() {
     return !finished
         && directory.exitCode().isPresent()
@@ -107,8 +110,8 @@ final class TaskProcessController {
   }
 
   /**
-   * Kills an exited task's leftover processes, whose open output streams may block the supervisor.
-   * Schedules a retry if one survives.
+   * Kills an exited task's leftover processes, which may keep its output pipes open. Schedules a
+   * retry if one survives.
    */
   void sweep() {
     try {
@@ -126,7 +129,10 @@ final class TaskProcessController {
     }
   }
 
-  /** Kills the supervisor of an exited task if an unknown process keeps its streams open. */
+  /**
+   * Kills an exited task's wrapper script if it has not ended within 5 s, as when a stray process
+   * holds its pipes open.
+   */
   private void killStuckSupervisor() throws IOException, InterruptedException {
     Optional<ProcessIdentity> shim = directory.shim().filter(ProcessIdentity::isAlive);
     if (shim.isPresent() && !gone(shim.get(), FLUSH_MAX) && directory.exitCode().isPresent()) {
@@ -135,7 +141,7 @@ final class TaskProcessController {
   }
 
   /**
-   * Cleans up and flushes the log after the supervisor has exited.
+   * Kills leftover processes and flushes the log, once the task's wrapper script has exited.
    *
    * @return an error if no exit code was recorded, otherwise an empty string
    */

@@ -11,9 +11,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Assigns a host user to each process task, and finds existing assignments in the tasks'
- * directories. UIDs from a range are assigned round-robin, skipping any that still own something on
- * the host. Not thread-safe.
+ * Assigns a host user to each process task. UIDs from a range are assigned round-robin, skipping
+ * those of other tasks and those that still own processes or temporary files. Not thread-safe.
  */
 final class TaskUserAllocator {
   private final Path directory;

@@ -34,7 +34,7 @@ public sealed interface TaskUsers {
     }
 
     /**
-     * Parses a UID range written as {@code FIRST-LAST}.
+     * Parses {@code FIRST-LAST}.
      *
      * @throws IllegalArgumentException if the range is invalid
      */
