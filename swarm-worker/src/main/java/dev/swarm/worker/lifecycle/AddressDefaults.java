@@ -33,7 +33,10 @@ public record AddressDefaults(String listen, String advertise) {
     return requested.isEmpty() ? advertise : requested;
   }
 
-  /** Resolves the addresses of a request. The result has no managers yet. */
+  /**
+   * Returns a node's listen, advertise and data path addresses, with defaults for unset ones and an
+   * empty manager list.
+   */
   public NodeDirectory.State resolve(String listenAddr, String advertiseAddr, String dataPathAddr) {
     requireSpecific(advertiseAddr, dataPathAddr);
     String listenText = listenFor(listenAddr);
@@ -44,8 +47,8 @@ public record AddressDefaults(String listen, String advertise) {
   }
 
   /**
-   * Changes a member's addresses. An empty advertise address is kept. An empty data path address is
-   * kept too, unless the advertise address changes.
+   * Returns {@code before} with new addresses. An empty {@code advertiseAddr} keeps the old value.
+   * So does an empty {@code dataPathAddr}, unless the advertise address changes.
    */
   public static NodeDirectory.State change(
       NodeDirectory.State before, String listenText, String advertiseAddr, String dataPathAddr) {

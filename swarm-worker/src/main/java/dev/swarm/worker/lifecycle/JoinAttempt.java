@@ -30,7 +30,10 @@ final class JoinAttempt {
     JoinTokenExchange.IssuedIdentity ask() throws JoinException, InterruptedException;
   }
 
-  /** Starts this node's membership with the issued certificate. Blocks. */
+  /**
+   * Starts this node's agent and, if it is a manager, its manager, once the join has yielded a
+   * certificate. Blocks.
+   */
   @FunctionalInterface
   interface MembershipStarter {
     void enter(JoinTokenExchange.IssuedIdentity issuedIdentity) throws InterruptedException;
@@ -108,7 +111,6 @@ final class JoinAttempt {
     }
   }
 
-  /** The error of the last try; empty before the first failure. */
   String lastError() {
     return lastError;
   }

@@ -147,7 +147,7 @@ final class JoinTokenExchange {
   }
 
   /**
-   * Parses a join token. Returns empty for blank text, which the manager then rejects.
+   * Returns empty for a blank token, which the manager then rejects.
    *
    * @throws InvalidRequestException if the token is malformed
    */

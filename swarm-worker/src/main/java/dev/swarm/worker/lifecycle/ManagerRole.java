@@ -24,7 +24,8 @@ public interface ManagerRole extends AutoCloseable {
   }
 
   /**
-   * The node's files, identity and executors that its manager uses. The callbacks do not block.
+   * The files, certificate and executors that a node shares with its manager. The callbacks do not
+   * block.
    *
    * @param blocking runs work that may block
    * @param reconnectAgent must be called after the manager has started or stopped
@@ -50,7 +51,10 @@ public interface ManagerRole extends AutoCloseable {
   /** Starts or stops the manager to match the current certificate. Does not block. */
   void reconcile();
 
-  /** Whether the manager was removed from the Raft group and no certificate has arrived since. */
+  /**
+   * Whether this manager was removed from the Raft group, and the node still awaits a certificate
+   * with its new role.
+   */
   boolean awaitsRole();
 
   /** Whether the manager runs and has seen a leader at least once. */

@@ -53,7 +53,7 @@ public final class Membership implements AutoCloseable {
   private static final Duration RESTART_NOTICE_TIMEOUT = Duration.ofSeconds(3);
   private static final Duration LOOP_STOP_TIMEOUT = Duration.ofSeconds(10);
 
-  /** The node's resources that remain after it leaves a swarm. */
+  /** The data directory, runtime and host name that a node keeps after it leaves a swarm. */
   record Host(NodeDirectory directory, NodeRuntime runtime, String hostname) {}
 
   private final SystemClock clock = new SystemClock();
@@ -138,7 +138,9 @@ public final class Membership implements AutoCloseable {
     worker = agent.build();
   }
 
-  /** Starts a membership. Does not wait for the node to register with the managers. */
+  /**
+   * Starts the node's agent, engines and any manager, without waiting for the agent to register.
+   */
   static Membership start(
       Host host, NodeIdentity identity, NodeDirectory.State state, Startup startup)
       throws IOException {
@@ -207,7 +209,6 @@ public final class Membership implements AutoCloseable {
         : address;
   }
 
-  /** Handles the manager's session messages, on the agent's event loop. */
   private final class SessionListener implements AgentListener {
     @Override
     public void registered(String sessionId) {
@@ -263,7 +264,9 @@ public final class Membership implements AutoCloseable {
     }
   }
 
-  /** Waits for the node's registration. After a timeout, the agent keeps trying. */
+  /**
+   * Waits up to 20 s for the agent to register with a manager. After that, the agent keeps trying.
+   */
   public void awaitRegistered() {
     var _ = awaitRegistered(REGISTRATION_TIMEOUT);
   }
@@ -348,7 +351,7 @@ public final class Membership implements AutoCloseable {
         state.managers());
   }
 
-  /** Leaves the Raft group, removes all tasks and closes this membership. */
+  /** Leaves the Raft group, removes this node's tasks, and stops its agent and manager. */
   void leave(boolean force) {
     if (isManager() && !force) {
       throw new NodeStateException(manager.leaveWarning());

@@ -36,9 +36,10 @@ final class MembershipController {
   }
 
   /**
-   * Resumes the membership in the data directory. If that fails, the node enters an error state.
+   * Starts the node with the certificate and addresses in its data directory. On failure, the node
+   * enters an error state.
    *
-   * @return false if the directory holds no membership; the state is then unchanged
+   * @return false if either is missing; the node's state is then unchanged
    */
   boolean resumeStored(Optional<KeyPassphrase> unlock) throws IOException {
     Optional<NodeIdentity> identity;
@@ -74,7 +75,10 @@ final class MembershipController {
     return new Startup(kind, unlock, managers);
   }
 
-  /** Stores a new membership and starts it. If that fails, the files are deleted again. */
+  /**
+   * Saves the node's certificate and addresses, and starts its agent and any manager. On failure,
+   * deletes the files.
+   */
   Membership create(NodeIdentity identity, NodeDirectory.State state, Startup startup) {
     try {
       directory.create();
@@ -105,7 +109,7 @@ final class MembershipController {
   }
 
   /**
-   * Starts a closed membership again, with the given addresses.
+   * Restarts the node's stopped agent and any manager, with the addresses in {@code state}.
    *
    * @return empty if that failed; the node is then in the failed state
    */

@@ -46,7 +46,7 @@ public final class NetworkAttachments {
   }
 
   /**
-   * Requests an attachment for a standalone container.
+   * Asks a manager for a standalone container's address on a swarm network.
    *
    * @return empty if the cluster has no such network, or if the node has no Docker Engine
    * @throws PermissionDeniedException if the network is not attachable
@@ -55,7 +55,7 @@ public final class NetworkAttachments {
     return docker.flatMap(engine -> atManager(manager -> attach(engine, manager, request)));
   }
 
-  /** Releases an unused attachment. If that fails, the attachment expires later. */
+  /** Asks a manager to free a container's unused network address. On failure, it expires later. */
   public void release(ContainerAttachment attachment) {
     if (docker.isPresent() && !attachment.id().isEmpty()) {
       var _ =

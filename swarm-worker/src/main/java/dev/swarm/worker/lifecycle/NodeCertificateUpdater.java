@@ -40,7 +40,6 @@ final class NodeCertificateUpdater {
   private ByteString issuer; // on the event loop
   private Optional<NodeRole> reportedRole = Optional.empty(); // on the event loop
 
-  /** Calls {@code reconnectAgent}, with a reason, when the agent must register again. */
   NodeCertificateUpdater(
       ManagerRole.Context node,
       DispatcherChannels channels,

@@ -52,7 +52,7 @@ public final class NodeLifecycle implements AutoCloseable {
   private final SwarmJoiner swarmJoiner;
   private volatile AddressDefaults defaults;
 
-  /** Locks the data directory and opens the runtime. The node is then {@link NodePhase#OPENED}. */
+  /** Locks the data directory and starts any overlay networking. Call {@link #resume} next. */
   public NodeLifecycle(NodeConfig config, ManagerRole.Factory managers) throws IOException {
     Clock clock = new SystemClock();
     SecureRandom random = new SecureRandom();
@@ -73,7 +73,7 @@ public final class NodeLifecycle implements AutoCloseable {
             machine, membershipController, directory, this::defaults, clock, random, blocking);
   }
 
-  /** Resumes the membership or the unfinished join in the data directory, if there is one. */
+  /** Restarts the node in the swarm that its data directory records, or continues a saved join. */
   public void resume() throws IOException {
     Lock operation = machine.operationLock();
     operation.lock();
@@ -119,7 +119,6 @@ public final class NodeLifecycle implements AutoCloseable {
     return machine.current().status();
   }
 
-  /** The node's ID, which exists only while the node is a member. */
   public String id() {
     return requireMembership().nodeId();
   }
@@ -161,12 +160,17 @@ public final class NodeLifecycle implements AutoCloseable {
             + " join another one.");
   }
 
-  /** Runs {@code operation}, or throws if another lifecycle operation is running. */
+  /**
+   * Runs {@code operation}, or throws if another operation, such as a join or leave, is running.
+   */
   public <T> T exclusively(Supplier<T> operation) {
     return machine.call(operation);
   }
 
-  /** Makes an inactive node the only manager of a cluster. Must run {@link #exclusively}. */
+  /**
+   * Makes a node that is in no swarm the only manager of a cluster. Call inside {@link
+   * #exclusively}.
+   */
   public void bootstrap(NodeIdentity identity, NodeDirectory.State addresses, Startup startup) {
     machine.changeTo(new NodeState.Initializing());
     Membership created;

@@ -7,7 +7,7 @@ import dev.swarm.worker.identity.KeyPassphrase;
 import dev.swarm.worker.identity.NodeDirectory;
 import java.util.Optional;
 
-/** The current {@link NodePhase} of a node, with the data that belongs to that phase. */
+/** A node's lifecycle state, such as joining, member or locked, with that state's data. */
 sealed interface NodeState {
   record Opened() implements NodeState {}
 

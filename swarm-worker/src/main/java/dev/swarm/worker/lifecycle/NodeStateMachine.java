@@ -7,7 +7,10 @@ import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 
-/** Holds a node's state, checks each transition, and runs one lifecycle operation at a time. */
+/**
+ * Holds a node's lifecycle state, rejects invalid transitions, and runs one init, join or leave at
+ * a time.
+ */
 final class NodeStateMachine {
   static final String CLOSED = "this node is closed (shut down) and accepts no more operations";
 
@@ -40,23 +43,23 @@ final class NodeStateMachine {
     state = next;
   }
 
-  /** Enters the final state, even during an operation, and returns the previous state. */
+  /** Marks the node closed, even during a join or leave, and returns its previous state. */
   synchronized NodeState close() {
     NodeState before = state;
     state = new NodeState.Closed();
     return before;
   }
 
-  /** The lock that lifecycle operations hold, for callers that must block instead of failing. */
+  /** The lock held during an init, join or leave. Unlike {@link #call}, callers can wait for it. */
   Lock operationLock() {
     return operation;
   }
 
   /**
-   * Runs an operation that may change the state.
+   * Runs an operation, such as a join or leave, that may change the node's state.
    *
    * @throws UnavailableException if another operation is running
-   * @throws NodeStateException if the node is closed, or has not resumed yet
+   * @throws NodeStateException if the node is closed, or has not read its data directory yet
    */
   <T> T call(Supplier<T> action) {
     if (!operation.tryLock()) {

@@ -13,9 +13,7 @@ public record Startup(Kind kind, Optional<KeyPassphrase> unlock, ManagerRole.Fac
   public enum Kind {
     /** The node becomes the only manager of a new, restored or forced cluster. */
     BOOTSTRAP,
-    /** A manager has just issued the node's first certificate. */
     JOIN,
-    /** The node continues a membership from its data directory. */
     RESUME
   }
 }

@@ -56,8 +56,8 @@ final class SwarmJoiner {
   }
 
   /**
-   * Saves the request and joins. Waits without the operation lock, so that a leave can cancel the
-   * join.
+   * Saves the join request to disk, and waits up to 20 s for the join. A leave can cancel it
+   * meanwhile.
    */
   void join(JoinRequest request) {
     long startNanos = clock.nanoTime();
@@ -164,7 +164,10 @@ final class SwarmJoiner {
     }
   }
 
-  /** Points a worker at other managers of its swarm. Requires the operation lock. */
+  /**
+   * Connects a worker to the managers at {@code addresses}. Hold {@link
+   * NodeStateMachine#operationLock}.
+   */
   void reconnect(List<String> addresses) {
     Membership member =
         machine
@@ -196,8 +199,8 @@ final class SwarmJoiner {
   }
 
   /**
-   * Gets a new certificate for the same node ID with a readmission token. Nothing changes until the
-   * certificate has arrived. Requires the operation lock.
+   * Gets a new certificate for the same node ID with a token from {@code swarm node readmit}, and
+   * only then restarts the node. Hold {@link NodeStateMachine#operationLock}.
    */
   void readmit(List<String> addresses, String token) {
     NodeState.Expired before =

@@ -78,7 +78,7 @@ final class LogSubscriptionStream {
     engine.logs(task, options(message.getOptions()), source);
   }
 
-  /** Signals that all existing tasks have been added to this log subscription. */
+  /** Signals that all existing tasks were added, so a request without {@code --follow} can end. */
   void offered() {
     offered = true;
     wake();

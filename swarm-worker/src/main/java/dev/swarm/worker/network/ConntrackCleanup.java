@@ -106,7 +106,6 @@ final class ConntrackCleanup {
     }
   }
 
-  /** Whether conntrack succeeded, or failed only because no entry matched. */
   private static boolean isDone(ProcessResult processResult) {
     return processResult.succeeded()
         || processResult.message().contains(" 0 flow entries have been deleted");

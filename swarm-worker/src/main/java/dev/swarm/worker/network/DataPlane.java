@@ -34,7 +34,10 @@ public interface DataPlane {
     return Optional.empty();
   }
 
-  /** Returns the IPv4 networks of this host in CIDR notation, which automatic subnets avoid. */
+  /**
+   * Returns this host's IPv4 networks in CIDR notation, which managers avoid when choosing overlay
+   * subnets.
+   */
   default List<String> hostNetworks() {
     return List.of();
   }
@@ -52,7 +55,7 @@ public interface DataPlane {
     return "this node's network implementation does not support encrypted overlay networks";
   }
 
-  /** Returns why the desired state is not in effect, or an empty string. */
+  /** Returns why the requested overlay networks are not fully configured, or an empty string. */
   default String problem() {
     return "";
   }

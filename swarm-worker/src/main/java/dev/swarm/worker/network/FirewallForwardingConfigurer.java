@@ -29,8 +29,8 @@ final class FirewallForwardingConfigurer {
   }
 
   /**
-   * Notes whether these commands turn on IP forwarding. If so, the daemon must set the FORWARD
-   * policy to DROP, as Docker Engine then does not.
+   * Notes whether {@code batches} enable IP forwarding. Docker Engine sets the FORWARD policy to
+   * DROP only if it enables forwarding itself, so {@link #allow} must then set it.
    */
   void beforeApply(List<Batch> batches) throws KernelException {
     for (Batch batch : batches) {
@@ -41,7 +41,7 @@ final class FirewallForwardingConfigurer {
     }
   }
 
-  /** Adds missing firewall rules, restores their order and assigns the firewalld zone. */
+  /** Lets routing mesh traffic through the host's iptables rules and firewalld. */
   void allow() {
     List<String> failures = new ArrayList<>();
     try {
@@ -75,7 +75,7 @@ final class FirewallForwardingConfigurer {
     }
   }
 
-  /** Removes the firewall rules and the firewalld zone assignment. */
+  /** Removes the iptables rules and firewalld zone assignment that {@link #allow} added. */
   void forbid() {
     try {
       table.apply(

@@ -5,9 +5,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Puts the routing mesh's interface into the firewalld zone of the engine's bridges. In the default
- * zone, firewalld would reject the tasks' traffic to interfaces of any other zone. Only the runtime
- * configuration changes.
+ * Puts the host's interface to the ingress network into firewalld's "docker" zone, or else
+ * "trusted". The default zone would reject task traffic to other zones. Changes only the runtime
+ * configuration.
  */
 final class FirewalldZoneAssigner {
   private static final String INTERFACE = KernelNames.HOST_UPLINK;
@@ -21,7 +21,7 @@ final class FirewalldZoneAssigner {
     this.programs = programs;
   }
 
-  /** Adds the interface to the zone, unless firewalld is absent or the interface has a zone. */
+  /** Assigns the ingress interface a firewalld zone, unless it has one or firewalld is absent. */
   void assign() throws KernelException {
     // firewall-cmd takes too long to run at every audit. With its iptables backend firewalld has no
     // such table, and needs no zone, because IptablesForwardRules run first.
@@ -36,7 +36,7 @@ final class FirewalldZoneAssigner {
     assigned = zone;
   }
 
-  /** Reverts an assignment that this process made. */
+  /** Removes the ingress interface from its firewalld zone, if {@link #assign} put it there. */
   void release() throws KernelException {
     String zone = assigned;
     assigned = "";

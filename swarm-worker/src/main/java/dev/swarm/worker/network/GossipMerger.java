@@ -47,7 +47,7 @@ final class GossipMerger {
 
   private Optional<Cancellable> silence = Optional.empty();
 
-  /** Creates a merger that calls {@code changed} whenever {@link #merge} may have a new result. */
+  /** Calls {@code changed} whenever {@link #merge} may have a new result. */
   GossipMerger(Hearsay hearsay, EventLoop loop, Supplier<String> nodeId, Runnable changed) {
     this.hearsay = hearsay;
     this.loop = loop;
@@ -55,7 +55,10 @@ final class GossipMerger {
     this.changed = changed;
   }
 
-  /** Handles network state from a manager: ends the gossip fallback and updates the seed peers. */
+  /**
+   * Makes the managers the source of endpoints again, and gossips with the Docker Engine nodes in
+   * {@code view}.
+   */
   void onManagerUpdate(NetworkView view) {
     silence.ifPresent(Cancellable::cancel);
     silence = Optional.empty();
@@ -76,7 +79,7 @@ final class GossipMerger {
     }
   }
 
-  /** Starts the timer after which gossip replaces the unreachable managers. */
+  /** Starts a 5 s timer, after which endpoint changes come from gossip instead of the managers. */
   void onManagerLost() {
     if (silence.isEmpty() && !stock.isEmpty()) {
       Set<TableRow> known =
@@ -92,7 +95,7 @@ final class GossipMerger {
     }
   }
 
-  /** Ignores all further gossip, so that the last desired state stays in effect. */
+  /** Ignores all further gossip, so that the node's networks stay as they are. */
   void close() {
     silence.ifPresent(Cancellable::cancel);
     stock = Set.of();

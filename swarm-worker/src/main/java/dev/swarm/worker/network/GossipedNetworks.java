@@ -52,7 +52,7 @@ public final class GossipedNetworks {
   private record CachedNetwork(NetworkState own, List<TableRow> rows, NetworkState whole) {}
 
   /**
-   * Creates an inactive instance.
+   * Creates an instance that does nothing until {@link #begin}.
    *
    * @param networks receives the resulting network state
    * @param dataPath supplies this node's data path address
@@ -77,9 +77,9 @@ public final class GossipedNetworks {
   }
 
   /**
-   * Switches to gossip, because the managers do not send network state.
+   * Starts to learn remote endpoints by gossip, because Docker Engine managers do not send them.
    *
-   * @return whether this is a change
+   * @return false if already started
    */
   public boolean begin() {
     boolean news = !needed;
@@ -91,7 +91,7 @@ public final class GossipedNetworks {
     return news;
   }
 
-  /** Stops using gossip as the source, because the managers send network state. */
+  /** Stops learning remote endpoints by gossip, because the managers now send them. */
   public void end() {
     if (needed) {
       needed = false;
@@ -168,7 +168,6 @@ public final class GossipedNetworks {
     return whole;
   }
 
-  /** Returns the state of a network for which gossip has not synced yet. */
   private NetworkState unheard(String id, NetworkState own, Optional<NetworkState> known) {
     if (known.isEmpty()) {
       awaited.add(id);

@@ -48,6 +48,6 @@ public interface Hearsay {
         heard);
   }
 
-  /** Leaves the gossip. */
+  /** Stops gossiping with other nodes, and ends the subscription to their endpoints. */
   void ignore();
 }

@@ -4,7 +4,10 @@ import dev.swarm.core.network.Ipv4;
 import dev.swarm.core.network.PublishedPort;
 import java.util.List;
 
-/** Publishes a container's host ports in place of Docker Engine. Thread-safe. */
+/**
+ * Forwards host ports to a container whose default gateway is an overlay network, where Docker
+ * Engine leaves that to the network driver. Thread-safe.
+ */
 public interface HostPorts {
   /**
    * Sets the ports that are forwarded to a container. Idempotent.

@@ -14,7 +14,10 @@ import org.jspecify.annotations.Nullable;
 final class IngressUplinkMatcher {
   private IngressUplinkMatcher() {}
 
-  /** Marks the two ends of the host-to-ingress veth pair, if they are each other's peers. */
+  /**
+   * Finds the veth pair between the host and the ingress namespace, and labels both ends in {@code
+   * read}.
+   */
   static void match(
       SortedMap<String, NamespaceDevices> devices, SortedMap<String, Namespace.Builder> read) {
     NamespaceDevices.@Nullable VethIndexes outer =

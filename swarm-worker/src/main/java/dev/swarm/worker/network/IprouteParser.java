@@ -68,9 +68,7 @@ final class IprouteParser {
     }
   }
 
-  /**
-   * Parses {@code bridge fdb show}, which lists both the bridge's and the VXLAN device's entries.
-   */
+  /** Parses {@code bridge fdb show}, for both the bridge and the VXLAN device. */
   static void bridge(JsonNode answer, Namespace.Builder into) {
     for (JsonNode row : answer) {
       Optional<MacAddress> mac = MacAddress.parse(row.path("mac").asText());

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The host's filter table, in the iptables backend that the engine uses.
+ * Lists and changes the host's iptables filter table, in the backend that Docker Engine uses.
  *
  * @param tool {@code iptables} or {@code ip6tables}
  */

@@ -25,7 +25,7 @@ record IptablesForwardRules(List<String> listing) {
   private static final List<String> PRECEDING =
       List.of(USER, "DOCKER-ISOLATION-STAGE-1", "DOCKER-FORWARD");
 
-  /** The commands that add or repair the rules; empty if they are in place. */
+  /** The iptables commands that add or repair the SWARM-FORWARD chain; empty if it is correct. */
   List<String> install() {
     List<String> commands = new ArrayList<>();
     List<String> wanted = rules();
@@ -76,7 +76,7 @@ record IptablesForwardRules(List<String> listing) {
     return rules.stream().map(rule -> "-A " + CHAIN + " " + rule).toList();
   }
 
-  /** The commands that remove the rules; empty if there are none. */
+  /** The iptables commands that remove the SWARM-FORWARD chain and older releases' rules. */
   List<String> remove() {
     List<String> commands = new ArrayList<>(deleteJumps());
     commands.addAll(deleteObsoleteRules());
@@ -87,7 +87,7 @@ record IptablesForwardRules(List<String> listing) {
     return commands;
   }
 
-  /** Whether a Docker Engine manages this table, rather than nftables or no firewall at all. */
+  /** Whether Docker Engine uses iptables, judging by a jump from FORWARD to DOCKER-USER. */
   boolean isEngineActive() {
     return listing.contains(FORWARD + "-j " + USER);
   }

@@ -18,7 +18,8 @@ final class Ipv6InputRules {
   private Ipv6InputRules() {}
 
   /**
-   * The commands that filter exactly these ports; empty if the rules are in place.
+   * The ip6tables commands that send traffic for exactly {@code ports} through DOCKER-USER; empty
+   * if it already is.
    *
    * @param listing the lines that {@code ip6tables -S} prints
    */

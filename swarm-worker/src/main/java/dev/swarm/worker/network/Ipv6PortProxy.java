@@ -100,7 +100,10 @@ final class Ipv6PortProxy implements AutoCloseable {
     }
   }
 
-  /** Binds the port on all IPv6 and IPv4 addresses, and relays until the result is closed. */
+  /**
+   * Binds the port on all addresses, and relays IPv6 clients to 127.0.0.1 until the result is
+   * closed.
+   */
   Closeable open(Transport transport, int port) throws IOException {
     InetSocketAddress everywhere = new InetSocketAddress("::", port);
     InetSocketAddress target = new InetSocketAddress("127.0.0.1", port);

@@ -40,7 +40,7 @@ public final class KernelPrograms {
     this.pipes = pipes;
   }
 
-  /** Whether commands run in this process's namespaces. */
+  /** Whether commands run directly, without a prefix that enters the host's namespaces. */
   boolean runsLocally() {
     return host.isEmpty();
   }
@@ -49,7 +49,6 @@ public final class KernelPrograms {
     return CompletableFuture.supplyAsync(work, pipes);
   }
 
-  /** Runs an nftables script in the network namespace at the given path. */
   public void nft(Path namespace, String script) throws KernelException {
     ProcessResult processResult =
         run(List.of("nsenter", "--net=" + namespace, "--", "nft", "-f", "-"), script);
@@ -117,7 +116,7 @@ public final class KernelPrograms {
     }
   }
 
-  /** Writes a command's stdin. Ignores a broken pipe, because the exit code reports the failure. */
+  /** Ignores a broken pipe, because the exit code reports the failure. */
   private static void write(Process process, String input) {
     try (OutputStream stream = process.getOutputStream()) {
       stream.write(input.getBytes(StandardCharsets.UTF_8));
@@ -126,7 +125,6 @@ public final class KernelPrograms {
     }
   }
 
-  /** Returns the first {@code bytesMax} bytes of a stream and discards the rest. */
   private static byte[] keep(InputStream stream, int bytesMax) {
     try (stream) {
       byte[] kept = stream.readNBytes(bytesMax);

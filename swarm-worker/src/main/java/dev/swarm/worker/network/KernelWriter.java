@@ -18,7 +18,10 @@ public final class KernelWriter {
     this.conntrack = new ConntrackCleanup(programs, conntrackWait);
   }
 
-  /** Runs all batches and throws the first failure. Conntrack batches run last and never fail. */
+  /**
+   * Runs all command batches, then throws the first failure. Conntrack deletions run last; their
+   * failures are only logged.
+   */
   public void apply(List<Batch> batches) throws KernelException {
     List<CompletableFuture<String>> complaints = new ArrayList<>();
     boolean together = false;
@@ -44,7 +47,7 @@ public final class KernelWriter {
     }
   }
 
-  /** Runs a batch of commands. Returns its error message, or an empty string. */
+  /** Returns the batch's error message, or an empty string. */
   private String runBatch(Batch batch) {
     try {
       ProcessResult processResult = programs.run(command(batch), batch.text());

@@ -10,7 +10,7 @@ import dev.swarm.core.network.Ipv4;
 @PublicApi
 public interface Latecomers {
   /**
-   * Registers a running container. Idempotent.
+   * Starts serving swarm DNS inside a running container. Idempotent.
    *
    * @param attachment the ID of the task that holds its network attachment
    * @param pid the PID of its main process
@@ -19,6 +19,6 @@ public interface Latecomers {
    */
   void runs(String attachment, long pid, String network, Ipv4 address);
 
-  /** Unregisters the attachment's container, if there is one. */
+  /** Stops serving DNS for a network attachment that was passed to {@link #runs}. */
   void isGone(String attachment);
 }

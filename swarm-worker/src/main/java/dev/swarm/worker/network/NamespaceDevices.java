@@ -79,9 +79,6 @@ record NamespaceDevices(SortedMap<String, VethIndexes> cables) {
         port.path("hairpin").asBoolean());
   }
 
-  /**
-   * Returns a device's kind. {@link IngressUplinkMatcher} later identifies the ingress veth pair.
-   */
   private static Link.Kind kind(String name, JsonNode info) {
     JsonNode data = info.path("info_data");
     return switch (info.path("info_kind").asText()) {

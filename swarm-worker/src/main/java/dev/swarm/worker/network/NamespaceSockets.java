@@ -150,7 +150,7 @@ public final class NamespaceSockets {
     }
   }
 
-  /** Returns a namespace's file key, which detects that a path now refers to another namespace. */
+  /** Returns a key for the namespace at this path. The key changes if the namespace is replaced. */
   public static Object identity(Path namespace) throws IOException {
     return Files.readAttributes(namespace, BasicFileAttributes.class).fileKey();
   }

@@ -29,9 +29,9 @@ import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 
 /**
- * Applies the managers' network updates to the data plane. A task starts only once its endpoints
- * exist, and stops only after its removal from load balancing. The last state stays in effect while
- * no manager is reachable. Used only from the worker's event loop.
+ * Configures this node's overlay networks from the managers' updates, and signals when a task's
+ * endpoints exist or it has left load balancing. The networks stay as they are while no manager is
+ * reachable. Used only from the worker's event loop.
  */
 public final class NetworkFollower {
   /** The maximum time that a task's stop waits for its removal from load balancing. */
@@ -137,7 +137,10 @@ public final class NetworkFollower {
     return likeBefore(new NetworkView(0, new TreeMap<>()).apply(change));
   }
 
-  /** Reuses the instances of unchanged objects, so that later comparisons can skip them. */
+  /**
+   * Returns {@code whole} with unchanged objects taken from the previous state, which speeds up
+   * comparisons.
+   */
   private NetworkView likeBefore(NetworkView whole) {
     SortedMap<String, NetworkState> next = new TreeMap<>(whole.networks());
     next.replaceAll(
@@ -160,7 +163,7 @@ public final class NetworkFollower {
     return told;
   }
 
-  /** Replaces the whole state with one that was built from gossip. */
+  /** Replaces the state of all this node's networks with one built from gossip. */
   void accept(NetworkView whole) {
     NetworkView next = likeBefore(whole);
     if (!next.equals(told)) {
@@ -277,8 +280,8 @@ public final class NetworkFollower {
   }
 
   /**
-   * Handles the managers' confirmation that these tasks have left load balancing. A task that
-   * shares a network with Docker Engine nodes, which never confirm, waits the full timeout.
+   * Lets these tasks stop, because the managers confirm that they have left load balancing. A task
+   * on a network with Docker Engine nodes, which never confirm, still waits its full 2 s.
    */
   public void withdrawn(Collection<String> tasks) {
     for (String task : tasks) {
@@ -295,7 +298,7 @@ public final class NetworkFollower {
         .anyMatch(state -> state.nodes().values().stream().anyMatch(NetworkNode::stock));
   }
 
-  /** Records that a task has started or restarted, so that local containers may use it again. */
+  /** Undoes {@link #ended} for a restarted task, returning it to local DNS and load balancing. */
   public void begun(String task) {
     if (ended.remove(new TaskId(task))) {
       follow(told);

@@ -70,30 +70,31 @@ public final class NetworkKeeper implements AutoCloseable {
       return Optional.empty();
     }
 
-    /** Why nftables does not work; empty if it works. Changes nothing. */
+    /** Tests nftables without changing anything. Returns the error, or an empty string. */
     default String probe() {
       return "";
     }
 
-    /** Applies as many batches as possible, and throws if any of them failed. */
+    /**
+     * Runs the batches of network commands, continuing after a failure, and throws if any failed.
+     */
     void apply(List<Batch> batches) throws KernelException;
 
     /**
-     * Called before each reconciliation of the kernel, even one without commands. A failure cancels
-     * it.
+     * Called before the kernel is updated to match {@code view}. Throwing cancels the change.
      *
      * @param audit whether the kernel may have been changed externally
      */
     default void beforeChange(NetworkView view, NodeFacts facts, boolean audit)
         throws KernelException {}
 
-    /** Called after a reconciliation has changed the kernel successfully, or needed no change. */
+    /** Called once the kernel's network configuration matches {@code view}. */
     default void afterChange(NetworkView view, NodeFacts facts, boolean audit)
         throws KernelException {}
 
     /**
-     * Called after each kernel check or change. {@code publishes} is true if this node runs the
-     * routing mesh.
+     * Lets the host's firewall be updated after a kernel check or change. {@code publishes} is true
+     * if this node runs the routing mesh.
      */
     default void settled(boolean publishes) {}
   }
@@ -131,7 +132,7 @@ public final class NetworkKeeper implements AutoCloseable {
     return inPlace;
   }
 
-  /** Returns the current error, or an empty string. Thread-safe. */
+  /** Why the last attempt to configure the kernel failed, or an empty string. Thread-safe. */
   public String problem() {
     return lastFailure;
   }

@@ -35,7 +35,7 @@ final class NetworkStateFile {
 
   record SavedState(NodeId node, int vxlanPort, NetworkView view) {}
 
-  /** Returns the latest state; it has no networks if the file was missing or unreadable. */
+  /** Returns the last recorded network state; it is empty if the file was missing or unreadable. */
   synchronized SavedState latest() {
     return latest;
   }

@@ -114,7 +114,8 @@ public final class NetworkedEngine implements Engine {
   }
 
   /**
-   * Stops a task. Only a live task that is marked for shutdown first waits to leave load balancing.
+   * Stops a task. If it is marked for shutdown and has not ended, first waits up to 2 s for it to
+   * leave load balancing.
    */
   @Override
   public CompletionStage<Unit> stop(Task task) {

@@ -13,13 +13,15 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Parses nftables tables from the output of {@code nft -j}. Reduces each rule to its fingerprint,
- * which identifies its content.
+ * Parses nftables tables from {@code nft -j}. Of each rule it keeps only the comment, in which the
+ * daemon stores a fingerprint of the rule's text.
  */
 final class NftJsonParser {
   private NftJsonParser() {}
 
-  /** The daemon's tables in a listing, by their keys in {@link KernelNames}. */
+  /**
+   * Returns the daemon's own nftables tables by name, prefixed with the family unless that is "ip".
+   */
   static SortedMap<String, NftTable> tables(JsonNode listing) {
     SortedMap<String, List<JsonNode>> entries = new TreeMap<>();
     for (JsonNode entry : listing) {

@@ -40,7 +40,7 @@ final class OverlayAvailabilityTracker {
     this.probe = probe;
   }
 
-  /** Probes nftables now, then repeatedly on the event loop until it works. */
+  /** Tests nftables now and every 2 s until it works. Meanwhile the node takes no overlay tasks. */
   void probeUntilAvailable() {
     String problem = probe.get();
     if (!problem.isEmpty()) {
@@ -51,7 +51,7 @@ final class OverlayAvailabilityTracker {
     }
   }
 
-  /** Records a failed attempt to apply the configuration. Call on the loop. */
+  /** Records a failure to configure the kernel's networks. Call on the event loop. */
   void failed(String error) {
     if (++failures == 1) {
       failureTimer = loop.schedule(FAILING_MAX, () -> failingTooLong = true);
@@ -64,7 +64,10 @@ final class OverlayAvailabilityTracker {
     }
   }
 
-  /** Records that the configuration was applied. Call on the loop. */
+  /**
+   * Records that the kernel's networks are configured, which allows overlay tasks. Call on the
+   * event loop.
+   */
   void succeeded() {
     failures = 0;
     failingTooLong = false;
@@ -77,8 +80,7 @@ final class OverlayAvailabilityTracker {
   }
 
   /**
-   * Marks the node unavailable. Keeps the first reason, as each change makes the node register
-   * again.
+   * Refuses overlay tasks. Keeps the first reason, as each new one makes the agent register again.
    */
   private void unavailable(String why) {
     if (reason.isEmpty()) {
@@ -93,7 +95,7 @@ final class OverlayAvailabilityTracker {
     return reason;
   }
 
-  /** Replaces the listener for changes of {@link #reason}. Thread-safe. */
+  /** Sets the listener for changes of {@link #reason}. Thread-safe. */
   void onChange(Runnable changed) {
     listener = changed;
   }

@@ -65,7 +65,10 @@ public final class OverlayEncryption {
     return "";
   }
 
-  /** Sets the network bootstrap keys for the next change. An empty list discards the keys. */
+  /**
+   * Sets the managers' keys, from which the next kernel update derives IPsec keys. An empty list
+   * discards them.
+   */
   public void keys(List<EncryptionKey> bootstrapKeys) {
     keys = IpsecKeys.of(bootstrapKeys);
   }
@@ -90,7 +93,10 @@ public final class OverlayEncryption {
     }
   }
 
-  /** Starts encryption in new namespaces, or cleans up after the last encrypted network. */
+  /**
+   * Installs encryption rules in encrypted networks' namespaces, or removes IPsec if no such
+   * network remains.
+   */
   void afterChange(NetworkView view, NodeFacts facts, boolean audit) throws KernelException {
     DesiredIpsec desired = DesiredIpsec.of(view, facts, keys);
     tables.putInNamespaces(desired.namespaces(), audit);
@@ -129,7 +135,7 @@ public final class OverlayEncryption {
     }
   }
 
-  /** Reads the kernel's IPsec (xfrm) state, which is empty without xfrm support. */
+  /** Returns an empty state if the kernel lacks IPsec. */
   private XfrmState read() throws KernelException {
     StringBuilder listing = new StringBuilder();
     for (List<String> command : XfrmListing.COMMANDS) {

@@ -16,9 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a node's containers from hanging on connections to dead peers. It records ended tasks as
- * {@link Tombstones}, and probes other nodes while no manager is reachable. Used only from the
- * worker's event loop.
+ * Keeps containers from hanging on dead peers: marks ended tasks' addresses so that connections are
+ * reset, and probes other nodes while no manager is reachable. Used only from the worker's event
+ * loop.
  */
 final class PeerMonitor {
   private static final Logger LOG = LoggerFactory.getLogger(PeerMonitor.class);
@@ -44,7 +44,7 @@ final class PeerMonitor {
   private boolean closed;
 
   /**
-   * Starts without a connection to a manager.
+   * Creates a monitor that assumes no manager is reachable yet.
    *
    * @param saved the last result of {@link #adjust} before a restart, possibly empty
    * @param changed called when {@link #adjust} must be called again

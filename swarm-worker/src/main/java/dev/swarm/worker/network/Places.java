@@ -34,7 +34,6 @@ public final class Places {
         .findFirst();
   }
 
-  /** The name of one of the task's encrypted networks, if it has any. */
   static Optional<String> encrypted(Task task) {
     return of(task).stream()
         .map(NetworkAttachment::getNetwork)

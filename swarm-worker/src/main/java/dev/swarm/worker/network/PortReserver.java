@@ -164,7 +164,7 @@ final class PortReserver implements AutoCloseable {
     return socket;
   }
 
-  /** Binds IPv4 only, so that IPv6 clients are refused instead of waiting. */
+  /** Binds IPv4 only, so that IPv6 clients get "connection refused" instead of hanging. */
   private static Closeable open(Key key) throws IOException {
     InetSocketAddress address =
         new InetSocketAddress(key.address().map(Ipv4::toString).orElse("0.0.0.0"), key.port());

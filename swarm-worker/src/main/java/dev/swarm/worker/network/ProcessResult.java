@@ -13,7 +13,7 @@ record ProcessResult(int code, String out, String message) {
 
   private static final int SIGNAL_MAX = 64;
 
-  /** Describes the failure, for use after the name of the program. */
+  /** Returns text such as "failed with code 1: ...", to follow the program's name. */
   String failure() {
     String end =
         code > SIGNALLED && code <= SIGNALLED + SIGNAL_MAX

@@ -62,7 +62,10 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
   private boolean writing;
   private @Nullable NetworkView told;
 
-  /** A listener for changes to the applied network state. Its methods must return quickly. */
+  /**
+   * Notifies DNS and gossip before and after overlay networks change. Its methods must return
+   * quickly.
+   */
   public interface Watcher {
     /** Called before this network state, or a later one, is applied to the kernel. */
     void coming(NetworkView view);
@@ -96,8 +99,8 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
   }
 
   /**
-   * Adopts existing containers' attachments and starts serving plugin calls. The kernel is
-   * unchanged until then.
+   * Records the network attachments of existing containers, and only then starts configuring the
+   * kernel.
    *
    * @param connect connects the network plugin and returns its existing attachments
    */
@@ -170,7 +173,7 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
     }
   }
 
-  /** Sets the cluster's network bootstrap keys, which include the keys of encrypted networks. */
+  /** Sets the keys from the managers, from which encrypted networks derive their IPsec keys. */
   public synchronized void keys(List<EncryptionKey> keys) {
     encryption.keys(keys);
     if (now.view().networks().values().stream().anyMatch(state -> state.shape().encrypted())) {
@@ -269,7 +272,10 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
     file.write();
   }
 
-  /** Returns this node's local settings, which the kernel configuration depends on. */
+  /**
+   * Returns this node's data path address, MTU, VXLAN port, attached containers and published
+   * ports.
+   */
   public synchronized NodeFacts facts() {
     IpAddress dataPath = dataPath();
     Underlay underlay = findUnderlay(dataPath);
@@ -387,7 +393,7 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
     }
   }
 
-  /** Stops reconciling and releases the bound ports. The kernel keeps its configuration. */
+  /** Stops updating the kernel and unbinds the published ports. The networks keep working. */
   @Override
   public void close() {
     keeper.close();

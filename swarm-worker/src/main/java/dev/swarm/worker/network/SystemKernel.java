@@ -119,7 +119,7 @@ public final class SystemKernel implements NetworkKeeper.Kernel {
     looked = false;
   }
 
-  /** Returns the names of the required sysctls that this kernel supports. */
+  /** Returns those sysctls that overlay networking sets and this kernel has. */
   public Set<String> settings() throws KernelException {
     List<String> words = new ArrayList<>(List.of("sysctl", "-e", "-N"));
     words.addAll(Settings.asked());

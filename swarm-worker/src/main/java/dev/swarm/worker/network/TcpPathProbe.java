@@ -93,7 +93,6 @@ public final class TcpPathProbe implements PathProbe {
     }
   }
 
-  /** Closes the socket and returns whether its peer answered. */
   private static boolean finish(SocketChannel socket) {
     try (socket) {
       return socket.isConnectionPending() && socket.finishConnect();

@@ -18,8 +18,8 @@ public record Underlay(IpAddress localAddress, int mtu) {
   private static final int MTU_DEFAULT = 1500;
 
   /**
-   * Finds the interface with the advertised address or, behind 1:1 NAT, the one that routes to
-   * {@code peer}.
+   * Finds the host interface that has {@code advertised} or, behind 1:1 NAT, that routes to {@code
+   * peer}.
    */
   static Underlay find(IpAddress advertised, IpAddress peer) {
     return at(advertised)
@@ -36,7 +36,7 @@ public record Underlay(IpAddress localAddress, int mtu) {
     }
   }
 
-  /** Returns the source address of the route to {@code peer}, without sending a packet. */
+  /** Finds the local address without sending a packet. */
   private static Optional<IpAddress> sourceTowards(IpAddress peer) {
     if (!peer.isHost()) {
       return Optional.empty();

@@ -49,7 +49,10 @@ public final class DockerRuntime {
     return new Builder(Optional.of(socket.toAbsolutePath()));
   }
 
-  /** A runtime that maintains the networks of existing containers, but runs no container tasks. */
+  /**
+   * Returns a builder for a runtime without a Docker socket. It runs no container tasks, but can
+   * maintain existing containers' networks.
+   */
   public static Builder withoutEngine() {
     return new Builder(Optional.empty());
   }
@@ -118,8 +121,8 @@ public final class DockerRuntime {
     }
 
     /**
-     * Enables overlay networks on a plugin socket that is already served, for socket activation.
-     * The node closes the plugin.
+     * Enables overlay networks with a running network plugin, whose socket came from systemd. The
+     * node closes the plugin.
      *
      * @hidden
      */

@@ -14,9 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves the network driver on a socket where the engine finds it. The engine waits 15 seconds per
- * call for a missing plugin, and forever for one that listens but does not answer. The socket is
- * therefore best held by the service manager, which starts the daemon at the first call.
+ * Serves the overlay network driver on a socket in Docker Engine's plugin directory. The engine
+ * waits 15 s per call for a missing plugin, and forever for one that does not answer. It is
+ * therefore best if systemd holds the socket and starts the daemon at the first call.
  */
 public final class EnginePlugin implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(EnginePlugin.class);
@@ -44,9 +44,9 @@ public final class EnginePlugin implements AutoCloseable {
   }
 
   /**
-   * Serves on the socket inherited as standard input (socket activation), if there is one. The
-   * plugin must then answer, so it falls back to an empty in-memory store if its files are
-   * unusable.
+   * Serves the network plugin on a socket inherited as standard input (socket activation), if any.
+   * Keeps its state in memory if its directory is unusable, because Docker Engine would hang
+   * without answers.
    */
   public static Optional<EnginePlugin> handedIn() throws IOException {
     if (System.inheritedChannel() instanceof ServerSocketChannel listening
@@ -66,9 +66,8 @@ public final class EnginePlugin implements AutoCloseable {
   }
 
   /**
-   * Stores the engine's networks in the data directory, because the engine persists them too.
-   *
-   * @param data the daemon's data directory
+   * Stores the plugin's network records in {@code data}, the daemon's data directory, because
+   * Docker Engine's networks survive reboots.
    */
   public void keepNetworksIn(Path data) throws IOException {
     plugin.keepNetworks(new FileDisk(data.resolve("engine-networks")));
@@ -88,8 +87,8 @@ public final class EnginePlugin implements AutoCloseable {
   }
 
   /**
-   * Stops serving. An inherited socket stays open until the process exits, so earlier calls are
-   * answered and later calls wait for the next daemon.
+   * Stops serving, unless the socket was inherited. That socket is served until the process exits,
+   * and later calls wait for the next daemon.
    */
   @Override
   public void close() throws IOException {

@@ -45,7 +45,7 @@ public final class FormerIdentities implements AutoCloseable {
   private Optional<HostNodeIdRegistry.Entry> ownEntry = Optional.empty();
   private volatile boolean closed;
 
-  /** The host's overlay networking, which one daemon at a time provides. */
+  /** Access to the network plugin and namespaces, which only one daemon per host has. */
   public interface Overlays {
     NetworkPlugin plugin();
 
@@ -91,7 +91,10 @@ public final class FormerIdentities implements AutoCloseable {
     thread.start();
   }
 
-  /** Waits for the first cleanup attempt, so that new tasks do not run alongside leftover ones. */
+  /**
+   * Waits for one attempt to remove earlier node IDs' containers, so that new tasks do not run
+   * beside them.
+   */
   public void awaitFirstAttempt() throws IOException {
     try {
       attempted.await();

@@ -33,7 +33,7 @@ final class HostNodeIdRegistry {
     directory = enginePlugins.resolve("swarm.nodes");
   }
 
-  /** A locked entry. Closing it releases the lock and keeps the file. */
+  /** The locked file of one node ID. Closing it releases the lock and keeps the file. */
   record Entry(Path file, FileChannel channel) implements AutoCloseable {
     Optional<Path> dataDir() throws IOException {
       byte[] bytes = Channels.newInputStream(channel.position(0)).readNBytes(PATH_BYTES_MAX);
@@ -72,7 +72,7 @@ final class HostNodeIdRegistry {
   }
 
   /**
-   * Locks a node's entry, and creates it if it is missing.
+   * Locks a node ID's file, creating it if needed.
    *
    * @return empty if a running daemon holds the lock
    */

@@ -55,7 +55,7 @@ public final class NodeRuntime implements AutoCloseable {
     }
   }
 
-  /** Starts the network plugin. Returns empty on failure; the node then has no overlay networks. */
+  /** Returns empty on failure; the node then has no overlay networks. */
   private static Optional<EnginePlugin> serve(Path directory) {
     try {
       return Optional.of(EnginePlugin.in(directory));
@@ -69,7 +69,7 @@ public final class NodeRuntime implements AutoCloseable {
     return networks;
   }
 
-  /** Opens the task engines. The caller closes them. */
+  /** Opens Docker Engine, if configured, and any custom task engines. The caller closes them. */
   public NodeEngines openEngines(String nodeId, NodeDirectory directory, Clock clock)
       throws IOException {
     List<Engine> engines = new ArrayList<>();

@@ -164,12 +164,12 @@ public final class OverlayNetworking implements FormerIdentities.Overlays, AutoC
     return plane;
   }
 
-  /** The source of remote endpoints when the managers run Docker Engine. */
+  /** Returns the gossip subscription to other nodes' endpoints; a stub with {@code --no-gossip}. */
   public Hearsay hearsay() {
     return gossips ? gossip : new GossipDisabled();
   }
 
-  /** A stub for disabled gossip, which records whether gossip was needed. */
+  /** Replaces gossip under {@code --no-gossip}, and warns if Docker Engine managers require it. */
   private final class GossipDisabled implements Hearsay {
     @Override
     public boolean listen(

@@ -143,7 +143,6 @@ public final class SecretFiles {
     return new FileMount(path, target);
   }
 
-  /** Writes an owner-only file, which must not exist yet. */
   private static void write(Path path, byte[] data) throws IOException {
     try (FileChannel file =
         FileChannel.open(

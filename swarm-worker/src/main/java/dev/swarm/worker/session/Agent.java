@@ -45,7 +45,7 @@ public final class Agent {
     /** Called when a session opens. Calling {@code failed} with a cause ends the session. */
     void opened(AgentLink link, String sessionId, Consumer<String> failed);
 
-    /** Applies an assignments message, and returns an error or an empty string. */
+    /** Applies the tasks, secrets and configs that the manager assigns. Returns an error or "". */
     String assignments(AssignmentsMessage message);
 
     default boolean followsNetworks() {
@@ -53,8 +53,8 @@ public final class Agent {
     }
 
     /**
-     * Applies an update of both assignments and networks, sent only to nodes that want network
-     * updates. Returns an error or "".
+     * Applies changes to this node's tasks and networks, if {@link #followsNetworks}. Returns an
+     * error or "".
      */
     default String update(NodeUpdate update) {
       return "the manager sent a network update, but this node does not handle network updates";
@@ -168,7 +168,7 @@ public final class Agent {
     connect();
   }
 
-  /** Checks the node's description, and registers again if it has changed. */
+  /** Registers again if the node's host name, resources or engine details have changed. */
   public void describeAgain() {
     if (session != null && session.isRegistered()) {
       checkDescription(session);
@@ -309,7 +309,6 @@ public final class Agent {
     timer = loop.schedule(wait, this::connect);
   }
 
-  /** Recovers from an internal error by ending the session and registering again. */
   private void fault(RuntimeException fault) {
     LOG.error(
         "internal error in this node's agent, please report it; registering again with a manager",

@@ -11,7 +11,7 @@ import java.util.List;
 /** Receives an agent's session and cluster events. Called on the event loop; must not block. */
 @PublicApi
 public interface AgentListener {
-  /** Called when the first message of a session arrives. */
+  /** Called when this node has registered with a manager. */
   default void registered(String sessionId) {}
 
   /** Called when a session is lost or cannot be opened. The agent retries after {@code retryIn}. */
@@ -26,7 +26,9 @@ public interface AgentListener {
   /** Receives the network encryption keys, when they change. */
   default void networkKeys(List<EncryptionKey> keys) {}
 
-  /** Receives this node's cluster record when it changes, except in status or metadata. */
+  /**
+   * Receives the managers' object for this node whenever more than its status or metadata changes.
+   */
   default void node(Node node) {}
 
   /** Called when the manager requests an immediate renewal of this node's certificate. */

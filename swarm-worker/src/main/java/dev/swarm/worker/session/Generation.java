@@ -16,7 +16,6 @@ public final class Generation {
   private static final Logger LOG = LoggerFactory.getLogger(Generation.class);
   private static final String NAME = "generation";
 
-  /** The error for a manager whose state predates a restore from backup. */
   public static final String LEFT_OVER =
       "this manager is left over from before the swarm was restored from a backup: run 'swarm leave"
           + " --force' on its host";
@@ -36,8 +35,8 @@ public final class Generation {
   }
 
   /**
-   * Returns an error if the manager's restore counter is outdated. Otherwise stores the counter and
-   * returns "".
+   * Returns an error if the manager's state predates a restore that this node has seen. Otherwise
+   * saves the manager's restore count and returns "".
    */
   public String refusal(SessionMessage first) {
     long told = Integer.toUnsignedLong(first.getGeneration());

@@ -103,8 +103,8 @@ final class HeartbeatSender {
   }
 
   /**
-   * Handles a heartbeat timeout. A late timer means that this node was paused and may not have read
-   * the reply, so the heartbeat is resent.
+   * Ends the session after a heartbeat timeout. If the timer fired late, this node was paused and
+   * may have missed the reply, so it resends instead.
    */
   private void unanswered() {
     Duration late =

@@ -83,7 +83,10 @@ public final class Managers {
     return !addresses.containsAll(addresses());
   }
 
-  /** Updates a manager's weight, a moving average, after a successful or failed session. */
+  /**
+   * Makes a manager more likely to be chosen after a successful session, and less after a failed
+   * one.
+   */
   public void observe(String address, boolean good) {
     weights.replaceAll(
         (peer, weight) ->
@@ -92,7 +95,6 @@ public final class Managers {
                 : weight);
   }
 
-  /** Returns the managers' addresses in discovery order. */
   public List<String> addresses() {
     return weights.keySet().stream().map(Peer::getAddr).toList();
   }

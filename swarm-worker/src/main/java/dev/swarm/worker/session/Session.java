@@ -35,12 +35,12 @@ final class Session {
     /** Returns a reason to reject the manager based on its first message, or empty to accept it. */
     String refusal(SessionMessage first);
 
-    /** Applies an assignments message, and returns an error or an empty string. */
+    /** Applies the tasks, secrets and configs that the manager assigns. Returns an error or "". */
     String assignments(AssignmentsMessage message);
 
     boolean followsNetworks();
 
-    /** Applies an assignment and network update, and returns an error or an empty string. */
+    /** Applies changes to this node's tasks and networks. Returns an error or "". */
     String update(NodeUpdate update);
 
     /** Called if the manager sends only assignments, without network updates. */
@@ -219,7 +219,7 @@ final class Session {
     receive(call, next, cause -> fail(ended + cause));
   }
 
-  /** Opens a stream whose messages are delivered on the event loop until the session ends. */
+  /** Delivers the stream's messages on the event loop until the session ends. */
   private <T> void receive(
       Function<StreamReceiver<T>, Cancellable> call, Consumer<T> next, Consumer<String> closed) {
     if (over) {

@@ -36,7 +36,7 @@ final class LocalRestartPolicy {
     return Optional.of(RestartDelay.wait(policy, failures, new TaskId(task.getId())));
   }
 
-  /** Counts consecutive failures, including the latest. A long enough run resets the count. */
+  /** Counts a task's consecutive failures since it last ran for {@link RestartDelay#HEALTHY}. */
   private static int failuresInARow(List<Instant> restarts, Instant endedAt) {
     int failures = 1;
     Instant end = endedAt;

@@ -71,7 +71,10 @@ final class ManagerContactTracker {
     return silent;
   }
 
-  /** Returns the time until this node may restart tasks locally; zero or less if it already may. */
+  /**
+   * Returns the time until this node has been without a manager for 10 s and may restart tasks
+   * itself; negative afterwards.
+   */
   Duration untilLocalRestart() {
     return ALONE_AFTER.minus(lasted());
   }

@@ -10,14 +10,13 @@ public enum Step {
   ACCEPT,
   PREPARE,
   START,
-  /** Wait for the running task to exit. */
   AWAIT,
   STOP,
   /** Remove the task completely, because the manager unassigned it. */
   DELETE;
 
   /**
-   * Returns the next action. A task advances until its desired state, pausing at ACCEPTED or READY.
+   * Returns the action that moves a task toward its desired state, or HOLD if there is none.
    * Desired SHUTDOWN or later stops the task; desired COMPLETE (jobs) lets it finish.
    */
   public static Step next(TaskState observed, TaskState desired, boolean removed) {

@@ -33,9 +33,6 @@ final class TaskRecordStore {
   private boolean broken;
   private boolean closed;
 
-  /**
-   * A queued write, or a deletion if {@code record} supplies nothing, and its completion callback.
-   */
   private record Pending(Supplier<Optional<TaskRecord>> record, Runnable then) {}
 
   TaskRecordStore(Disk disk, EventLoop loop) {

@@ -31,7 +31,10 @@ import org.slf4j.LoggerFactory;
  * the desired state ever moves backwards. Confined to the event loop.
  */
 final class TaskRunner {
-  /** Receives a task runner's events. Called on the event loop. */
+  /**
+   * Receives one task's status changes and removal, and may delay its start. Called on the event
+   * loop.
+   */
   interface RunnerListener {
     void changed(TaskRunner runner);
 
@@ -162,7 +165,9 @@ final class TaskRunner {
     advance();
   }
 
-  /** Shows in the task's status why its preparation is waiting. */
+  /**
+   * Shows {@code why}, such as a missing network, as the error of a task that is being prepared.
+   */
   void explain(String why) {
     if (busy == Step.PREPARE && !closed && !why.equals(status.getErr())) {
       report(status.toBuilder().setErr(why));
@@ -179,7 +184,9 @@ final class TaskRunner {
     advance();
   }
 
-  /** Reports the task's exit, if the report was withheld while no manager was reachable. */
+  /**
+   * Cancels a pending local restart and reports the task's exit, now that a manager is reachable.
+   */
   void onReconnected() {
     Optional<Runnable> kept = withheldReport;
     withheldReport = Optional.empty();
@@ -305,8 +312,8 @@ final class TaskRunner {
   }
 
   /**
-   * Stops the task before removal. After repeated failures, ignores the error so that removal kills
-   * the task.
+   * Stops the task before its container is removed. From the third try a failure is ignored, and
+   * the removal kills it.
    */
   private CompletionStage<Unit> stopped() {
     CompletionStage<Unit> stopped = begin(() -> engine.stop(task));

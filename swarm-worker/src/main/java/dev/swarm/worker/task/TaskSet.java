@@ -59,7 +59,6 @@ public final class TaskSet {
   /** Tasks marked for shutdown while this node was disconnected. New tasks wait for them to end. */
   private final TreeSet<String> stale = new TreeSet<>();
 
-  /** Tasks that cannot start until a stopping task stops writing to their volumes. */
   private final TreeSet<String> waitingForVolumes = new TreeSet<>();
 
   private final List<Runnable> whenEmpty = new ArrayList<>();
@@ -87,8 +86,8 @@ public final class TaskSet {
   }
 
   /**
-   * Resumes the tasks stored on disk. A task that had not started waits for the first assignments,
-   * because its secrets are not stored and the manager may have replaced it.
+   * Resumes the tasks stored on disk. A task that had not started waits until a manager sends its
+   * assignments, because secrets are not stored and the task may have been replaced.
    *
    * @return the tasks that are still assigned
    */
@@ -277,7 +276,9 @@ public final class TaskSet {
     }
   }
 
-  /** Shows in a task's status why its preparation is waiting. */
+  /**
+   * Shows {@code why}, such as a missing network, as the error of a task that is being prepared.
+   */
   public void explain(String taskId, String why) {
     TaskRunner runner = runners.get(taskId);
     if (runner != null) {
@@ -314,7 +315,7 @@ public final class TaskSet {
     }
   }
 
-  /** Stops and removes every task, for a node that leaves; {@code done} runs when none is left. */
+  /** Stops and removes every task when this node leaves the swarm, then runs {@code done}. */
   public void removeAll(Runnable done) {
     List.copyOf(runners.values()).forEach(TaskRunner::remove);
     if (runners.isEmpty()) {

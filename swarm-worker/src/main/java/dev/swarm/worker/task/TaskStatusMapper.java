@@ -17,7 +17,10 @@ final class TaskStatusMapper {
 
   private TaskStatusMapper() {}
 
-  /** Returns the status after a successful operation, with the details from {@code unit}. */
+  /**
+   * Returns {@code status} advanced to {@code state}, with the container, ports and warnings of
+   * {@code unit}.
+   */
   static TaskStatus.Builder reached(TaskStatus status, TaskState state, String message, Unit unit) {
     TaskStatus.Builder next =
         status.toBuilder()
@@ -60,7 +63,7 @@ final class TaskStatusMapper {
     return cause(error) instanceof EngineException known && known.isAway();
   }
 
-  /** Keeps the task's state, and sets the error that shows why it is waiting for the engine. */
+  /** Returns {@code status} with an unreachable engine's error, and the same state. */
   static TaskStatus.Builder waiting(TaskStatus status, Throwable error) {
     return status.toBuilder().setErr(bounded(text(error)));
   }

@@ -39,7 +39,6 @@ record WritableMounts(List<Location> locations) {
             .toList());
   }
 
-  /** Returns the task's mounts with templates such as {@code data-{{.Task.Slot}}} expanded. */
   private static List<Mount> mounts(Task task) {
     ContainerSpec spec = task.getSpec().getContainer();
     if (spec.getMountsList().stream().noneMatch(mount -> mount.getSource().contains("{{"))) {

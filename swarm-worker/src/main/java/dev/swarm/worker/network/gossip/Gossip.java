@@ -74,7 +74,7 @@ public final class Gossip implements Hearsay, AutoCloseable {
   private volatile boolean closed;
 
   /**
-   * The current subscription to gossip.
+   * The peers with which to gossip, and the receiver of their endpoints.
    *
    * @param partners the seed peers
    * @param everywhere whether to join networks without a known Docker Engine node
@@ -124,7 +124,9 @@ public final class Gossip implements Hearsay, AutoCloseable {
         });
   }
 
-  /** Sets the network state from which this node's endpoints are published. */
+  /**
+   * Sets the overlay networks on which this node, {@code own}, announces its endpoints by gossip.
+   */
   public void networks(NetworkView next, NodeId own) {
     loop.execute(
         () -> {
@@ -337,8 +339,8 @@ public final class Gossip implements Hearsay, AutoCloseable {
   }
 
   /**
-   * Stops without announcing a leave: the containers keep running, and the next daemon publishes
-   * them again.
+   * Closes the gossip port without announcing a leave, because the containers keep running and the
+   * next daemon announces them again.
    */
   @Override
   public void close() {

@@ -26,7 +26,7 @@ final class GossipStreamCodec {
     this.nonces = nonces;
   }
 
-  /** Reads one message; empty if its type is unknown. */
+  /** Reads one gossip message; empty if its type is unknown. */
   Optional<Message> read(InputStream in, Keyring keys) throws IOException, MalformedException {
     byte[] head = in.readNBytes(Keyring.STREAM_HEAD_BYTES);
     if (head.length < Keyring.STREAM_HEAD_BYTES) {

@@ -64,7 +64,7 @@ final class GossipTransport implements AutoCloseable {
   private final ServerSocket server;
   private final CountDownLatch listening = new CountDownLatch(2);
 
-  /** Receives incoming messages, on any thread. */
+  /** Receives gossip messages from other nodes, on any thread. */
   interface Inbox {
     void received(Message message, MemberAddress from);
 

@@ -13,10 +13,10 @@ import java.util.function.BiFunction;
  */
 @FunctionalInterface
 public interface ConfiguredServers {
-  /** Returns the container's own servers, or none if the defaults apply. */
+  /** Returns the container's {@code --dns} servers; empty if it has none. */
   List<InetSocketAddress> of(String network, Ipv4 container);
 
-  /** Returns the engine's path of the container's network namespace, if it is known. */
+  /** Returns the container's network namespace file, as Docker Engine sees it, if known. */
   default Optional<Path> namespace(String network, Ipv4 container) {
     return Optional.empty();
   }

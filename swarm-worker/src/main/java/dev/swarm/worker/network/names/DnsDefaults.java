@@ -16,7 +16,7 @@ import java.util.Optional;
 public final class DnsDefaults {
   private static final Duration SEARCH_INTERVAL = Duration.ofSeconds(1);
 
-  /** The engine reads its DNS settings only when it starts, so they are cached per process. */
+  /** A dockerd process and its DNS settings, which are fixed until it restarts. */
   private record Engine(DockerdProcess process, DnsSettings settings) {}
 
   private final Path proc;
@@ -40,7 +40,10 @@ public final class DnsDefaults {
     return new DnsDefaults(Path.of("/proc"), resolvConf, new SystemClock());
   }
 
-  /** Returns the effective resolv.conf options of a container that sets {@code own}. */
+  /**
+   * Returns a container's resolv.conf options: {@code own} if any, else the engine's, else the
+   * host's.
+   */
   public List<String> options(List<String> own) {
     if (!own.isEmpty()) {
       return own;

@@ -88,8 +88,8 @@ final class DnsForwarder {
   }
 
   /**
-   * Returns the usable response of the earliest server in the list, else the last error response,
-   * else SERVFAIL.
+   * Queries the servers, and returns the response of the first in the list that answers without
+   * SERVFAIL or REFUSED. Otherwise returns the last error response, or SERVFAIL.
    */
   byte[] ask(DnsQuery dnsQuery, List<Server> servers, Transport transport) {
     long deadline = clock.nanoTime() + timeout.toNanos();
@@ -123,7 +123,7 @@ final class DnsForwarder {
     return result;
   }
 
-  /** A query to one server. The response is empty after a timeout or a network error. */
+  /** The response is empty after a timeout or a network error. */
   private record Attempt(FutureTask<?> task, CompletableFuture<Optional<byte[]>> response) {}
 
   private Attempt start(
@@ -222,7 +222,6 @@ final class DnsForwarder {
     }
   }
 
-  /** Whether the reply matches the query's ID and question, ignoring letter case. */
   private static boolean answers(byte[] reply, byte[] question, DnsQuery dnsQuery) {
     // A server that cannot parse a query, such as one with EDNS, may return only a header.
     boolean unparsed =

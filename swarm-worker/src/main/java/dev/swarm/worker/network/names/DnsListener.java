@@ -22,8 +22,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 
 /**
- * The DNS server's UDP and TCP sockets on one network. Each listener has its own limits, so a flood
- * affects only that network.
+ * The DNS server's UDP and TCP sockets on one overlay network. Connections and forwarded queries
+ * are limited per network, so a flood affects no other.
  */
 final class DnsListener implements AutoCloseable {
   static final int PORT = 53;

@@ -29,7 +29,7 @@ final class DnsQueryHandler {
   private final DnsForwarder dnsForwarder;
   private final RandomGenerator random;
 
-  /** Resolves a query locally; see {@link Names#answer}. */
+  /** Looks up a DNS question among the swarm's service, task and container names. */
   interface Lookup {
     Answer answer(String network, Ipv4 asking, Question question, int turn);
   }
@@ -73,7 +73,7 @@ final class DnsQueryHandler {
     this.random = random;
   }
 
-  /** Parses a message and decides how to handle it. Does not block. */
+  /** Decides whether to answer, forward or ignore a DNS message. Does not block. */
   Outcome handle(String network, Ipv4 asking, byte[] message, Transport transport) {
     return switch (DnsQuery.read(message)) {
       case ParseResult.Nothing _ -> new Outcome.Ignore();

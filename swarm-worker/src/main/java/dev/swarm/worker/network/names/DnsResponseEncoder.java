@@ -26,11 +26,7 @@ final class DnsResponseEncoder {
 
   private DnsResponseEncoder() {}
 
-  /**
-   * Encodes the response to a query.
-   *
-   * @param bytesMax the size limit; addresses that do not fit are omitted, and the TC flag is set
-   */
+  /** Omits addresses that do not fit in {@code bytesMax}, and then sets the truncation flag. */
   static byte[] of(DnsQuery dnsQuery, Answer answer, int bytesMax) {
     Message reply = empty(dnsQuery.header(), Optional.of(dnsQuery.asked()));
     if (dnsQuery.extended()) {

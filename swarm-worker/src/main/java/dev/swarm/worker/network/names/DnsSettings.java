@@ -14,7 +14,7 @@ record DnsSettings(List<InetSocketAddress> servers, List<String> options) {
     options = List.copyOf(options);
   }
 
-  /** Parses the settings, skipping servers that are not IP addresses. */
+  /** Skips servers that are not IP addresses. */
   static DnsSettings of(List<String> servers, List<String> options) {
     return new DnsSettings(servers.stream().flatMap(DnsSettings::address).toList(), options);
   }

@@ -9,7 +9,6 @@ import java.nio.ByteBuffer;
 final class DnsTcpFraming {
   private DnsTcpFraming() {}
 
-  /** Prefixes a DNS message with its length, for a single write. */
   static byte[] framed(byte[] message) {
     return ByteBuffer.allocate(Short.BYTES + message.length)
         .putShort((short) message.length)

@@ -97,7 +97,10 @@ record DockerdProcess(Path directory, long startTime) {
         : directory.resolve("cwd").resolve(path);
   }
 
-  /** Reads dockerd's DNS settings from its flags and daemon.json. No setting can be in both. */
+  /**
+   * Reads dockerd's DNS settings from its flags and daemon.json; dockerd forbids setting one in
+   * both.
+   */
   DnsSettings dnsSettings() throws IOException {
     byte[] commandLine = Files.readAllBytes(directory.resolve("cmdline"));
     List<String> arguments = List.of(new String(commandLine, StandardCharsets.UTF_8).split("\0"));

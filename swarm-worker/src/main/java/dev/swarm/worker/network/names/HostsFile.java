@@ -36,8 +36,8 @@ public final class HostsFile {
   }
 
   /**
-   * Removes the entry for {@code address}. Call while the engine waits for the network plugin, so
-   * that it is not writing the file. A failure is only logged.
+   * Removes {@code address} from a container's hosts file. Call during a network plugin request,
+   * when Docker Engine is not writing the file. A failure is only logged.
    *
    * @param path ignored unless it is a container's hosts file
    */

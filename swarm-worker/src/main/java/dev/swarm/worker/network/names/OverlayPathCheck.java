@@ -30,7 +30,6 @@ import org.xbill.DNS.Type;
  * proves that the path works.
  */
 final class OverlayPathCheck {
-  /** The maximum number of nodes probed per round; larger clusters are probed in turn. */
   static final int NODES_AT_ONCE = 16;
 
   /** The number of consecutive lost probes after which a path is reported. */
@@ -68,9 +67,9 @@ final class OverlayPathCheck {
   }
 
   /**
-   * Probes one round of nodes, starting with those that missed a probe. Blocks.
+   * Probes up to 16 nodes, starting with those that missed a probe. Blocks.
    *
-   * @return a message for the operator about each blocked path
+   * @return a message for the operator about each node that overlay traffic does not reach
    */
   synchronized List<String> probeRound(CheckedNetwork checkedNetwork) {
     looks++;
@@ -152,7 +151,6 @@ final class OverlayPathCheck {
     return (dnsForwarder.ask(dnsQuery, List.of(server), Transport.UDP)[3] & 0xf) != Rcode.SERVFAIL;
   }
 
-  /** Builds a query for the root zone, padded to {@code bytes} if it is shorter. */
   private static byte[] question(int bytes) {
     Message message = Message.newQuery(Record.newRecord(Name.root, Type.NS, DClass.IN));
     OPTRecord plain = new OPTRecord(DnsQuery.BYTES_MAX, 0, 0);

@@ -20,7 +20,7 @@ final class ResolvConf {
     this.file = file;
   }
 
-  /** Returns the current settings, which are empty if the file cannot be read. */
+  /** Returns empty settings if the file cannot be read. */
   DnsSettings get() {
     try {
       FileTime modified = Files.getLastModifiedTime(file);

@@ -153,7 +153,7 @@ public final class Resolver implements AutoCloseable {
     return names;
   }
 
-  /** Returns a message, with a remedy, for each blocked path to another node. */
+  /** Returns a message, with a remedy, for each node that overlay traffic does not reach. */
   public List<String> blocked() {
     return blocked;
   }
@@ -267,10 +267,6 @@ public final class Resolver implements AutoCloseable {
     shutAllBut(Set.of());
   }
 
-  /**
-   * Opens sockets to upstream servers in the namespace of the host, a container or an overlay
-   * network.
-   */
   private final class UpstreamSockets implements DnsForwarder.SocketOpener {
     @Override
     public DatagramChannel datagrams(Server server) throws IOException {

@@ -45,7 +45,7 @@ final class UpstreamSelector {
     this.isOwnAddress = isOwnAddress;
   }
 
-  /** Returns the servers in order of preference. */
+  /** Returns up to three upstream DNS servers for the query, in order of preference. */
   List<Server> of(Elsewhere query) {
     List<InetSocketAddress> servers = withoutLoops(configured.of(query.network(), query.asking()));
     if (servers.isEmpty()) {
@@ -72,7 +72,10 @@ final class UpstreamSelector {
         : List.of();
   }
 
-  /** Drops the daemon's own resolver addresses, which a recreated container may have inherited. */
+  /**
+   * Drops the swarm's and Docker's own resolvers, which would loop. A recreated container may list
+   * them.
+   */
   private List<InetSocketAddress> withoutLoops(List<InetSocketAddress> servers) {
     return servers.stream().filter(address -> !isLoop(address)).limit(SERVERS_MAX).toList();
   }

@@ -10,8 +10,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Holds a dependency of the network plugin that is set during daemon startup. Callers wait for it
- * at most 5 s, because a slow plugin call delays Docker Engine's start.
+ * Holds an object, such as the data plane, that network plugin calls need but the starting daemon
+ * has yet to create. Calls wait at most 5 s, because they delay Docker Engine's start.
  */
 final class AwaitedStartupDependency<T> {
   private static final Duration PATIENCE = Duration.ofSeconds(5);
@@ -22,7 +22,7 @@ final class AwaitedStartupDependency<T> {
     become(CompletableFuture.completedFuture(there));
   }
 
-  /** Marks the value as unavailable, with {@code why} as the error message for callers. */
+  /** Makes {@link #await} throw, with {@code why} as the error message. */
   void fail(String why) {
     become(CompletableFuture.failedFuture(new KernelException(why)));
   }

@@ -37,7 +37,7 @@ final class ContainerInterfaceNamer {
     return temporary(endpoint);
   }
 
-  /** Renames a temporarily named interface, before a new container's program starts. */
+  /** Renames the container's interface from its temporary name, if any, to the requested one. */
   void joined(EngineEndpoint endpoint) {
     if (pending.remove(endpoint.suffix())) {
       try {

@@ -8,8 +8,8 @@ import dev.swarm.worker.network.KernelException;
 import java.util.List;
 
 /**
- * Forwards the network plugin's veth and port operations to the data plane. Removals are ignored
- * until the data plane connects, because it then reads all current endpoints.
+ * Forwards the network plugin's veth and port operations to the data plane. Removals before {@link
+ * #connect} are dropped, because the data plane starts from the endpoints that exist by then.
  */
 final class EndpointConnector implements Cables, HostPorts {
   private final AwaitedStartupDependency<Networks> networks = new AwaitedStartupDependency<>();

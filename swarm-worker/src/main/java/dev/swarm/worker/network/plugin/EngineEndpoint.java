@@ -69,7 +69,7 @@ public record EngineEndpoint(
     }
   }
 
-  /** Reads the option that {@link #putNameservers} added. */
+  /** Returns the DNS servers that {@link #putNameservers} stored in the driver options. */
   static List<String> nameservers(JsonNode options) {
     String list = PluginRequest.text(options, NAMESERVERS);
     return list.isEmpty()

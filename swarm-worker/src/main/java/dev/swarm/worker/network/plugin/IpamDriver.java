@@ -33,7 +33,10 @@ final class IpamDriver {
     return answer().put("LocalDefaultAddressSpace", SPACE).put("GlobalDefaultAddressSpace", SPACE);
   }
 
-  /** Confirms a subnet. The subnet serves as the pool ID, so no state is needed. */
+  /**
+   * Accepts the subnet that Docker Engine requests, and returns it as the pool ID, so nothing is
+   * stored.
+   */
   ObjectNode requestPool(PluginRequest call) {
     if (call.fields().path("V6").asBoolean()) {
       throw new PluginCallException("swarm networks do not support IPv6 yet");

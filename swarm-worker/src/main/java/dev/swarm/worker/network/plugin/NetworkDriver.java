@@ -16,8 +16,8 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * The remote network driver that attaches the engine's containers to overlay networks. Deleting an
- * unknown object succeeds, because the engine would only retry.
+ * The Docker network plugin driver that attaches containers to overlay networks. Deleting an
+ * unknown network or endpoint succeeds, because Docker Engine would retry an error.
  */
 final class NetworkDriver {
   private static final Pattern CLUSTER_ID = Pattern.compile("[A-Za-z0-9]{1,64}");
@@ -58,7 +58,9 @@ final class NetworkDriver {
     return PluginRequest.prefix(EngineNetwork.GATEWAY, text).address();
   }
 
-  /** Removes a network's record. If the store is not open, the record stays on disk unused. */
+  /**
+   * Forgets a network. Early in the daemon's startup this does nothing, and leaves an unused file.
+   */
   void deleteNetwork(PluginRequest call) {
     String id = call.id("NetworkID");
     networks.getIfPresent().ifPresent(known -> known.remove(id));
@@ -97,8 +99,8 @@ final class NetworkDriver {
   }
 
   /**
-   * Renames the interface and edits /etc/hosts. The engine makes this call just before the
-   * container starts.
+   * Renames the container's interface and removes its ingress address from /etc/hosts. Docker
+   * Engine calls this just before the container starts.
    */
   void endpointInspected(PluginRequest call) {
     Optional<EngineEndpoint> endpoint = endpoints.get(call.text("EndpointID"));

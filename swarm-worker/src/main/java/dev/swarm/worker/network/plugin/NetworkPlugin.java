@@ -17,9 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Handles the engine's calls to the network and IPAM plugin {@value #DRIVER}. It never contacts a
- * manager and persists its state across restarts, so that it does not block the engine.
- * Thread-safe.
+ * Handles Docker Engine's calls to the network and IPAM plugin {@value #DRIVER}. It answers from
+ * state on disk, never from a manager, so an outage cannot block the engine. Thread-safe.
  */
 public final class NetworkPlugin {
   public static final String DRIVER = "swarm";
@@ -90,7 +89,7 @@ public final class NetworkPlugin {
     return endpoint(network, container).map(EngineEndpoint::nameservers).orElse(List.of());
   }
 
-  /** Returns the engine's path of the container's network namespace, if it is known. */
+  /** Returns the container's network namespace file, as Docker Engine sees it, if known. */
   public Optional<Path> namespace(String network, Ipv4 container) {
     return endpoint(network, container)
         .map(endpoint -> endpoint.sandbox().namespace())
@@ -105,7 +104,10 @@ public final class NetworkPlugin {
         .findFirst();
   }
 
-  /** Whether Docker Engine's latest {@link #PROBE_OPTION} value was {@code nonce}. */
+  /**
+   * Whether {@code nonce}, sent to Docker Engine as {@link #PROBE_OPTION}, came back, which proves
+   * that the engine calls this plugin.
+   */
   public boolean receivedProbe(String nonce) {
     return !nonce.isEmpty() && nonce.equals(lastProbe);
   }

@@ -62,7 +62,6 @@ final class NetworkPluginRecordStore<V> {
     return Optional.ofNullable(values.put(id, value));
   }
 
-  /** Updates an existing value and returns the result; empty if the ID is unknown. */
   synchronized Optional<V> change(String id, UnaryOperator<V> next) {
     @Nullable V before = values.get(id);
     if (before == null) {

@@ -28,7 +28,6 @@ record PluginRequest(JsonNode fields) {
   private static final int PORTS_MAX = 4096;
   private static final int PORT_MAX = 65535;
 
-  /** Returns a field that must be a valid engine ID. */
   String id(String name) {
     String id = text(fields, name);
     if (!ID.matcher(id).matches()) {

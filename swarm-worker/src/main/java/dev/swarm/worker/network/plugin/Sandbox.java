@@ -12,12 +12,10 @@ import dev.swarm.worker.network.names.HostsFile;
 public record Sandbox(String namespace, String hostsFile) {
   static final Sandbox NONE = new Sandbox("", "");
 
-  /** Reads the hosts file's path from a CreateEndpoint call. */
   static Sandbox created(PluginRequest call) {
     return new Sandbox("", PluginRequest.text(call.fields().path("Options"), HostsFile.OPTION));
   }
 
-  /** Returns a copy with the namespace path from a Join call. */
   Sandbox joined(PluginRequest call) {
     String key = call.text("SandboxKey");
     return new Sandbox(key.startsWith("/") && !key.contains("\0") ? key : "", hostsFile);
