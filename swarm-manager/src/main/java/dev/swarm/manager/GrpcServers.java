@@ -172,7 +172,7 @@ final class GrpcServers implements AutoCloseable {
     return servers.stream().map(Server::getPort).filter(port -> port > 0).findFirst();
   }
 
-  /** Completes when all data that has already arrived at the port has been read. */
+  /** Completes when all data that has already arrived at the manager's TCP port has been read. */
   CompletionStage<Void> caughtUp() {
     return loops.map(PortLoops::caughtUp).orElseGet(() -> CompletableFuture.completedFuture(null));
   }

@@ -460,7 +460,7 @@ public final class Manager implements AutoCloseable {
     return open == null ? List.of() : open.portMethods();
   }
 
-  /** Returns the number of open streams that are authorized as {@code node}. */
+  /** Returns the number of open gRPC streams whose caller is authenticated as {@code node}. */
   int streamsOf(NodeId node) {
     return calls.of(node.value());
   }
@@ -471,7 +471,8 @@ public final class Manager implements AutoCloseable {
   }
 
   /**
-   * Creates an in-process connection for the agent of node {@code id}, at this manager's address.
+   * Creates an in-process connection to this manager for the agent of node {@code id}. The node
+   * registers with this manager's advertised host as its address.
    */
   public AgentLink link(NodeId id) {
     String host = options.advertise().host();
@@ -483,7 +484,7 @@ public final class Manager implements AutoCloseable {
     return link;
   }
 
-  /** Asks another manager for the highest feature level (data format version) that it supports. */
+  /** Asks another manager for the newest Raft log data format version that it can read. */
   private CompletionStage<Integer> featureLevelOf(Peer peer) {
     try {
       return CompletableFuture.supplyAsync(() -> askFeatureLevel(peer), blocking);
@@ -558,7 +559,10 @@ public final class Manager implements AutoCloseable {
     }
   }
 
-  /** Describes the objects that this leader has stopped reconciling after an internal error. */
+  /**
+   * Returns a description of each object, such as a service or node, that this leader has stopped
+   * reconciling after an internal error.
+   */
   public List<String> setAside() {
     return control.setAside();
   }
@@ -613,19 +617,20 @@ public final class Manager implements AutoCloseable {
         .getIndex();
   }
 
-  /** Returns the number of queued requests. */
+  /** Returns the number of requests that are queued for this manager's control loop. */
   public int waiting() {
     return control.waiting();
   }
 
-  /** Returns the number of internal errors that this manager has survived. */
+  /** Returns the number of unexpected exceptions that this manager has caught without stopping. */
   long faults() {
     return control.faults().total();
   }
 
   /**
-   * Creates the pool for incoming calls. A TLS server never releases gRPC's shared pool, so its
-   * threads would outlive the manager. After shutdown, tasks run on the caller's thread.
+   * Creates the thread pool for gRPC calls on the TCP port. gRPC's shared pool is avoided because a
+   * TLS server never releases it, so its threads would outlive the manager. After shutdown, tasks
+   * run on the caller's thread.
    */
   private static ExecutorService portCallPool() {
     return new ThreadPoolExecutor(

@@ -190,7 +190,10 @@ final class ManagerRaftLog implements AutoCloseable {
     return dial(shared.orElseThrow().channels(), to);
   }
 
-  /** Returns the file that records the cluster's feature level; empty for an in-memory log. */
+  /**
+   * Returns the file that records the data format version of the Raft log; empty for an in-memory
+   * log.
+   */
   Optional<Path> levelFile() {
     return shared.map(DiskLog::level);
   }
@@ -228,7 +231,8 @@ final class ManagerRaftLog implements AutoCloseable {
   }
 
   /**
-   * Re-encrypts the data keys, and other secrets through {@code sealing}, with a new unlock key.
+   * Re-encrypts the Raft log's encryption keys with a new unlock key, and calls {@code sealing} to
+   * do the same for the manager's other secrets.
    */
   void reencrypt(Optional<UnlockKey> key, ManagerOptions.Sealing sealing) throws IOException {
     if (shared.isPresent()) {

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  * network.
  */
 public final class AttachmentController implements Controller<AttachmentsKey> {
-  /** Identifies the node whose network attachments are reconciled. */
+  /** A work queue item: the node whose overlay network addresses must be allocated or released. */
   public record AttachmentsKey(NodeId node) implements Key {
     @Override
     public String describe(Snapshot snapshot) {

@@ -58,8 +58,8 @@ public final class NodeAttachments {
   }
 
   /**
-   * Plans the changes to a node's network attachments, and a retry if a network is full.
-   * Idempotent.
+   * Plans the allocation and release of a node's own overlay addresses to match its tasks'
+   * networks. Retries after a minute if a network is full. Idempotent.
    */
   public static Plan reconcile(Snapshot snapshot, NodeId id, Instant now) {
     Node node = snapshot.nodes().get(id);

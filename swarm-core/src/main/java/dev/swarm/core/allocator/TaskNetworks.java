@@ -74,8 +74,8 @@ public final class TaskNetworks {
   }
 
   /**
-   * Looks up a task template's networks. One scheduling pass must use a single address allocator,
-   * {@code book}.
+   * Looks up the networks that tasks of {@code template} need. All calls in one scheduler run must
+   * share {@code book}, or an address could be allocated twice.
    */
   public static TaskNetworks of(Snapshot snapshot, TaskTemplate template, AddressBook book) {
     List<NetworkAttachmentConfig> wanted = template.spec().getNetworksList();
@@ -100,8 +100,8 @@ public final class TaskNetworks {
   }
 
   /**
-   * Returns the nodes that still use a removed network which conflicts with one of {@code
-   * networks}.
+   * Returns the nodes that still use a removed network which conflicts, according to {@code
+   * inTheWay}, with one of {@code networks}.
    */
   private static Set<NodeId> holding(
       Snapshot snapshot, List<Network> networks, BiPredicate<Network, Network> inTheWay) {
@@ -117,7 +117,8 @@ public final class TaskNetworks {
   }
 
   /**
-   * Whether the networks overlap in a subnet or VXLAN ID. Only user-specified values can overlap.
+   * Whether a removed network and a current one share a subnet or VXLAN ID, which happens only if
+   * the user chose them.
    */
   private static boolean clash(Network gone, Network network) {
     return NetworkPlan.subnets(gone)
@@ -125,19 +126,20 @@ public final class TaskNetworks {
         || gone.vxlanIds().stream().anyMatch(network.vxlanIds()::contains);
   }
 
-  /** Whether the tasks use no network other than ingress. */
+  /** Whether the task spec names no existing network other than ingress. */
   public boolean isEmpty() {
     return named.isEmpty();
   }
 
-  /** Whether one of the networks, other than ingress, is an overlay network. */
+  /** Whether the task spec names an overlay network other than ingress. */
   public boolean spanNodes() {
     return reach.isPresent();
   }
 
   /**
-   * Whether {@code node} still uses a removed network with a conflicting subnet, VXLAN ID or name.
-   * The name matters only on Docker Engine, which would attach tasks to the old network.
+   * Whether {@code node} still uses a removed network with the subnet, VXLAN ID or name of one of
+   * the task's networks. The name matters only on Docker Engine, which would attach the task to the
+   * old network.
    */
   public boolean isHeldBack(Node node) {
     return (!heldBack.isEmpty() && heldBack.contains(node.id()))
@@ -146,7 +148,10 @@ public final class TaskNetworks {
             && !node.carriesOverlaysAsTold());
   }
 
-  /** Looks up the networks in order, skipping duplicates, unknown ones and the ingress network. */
+  /**
+   * Resolves a spec's network references in order, skipping duplicates, unknown networks and
+   * ingress.
+   */
   static List<Network> named(Snapshot snapshot, List<NetworkAttachmentConfig> wanted) {
     List<Network> found = new ArrayList<>();
     for (NetworkAttachmentConfig config : wanted) {
@@ -168,7 +173,10 @@ public final class TaskNetworks {
     return snapshot.networks().stream().filter(Network::isIngress).findAny();
   }
 
-  /** Whether {@code node} has the drivers of all node-local networks. */
+  /**
+   * Whether {@code node} has the driver of each node-local network, such as macvlan, that the task
+   * uses.
+   */
   public boolean canBeMadeOn(Node node) {
     // Called for every node in every pass, mostly with an empty list: a stream would be measurably
     // slower.
@@ -185,12 +193,15 @@ public final class TaskNetworks {
     return NetworkReach.of(snapshot, List.of(network)).includes(node);
   }
 
-  /** Returns which kinds of node can reach the overlay networks; empty if there are none. */
+  /**
+   * Returns the kinds of node that can join the task's overlay networks; empty if it uses none
+   * besides ingress.
+   */
   public Optional<NetworkReach> reach() {
     return reach;
   }
 
-  /** Returns which kinds of node may use the encrypted networks; empty if none is encrypted. */
+  /** Returns the kinds of node that can encrypt the task's networks; empty if none is encrypted. */
   public Optional<EncryptionSupport> encryption() {
     return encryption;
   }
@@ -209,17 +220,17 @@ public final class TaskNetworks {
   }
 
   /**
-   * Whether the overlay networks still accept every kind of node: Docker Engine, and the Swarm
-   * daemon with or without gossip.
+   * Whether the task has overlay networks that any kind of node can still join: Docker Engine, or
+   * the Swarm daemon with or without gossip.
    */
   public boolean isOpen() {
     return reach.equals(Optional.of(NetworkReach.OPEN));
   }
 
   /**
-   * Allocates the attachments of one task on {@code node}. Returns empty, and allocates nothing, if
-   * a network lacks addresses for the task and the node. Only nodes with overlay support use the
-   * ingress network; others bind published ports directly.
+   * Allocates one task's IP addresses, and those that {@code node} itself still needs on the task's
+   * networks. Returns empty, and allocates nothing, if a network has too few. Only nodes with
+   * overlay support use the ingress network; others bind published ports directly.
    */
   public Optional<Places> attach(Node node) {
     if (book.isEmpty()) {

@@ -14,7 +14,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** Derives the health of one replica slot of a service from the slot's tasks. */
+/**
+ * Determines from its task history whether one replica of a service, such as {@code web.2}, is
+ * running, missing or crash-looping.
+ */
 final class ReplicaSlotHealth {
   /** How long a slot may lack a running task: enough for a pull and a first health check. */
   private static final Duration START_GRACE = Duration.ofMinutes(1);
@@ -56,8 +59,8 @@ final class ReplicaSlotHealth {
   }
 
   /**
-   * Whether the slot should have a running task. False if its task completed and needs no restart,
-   * or a global service's node is unavailable.
+   * Whether this replica should have a running task. False if its task completed and needs no
+   * restart, or a global service's node is removed, Down or drained.
    */
   boolean isDesired() {
     if (slot instanceof Slot.OnNode onNode) {
@@ -160,8 +163,8 @@ final class ReplicaSlotHealth {
   }
 
   /**
-   * Whether the task failed, or exited early. An early exit with a long restart delay counts as a
-   * periodic task instead.
+   * Whether the task failed or, outside a job, exited with status 0 soon after it started. Such an
+   * exit is not a crash if the restart delay is long, as for a periodic task.
    */
   private boolean hasCrashed(Task task) {
     return hasFailed(task)
@@ -175,7 +178,10 @@ final class ReplicaSlotHealth {
     return task.state() == TaskState.FAILED || task.state() == TaskState.REJECTED;
   }
 
-  /** The best available explanation of why the slot has no stable running task. */
+  /**
+   * Explains why this replica has no stable running task: a Down node, the latest error or exit
+   * status, or else the task's state.
+   */
   String reason() {
     if (current.flatMap(this::downSince).isPresent()) {
       return "the task's node is down";

@@ -13,14 +13,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The health of one service. All counts are numbers of replica slots.
+ * The health of one service: how many of its replicas are running, missing or crash-looping.
  *
- * @param desired slots that should have a running task; excludes tasks that completed normally
- * @param running slots with a running task on a node that is not Down
- * @param overdue slots without a running task for a minute, or with no restart attempts left;
+ * @param desired replicas that should have a running task; excludes tasks that completed normally
+ * @param running replicas with a running task on a node that is not Down
+ * @param overdue replicas without a running task for a minute, or with no restart attempts left;
  *     always 0 for a job
- * @param crashLooping slots whose tasks keep failing
- * @param reason the latest error of one overdue or crash-looping slot; empty if there is none
+ * @param crashLooping replicas whose tasks keep failing
+ * @param reason the latest error of one overdue or crash-looping replica; empty if there is none
  * @param pausedUpdate the status message of a paused update or rollback
  */
 @PublicApi
@@ -33,7 +33,7 @@ public record ServiceHealth(
     String reason,
     Optional<String> pausedUpdate) {
 
-  /** Every service, sorted by name. */
+  /** Returns the health of every service, sorted by name. */
   public static List<ServiceHealth> of(Snapshot state, Instant now) {
     return state.services().stream()
         .map(service -> of(state, service, now))

@@ -20,9 +20,12 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** The registry of a manager's controllers. It routes each reconcile key to its controller. */
+/**
+ * The leader's controllers, such as those for services and nodes. It passes each object that must
+ * be reconciled to the controller for its type.
+ */
 public final class Controllers implements Rules {
-  /** All production controllers. A new leader reconciles their keys in this order. */
+  /** All production controllers, in the order in which a new leader first runs them. */
   public static final Controllers ALL =
       new Controllers(
           List.of(
@@ -56,7 +59,10 @@ public final class Controllers implements Rules {
     return list.stream().flatMap(controller -> controller.all(snapshot));
   }
 
-  /** Whether orchestration resumed after a restore, so that all skipped keys must be reconciled. */
+  /**
+   * Whether this change ends the orchestration pause that follows a restore from backup, so that
+   * every object must be reconciled.
+   */
   private static boolean hasResumed(Delta.Changed<Cluster> changed) {
     return changed.before().filter(Cluster::holdsStill).isPresent()
         && changed.after().filter(Cluster::holdsStill).isEmpty();

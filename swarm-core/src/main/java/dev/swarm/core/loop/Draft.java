@@ -55,7 +55,6 @@ public final class Draft {
     return changes.isEmpty();
   }
 
-  /** Returns the encoded size of the changes so far. */
   public int bytes() {
     return bytes;
   }
@@ -64,7 +63,10 @@ public final class Draft {
     return EntryCodec.encode(base.featureLevel(), more);
   }
 
-  /** Returns the objects that the added changes modified, in order. */
+  /**
+   * Returns the before and after versions of the objects that this Raft entry modifies, one delta
+   * per {@link #add} call.
+   */
   public List<Delta> deltas() {
     return deltas;
   }
@@ -75,8 +77,8 @@ public final class Draft {
   }
 
   /**
-   * Applies changes and passes the result to {@code effects}. An exception leaves the entry
-   * unchanged.
+   * Adds changes to the Raft entry, and passes the resulting cluster state and its delta to {@code
+   * effects}. An exception leaves the entry unchanged.
    */
   public void add(
       List<Change> more, EntryCodec.Encoded encoded, BiConsumer<Snapshot, Delta> effects) {
@@ -93,7 +95,8 @@ public final class Draft {
   }
 
   /**
-   * Adds as many leading commands as fit into the entry, and returns their number.
+   * Adds as many of a controller's commands as fit into the Raft entry, in order, and returns their
+   * number.
    *
    * @throws IllegalStateException if the first command does not fit even into an empty entry
    */

@@ -8,8 +8,9 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * The work queue of reconcile keys, both immediate and timed. A key whose controller throws is
- * quarantined, and all others continue. Not thread-safe.
+ * The leader's work queue of objects to reconcile now or at a set time, each identified by a {@link
+ * Key}. An object whose controller throws is retried with backoff while the others continue. Not
+ * thread-safe.
  */
 public final class KeyQueue {
   private static final int KEYS_PER_ITERATION = 20_000;
@@ -25,39 +26,45 @@ public final class KeyQueue {
     this.events = events;
   }
 
-  /** Drops all keys and timers after a loss of leadership. */
+  /** Drops all queued work and timers after a loss of leadership. */
   public void clear() {
     pending.clear();
     reconcileTimers.clear();
     quarantined.clear();
   }
 
-  /** Queues the keys that a change affects. */
+  /** Queues the objects that must be reconciled because of a cluster state change. */
   public void wake(Snapshot now, Delta delta) {
     rules.wake(now, delta, pending::add);
   }
 
-  /** Queues all reconcile keys for a full resync, without blocking other work. */
+  /**
+   * Queues every object for reconciliation. They alternate with changed objects, which therefore do
+   * not wait for all of them.
+   */
   public void wakeAll(Snapshot snapshot) {
     pending.sweep(rules.all(snapshot));
   }
 
-  /** Whether no key is queued, not counting timers. */
+  /** Whether no object is queued for immediate reconciliation. */
   public boolean isEmpty() {
     return pending.isEmpty();
   }
 
-  /** Returns the time of the next timer, or {@link Instant#MAX}. */
+  /** Returns when the next timed reconciliation is due, or {@link Instant#MAX} if there is none. */
   public Instant next() {
     return reconcileTimers.next();
   }
 
-  /** Returns the keys that are quarantined because their controller throws. */
+  /** Returns the objects whose controller threw at their last reconciliation. */
   public List<Key> failing() {
     return quarantined.keys();
   }
 
-  /** Reconciles at least one queued key, and more until the Raft entry reaches {@code bytesMax}. */
+  /**
+   * Reconciles queued objects and adds their changes to the next Raft entry, until it reaches
+   * {@code bytesMax}. Handles at least one if any is queued, and at most 20,000.
+   */
   public void reconcile(Draft draft, int bytesMax) {
     reconcileTimers.due(draft.now()).forEach(pending::add);
     for (int looked = 0; looked < KEYS_PER_ITERATION && !pending.isEmpty(); looked++) {
@@ -76,7 +83,7 @@ public final class KeyQueue {
     }
   }
 
-  /** Reconciles one key, and returns whether its whole plan fit into the entry. */
+  /** Reconciles one object, and returns whether all its changes fit into the Raft entry. */
   private boolean reconcileKey(Key key, Draft draft) {
     Snapshot before = draft.snapshot();
     Plan plan = rules.reconcile(before, key, draft.now());

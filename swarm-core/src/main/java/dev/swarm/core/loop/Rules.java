@@ -13,14 +13,16 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * The control loop's decision logic, as pure functions. Managers use {@link Controllers#ALL}; tests
- * wrap it to inject faults.
+ * The pure functions with which the leader reconciles objects, decides API requests and applies
+ * changes. Managers use {@link Controllers#ALL}; tests wrap it to inject faults.
  */
 public interface Rules {
-  /** Returns all reconcile keys, for a new leader. */
+  /** Returns every object that a new leader must reconcile, such as services and nodes. */
   Stream<Key> all(Snapshot snapshot);
 
-  /** Passes to {@code wake} the keys to reconcile after a change. */
+  /**
+   * Passes to {@code wake} each object that must be reconciled because of a cluster state change.
+   */
   void wake(Snapshot now, Delta delta, Consumer<? super Key> wake);
 
   Plan reconcile(Snapshot snapshot, Key key, Instant now);
@@ -29,7 +31,10 @@ public interface Rules {
     return decision.decide(draft, context);
   }
 
-  /** Applies changes to the uncommitted state of Raft entry {@code index}. */
+  /**
+   * Applies changes to the cluster state that the uncommitted Raft entry {@code index} will
+   * produce.
+   */
   default Snapshot.Step apply(Snapshot draft, long index, Instant at, List<Change> changes) {
     return draft.apply(index, at, changes);
   }

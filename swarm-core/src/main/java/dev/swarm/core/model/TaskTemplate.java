@@ -8,7 +8,7 @@ import docker.swarmkit.v1.TaskSpec;
 import java.util.OptionalLong;
 
 /**
- * The configuration that all tasks of one service version share, as a single object.
+ * The configuration shared by all tasks of one service version.
  *
  * @param specVersion the log sequence at which the service got this spec
  * @param service name and labels of the service
@@ -63,7 +63,7 @@ public record TaskTemplate(
         OptionalLong.empty());
   }
 
-  /** Returns a copy for the given job iteration. */
+  /** Returns a copy whose tasks belong to the given run of a job. */
   public TaskTemplate withJobIteration(OptionalLong iteration) {
     return new TaskTemplate(
         serviceId, specVersion, service, spec, endpoint, policy, iteration, runtimeSpec);
@@ -94,8 +94,8 @@ public record TaskTemplate(
   }
 
   /**
-   * Whether {@code task} still needs its image and this template has different registry
-   * credentials.
+   * Whether {@code task} has not pulled its image yet and was created with registry credentials
+   * other than this template's.
    */
   public boolean hasNewCredentialsFor(Task task) {
     return lacksImage(task) && !registryAuth().equals(task.template().registryAuth());

@@ -51,7 +51,10 @@ public record Ipv4(int bits) implements IpAddress, Comparable<Ipv4> {
     return value < 256 ? value : -1;
   }
 
-  /** Excludes 0.0.0.0/8, loopback, multicast and reserved addresses. */
+  /**
+   * Whether other machines can send to this address: false for 0.0.0.0/8, loopback, multicast and
+   * 240.0.0.0/4.
+   */
   @Override
   public boolean isHost() {
     int first = part(0);

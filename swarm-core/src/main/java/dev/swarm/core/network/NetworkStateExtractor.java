@@ -77,7 +77,8 @@ final class NetworkStateExtractor {
   }
 
   /**
-   * Whether the node's tasks count as reachable. A node in an unknown state may still be running.
+   * Whether the node's tasks keep their overlay endpoints. Only Down nodes lose them; a node in an
+   * unknown state may still be running.
    */
   private static boolean isThere(Node node) {
     return !node.isDown();
@@ -240,8 +241,9 @@ final class NetworkStateExtractor {
   }
 
   /**
-   * Returns the node's addresses for the network; empty if it has no address or task there. An
-   * unresponsive node is included, because it may still be running.
+   * Returns a node's VXLAN tunnel address and its own IP address on an overlay network; empty if it
+   * has neither an IP address nor a task there. An unresponsive node is included, because it may
+   * still be running.
    */
   static Optional<NetworkNode> node(Snapshot snapshot, String network, NodeId id) {
     Optional<Node> node = snapshot.nodes().find(id);

@@ -36,7 +36,7 @@ public record NetworkStates(long index, Table<String, NetworkState> networks) {
   public static final NetworkStates EMPTY = new NetworkStates(0, Table.empty());
 
   /**
-   * The result of one incremental update.
+   * The state of all overlay networks after an incremental update, and what the update changed.
    *
    * @param changes the changes to networks that existed before and after the update
    * @param replaced the IDs of the networks that were added or removed
@@ -58,7 +58,10 @@ public record NetworkStates(long index, Table<String, NetworkState> networks) {
     return EMPTY.after(snapshot, dirtyObjects).states;
   }
 
-  /** Updates the network states with the changes that led to the cluster state {@code snapshot}. */
+  /**
+   * Recomputes only the overlay endpoints, services and nodes that {@code deltas} affect. {@code
+   * snapshot} is the cluster state after those changes.
+   */
   public Step after(Snapshot snapshot, List<Delta> deltas) {
     DirtyObjects dirtyObjects = new DirtyObjects();
     deltas.forEach(delta -> touch(snapshot, delta, dirtyObjects));
@@ -162,7 +165,10 @@ public record NetworkStates(long index, Table<String, NetworkState> networks) {
     return changes;
   }
 
-  /** Returns the states of those networks in {@code parts} to which the node is attached. */
+  /**
+   * Returns the state of each overlay network whose ID is in {@code parts} and to which {@code
+   * node} is attached.
+   */
   public NetworkView view(NodeId node, Collection<String> parts) {
     SortedMap<String, NetworkState> seen = new TreeMap<>();
     for (String id : parts) {
@@ -218,7 +224,10 @@ public record NetworkStates(long index, Table<String, NetworkState> networks) {
       }
     }
 
-    /** Marks all objects of a new network for recomputation. The network is usually still empty. */
+    /**
+     * Marks the services, nodes and tasks of a new network, so that their entries on it are
+     * computed. It usually has none yet.
+     */
     void all(Snapshot snapshot, String network) {
       for (Service service : snapshot.services().values()) {
         if (NetworkStateExtractor.networksOf(snapshot, service).contains(network)) {

@@ -23,15 +23,19 @@ final class ReplacementStartGate {
 
   private ReplacementStartGate() {}
 
-  /** Whether the slot has a stopping task that a new task must wait for, on whichever node. */
+  /**
+   * Whether an earlier task of this replica, on any node, is still stopping and must end before a
+   * new task starts.
+   */
   static boolean isPending(Snapshot snapshot, ServiceId service, Slot slot) {
     return snapshot.tasksIn(service, slot).stream()
         .anyMatch(task -> !task.isRunnable() && mustStopFirst(snapshot, task));
   }
 
   /**
-   * Whether {@code old} must stop before its replacement starts: it has an on-disconnect policy, or
-   * it writes persistent storage on a node that is not Down.
+   * Whether {@code old} must stop before its replacement starts: its service allows at most one
+   * running copy ({@code --on-disconnect}), or it writes persistent storage on a node that is not
+   * Down.
    */
   static boolean mustStopFirst(Snapshot snapshot, Task old) {
     if (!old.occupiesNode()) {
@@ -43,7 +47,9 @@ final class ReplacementStartGate {
   }
 
   /**
-   * Returns when a waiting replacement may start; {@link Instant#MAX} if it awaits a status report.
+   * Returns when the replacement task {@code held} may start, given its restart backoff and the
+   * tasks that it replaces; {@link Instant#MAX} if it must wait until one of those is reported
+   * stopped.
    */
   static Instant startAt(Snapshot snapshot, Service service, Task held) {
     Instant startAt = RestartDelay.dueAt(held);

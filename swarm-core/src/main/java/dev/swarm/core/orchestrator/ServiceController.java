@@ -20,7 +20,10 @@ import java.util.stream.Stream;
 
 /** The controller that scales services and runs their rolling updates. */
 public final class ServiceController implements Controller<ServiceKey> {
-  /** The reconcile key for one service, which may already be removed. */
+  /**
+   * The work queue key for scaling or updating one service, or for removing a deleted service's
+   * tasks.
+   */
   public record ServiceKey(ServiceId service) implements Key {
     @Override
     public String describe(Snapshot snapshot) {
@@ -109,7 +112,10 @@ public final class ServiceController implements Controller<ServiceKey> {
     return deleted && !filled && !left.slots().contains(task.slot());
   }
 
-  /** Whether a job task left its node, which frees capacity under the concurrency limit. */
+  /**
+   * Whether a job's task stopped occupying its node, so that the job's concurrency limit may allow
+   * another task.
+   */
   private static boolean mayStartAnother(Changed<Task> changed) {
     return changed.latest().template().jobIteration().isPresent() && Delta.leftItsNode(changed);
   }

@@ -23,8 +23,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Reconciles a service's slots with its spec: fills vacant slots, removes surplus ones and advances
- * rolling updates.
+ * Plans the task changes that make a service match its spec: adds missing replicas, removes surplus
+ * ones and advances rolling updates.
  */
 public final class ServiceReconciler {
   private ServiceReconciler() {}
@@ -154,7 +154,7 @@ public final class ServiceReconciler {
     }
   }
 
-  /** Removes the slots whose number exceeds {@code max}. */
+  /** Removes the tasks of the replicas in {@code slots} that are numbered above {@code max}. */
   static void retireBeyond(
       int max, Collection<Slot> slots, Snapshot snapshot, Service service, Plan.Builder plan) {
     Cause cause = new Cause.ScaledDown(max);
@@ -177,8 +177,8 @@ public final class ServiceReconciler {
   }
 
   /**
-   * Sorts slots for scale-down: first those not running or on a Down node, then those on nodes with
-   * the most tasks of the service, then the highest numbers.
+   * Sorts replicas in the order that a scale-down removes them: first those not running or on a
+   * Down node, then those on nodes with the most tasks of the service, then the highest numbers.
    */
   private static List<Slot> surplusFirst(
       Snapshot snapshot, Service service, Collection<Slot> slots) {

@@ -23,11 +23,14 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** The controller that restarts, replaces and prunes the tasks of each replica slot. */
+/**
+ * The controller that restarts and replaces the tasks of each service replica, and prunes the
+ * replica's task history.
+ */
 public final class SlotController implements Controller<SlotKey> {
   /**
-   * The reconcile key for one slot. With no service, it stands for the network attachments of a
-   * node's standalone containers.
+   * The work queue key for one replica of a service, or for a global service on one node. With no
+   * service, it stands for the network attachments of a node's standalone containers.
    */
   public record SlotKey(ServiceId service, Slot slot) implements Key {
     @Override
@@ -125,7 +128,10 @@ public final class SlotController implements Controller<SlotKey> {
     }
   }
 
-  /** Whether the spec changed or an update ended, so that old tasks can be pruned. */
+  /**
+   * Whether the service's spec changed or its update ended, so that ended tasks kept beyond the
+   * history limit may now be deleted.
+   */
   private static boolean releasesHistory(Changed<Service> changed) {
     Service after = changed.latest();
     return changed

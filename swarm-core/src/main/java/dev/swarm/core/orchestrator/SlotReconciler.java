@@ -28,8 +28,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Reconciles one slot of a service: replaces tasks that ended or must leave their node, starts
- * delayed replacements, and prunes the task history.
+ * Reconciles one slot (a numbered replica, or a global service on one node): replaces tasks that
+ * ended or must leave their node, starts delayed replacements, and prunes the task history.
  */
 public final class SlotReconciler {
   /** How long a replacement waits, at least, for its predecessor to stop on another node. */
@@ -85,8 +85,9 @@ public final class SlotReconciler {
   }
 
   /**
-   * Whether a network attachment task will get no detach request: its node is gone, it is orphaned,
-   * or it ended on a node other than a Docker Engine.
+   * Whether a standalone container's network attachment task must be deleted because no detach
+   * request will come: its node is gone, it is orphaned, or it ended on a node other than a Docker
+   * Engine.
    */
   private boolean isLeftBehind(Task task) {
     Node node = snapshot.nodes().get(task.node());
@@ -142,8 +143,8 @@ public final class SlotReconciler {
   }
 
   /**
-   * Decides whether a task stays. A task stranded on a Down node is evicted if its slot has a task
-   * on a live node.
+   * Decides whether a task stays on its node. A task that awaits a replacement on a Down node is
+   * evicted if its replica already has a task on a live node.
    */
   private TaskDisposition fitness(Service service, Task task, List<Task> runnable) {
     TaskDisposition taskDisposition = TaskDisposition.of(snapshot, task, service, now);
@@ -244,7 +245,10 @@ public final class SlotReconciler {
     return snapshot.slot(serviceId, slot).restartsOf(service.template().specVersion());
   }
 
-  /** Starts tasks held at READY once their predecessors have stopped and their delay is over. */
+  /**
+   * Starts replacement tasks that wait in READY, once the old tasks have stopped and the restart
+   * delay is over.
+   */
   private void startHeld(Service service, List<Task> tasks) {
     for (int i = 0; i < tasks.size(); i++) {
       Task held = tasks.get(i);
@@ -321,7 +325,10 @@ public final class SlotReconciler {
         .reduce((older, newer) -> newer);
   }
 
-  /** Returns how many tasks a slot keeps; negative means unlimited. */
+  /**
+   * Returns the task whose outcome decides whether the slot needs a restart. This is the newest
+   * task if it has the current spec or, after a rollback, the old task that outlived the update.
+   */
   static long historyLimit(Optional<Cluster> cluster) {
     return cluster
         .filter(found -> found.object().getSpec().hasOrchestration())
@@ -330,7 +337,7 @@ public final class SlotReconciler {
   }
 
   /**
-   * Returns the task whose outcome decides whether the slot is finished: the newest, if it has the
+   * Returns the task whose exit decides whether a replica is restarted: the newest, if it has the
    * current spec. After a rollback, it is the old task that outlived the update.
    */
   private static Optional<Task> decidingTask(Service service, List<Task> tasks) {
@@ -345,8 +352,9 @@ public final class SlotReconciler {
   }
 
   /**
-   * Whether the slot's last task ended and the restart policy allows no replacement. The policy is
-   * evaluated at the task's end time, so the result does not change as the window moves.
+   * Whether a replica's last task ended and the restart policy allows no replacement. The policy is
+   * evaluated at the task's end time, so the result does not change as the policy's restart window
+   * moves.
    */
   static boolean isFinished(Snapshot snapshot, Service service, Slot slot) {
     Optional<Task> word = decidingTask(service, snapshot.tasksIn(service.id(), slot));

@@ -19,8 +19,8 @@ public final class TlsContexts {
   private TlsContexts() {}
 
   /**
-   * Creates a context without a client certificate that requires a server certificate for {@code
-   * serverName} under {@code root}.
+   * Creates a TLS client context that presents no certificate. The server's certificate must name
+   * {@code serverName} and chain to {@code root}.
    */
   public static SSLContext anonymous(RootCertificate root, String serverName, Clock clock) {
     return make(null, new PeerTrustManager(root, serverName, clock));

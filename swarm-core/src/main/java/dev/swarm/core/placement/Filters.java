@@ -53,7 +53,10 @@ public final class Filters {
     refusedRoom = new int[ofRoom.length];
   }
 
-  /** Whether {@code node} is eligible for the service, even if it cannot take tasks right now. */
+  /**
+   * Whether {@code node} meets the placement constraints and supports the runtime in {@code
+   * policy}, even if it cannot take tasks right now.
+   */
   public static boolean select(Node node, TaskPolicy policy) {
     for (int i = 0; i < SELECTING.size(); i++) {
       if (!SELECTING.get(i).selects(node, policy)) {
@@ -63,7 +66,10 @@ public final class Filters {
     return true;
   }
 
-  /** Returns the condition that makes {@code node} ineligible, as the user wrote it. */
+  /**
+   * Returns the placement constraint or runtime requirement that {@code node} fails; empty if it
+   * meets them all.
+   */
   public static Optional<String> unmet(Node node, TaskPolicy policy) {
     return SELECTING.stream()
         .filter(filter -> !filter.selects(node, policy))

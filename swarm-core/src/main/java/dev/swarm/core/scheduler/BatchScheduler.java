@@ -136,7 +136,10 @@ final class BatchScheduler {
     explain(tasks, exhausted ? TaskStatus.NO_ADDRESS : filters.explain(snapshot.nodes().values()));
   }
 
-  /** Rotates the queue until its first task may start on {@code node}; false if none may. */
+  /**
+   * Rotates {@code tasks} until the first has no predecessor still stopping on {@code node}; false
+   * if every task has one.
+   */
   private boolean advanceToAllowed(Deque<Task> tasks, Node node) {
     for (int i = tasks.size(); i > 0; i--) {
       Task task = tasks.getFirst();

@@ -95,12 +95,14 @@ public final class Scheduler {
     return plan.build();
   }
 
-  /** Returns the stopping task that {@code task} would overlap with on {@code node}. */
+  /**
+   * Returns an earlier task of the same replica that is still stopping on {@code node}, and so
+   * keeps {@code task} off that node. A task with desired state READY is never blocked.
+   */
   static Optional<Task> blocker(Snapshot snapshot, Task task, Node node) {
     return task.isHeld() ? Optional.empty() : StoppingTasks.on(snapshot, task, node.id());
   }
 
-  /** Orders tasks by slot, then by age, oldest first. */
   private static int inOrder(Task a, Task b) {
     int bySlot = a.slot().compareTo(b.slot());
     if (bySlot != 0) {
@@ -111,8 +113,8 @@ public final class Scheduler {
   }
 
   /**
-   * Copies the scheduling error of the first task in {@code told} to other pending tasks with its
-   * spec.
+   * Gives the pending tasks beyond this pass's task limit the scheduling error of the first task in
+   * {@code told}, if they share its spec.
    */
   private static void explainRest(
       Snapshot snapshot,
@@ -134,8 +136,8 @@ public final class Scheduler {
   }
 
   /**
-   * Returns a pending task's policy: resources from its own spec, and placement from the service's
-   * current spec.
+   * Returns a pending task's scheduling requirements: resources from its own spec, and placement
+   * rules from the service's current spec.
    */
   static TaskPolicy policyOf(Service service, Task task) {
     TaskPolicy today = service.template().policy();
@@ -199,7 +201,10 @@ public final class Scheduler {
     return node != null && node.carriesOverlaysAsTold();
   }
 
-  /** Adds the assignment, after attaching the node itself to the task's networks if necessary. */
+  /**
+   * Plans the assignment of {@code task} to {@code node}, after attaching the node itself to the
+   * task's networks if necessary.
+   */
   static void assign(
       Task task,
       Node node,

@@ -65,7 +65,10 @@ final class SpreadTree {
     return new SpreadTree("", unordered, ascending, List.of());
   }
 
-  /** Removes the best candidate node from the tree. The caller must requeue the result. */
+  /**
+   * Removes and returns the best node for the next task. The caller must then call {@link
+   * Choice#giveBack} or {@link Choice#passOver}.
+   */
   Optional<Choice> choose() {
     if (branches.isEmpty()) {
       int best = queue.poll();
@@ -85,7 +88,8 @@ final class SpreadTree {
   }
 
   /**
-   * A chosen candidate and its path up to the root, all removed from their queues.
+   * The node chosen for a task, and the label groups that contain it, from leaf to root. All are
+   * out of their priority queues until handed back.
    *
    * @param position of the candidate in its branch's queue
    */
@@ -97,8 +101,8 @@ final class SpreadTree {
     }
 
     /**
-     * Counts a placed task and requeues the node's branches, and the node itself if {@code another}
-     * task fits.
+     * Records that the chosen node got a task and requeues its label groups. The node itself is
+     * requeued only if {@code another} task fits on it.
      */
     void giveBack(boolean another) {
       if (another) {
@@ -107,7 +111,9 @@ final class SpreadTree {
       putBack(1);
     }
 
-    /** Drops the chosen node, which got no task, and requeues its branches. */
+    /**
+     * Drops the chosen node, which got no task, and requeues the label groups that contained it.
+     */
     void passOver() {
       putBack(0);
     }

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 
 /** The controller that schedules pending tasks, one service at a time, using {@link Scheduler}. */
 public final class WaitingController implements Controller<WaitingKey> {
-  /** The reconcile key for the pending tasks of one service. */
+  /** The work queue key for scheduling the pending tasks of one service. */
   public record WaitingKey(ServiceId service) implements Key {
     @Override
     public String describe(Snapshot snapshot) {

@@ -78,7 +78,9 @@ final class AddressIndex {
     }
   }
 
-  /** Clears the "removed" mark if a removed network had the same ID. */
+  /**
+   * If a removed network with this ID still has allocated IP addresses, marks it as existing again.
+   */
   void networkCreated(String network) {
     Addresses found = byNetwork.get(network);
     if (found != null && found.removed().isPresent()) {
@@ -86,7 +88,10 @@ final class AddressIndex {
     }
   }
 
-  /** Drops a removed network's entry, or marks it as removed while addresses are still in use. */
+  /**
+   * Forgets a removed network's IP allocations or, while some addresses are still in use, only
+   * marks the network as removed.
+   */
   void networkRemoved(Network network) {
     Addresses left = byNetwork.get(network.id());
     if (left != null && left.taken().isEmpty()) {
@@ -96,7 +101,6 @@ final class AddressIndex {
     }
   }
 
-  /** Restores a network's last allocated address from a Raft snapshot. */
   void restore(String network, String last) {
     Addresses found = byNetwork.get(network);
     byNetwork.put(network, (found == null ? Addresses.NONE : found).withLast(last));

@@ -12,7 +12,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The objects that a batch of changes modified, in order. An object may occur more than once.
+ * The cluster objects that a batch of changes created, updated or removed, each with its old and
+ * new value, in order. An object may occur more than once.
  *
  * @param massReceded whether {@link Snapshot#massDownAt} is earlier than before
  */
@@ -35,7 +36,10 @@ public record Delta(
     }
   }
 
-  /** Whether the node changed in a way that affects its tasks or scheduling. */
+  /**
+   * Whether the node was added or removed, or its state, role, address, spec or description
+   * changed. These can affect its tasks or scheduling.
+   */
   public static boolean concernsTasks(Changed<Node> changed) {
     if (changed.before().isEmpty() || changed.after().isEmpty()) {
       return true;

@@ -12,7 +12,10 @@ import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A mutable builder for one node's index entry: its tasks and their resource use. */
+/**
+ * A mutable builder for {@link NodeTasks}: the tasks on one node, their resource use and their
+ * recent failures.
+ */
 final class NodeTasksBuilder {
   final Table.Builder<TaskId, TaskId> tasks;
   private final Table.Builder<ServiceId, Integer> perService;
@@ -37,13 +40,11 @@ final class NodeTasksBuilder {
     node = base.node();
   }
 
-  /** Sets the node; null if it was removed. */
   void put(@Nullable Node newest) {
     node = newest;
     forgetGone();
   }
 
-  /** Drops a removed node's failure history once its last task is gone. */
   private void forgetGone() {
     if (node == null && tasks.isEmpty()) {
       failures = List.of();
@@ -56,7 +57,10 @@ final class NodeTasksBuilder {
     forgetGone();
   }
 
-  /** Adds a task's resources to the load, or subtracts them if {@code sign} is -1. */
+  /**
+   * Adds a task's reservations and host ports to the node's totals, or subtracts them if {@code
+   * sign} is -1.
+   */
   void count(Task task, int sign) {
     if (!task.occupiesNode()) {
       return;
@@ -84,7 +88,6 @@ final class NodeTasksBuilder {
     failures = restored;
   }
 
-  /** Whether the node is removed and has no tasks left. */
   boolean isEmpty() {
     return node == null && tasks.isEmpty();
   }

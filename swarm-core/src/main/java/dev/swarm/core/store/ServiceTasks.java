@@ -6,7 +6,7 @@ import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.TaskId;
 
 /**
- * The index of one service's tasks, by slot.
+ * An index of one service's tasks by slot: a replica number or, for a global service, a node.
  *
  * @param runnable slots with a runnable task
  * @param resting slots that have tasks, but no runnable one

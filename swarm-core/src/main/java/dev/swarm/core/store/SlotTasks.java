@@ -7,7 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The tasks of one slot, and its restart times, which outlive individual tasks.
+ * The current and past tasks of one service replica, and its restart times, which are kept when
+ * tasks are deleted.
  *
  * @param tasks oldest first
  * @param restarts the restart times under spec version {@code restartVersion}, oldest first; at

@@ -161,7 +161,10 @@ public record Snapshot(
     return cluster.filter(Cluster::holdsStill).isPresent();
   }
 
-  /** Returns the {@link FeatureLevel} at which Raft entries may be written. */
+  /**
+   * Returns the data format version in which Raft entries may be written: the cluster's or, if no
+   * cluster exists yet, this binary's newest.
+   */
   public int featureLevel() {
     return cluster.map(Cluster::featureLevel).orElseGet(FeatureLevel::known);
   }
@@ -174,7 +177,7 @@ public record Snapshot(
     return tasksOf(service).slots().getOrDefault(slot, SlotTasks.EMPTY);
   }
 
-  /** The tasks of a slot, oldest first. */
+  /** Returns the current and past tasks of one service replica, oldest first. */
   public List<Task> tasksIn(ServiceId service, Slot slot) {
     List<TaskId> ids = slot(service, slot).tasks();
     List<Task> found = new ArrayList<>(ids.size());

@@ -94,7 +94,10 @@ final class SnapshotEditor {
             after.massDownAt().isBefore(massDownBefore)));
   }
 
-  /** Loads stored objects and rebuilds their indexes. The base snapshot must be empty. */
+  /**
+   * Builds the in-memory cluster state, with its indexes, from the objects in a Raft snapshot. This
+   * editor must have started from an empty state.
+   */
   Snapshot restore(SnapshotImage image) {
     cluster = image.cluster();
     image.networks().forEach(network -> networks.put(network.id(), network));
@@ -240,8 +243,8 @@ final class SnapshotEditor {
   }
 
   /**
-   * Records which node holds the slot's local volume. Only a task that starts running overwrites an
-   * existing record.
+   * Records which node holds a replica's local volume. Only a task that starts running overwrites
+   * an existing record.
    */
   private void recordVolumeNode(Task before, Task after) {
     int level = cluster.map(Cluster::featureLevel).orElseGet(FeatureLevel::known);
@@ -295,8 +298,8 @@ final class SnapshotEditor {
   }
 
   /**
-   * Updates the node's certificate history, starting from {@code old} because {@code put} may be
-   * stale.
+   * Returns the node's certificate history with the certificate of {@code put} added. Starts from
+   * the stored node {@code old}, because the history in {@code put} may be stale.
    */
   private IssuedCertificates issued(@Nullable Node old, Node put) {
     IssuedCertificates before = old == null ? put.issued() : old.issued();

@@ -16,7 +16,10 @@ public final class StoppingTasks {
 
   private StoppingTasks() {}
 
-  /** Returns the tasks in {@code next}'s slot that are marked for shutdown but may still run. */
+  /**
+   * Returns the tasks of the same replica as {@code next} that are marked for shutdown but may
+   * still run.
+   */
   public static List<Task> before(Snapshot snapshot, Task next) {
     if (snapshot.slot(next.serviceId(), next.slot()).tasks().equals(List.of(next.id()))) {
       return List.of();
@@ -26,14 +29,18 @@ public final class StoppingTasks {
         .toList();
   }
 
-  /** The task that keeps {@code next} from starting on {@code node}, if there is one. */
+  /**
+   * Returns a task of the same replica as {@code next} that may still be running on {@code node}
+   * after being marked for shutdown.
+   */
   public static Optional<Task> on(Snapshot snapshot, Task next, NodeId node) {
     return before(snapshot, next).stream().filter(task -> task.node().equals(node)).findFirst();
   }
 
   /**
-   * Whether the engine failed to stop {@code task}, whose container may still run. The engine never
-   * reports again, so a later spec for {@code next} clears this.
+   * Whether Docker Engine reported that it could not stop {@code task}, whose container may still
+   * run. No further report comes, so this is false once the replacement {@code next} has a spec
+   * newer than that report.
    */
   public static boolean failedToStop(Task task, Task next) {
     return !task.isRunnable()
@@ -42,7 +49,10 @@ public final class StoppingTasks {
         && next.template().specVersion() <= task.meta().version();
   }
 
-  /** Returns the status message of a task that waits for {@code stopping}. */
+  /**
+   * Returns the message that tells users why a replacement task is pending: {@code stopping} has
+   * not stopped yet, or could not be stopped.
+   */
   public static String explain(Snapshot snapshot, Task stopping) {
     String node = snapshot.nodeName(stopping.node());
     return stopping.state().isTerminal()

@@ -24,7 +24,10 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Applies task changes while the next in-memory cluster state is built. */
+/**
+ * Applies the Raft log changes that create, assign, update or remove tasks, while the next
+ * in-memory cluster state is built.
+ */
 final class TaskEditor {
   /** The status messages that agents report for most tasks, which share one copy of each. */
   private static final Map<String, String> COMMON_MESSAGES =

@@ -35,8 +35,8 @@ final class TaskIndex {
   private final List<Changed<Task>> changed = new ArrayList<>();
 
   /**
-   * Opens the indexes of {@code base} for editing. The {@code services} and {@code down} builders
-   * reflect changes made during the edit.
+   * Starts editing the tasks of the cluster state {@code base}. The caller keeps {@code services}
+   * and {@code down} (the Down nodes) current during the edit.
    */
   TaskIndex(
       Snapshot base,
@@ -209,7 +209,10 @@ final class TaskIndex {
     }
   }
 
-  /** Replaces a task with its new version; null stands for creation or removal. */
+  /**
+   * Stores a task and updates the indexes. {@code before} is null for a new task, and {@code after}
+   * for a removed one.
+   */
   void store(@Nullable Task before, @Nullable Task after) {
     if (after != null) {
       tasks.put(after.id(), after);

@@ -19,7 +19,9 @@ public record Bounds(int textBytesMax, int elementsMax, Map<String, Limit> speci
   /** The limits of one field: bytes per string or message, and elements per list. */
   public record Limit(int bytesMax, int elementsMax) {}
 
-  /** The limits for nodes, which may be compromised, and for unauthenticated clients. */
+  /**
+   * The limits for messages from nodes, which may be compromised, and from unauthenticated clients.
+   */
   public static final Bounds OF_NODES =
       new Bounds(
           4 << 10,

@@ -34,8 +34,8 @@ record LinearizableReader(Requests requests, Executor answers) {
   }
 
   /**
-   * Returns the current state. Completes on {@code answers} unless the state is available
-   * immediately.
+   * Reads the cluster state linearizably. If the read has to wait, the stage completes on the
+   * {@code answers} executor.
    */
   private CompletionStage<Snapshot> read() {
     CompletableFuture<Snapshot> read = requests.read().toCompletableFuture();

@@ -8,11 +8,13 @@ import io.grpc.stub.StreamObserver;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 
-/** Completes unary gRPC calls with the core's results, and maps its rejections to gRPC statuses. */
+/**
+ * Completes unary gRPC calls from asynchronous results, and maps rejected or failed requests to
+ * gRPC statuses.
+ */
 public final class Replies {
   private Replies() {}
 
-  /** Returns the gRPC status for a rejection. */
   public static Status status(Rejection rejection) {
     Status status =
         switch (rejection.kind()) {
@@ -28,7 +30,10 @@ public final class Replies {
     return status.withDescription(rejection.message());
   }
 
-  /** Returns the gRPC status for a failed request. */
+  /**
+   * Returns the gRPC status for a failed request: the rejection's own status, INTERNAL for a bug,
+   * or else UNKNOWN, as the change may still have been committed.
+   */
   public static Status status(Throwable failure) {
     Throwable cause =
         failure instanceof CompletionException wrapped && wrapped.getCause() != null

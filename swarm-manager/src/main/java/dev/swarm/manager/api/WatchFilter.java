@@ -17,7 +17,10 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** Selects the change events for one watch request. An event must match at least one entry. */
+/**
+ * Selects the cluster state changes that a Watch API client asked for, by object kind, action and
+ * selectors such as a name prefix.
+ */
 final class WatchFilter {
   private static final int ENTRIES_MAX = 100;
   private static final Set<String> KINDS =
@@ -100,7 +103,10 @@ final class WatchFilter {
     return Object.newBuilder();
   }
 
-  /** Removes the private, network and unlock keys, which watch clients do not need. */
+  /**
+   * Wraps the cluster object for a watch event, without its CA private keys, network encryption
+   * keys and unlock keys.
+   */
   private static Object.Builder wire(Cluster cluster) {
     Cluster.Builder open = cluster.toBuilder();
     open.getRootCaBuilder().clearCaKey();

@@ -16,8 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The event stream of one watch client. Commits wait in a bounded queue until the client is ready.
- * They are converted to messages on the executor, by one thread at a time.
+ * Streams cluster state changes to one Watch API client. Committed changes wait in a bounded queue
+ * until the client can receive them, and are converted to messages by one executor thread at a
+ * time.
  */
 final class WatchStream {
   /** Maximum number of queued object changes; the last queued commit may exceed it. */
@@ -55,7 +56,10 @@ final class WatchStream {
     observer.setOnReadyHandler(this::wakeUp);
   }
 
-  /** Sends the initial empty message, ahead of any commits already queued. */
+  /**
+   * Sends the empty message that confirms the client's subscription, ahead of any changes already
+   * queued.
+   */
   void begin() {
     synchronized (this) {
       waiting.addFirst(new Commit(Snapshot.EMPTY, List.of(), 0));

@@ -39,7 +39,10 @@ final class AdaptiveTimeouts {
   private final Score manager = new Score(MANAGER_RECOVERY);
   private Duration now = Duration.ZERO;
 
-  /** A penalty score that loses one point per recovery interval without new points. */
+  /**
+   * A penalty score that lengthens heartbeat timeouts. It loses one point for each recovery
+   * interval in which it is not raised.
+   */
   private final class Score {
     private final Duration recovery;
     private int points;
@@ -66,7 +69,10 @@ final class AdaptiveTimeouts {
     }
   }
 
-  /** Advances time, and raises the manager's overload score if its timeout check ran late. */
+  /**
+   * Records one periodic heartbeat timeout check. If the check ran late, counts this manager as
+   * overloaded, which can lengthen all nodes' timeouts.
+   */
   void checked(PauseDetector.ElapsedTime elapsedTime) {
     now = now.plus(elapsedTime.counted());
     if (elapsedTime.delayed()) {
@@ -94,7 +100,10 @@ final class AdaptiveTimeouts {
     downAt.put(node, now);
   }
 
-  /** Records a registration; returns whether the node was marked Down shortly before (flapping). */
+  /**
+   * Records that a node registered. If it was marked Down within the last minute, lengthens its
+   * heartbeat timeout and returns true.
+   */
   boolean registered(NodeId node) {
     boolean flapped = downAt.remove(node) != null;
     if (flapped) {

@@ -24,7 +24,7 @@ final class AgentChangeBuffer {
   private List<Delta> deltas = new ArrayList<>(); // guarded by this
 
   /**
-   * The changes since the buffer was last drained.
+   * The committed cluster state changes that still have to be sent to agents.
    *
    * @param resync whether the changes are unknown, so every agent must register again
    * @param deltas the changes that may affect agents, in commit order

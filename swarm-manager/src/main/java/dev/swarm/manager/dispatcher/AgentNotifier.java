@@ -70,7 +70,10 @@ final class AgentNotifier {
     sendOrDrop(session, () -> buildSession(session, always));
   }
 
-  /** Runs {@code what}. If it throws, closes the session so that the agent registers again. */
+  /**
+   * Runs {@code what}, which sends to the session's agent. If it throws, closes the session so that
+   * the agent registers again.
+   */
   void sendOrDrop(AgentSession session, Runnable what) {
     try {
       what.run();

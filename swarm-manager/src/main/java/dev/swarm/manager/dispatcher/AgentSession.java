@@ -79,7 +79,10 @@ final class AgentSession {
     this.messages = messages;
   }
 
-  /** Records a heartbeat and the timing settings sent in its reply. Thread-safe. */
+  /**
+   * Counts a heartbeat and stores {@code given}, the heartbeat period and timeouts that now apply
+   * to the agent. Thread-safe.
+   */
   void recordHeartbeat(HeartbeatTiming given) {
     // The count comes first: a check that sees a shorter period must also see this heartbeat.
     BEATS.incrementAndGet(this);
@@ -100,7 +103,7 @@ final class AgentSession {
     return beats;
   }
 
-  /** Returns the heartbeat count at the last timeout check. */
+  /** Returns how many heartbeats had arrived when this session was last checked for a timeout. */
   long beatsSeen() {
     return beatsSeen;
   }
@@ -139,7 +142,10 @@ final class AgentSession {
     return open;
   }
 
-  /** Sets whether the node is suspected of failure. Returns true if it has just become suspect. */
+  /**
+   * Records whether the node's heartbeats are late enough to probe its host. Returns true only when
+   * that changes from false to true.
+   */
   boolean suspected(boolean now) {
     boolean fresh = now && !suspect;
     suspect = now;

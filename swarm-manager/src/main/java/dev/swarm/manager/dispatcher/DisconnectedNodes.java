@@ -11,9 +11,9 @@ import java.util.Map;
 import java.util.concurrent.Executor;
 
 /**
- * Tracks Disconnected nodes, whose daemon stopped gracefully and is expected to restart. Their
- * tasks are kept while the host answers probes, for at most a minute. Confined to the dispatcher's
- * event loop.
+ * Tracks nodes whose daemon stopped gracefully and is expected to restart. Such a node keeps its
+ * tasks while its machine answers pings, for at most a minute. Confined to the dispatcher's event
+ * loop.
  */
 final class DisconnectedNodes {
   static final Duration LENGTH_MAX = Duration.ofSeconds(60);
@@ -48,7 +48,10 @@ final class DisconnectedNodes {
     this.probes = probes;
   }
 
-  /** Starts the grace period of a node that disconnected {@code since} ago. */
+  /**
+   * Starts the minute in which a gracefully stopped daemon must return; {@code since} is the part
+   * that has already passed.
+   */
   void begin(Node node, Duration since) {
     Duration left = LENGTH_MAX.minus(since.isNegative() ? Duration.ZERO : since);
     all.put(node.id(), new GracePeriod(node.status().addr(), left));
@@ -67,8 +70,9 @@ final class DisconnectedNodes {
   }
 
   /**
-   * Advances time by {@code counted} and starts due probes. Removes and returns the nodes that
-   * timed out or are unreachable.
+   * Subtracts {@code counted} from each stopped daemon's time to return, and pings the machines
+   * that are due. Removes and returns the nodes that ran out of time or missed three pings in a
+   * row.
    */
   List<NodeId> takeExpired(Duration counted) {
     List<NodeId> over = new ArrayList<>();

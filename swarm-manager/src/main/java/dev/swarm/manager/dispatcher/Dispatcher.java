@@ -132,7 +132,10 @@ public final class Dispatcher implements CommitListener {
         new NodeFailureDetector(control, events, clock, sessions, () -> plan, probe, probes, ears);
   }
 
-  /** Returns the last heartbeat of each node. The caller must register it as a commit listener. */
+  /**
+   * Returns the tracker of each node's last heartbeat, for display and metrics. The caller must
+   * register the tracker as a commit listener.
+   */
   public HeardBeats heard() {
     return heard;
   }
@@ -159,7 +162,8 @@ public final class Dispatcher implements CommitListener {
   }
 
   /**
-   * Closes all sessions after the state was replaced. Agents register again and get the full state.
+   * Closes all agent sessions after a Raft snapshot replaced the cluster state. Agents register
+   * again and get their full state.
    */
   @Override
   public void restored(Snapshot snapshot) {
@@ -362,8 +366,8 @@ public final class Dispatcher implements CommitListener {
   }
 
   /**
-   * Opens the ordered stream of task assignments and network state for a node that runs the Swarm
-   * daemon. Thread-safe.
+   * Opens one ordered stream of task assignments and overlay network state for a node. Docker
+   * Engine nodes do not use it. Thread-safe.
    */
   public Following follow(NodeId node, FollowRequest request, StreamReceiver<NodeUpdate> receiver) {
     CompletableFuture<NodeUpdateStream> feed = new CompletableFuture<>();
@@ -403,7 +407,10 @@ public final class Dispatcher implements CommitListener {
     }
   }
 
-  /** Records the network update index that a node has applied to its kernel. Thread-safe. */
+  /**
+   * Records the Raft index of the last overlay network update that a node has applied to its
+   * kernel. Thread-safe.
+   */
   public CompletionStage<AppliedResponse> applied(NodeId node, AppliedRequest request) {
     CompletableFuture<AppliedResponse> answer = new CompletableFuture<>();
     events.execute(
@@ -489,8 +496,8 @@ public final class Dispatcher implements CommitListener {
   }
 
   /**
-   * Returns the time since the last heartbeat of each node that runs the Swarm daemon, for the next
-   * leader. Empty on a follower. Thread-safe.
+   * Returns the time since each node's last heartbeat, so that a follower can continue the timeouts
+   * if it is elected. Omits Docker Engine nodes; empty on a follower. Thread-safe.
    */
   public CompletionStage<Map<NodeId, Duration>> silences() {
     return CompletableFuture.supplyAsync(failureDetector::silences, events::execute);

@@ -68,7 +68,10 @@ public final class HeardBeats implements CommitListener {
         (id, known) -> (known == null ? HeartbeatStats.NEVER : known).and(clock.nanoTime(), lag));
   }
 
-  /** Returns the last heartbeat of every node that has sent one. */
+  /**
+   * Returns, for each node that has sent a heartbeat, the time since its last one and its estimated
+   * clock offset.
+   */
   public Map<NodeId, Beat> all() {
     Map<NodeId, Beat> all = new TreeMap<>();
     heard.forEach((node, last) -> all.put(node, new Beat(ago(last), last.clockAhead())));

@@ -72,9 +72,10 @@ final class HeartbeatTimeoutChecker {
   }
 
   /**
-   * Returns each node's time since its last heartbeat, minus its timeout extension, for the next
-   * leader. Omits nodes that need longer to register: those that run Docker Engine, lost their
-   * forwarding manager or still use a longer heartbeat period.
+   * Returns each node's time since its last heartbeat, minus its extra timeout, so that the next
+   * leader can continue the timeouts. Omits nodes that need longer to register: those that run
+   * Docker Engine, lost the manager that forwards their calls, or still use a longer heartbeat
+   * period.
    */
   static Map<NodeId, Duration> agesForNextLeader(
       Collection<AgentSession> sessions,
@@ -116,7 +117,7 @@ final class HeartbeatTimeoutChecker {
     return session.isRelayLost() ? timeout.plus(REGISTER_WITHIN) : timeout;
   }
 
-  /** Subtracts, but not below zero. */
+  /** Returns {@code whole - part}, or zero if that is negative. */
   static Duration less(Duration whole, Duration part) {
     return whole.compareTo(part) > 0 ? whole.minus(part) : Duration.ZERO;
   }
@@ -129,8 +130,9 @@ final class HeartbeatTimeoutChecker {
   }
 
   /**
-   * Returns the heartbeat age to set after this manager was paused: zero, or negative to give the
-   * agent time to reconnect.
+   * Returns the value to which an agent's time since its last heartbeat is reset after this
+   * manager's process was paused: zero, or negative after a long pause, to give the agent time to
+   * reconnect.
    */
   private static Duration ageAfterPause(Duration timeout, Duration pause) {
     boolean noticed = pause.compareTo(timeout) > 0 && timeout.compareTo(REGISTER_WITHIN) < 0;

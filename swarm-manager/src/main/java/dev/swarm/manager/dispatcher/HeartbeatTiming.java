@@ -64,7 +64,10 @@ record HeartbeatTiming(Duration period, Duration timeout, Duration dockerEngineT
     return period.compareTo(Duration.ofSeconds(1)) > 0 ? period : Duration.ZERO;
   }
 
-  /** Computes the timing for a cluster size. A nonzero {@code override} sets the period. */
+  /**
+   * Computes the heartbeat period and timeouts for a cluster of {@code nodes} nodes. A nonzero
+   * {@code override} sets the period.
+   */
   static HeartbeatTiming of(int nodes, Duration override) {
     Duration byBudget = Duration.ofMillis(Math.ceilDiv(1000L * nodes, BEATS_A_SECOND_MAX));
     Duration period =

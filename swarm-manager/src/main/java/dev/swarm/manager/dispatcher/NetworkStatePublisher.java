@@ -19,9 +19,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Streams network state to nodes that run the Swarm daemon. After each commit, a diff goes to every
- * node on a changed network. A blocked stream later gets one combined diff. Confined to the
- * dispatcher's event loop.
+ * Streams overlay network state (endpoints, services and nodes) to nodes, except those that run
+ * Docker Engine. After each commit, a diff goes to every node on a changed network. A node whose
+ * stream is not writable later gets one combined diff. Confined to the dispatcher's event loop.
  */
 final class NetworkStatePublisher {
   private final Map<NodeId, NodeUpdateStream> open = new HashMap<>();
@@ -138,7 +138,10 @@ final class NetworkStatePublisher {
     }
   }
 
-  /** Sends the node its pending network updates, even if they must be queued. */
+  /**
+   * Sends a node the overlay network changes that it has not been sent yet, queuing them if its
+   * stream is not writable.
+   */
   void upToDate(NodeUpdateStream feed) {
     if (feed.isOutdated()) {
       states.ifPresent(now -> sendOutdated(feed, now));

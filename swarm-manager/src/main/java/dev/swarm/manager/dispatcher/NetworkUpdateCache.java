@@ -16,8 +16,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds and caches network update messages, so that nodes with the same known state share one
- * message. Confined to the dispatcher's event loop.
+ * Builds and caches the protobuf messages for overlay network changes, so that nodes that need the
+ * same diff share them. Confined to the dispatcher's event loop.
  */
 final class NetworkUpdateCache {
   private final Map<String, List<TransitionMessages>> remembered = new HashMap<>();
@@ -74,8 +74,8 @@ final class NetworkUpdateCache {
   }
 
   /**
-   * Returns the messages that update a node's networks from {@code told} to {@code now}. Without
-   * changes, returns only an end marker.
+   * Returns the messages that take a node from the overlay network states last sent to it, {@code
+   * told}, to {@code now}. If nothing differs, returns one empty update that carries {@code index}.
    *
    * @param now omits networks that the node is not attached to
    */

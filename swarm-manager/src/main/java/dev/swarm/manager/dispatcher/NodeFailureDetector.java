@@ -207,7 +207,10 @@ final class NodeFailureDetector {
     }
   }
 
-  /** Processes all received messages, then marks the nodes Down that still have not registered. */
+  /**
+   * Waits for this manager to process the messages that it has already received, then marks Down
+   * the nodes in {@code silent} that still have not registered.
+   */
   private void confirmMissing(List<NodeId> silent, String why) {
     if (!silent.isEmpty()) {
       afterBacklogDrained(() -> declareMissing(silent, why));
@@ -227,7 +230,10 @@ final class NodeFailureDetector {
     }
   }
 
-  /** Records that a node's registration is waiting for its commit. */
+  /**
+   * Notes that a node's registration is being committed, so that the node is not marked Down
+   * meanwhile.
+   */
   void registers(NodeId node) {
     AgentSession former = sessions.get(node);
     if (registering.add(node) && former != null) {
@@ -235,7 +241,10 @@ final class NodeFailureDetector {
     }
   }
 
-  /** Records that a node's registration has succeeded or was rejected. */
+  /**
+   * Notes that a node's registration has finished. If it opened a session, cancels the node's
+   * deadlines for registering or restarting.
+   */
   void registered(NodeId node) {
     registering.remove(node);
     if (sessions.contains(node)) {
@@ -262,8 +271,9 @@ final class NodeFailureDetector {
   }
 
   /**
-   * Returns the nodes' times since their last heartbeat, for the next leader. Empty if heartbeat
-   * timeouts would outlast that leader's registration deadline.
+   * Returns the time since each node's last heartbeat, so that the next leader can continue the
+   * timeouts. Empty if the heartbeat timeout is so long that a new leader's 12 s registration
+   * deadline would come first.
    */
   Map<NodeId, Duration> silences() {
     Duration patience = plan.get().timeout().plus(PendingRegistrations.RECONNECT_WITHIN);
@@ -277,8 +287,9 @@ final class NodeFailureDetector {
   }
 
   /**
-   * Marks the nodes Down if they still have no heartbeat after the receive backlog has drained.
-   * Heartbeats may wait in sockets and queues behind other nodes' handshakes.
+   * Marks the nodes in {@code silent} Down if they still have no heartbeat once this manager has
+   * processed the messages already received. Heartbeats may wait in sockets and queues behind other
+   * nodes' TLS handshakes.
    */
   private void confirmTimeouts(List<NodeId> silent) {
     Map<AgentSession, Long> beats = new LinkedHashMap<>();
@@ -361,7 +372,10 @@ final class NodeFailureDetector {
     return !node.description().getHostname().isEmpty();
   }
 
-  /** Extra time before a node that has not registered with this leader is marked Down. */
+  /**
+   * Returns the extra time that nodes get to register with this new leader, because it is
+   * overloaded or they may still use an earlier heartbeat period.
+   */
   private Duration awaitedExtension() {
     return timeouts.extension().plus(formerPeriod);
   }

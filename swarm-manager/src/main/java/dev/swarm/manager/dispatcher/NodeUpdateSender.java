@@ -9,8 +9,9 @@ import dev.swarm.v1.NodeUpdate;
 import java.util.List;
 
 /**
- * Sends network state to nodes that run the Swarm daemon, and tells them when a drained task may
- * stop. Confined to the dispatcher's event loop.
+ * Sends overlay network state to nodes, except those that run Docker Engine. Also notifies a node
+ * when other nodes no longer route new connections to a task marked for shutdown, so that the task
+ * can stop without losing requests. Confined to the dispatcher's event loop.
  */
 final class NodeUpdateSender {
   private final NetworkStatePublisher feeds;

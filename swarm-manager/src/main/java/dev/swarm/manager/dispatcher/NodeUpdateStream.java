@@ -108,7 +108,10 @@ final class NodeUpdateStream implements StreamReceiver<AssignmentsMessage> {
     return Collections.unmodifiableSortedSet(stale);
   }
 
-  /** Sends network updates, and records {@code now} as the state that the node will then have. */
+  /**
+   * Queues the overlay network messages {@code news} for sending, and records {@code now} as the
+   * state of the changed networks that the node will then have.
+   */
   void sendNetworks(long index, SortedMap<String, NetworkState> now, Collection<NodeUpdate> news) {
     sentNetworks.keySet().removeAll(stale);
     sentNetworks.putAll(now);

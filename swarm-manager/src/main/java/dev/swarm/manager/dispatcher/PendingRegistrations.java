@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Tracks the deadlines for nodes to register with a newly elected leader. The default is {@link
- * HeartbeatTimeoutChecker#REGISTER_WITHIN}. If the previous leader reported a node's last
- * heartbeat, the node's shorter heartbeat timeout continues instead.
+ * Tracks the deadlines for nodes to register with a newly elected leader, normally 12 s after the
+ * election. If the previous leader reported the time since a node's last heartbeat, that node's
+ * shorter heartbeat timeout continues instead.
  */
 final class PendingRegistrations {
   /** A node that runs the Swarm daemon finds a new leader within this time. */
@@ -44,7 +44,10 @@ final class PendingRegistrations {
     leaderReportNanos = nowNanos;
   }
 
-  /** Starts the registration period when this manager becomes the leader. */
+  /**
+   * Starts the period in which nodes must register with this newly elected leader, using the
+   * previous leader's heartbeat report if it is recent.
+   */
   void begin(long nowNanos) {
     Duration age = Duration.ofNanos(nowNanos - leaderReportNanos);
     restart();
@@ -68,7 +71,10 @@ final class PendingRegistrations {
     time = time.plus(counted);
   }
 
-  /** Stops tracking the heartbeat age of a node that has registered. */
+  /**
+   * Cancels the heartbeat timeout carried over from the previous leader for a node that has now
+   * registered.
+   */
   void registered(NodeId node) {
     heartbeatAges.remove(node);
   }
@@ -108,7 +114,10 @@ final class PendingRegistrations {
     return silent;
   }
 
-  /** Ends the registration period if it has expired; returns true only the first time. */
+  /**
+   * Ends the period in which nodes must register with this new leader, if {@code registerWithin}
+   * has passed. Returns true only for the call that ends it.
+   */
   boolean ends(Duration registerWithin) {
     if (over || time.compareTo(registerWithin) <= 0 || isMassReturnUnderWay(QUIET_BEFORE_END)) {
       return false;

@@ -8,8 +8,8 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 
 /**
- * Limits each node's registration rate with a sliding window, so that one node cannot delay the
- * others.
+ * Limits how often each node may open a dispatcher session within a sliding 8 s window, so that one
+ * node cannot delay the others.
  */
 final class RegistrationRateLimiter {
   private static final int REGISTRATIONS_MAX = 3;

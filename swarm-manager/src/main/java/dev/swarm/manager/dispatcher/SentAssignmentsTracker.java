@@ -31,8 +31,8 @@ import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 
 /**
- * Tracks the assignments last sent to one agent and computes its next message. The messages form a
- * chain without gaps: each applies to the result of the previous one.
+ * Tracks the tasks, secrets and configs sent to one agent, and builds its assignments messages: one
+ * complete message, then diffs that each apply to the result of the previous message.
  */
 final class SentAssignmentsTracker {
   private final NodeId node;

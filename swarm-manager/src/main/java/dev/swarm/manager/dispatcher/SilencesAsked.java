@@ -29,7 +29,7 @@ public final class SilencesAsked implements CommitListener {
   private volatile boolean leading;
 
   /**
-   * Creates a poller.
+   * Starts polling the leader every second for the time since each node's last heartbeat.
    *
    * @param ask queries the leader; completes or fails within seconds
    * @param told receives each answer, on any thread

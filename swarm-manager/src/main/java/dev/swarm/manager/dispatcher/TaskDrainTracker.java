@@ -19,9 +19,10 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Tells a node when a task marked for shutdown may stop: once all nodes on the task's networks have
- * stopped routing new connections to the task. Waits only for nodes with an update stream, up to a
- * timeout. Confined to the dispatcher's event loop.
+ * Notifies a node once the other nodes have stopped routing new connections to one of its tasks
+ * that is marked for shutdown, so that the task can stop without losing requests. Waits at most 2
+ * s, and only for nodes that get network updates from this manager. Confined to the dispatcher's
+ * event loop.
  */
 final class TaskDrainTracker {
   /** The longest wait for other nodes to apply the network update. */
@@ -39,9 +40,9 @@ final class TaskDrainTracker {
   private boolean checkScheduled;
 
   /**
-   * A task that is marked for shutdown.
+   * A task marked for shutdown to which other nodes may still route new connections.
    *
-   * @param index the Raft log index that the nodes must have applied
+   * @param index the Raft log index that those nodes must have applied
    */
   private record DrainingTask(TaskId task, NodeId node, long index, List<String> networks) {}
 
@@ -68,7 +69,10 @@ final class TaskDrainTracker {
     scheduleCheck(); // a node may have left and is no longer awaited
   }
 
-  /** Resumes tracking a reconnected node's stopping tasks, so that the node is notified again. */
+  /**
+   * Tracks the tasks marked for shutdown on a node that has just connected, so that it is notified,
+   * possibly again, when each no longer gets new connections.
+   */
   void opened(Snapshot snapshot, NodeId node) {
     List<DrainingTask> all = new ArrayList<>();
     snapshot.tasksOnInOrder(node).forEach(task -> add(task, snapshot.index(), all));
@@ -106,7 +110,10 @@ final class TaskDrainTracker {
     return leaving.get(one.task()) == one;
   }
 
-  /** Schedules a check for tasks that may now stop. */
+  /**
+   * Schedules a check for tasks to which no node routes new connections any more, so that their
+   * nodes can be notified.
+   */
   void scheduleCheck() {
     if (!checkScheduled && !leaving.isEmpty()) {
       checkScheduled = true;

@@ -8,7 +8,10 @@ import dev.swarm.core.model.TaskId;
 import dev.swarm.v1.TellTasksRequest;
 import dev.swarm.v1.ToldTask;
 
-/** Converts the task list that a node reports after a restore from protobuf to the model. */
+/**
+ * Converts from protobuf the list of its own tasks that a node reports after the cluster is
+ * restored from a backup.
+ */
 final class TaskReportConverter {
   private TaskReportConverter() {}
 

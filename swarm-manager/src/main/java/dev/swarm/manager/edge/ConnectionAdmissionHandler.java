@@ -96,8 +96,8 @@ final class ConnectionAdmissionHandler extends ChannelDuplexHandler {
   }
 
   /**
-   * Applies the peer's limits after the handshake, before any decrypted data is passed on, so all
-   * frames are counted.
+   * Moves the connection to its node's quota and installs the HTTP/2 frame limits. Runs before any
+   * decrypted data is passed on, so all frames are counted.
    */
   private void onHandshakeDone(ChannelHandlerContext ctx, SslHandler tls) {
     Optional<PeerIdentity> peer = peer(tls.engine().getSession());

@@ -35,7 +35,6 @@ final class ConnectionLimiter {
 
   private final ConnectionCounter members = new ConnectionCounter();
 
-  /** Counts open connections, in total and per key. */
   private static final class ConnectionCounter {
     private final Map<String, Integer> each = new HashMap<>();
     private int all;
@@ -102,8 +101,8 @@ final class ConnectionLimiter {
     }
 
     /**
-     * Moves the connection to its node's quota. Returns false if that quota is full or the permit
-     * was released.
+     * Counts the now authenticated connection against its node's connection limit. Returns false if
+     * a limit is reached or the permit was released.
      */
     synchronized boolean assignToNode(String nodeId) {
       memberSources.put(source, true);

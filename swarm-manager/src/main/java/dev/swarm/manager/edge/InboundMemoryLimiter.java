@@ -32,9 +32,10 @@ final class InboundMemoryLimiter extends ServerStreamTracer.Factory {
   }
 
   /**
-   * Starts counting a worker's call against its node's budget.
+   * Starts counting a call's buffered bytes against its node's 16 MiB limit, if a worker made the
+   * call.
    *
-   * @param overdrawn ends the call when the budget is exceeded
+   * @param overdrawn ends the call when the limit is exceeded
    */
   void count(InboundMessageTracker arriving, Attributes connection, Runnable overdrawn) {
     SSLSession session = connection.get(Grpc.TRANSPORT_ATTR_SSL_SESSION);

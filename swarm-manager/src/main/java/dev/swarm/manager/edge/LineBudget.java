@@ -15,15 +15,15 @@ import org.jspecify.annotations.Nullable;
  * then reports the number of suppressed lines. Tracks a bounded number of sources. Thread-safe.
  */
 public final class LineBudget {
-  /** Maximum log lines per source and minute. */
+  /** Per source and minute. */
   static final int LINES_MAX = 5;
 
-  /** Maximum log lines per minute from all sources. */
+  /** Per minute. */
   static final int LINES_IN_ALL_MAX = 100;
 
   static final Duration WINDOW = Duration.ofMinutes(1);
 
-  /** Maximum suppressed-line summaries per minute. */
+  /** Per minute. */
   static final int SUMMARIES_MAX = 20;
 
   private static final int SOURCES_MAX = 1000;
@@ -44,12 +44,14 @@ public final class LineBudget {
     void leftOut(String source, long more);
   }
 
-  /** Creates a budget that uses the system clock. */
   public static LineBudget real(Summary summary) {
     return new LineBudget(Ticker.systemTicker(), Scheduler.systemScheduler(), summary);
   }
 
-  /** Creates a log rate limiter whose {@code scheduler} ends idle time windows. */
+  /**
+   * Creates a log rate limiter. {@code scheduler} triggers each minute's summary even if no further
+   * line arrives.
+   */
   public LineBudget(Ticker ticker, Scheduler scheduler, Summary summary) {
     this.summary = summary;
     inAll = windows(ticker, scheduler, this::allOver);

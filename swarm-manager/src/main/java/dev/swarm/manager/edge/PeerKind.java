@@ -5,8 +5,8 @@ import docker.swarmkit.v1.NodeRole;
 import java.util.Optional;
 
 /**
- * The category of a connection's peer, determined by its certificate, with its per-minute limits.
- * The limits are far above normal use and far below harmful load.
+ * Whether a connection comes from a manager, a worker or an unauthenticated client, judged by its
+ * certificate. Each kind has HTTP/2 traffic limits far above normal use and far below harmful load.
  */
 enum PeerKind {
   /**

@@ -43,7 +43,6 @@ public final class ReceivedMessages {
     this.budgets = budgets;
   }
 
-  /** A placeholder for a message that could not be parsed. */
   private record MalformedMessage(String why) {}
 
   /**

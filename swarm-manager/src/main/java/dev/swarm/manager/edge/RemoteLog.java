@@ -12,7 +12,10 @@ public final class RemoteLog {
 
   private final LineBudget budget = LineBudget.real(RemoteLog::summary);
 
-  /** Logs the warning "client {@code address} {@code deed}", if the rate limit allows. */
+  /**
+   * Logs a rate-limited warning about a client. {@code deed} is a phrase such as "sent too many
+   * calls".
+   */
   public void note(String address, String deed) {
     if (budget.admits(address)) {
       LOG.warn("client {} {}", address, deed);

@@ -11,7 +11,6 @@ final class TokenBucket {
   private final long waitNanosMax;
   private long next;
 
-  /** Creates a bucket that rejects requests that would wait longer than {@code waitMax}. */
   TokenBucket(int perSecond, int atOnce, Duration waitMax, long nowNanos) {
     intervalNanos = TimeUnit.SECONDS.toNanos(1) / perSecond;
     restNanos = intervalNanos * (atOnce - 1);

@@ -47,7 +47,8 @@ final class CommittedState implements StateMachine {
     private volatile boolean applied;
 
     /**
-     * @param inEffect runs on the Raft log's thread once the entry is applied; must be quick
+     * Creates a proposal. {@code inEffect} runs on the Raft log's thread once the entry is applied,
+     * and must be quick.
      */
     Proposal(byte[] entry, Snapshot result, List<Delta> deltas, Runnable inEffect) {
       this.entry = entry;
@@ -62,7 +63,8 @@ final class CommittedState implements StateMachine {
   }
 
   /**
-   * @param unexpected notified of committed entries other than the expected proposal
+   * Creates an empty state. {@code unexpected} is notified of committed entries other than the one
+   * passed to {@link #expect}.
    */
   CommittedState(Faults faults, CommitListener unexpected) {
     this.faults = faults;
@@ -116,7 +118,6 @@ final class CommittedState implements StateMachine {
     }
   }
 
-  /** Sends the full state to a listener. An exception does not affect other listeners. */
   private void restored(CommitListener listener, Snapshot next) {
     try {
       listener.restored(next);

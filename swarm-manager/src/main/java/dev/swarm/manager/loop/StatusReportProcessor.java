@@ -18,9 +18,7 @@ final class StatusReportProcessor {
   private final Faults faults;
   private final BiConsumer<Snapshot, Delta> effects;
 
-  /**
-   * @param effects receives the changes that each report causes
-   */
+  /** Creates a processor that passes each report's changes to {@code effects}. */
   StatusReportProcessor(
       StatusReportQueue statusReportQueue, Faults faults, BiConsumer<Snapshot, Delta> effects) {
     this.statusReportQueue = statusReportQueue;
@@ -28,7 +26,9 @@ final class StatusReportProcessor {
     this.effects = effects;
   }
 
-  /** Adds the oldest reports to the entry, up to {@code bytesMax}. */
+  /**
+   * Adds up to {@code bytesMax} of the oldest task status reports to the iteration's Raft entry.
+   */
   void decide(ControlLoopIteration controlLoopIteration, int bytesMax) {
     List<StatusReportQueue.Report> taken = statusReportQueue.take(bytesMax);
     try {

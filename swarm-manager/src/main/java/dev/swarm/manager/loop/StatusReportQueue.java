@@ -28,7 +28,9 @@ final class StatusReportQueue {
   private long bytes;
   private int calls;
 
-  /** One agent's call, which completes when all its reports have been processed. */
+  /**
+   * One agent's call with task status reports. It completes when all are committed or superseded.
+   */
   static final class ReportCall {
     final CompletableFuture<Boolean> reply;
     private int left;
@@ -118,7 +120,6 @@ final class StatusReportQueue {
     return taken;
   }
 
-  /** Fails and removes all queued reports. */
   void refuse(Throwable why) {
     waiting.values().forEach(report -> fail(report, why));
     waiting.clear();

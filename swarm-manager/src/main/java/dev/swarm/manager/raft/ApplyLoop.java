@@ -15,7 +15,6 @@ import java.util.function.Consumer;
 final class ApplyLoop implements AutoCloseable {
   private static final int WAITING_KIB_MAX = 4 << 10;
 
-  /** A task for {@link #call}, which rethrows its failure to the caller. */
   interface Task {
     void run() throws IOException;
   }
@@ -26,9 +25,7 @@ final class ApplyLoop implements AutoCloseable {
   private final Consumer<Throwable> faults;
   private volatile boolean stopping;
 
-  /**
-   * @param faults receives exceptions from tasks; the loop continues
-   */
+  /** Creates a loop that passes task exceptions to {@code faults} and continues. */
   ApplyLoop(String peerId, Consumer<Throwable> faults) {
     this.faults = faults;
     thread = Thread.ofPlatform().name("raft-apply-" + peerId).daemon().unstarted(this::loop);

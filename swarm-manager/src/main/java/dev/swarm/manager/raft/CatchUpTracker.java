@@ -18,10 +18,8 @@ final class CatchUpTracker {
   private long appliedIndex = NOTHING; // guarded by this
 
   /**
-   * Records an accepted message from the leader. The first one sets the target.
-   *
-   * @param term the leader's term
-   * @param committed the leader's commit index
+   * Records the leader's term and commit index from an accepted AppendEntries call. The first call
+   * sets the index that this replica must reach.
    */
   void onLeaderMessage(long term, long committed) {
     if (isReached()) {

@@ -15,10 +15,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Verifies one Ratis log segment before Ratis opens it. A segment holds records of length, entry
- * and CRC-32C, then zeros. A write torn by power loss was never acknowledged and is truncated,
- * which Ratis does not do in preallocated space. Any other corruption is reported with its file and
- * entry.
+ * Verifies the checksums in one Raft log segment file before Ratis opens it. The file holds records
+ * of length, entry and CRC-32C, then zeros. A write torn by power loss was never acknowledged and
+ * is truncated; Ratis fails to do that in preallocated space. Other corruption causes an exception
+ * that names the file and entry.
  */
 final class LogSegmentVerifier {
   private static final Logger LOG = LoggerFactory.getLogger(LogSegmentVerifier.class);
@@ -168,7 +168,6 @@ final class LogSegmentVerifier {
     return false;
   }
 
-  /** Returns whether an intact entry starts between the current position and {@code end}. */
   private boolean isFollowed(int end) {
     int start = position;
     long index = lastIndex;

@@ -78,7 +78,6 @@ final class RaftLogDirectory implements AutoCloseable {
     }
   }
 
-  /** Returns the subdirectory that Ratis stores its files in. */
   static Path storage(Path directory) {
     return directory.resolve("raft");
   }
@@ -166,7 +165,9 @@ final class RaftLogDirectory implements AutoCloseable {
     }
   }
 
-  /** Returns a description of the entries lost to damage; empty if none were lost. */
+  /**
+   * Describes the damaged Raft entries that force-new-cluster discarded; empty if there were none.
+   */
   static Optional<String> dropped(Path directory) throws IOException {
     Path what = directory.resolve(DROPPED).resolve(WHAT);
     return Files.exists(what) ? Optional.of(Files.readString(what)) : Optional.empty();
@@ -239,7 +240,7 @@ final class RaftLogDirectory implements AutoCloseable {
     return snapshots;
   }
 
-  /** Returns whether this replica appears to be the only voter. */
+  /** Returns whether the files on disk list this manager as the only Raft voter. Only a hint. */
   boolean startsAlone() {
     return startsAlone;
   }

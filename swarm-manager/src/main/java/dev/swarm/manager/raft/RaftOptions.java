@@ -32,7 +32,10 @@ public record RaftOptions(
     SnapshotLimits snapshots,
     int entriesKept) {
 
-  /** The start mode of a Raft replica, which determines the source of its initial state. */
+  /**
+   * Whether a Raft replica starts a new cluster, restores a backup, joins, restarts or forces a new
+   * cluster.
+   */
   public enum Start {
     /** Starts empty, as the only voter of a new cluster. Fails if a log already exists. */
     NEW_CLUSTER,

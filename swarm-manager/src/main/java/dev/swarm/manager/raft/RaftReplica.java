@@ -204,7 +204,7 @@ final class RaftReplica {
         });
   }
 
-  /** Implements {@link RatisLog#confirm} with an empty linearizable read (read index). */
+  /** Confirms with a majority that this manager still leads (Raft read index). */
   CompletableFuture<Void> confirm() {
     Leadership leadership = leadership();
     if (!leadership.self()) {
@@ -243,14 +243,17 @@ final class RaftReplica {
     }
   }
 
-  /** Reports that this replica is requesting votes and so has no leader. Thread-safe. */
+  /**
+   * Notifies the state machine that no leader is known, as this replica is requesting votes.
+   * Thread-safe.
+   */
   void leaderless() {
     machine.leaderless();
   }
 
   /**
-   * Returns the current leader and term. This replica counts as leader only after the state machine
-   * was notified.
+   * Returns the current leader and term. This replica reports itself as leader only once its state
+   * machine knows of the election.
    */
   Leadership leadership() {
     Leadership announced = state.announced();

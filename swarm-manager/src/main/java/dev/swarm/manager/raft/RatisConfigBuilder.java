@@ -12,8 +12,8 @@ import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
 
 /**
- * Builds the Ratis configuration. Ratis's defaults assume a dedicated server with gigabytes of
- * memory.
+ * Builds the Ratis server's timeout, buffer and disk settings. Ratis's defaults assume a dedicated
+ * server with gigabytes of memory.
  */
 final class RatisConfigBuilder {
   private static final Duration FIRST_ELECTION_ALONE_MIN = Duration.ofMillis(20);
@@ -30,7 +30,8 @@ final class RatisConfigBuilder {
   private RatisConfigBuilder() {}
 
   /**
-   * @param alone true if no other voter is known, which shortens the first election timeout
+   * Returns the Ratis settings. {@code alone} means that no other voter is known, which shortens
+   * the first election timeout.
    */
   static RaftProperties of(RaftOptions options, Path storage, boolean alone) {
     var properties = new RaftProperties();

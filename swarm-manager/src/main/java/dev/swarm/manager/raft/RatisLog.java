@@ -39,8 +39,8 @@ public final class RatisLog implements ReplicatedLog {
   private boolean closed;
 
   /**
-   * @param dial opens an authenticated connection to a manager, once per traffic class; the log
-   *     shuts it down
+   * Creates a log that is not started yet. {@code dial} opens an authenticated connection to
+   * another manager; the log shuts it down.
    */
   public RatisLog(RaftOptions options, Sealer sealer, Function<Peer, ManagedChannel> dial) {
     this.options = options;
@@ -101,7 +101,7 @@ public final class RatisLog implements ReplicatedLog {
     return service;
   }
 
-  /** Returns an executor for {@link #service} calls that other services cannot exhaust. */
+  /** Returns a thread pool for incoming Raft calls, so that busy API services cannot delay them. */
   public Executor callExecutor() {
     return executors.control();
   }

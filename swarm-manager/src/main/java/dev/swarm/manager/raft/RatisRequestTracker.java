@@ -44,9 +44,7 @@ final class RatisRequestTracker {
   private final AtomicLong keys = new AtomicLong();
   private volatile @Nullable Throwable stopped;
 
-  /**
-   * @param outcomes runs dependent stages, which may block
-   */
+  /** Results complete on {@code outcomes}, so callbacks on them may block. */
   RatisRequestTracker(
       RaftServer server,
       RaftServer.Division division,
@@ -96,7 +94,10 @@ final class RatisRequestTracker {
     CompletableFuture<RaftClientReply> submit() throws IOException;
   }
 
-  /** Submits an administrative request, which Ratis either carries out or rejects entirely. */
+  /**
+   * Submits a request other than a proposal, such as a voter change. Ratis carries it out or
+   * rejects it entirely.
+   */
   CompletableFuture<Void> administer(Submission submission, Duration timeout) {
     return track(submission, null, timeout);
   }

@@ -48,7 +48,10 @@ final class RatisStateMachineAdapter extends BaseStateMachine implements Snapsho
 
   /** Receives a replica's failures, shutdown and leader changes, on any thread. Must not block. */
   interface Listener {
-    /** Called when the disk, decryption or the state machine fails. Acknowledgements must stop. */
+    /**
+     * Called when the disk, decryption or the state machine fails. The replica must stop
+     * acknowledging entries.
+     */
     void failed(Throwable cause);
 
     /** Returns whether {@link #failed} was called. */
@@ -91,7 +94,7 @@ final class RatisStateMachineAdapter extends BaseStateMachine implements Snapsho
   private Leadership known = RaftLogStatusTracker.NO_LEADER;
 
   /**
-   * @param learn receives the address of a leader that may not be in any known voter list
+   * Creates an adapter. {@code learn} gets a leader's address, which known voter lists may lack.
    */
   RatisStateMachineAdapter(
       String self,
@@ -245,7 +248,10 @@ final class RatisStateMachineAdapter extends BaseStateMachine implements Snapsho
     }
   }
 
-  /** Counts Ratis's internal entries toward catching up, although they change no state. */
+  /**
+   * Records Ratis's own entries, such as voter changes, as applied, so that they count toward
+   * catching up with the leader.
+   */
   @Override
   public void notifyTermIndexUpdated(long term, long index) {
     if (!catchUpTracker.isReached()) {

@@ -60,7 +60,6 @@ public final class Authority {
     this.services = Map.copyOf(all);
   }
 
-  /** The result of authorizing a call. */
   public sealed interface Verdict {
     record Granted(Caller caller) implements Verdict {}
 
@@ -74,7 +73,6 @@ public final class Authority {
     record AskAnother(String sentence) implements Verdict {}
   }
 
-  /** Whether the local cluster state may be stale. */
   private enum StateFreshness {
     /** The state may be stale, so only permanent facts such as removal count. */
     FOR_CERTAIN,
@@ -83,8 +81,8 @@ public final class Authority {
   }
 
   /**
-   * Rejects a call only if even a stale state proves it unauthorized. The returned caller is based
-   * on its certificate.
+   * Authorizes a call on the manager that first receives it, whose cluster state may be stale. A
+   * node missing from that state is trusted on its certificate.
    *
    * @param method the full name, {@code package.Service/Method}
    */

@@ -27,9 +27,9 @@ import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 
 /**
- * Authorizes each gRPC call against the cluster state on the serving manager. Open streams are
- * checked again when their node changes, and closed with an error if no longer authorized.
- * In-process calls are not checked.
+ * Checks each gRPC caller's role against the cluster state of the manager that serves the call.
+ * Open streams are checked again when the caller's node changes, so a removed or demoted node loses
+ * access. In-process calls are not checked.
  */
 public final class OpenCalls implements ServerInterceptor, CommitListener {
   private final Authority authority;

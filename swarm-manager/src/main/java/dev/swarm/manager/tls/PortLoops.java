@@ -28,7 +28,6 @@ public final class PortLoops implements AutoCloseable {
           Math.min(READERS_MAX, Runtime.getRuntime().availableProcessors()),
           NioIoHandler.newFactory());
 
-  /** Configures {@code server} to use these event loops. */
   public void serve(NettyServerBuilder server) {
     server
         .bossEventLoopGroup(accepting)

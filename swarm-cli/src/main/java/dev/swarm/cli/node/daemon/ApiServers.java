@@ -95,7 +95,7 @@ final class ApiServers implements AutoCloseable {
   }
 
   /**
-   * Reloads certificates and keys for new connections.
+   * Reloads the TLS files of the API and dashboard servers. New connections use them.
    *
    * @throws IOException if a file cannot be used; the message names it
    */

@@ -82,8 +82,8 @@ public final class EngineApiServer implements AutoCloseable {
    * The unix sockets and TCP addresses on which the API server listens.
    *
    * @param sockets unix sockets, mode 0660
-   * @param taskSocket the socket for tasks, which serves no API extensions; the caller sets its
-   *     mode
+   * @param taskSocket the socket that is mounted into tasks in place of the Docker socket; it
+   *     serves only Docker's standard endpoints, and the caller sets its mode
    */
   public record ListenAddresses(
       List<Path> sockets, List<TcpListenAddress> tcp, Optional<Path> taskSocket) {
@@ -223,7 +223,6 @@ public final class EngineApiServer implements AutoCloseable {
     return route.method() + " " + route.path();
   }
 
-  /** Returns the bound TCP ports, in the configured order. */
   public List<Integer> tcpPorts() {
     List<Integer> ports = new ArrayList<>();
     for (Connector connector : server.getConnectors()) {

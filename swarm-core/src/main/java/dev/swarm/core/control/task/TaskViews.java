@@ -28,7 +28,6 @@ import java.util.stream.Stream;
 public final class TaskViews {
   private TaskViews() {}
 
-  /** Returns the tasks of one service, in unspecified order. */
   public static Stream<Task> of(Snapshot snapshot, ServiceId service) {
     return snapshot.tasksOf(service).slots().stream()
         .flatMap(slot -> slot.tasks().stream())
@@ -36,8 +35,9 @@ public final class TaskViews {
   }
 
   /**
-   * Converts a task to its API message. An empty error field is filled if the task waits for a Down
-   * node, a previous task or a restart, or if its node went down or was removed.
+   * Converts a task to its API message. If the task has no error, the error field explains why it
+   * waits (for a Down node, a previous task or a restart delay), or that its node went down or was
+   * removed.
    */
   static docker.swarmkit.v1.Task wire(Task task, Snapshot snapshot) {
     docker.swarmkit.v1.Task.Builder told =
@@ -110,8 +110,8 @@ public final class TaskViews {
   }
 
   /**
-   * Describes the task's next restart. The time comes first, because clients show only 30
-   * characters.
+   * Returns a "next try at" message for a task that waits for its restart. The time precedes the
+   * failure count, because clients show only 30 characters.
    */
   private static String nextTry(Task task) {
     String when = time(RestartDelay.dueAt(task), task.meta().createdAt());

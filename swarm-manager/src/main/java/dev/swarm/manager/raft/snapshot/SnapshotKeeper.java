@@ -42,9 +42,6 @@ public final class SnapshotKeeper {
   private long bytes;
   private volatile boolean writing;
 
-  /**
-   * @param executor writes and fetches snapshots
-   */
   public SnapshotKeeper(
       SnapshotLimits limits, Snapshots snapshots, ExecutorService executor, SnapshotFetch fetch) {
     this.limits = limits;
@@ -98,7 +95,10 @@ public final class SnapshotKeeper {
     return Math.min(limits.bytes(), Math.max(BYTES_MIN, stateBytes));
   }
 
-  /** Resets the counters after a snapshot was loaded. Call on the apply loop. */
+  /**
+   * Restarts the count of entries toward the next Raft snapshot, after one was loaded. Call on the
+   * state machine's thread.
+   */
   public void restored(long term, long index) {
     entries = 0;
     bytes = 0;

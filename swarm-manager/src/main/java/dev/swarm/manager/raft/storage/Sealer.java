@@ -43,7 +43,8 @@ public final class Sealer {
   }
 
   /**
-   * @param context associated data, needed again to decrypt; not included in the result
+   * Encrypts {@code plain}. {@code context} is associated data: decryption needs it, and the result
+   * does not contain it.
    */
   public byte[] seal(byte[] plain, byte[] context) {
     Cipher cipher = take();
@@ -53,7 +54,8 @@ public final class Sealer {
   }
 
   /**
-   * @param what names the data in the exception
+   * Decrypts the output of {@code seal}. {@code what} names the data in the exception.
+   *
    * @throws UnsealException if the data was modified, or the context or key is wrong
    */
   public byte[] open(byte[] sealed, byte[] context, String what) throws UnsealException {

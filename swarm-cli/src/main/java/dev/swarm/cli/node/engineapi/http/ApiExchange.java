@@ -142,8 +142,8 @@ public final class ApiExchange {
   }
 
   /**
-   * Parses the body and keeps it for proxying. Returns empty if it is not a JSON object; the
-   * container engine then reports the error.
+   * Parses the request body, and keeps its bytes in case the request is proxied to the container
+   * engine. Returns empty if the body is not a JSON object, leaving the error to the engine.
    */
   public Optional<ObjectNode> bodyForProxying() throws IOException {
     byte[] body = HttpBodyCodec.bytes(request);

@@ -106,7 +106,10 @@ public final class ApiHandler extends Handler.Wrapper {
     }
   }
 
-  /** Rejects blank path variables, because an empty prefix would match every ID. */
+  /**
+   * Rejects a request whose object name or ID in the path is blank, because an empty ID prefix
+   * would match every object.
+   */
   private static void requireNames(Route route, Map<String, String> variables) {
     if (variables.values().stream().anyMatch(String::isBlank)) {
       throw ApiErrorException.missingName(route.kind());

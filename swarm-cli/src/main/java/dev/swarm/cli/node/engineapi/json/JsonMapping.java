@@ -17,7 +17,7 @@ import java.util.function.BiConsumer;
  */
 public final class JsonMapping implements JsonValueConverter {
 
-  /** One rule of a JSON mapping, which usually reads and writes a single field. */
+  /** Copies part of a message, usually one field, from JSON to protobuf and back. */
   public interface FieldRule {
     void read(JsonInput.Members in, Message.Builder into);
 
@@ -136,7 +136,10 @@ public final class JsonMapping implements JsonValueConverter {
       return this;
     }
 
-    /** Ignores the last added field in requests older than API version 1.{@code minor}. */
+    /**
+     * Makes the parser ignore the most recently added field if the request's API version is below
+     * 1.{@code minor}.
+     */
     public Builder since(int minor) {
       members.add(new MinApiVersionRule(minor, members.removeLast()));
       return this;
@@ -148,7 +151,10 @@ public final class JsonMapping implements JsonValueConverter {
       return this;
     }
 
-    /** Adds a nested JSON object that has no nested protobuf message of its own. */
+    /**
+     * Groups some of the protobuf message's own fields into a nested JSON object named {@code
+     * json}.
+     */
     public Builder group(String json, JsonMapping jsonMapping) {
       members.add(new NestedObjectRule(json, jsonMapping));
       return this;
@@ -207,7 +213,10 @@ public final class JsonMapping implements JsonValueConverter {
     }
   }
 
-  /** An input-only step of a JSON mapping, which validates fields or sets derived values. */
+  /**
+   * A step that runs only when JSON is parsed into protobuf, to validate fields or set derived
+   * values.
+   */
   @FunctionalInterface
   public interface ReadStep extends FieldRule {
     @Override

@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * JSON mappings for networks, which have one format inside a task and another under {@code
- * /networks}.
+ * Converts networks between protobuf and Engine API JSON. A network embedded in a task has a
+ * different JSON format than one under {@code /networks}.
  */
 public final class NetworkJsonMappings {
   private static final JsonMapping IPAM =
@@ -116,7 +116,8 @@ public final class NetworkJsonMappings {
   }
 
   /**
-   * Maps a protobuf driver message to two fields of the enclosing JSON object: name and options.
+   * Maps a network or IPAM driver, which is one nested message in protobuf, to separate JSON fields
+   * for its name and options.
    */
   private record FlatDriver(String name, String options, String otherwise)
       implements JsonMapping.FieldRule {

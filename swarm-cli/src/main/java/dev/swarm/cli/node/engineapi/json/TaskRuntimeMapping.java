@@ -91,7 +91,10 @@ final class TaskRuntimeMapping implements JsonMapping.FieldRule {
     }
   }
 
-  /** Unpacks the process spec. Returns empty for other generic runtimes or an invalid payload. */
+  /**
+   * Returns the spec of a task that runs as a host process; empty for other tasks or an invalid
+   * payload.
+   */
   private static Optional<ProcessSpec> process(TaskSpec task) {
     try {
       return task.getGeneric().getPayload().is(ProcessSpec.class)
@@ -103,8 +106,9 @@ final class TaskRuntimeMapping implements JsonMapping.FieldRule {
   }
 
   /**
-   * Gives non-container tasks a {@code ContainerSpec.Image}, which the docker CLI reads without a
-   * null check. Omits {@code Runtime} for container tasks, like Docker Engine.
+   * Adapts a task's JSON for the docker CLI, which reads {@code ContainerSpec.Image} without a null
+   * check: a host process gets its executable as the image. Omits {@code Runtime} for container
+   * tasks, like Docker Engine.
    */
   static void adaptForDockerCli(Message from, ObjectNode shown) {
     var spec = (TaskSpec) from;

@@ -13,8 +13,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Lists and inspects containers, adding swarm network IDs and the {@code is-task} filter, which the
- * container engine lacks. Requests that need neither are proxied unchanged.
+ * Serves container list and inspect requests. It replaces the container engine's network IDs with
+ * the swarm's, and implements the {@code is-task} filter. Requests that need neither are proxied
+ * unchanged.
  */
 final class ContainerRoutes {
   private static final String IS_TASK = "is-task";

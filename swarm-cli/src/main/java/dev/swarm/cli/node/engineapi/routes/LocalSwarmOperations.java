@@ -47,7 +47,7 @@ public interface LocalSwarmOperations {
    */
   HealthReport health();
 
-  /** Returns this node's warnings. Never blocks. */
+  /** Returns the warnings about this node that {@code docker info} shows. Never blocks. */
   default List<String> warnings() {
     return List.of();
   }
@@ -78,10 +78,11 @@ public interface LocalSwarmOperations {
   void join(JoinRequest request);
 
   /**
-   * Reconnects this worker to its swarm through the managers at {@code addresses} only. Returns
+   * Reconnects this worker to its swarm, contacting only the managers at {@code addresses}. Returns
    * once a manager has accepted it.
    *
-   * @param token a readmission token, for any node whose certificate has expired; otherwise empty
+   * @param token a token from {@code swarm node readmit}, for any node whose certificate has
+   *     expired; otherwise empty
    */
   void rejoin(List<String> addresses, String token);
 
@@ -96,20 +97,24 @@ public interface LocalSwarmOperations {
   void leave(boolean force);
 
   /**
-   * Allocates an attachment to a swarm network for a standalone container.
+   * Allocates an IP address on a swarm network for a standalone container.
    *
    * @return empty if the swarm has no such network
    */
   Optional<ContainerAttachment> attachContainer(AttachmentRequest request);
 
-  /** Tries to release an unused network attachment. If that fails, the attachment expires later. */
+  /**
+   * Tries to release a standalone container's unused address on a swarm network. If that fails, the
+   * allocation expires later.
+   */
   void releaseAttachment(ContainerAttachment place);
 
   /** Returns the manager unlock key in printable form, or an empty string if auto-lock is off. */
   String unlockKey();
 
   /**
-   * Waits until this manager has stored the auto-lock settings of {@code clusterVersion} or later.
+   * Waits until this manager has applied an auto-lock or unlock key change to its disk. {@code
+   * clusterVersion} is the version of the cluster object with that change.
    */
   default void awaitKeysStored(long clusterVersion) {}
 

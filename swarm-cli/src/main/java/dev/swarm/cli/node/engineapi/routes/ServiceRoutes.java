@@ -173,7 +173,10 @@ final class ServiceRoutes {
     return reply;
   }
 
-  /** Lists the nodes, or none on error, so that a committed service change still succeeds. */
+  /**
+   * Lists the nodes, to compute warnings after a service create or update. Returns none on error,
+   * because the change is already committed.
+   */
   private List<Node> nodes() {
     try {
       return swarm
@@ -227,8 +230,8 @@ final class ServiceRoutes {
   }
 
   /**
-   * Keeps the stored registry credentials. The API never returns them, so clients cannot send them
-   * back.
+   * Copies a service's stored registry credentials into its updated spec. The API never returns
+   * them, so clients cannot send them back.
    */
   private static void keepAuth(ServiceSpec.Builder spec, Service current, boolean fromPrevious) {
     if (fromPrevious && !current.hasPreviousSpec()) {

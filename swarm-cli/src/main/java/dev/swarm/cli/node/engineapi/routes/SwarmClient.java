@@ -34,7 +34,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * A gRPC client for the swarm's leader. It looks up objects by ID, then by name, then by ID prefix.
+ * A gRPC client through which the Engine API's HTTP handlers call the swarm's leader. It looks up
+ * nodes, services, tasks and networks by ID, then by name, then by ID prefix.
  */
 final class SwarmClient {
   private static final Duration CALL_TIMEOUT = Duration.ofSeconds(20);
@@ -73,8 +74,8 @@ final class SwarmClient {
   }
 
   /**
-   * Returns the log stub. It has no deadline, because a followed log lasts until the client
-   * disconnects.
+   * Returns a gRPC stub for service logs. It has no deadline, because a followed log lasts until
+   * the client disconnects.
    */
   LogsBlockingStub logs() {
     node.requireManager();
@@ -85,7 +86,10 @@ final class SwarmClient {
     return cluster(clusters());
   }
 
-  /** Returns the cluster object, and the objects that the leader skips after internal errors. */
+  /**
+   * Returns the cluster object, with a list of the objects that the leader has stopped reconciling
+   * because of an internal error.
+   */
   ListClustersResponse clusters() {
     return control().listClusters(ListClustersRequest.getDefaultInstance());
   }

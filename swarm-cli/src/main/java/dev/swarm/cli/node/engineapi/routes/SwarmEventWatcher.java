@@ -52,7 +52,6 @@ public final class SwarmEventWatcher {
   private boolean retrying;
   private boolean interrupted;
 
-  /** Creates a watcher that stops when {@code serving} is cancelled. */
   public SwarmEventWatcher(
       LocalSwarmOperations node,
       Supplier<Channel> leader,
@@ -66,7 +65,10 @@ public final class SwarmEventWatcher {
     this.scheduler = scheduler;
   }
 
-  /** Starts watching the leader if this node is a manager; otherwise schedules a retry. */
+  /**
+   * Opens a stream of swarm events from the leader, unless one is open. Retries every 500 ms until
+   * this node is a manager.
+   */
   public void ensureWatching() {
     Channel channel;
     synchronized (this) {

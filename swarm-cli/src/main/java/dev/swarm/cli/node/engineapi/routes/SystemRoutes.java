@@ -32,7 +32,10 @@ final class SystemRoutes {
   private final Optional<LocalEngineClient> engine;
   private final List<String> open;
 
-  /** Creates the routes. {@code open} lists the non-loopback listen addresses without TLS. */
+  /**
+   * Creates the routes. {@code open} lists the daemon's non-loopback addresses without TLS, about
+   * which {@code /info} warns.
+   */
   SystemRoutes(
       AdvertisedApiVersions advertisedApiVersions,
       LocalSwarmOperations node,
@@ -84,7 +87,10 @@ final class SystemRoutes {
     return state + (status.manager() ? "/manager" : "/worker");
   }
 
-  /** Serves the engine's {@code /version} response, if any, with Swarm added as a component. */
+  /**
+   * Serves {@code /version}: the container engine's response, if any, with this daemon added as the
+   * component "Swarm".
+   */
   void version(ApiExchange apiExchange) throws IOException {
     node.awaitLoaded(); // Scripts take a response to mean that the daemon is ready.
     DaemonVersionAndHostInfo advertised = advertisedApiVersions.advertised();
