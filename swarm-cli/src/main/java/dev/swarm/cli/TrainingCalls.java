@@ -9,8 +9,8 @@ import dev.swarm.cli.http.RequestTarget;
 import java.io.IOException;
 
 /**
- * A build tool that sends common API requests to a manager, so that its JVM can record an
- * ahead-of-time (AOT) cache. Its arguments are the address and the repeat count.
+ * A build tool that sends common API requests to a manager, so that the manager's JVM can record an
+ * ahead-of-time (AOT) cache. Takes the manager's address and a repeat count as arguments.
  */
 final class TrainingCalls {
   private static final ObjectMapper JSON = new ObjectMapper();

@@ -23,7 +23,8 @@ import java.util.function.Consumer;
 
 /**
  * Starts and stops leader-only work when leadership changes. A new leader initializes the cluster
- * if necessary, then accepts requests. Calls that wait for a leader are retried.
+ * if necessary, then accepts requests. Each leadership change also retries the gRPC calls that are
+ * waiting for a leader.
  */
 final class LeadershipHandler implements CommitListener {
   private final Requests requests;

@@ -13,8 +13,8 @@ import java.nio.file.Path;
 /**
  * The address of a daemon: a Unix socket or a TCP address.
  *
- * <p>Uses virtual methods instead of a pattern switch. Such a switch generates a class on first
- * use, which the AOT cache cannot store and which took longer than a request.
+ * <p>Uses virtual methods because a pattern switch generates a class on first use. The AOT cache
+ * cannot store that class, and generating it took longer than a request to the daemon.
  */
 public sealed interface Endpoint {
   String DEFAULT = "unix:///var/run/swarm.sock";

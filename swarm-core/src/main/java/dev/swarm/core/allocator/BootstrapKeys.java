@@ -16,9 +16,9 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Creates and rotates the encryption keys for gossip and IPsec. Gossip and IPsec each have three
- * keys and encrypt with the middle one by age, so during a rotation every node knows both the old
- * and the new key.
+ * Creates and rotates the encryption keys for gossip and IPsec. Each protocol has three keys:
+ * previous, current and next. Nodes encrypt with the current key and accept all three, so they can
+ * still communicate while a rotation spreads.
  *
  * <p>A key's Lamport time is its creation time in seconds, or the newest key's time plus one if
  * that is greater. Any leader can therefore derive the next rotation time from the keys.

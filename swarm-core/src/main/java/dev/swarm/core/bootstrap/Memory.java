@@ -3,8 +3,8 @@ package dev.swarm.core.bootstrap;
 import java.util.Optional;
 
 /**
- * The durable Paxos acceptor state for the election of the bootstrap node. A response may be sent
- * only after the accompanying state is on disk.
+ * The durable state of a Paxos acceptor in the election of the node that initializes the swarm. The
+ * acceptor must write its new state to disk before it responds to a request.
  *
  * @param promised the ballot below which requests are rejected
  * @param accepted the last accepted proposal

@@ -3,7 +3,10 @@ package dev.swarm.core.doctor;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Checks that no other program uses the ports of a host that has not joined a swarm yet. */
+/**
+ * Checks that the ports that a swarm node needs are free on this host. Runs only if the host is not
+ * in a swarm.
+ */
 public final class PortChecks {
   public static final String CHECK = "ports";
   private static final String LISTENING = "0A";

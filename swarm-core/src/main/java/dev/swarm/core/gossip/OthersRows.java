@@ -30,9 +30,10 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 
 /**
- * Adds other nodes' endpoints, learned by gossip, to this node's view of an overlay network when
- * the managers do not send them. Endpoints that are already known take precedence. All peers are
- * treated as Docker Engine nodes, because gossip does not say which software a node runs.
+ * Adds remote endpoints from gossip to this node's view of an overlay network. Used when the
+ * managers do not supply remote endpoints. Endpoints that are already in the view take precedence.
+ * Every peer is recorded as a Docker Engine node, because gossip does not say which software a node
+ * runs.
  */
 public final class OthersRows {
   // IDs become nftables names, and gossiped values are untrusted.

@@ -6,8 +6,8 @@ import dev.swarm.core.PublicApi;
 import docker.libnetwork.v1.ServiceRow;
 
 /**
- * A key-value entry that nodes gossip about an overlay network's endpoint, in Docker's NetworkDB.
- * Its owner and Lamport time are kept separately.
+ * A key-value entry in NetworkDB, Docker's gossiped database, that describes an overlay endpoint.
+ * This record does not include the node that owns the entry or the entry's Lamport time.
  *
  * @param table the table's name
  * @param key the entry's key, stable for the life of the endpoint

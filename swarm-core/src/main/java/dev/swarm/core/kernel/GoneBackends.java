@@ -11,12 +11,12 @@ import java.util.TreeSet;
 
 /**
  * Computes the conntrack deletions for removed or unhealthy load balancer backends. Otherwise UDP
- * flows and unanswered TCP connections would stay bound to a dead backend, as would later
- * connections from the same port for two minutes.
+ * flows and unanswered TCP connections would stay bound to a dead backend. For two minutes, new
+ * connections from the same source port would go to that backend too.
  *
- * <p>Established TCP connections must survive a short partition, so they are deleted only once the
+ * <p>Established TCP connections must survive a short partition, so they are deleted only after the
  * task has ended. Their next packet then gets a reset. Closed connections are left to expire: a
- * busy task has thousands, and deleting them would delay the node's next change.
+ * busy task has thousands, and deleting them would delay the node's next network update.
  */
 public final class GoneBackends {
   private GoneBackends() {}

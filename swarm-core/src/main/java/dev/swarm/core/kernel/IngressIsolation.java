@@ -12,7 +12,7 @@ import java.util.TreeMap;
 /**
  * Adds nftables rules that isolate tasks on the shared ingress network, allowing only connections
  * to published ports and outbound traffic. A node filters both what its tasks send and what they
- * receive, because other nodes may run Docker Engine or an earlier release.
+ * receive, because nodes that run Docker Engine or an earlier Swarm release lack these rules.
  */
 final class IngressIsolation {
   /**

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The cluster's IPsec keys. A node decrypts with all three and encrypts with the middle one, so
- * nodes that are one rotation apart lose no traffic.
+ * The cluster's IPsec keys, normally three. A node encrypts with the second newest and decrypts
+ * with any of them, so nodes that are one key rotation apart lose no traffic.
  *
  * @param all at least one key, oldest first
  */

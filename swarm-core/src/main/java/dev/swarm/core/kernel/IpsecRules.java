@@ -5,15 +5,18 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * The nftables rules of encrypted networks. They are split between the host and each network's
- * namespace so that losing either table lets no clear text pass in either direction.
+ * The nftables rules of encrypted overlay networks. One table is in the host's namespace and one in
+ * each network's namespace. If either table is lost, no unencrypted traffic passes in either
+ * direction.
  *
- * <p>Outgoing frames get their mark in the network's namespace. The VXLAN device looks up its route
- * with that mark, which selects the xfrm policy, and the kernel then clears the mark. A datagram
- * from a host process or a container has no mark during its route lookup, so it is never encrypted.
+ * <p>Outgoing: the network's table sets a firewall mark on each frame. The VXLAN device uses the
+ * mark in its route lookup, which selects the IPsec (xfrm) policy; the kernel then clears the mark.
+ * A datagram sent directly by a host process or a container has no mark during its route lookup, so
+ * it is never encrypted as overlay traffic.
  *
- * <p>The host tags each datagram that arrived through ESP, and the network's namespace accepts only
- * tagged frames. The tag is the packet's priority, which survives decapsulation, unlike the mark.
+ * <p>Incoming: the host's table sets a special packet priority on each datagram that arrived
+ * through IPsec (ESP). The network's table accepts only frames with that priority. A firewall mark
+ * would not survive VXLAN decapsulation.
  */
 public final class IpsecRules {
   public static final String TABLE = "swarm-ipsec";

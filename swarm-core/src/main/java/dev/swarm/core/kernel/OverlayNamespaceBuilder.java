@@ -12,8 +12,8 @@ import dev.swarm.core.network.NetworkState;
 import java.util.OptionalInt;
 
 /**
- * Builds the desired state of an overlay network's namespace: a bridge with the node's address,
- * whose ports are the containers' veth pairs and a VXLAN device. All forwarding entries are static.
+ * Builds the desired state of an overlay network's namespace. A bridge holds the node's address,
+ * and connects the containers' veth pairs and a VXLAN device. All forwarding entries are static.
  */
 final class OverlayNamespaceBuilder {
 

@@ -21,8 +21,8 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * The leader's controllers, such as those for services and nodes. It passes each object that must
- * be reconciled to the controller for its type.
+ * Passes each object that the leader must reconcile, such as a service or a node, to the controller
+ * for its type.
  */
 public final class Controllers implements Rules {
   /** All production controllers, in the order in which a new leader first runs them. */

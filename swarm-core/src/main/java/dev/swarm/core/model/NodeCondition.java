@@ -11,9 +11,9 @@ import java.util.Optional;
 /**
  * A problem that a node reports about itself.
  *
- * <p>A condition travels as a plugin entry in the node's description, so managers of any version
- * store it. Every change of the description makes the node register again, so the detail must not
- * contain values that change often.
+ * <p>The problem is encoded as a fake plugin in the node's description, so that managers of any
+ * version store it. The node registers again whenever its description changes, so {@code detail}
+ * must not contain values that change often.
  *
  * @param detail the affected object or the cause; cut to one line of at most 300 characters
  */

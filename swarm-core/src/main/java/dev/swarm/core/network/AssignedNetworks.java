@@ -17,8 +17,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Builds a node's overlay network state from only its node object and assigned tasks, which even
- * Docker Engine managers send. Containers on other nodes are missing from the result.
+ * Builds a node's overlay network state from the data that every manager sends, even a Docker
+ * Engine manager: the node's own {@code Node} message and its assigned tasks. The result lacks
+ * containers on other nodes.
  */
 public final class AssignedNetworks {
   private AssignedNetworks() {}

@@ -14,12 +14,13 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Remembers the overlay addresses of ended tasks as {@linkplain NetworkEndpoint#tombstone
- * tombstones}, so that the kernel resets TCP connections to them.
+ * Remembers the overlay addresses of ended tasks as placeholder endpoints ({@linkplain
+ * NetworkEndpoint#tombstone tombstones}), so that the kernel resets TCP connections to those
+ * addresses.
  *
- * <p>An endpoint also disappears while its node is Down, and may return after a partition. A
- * missing endpoint therefore counts as ended only if it was shutting down, if another task has
- * taken its slot, or if it is still missing at the second call of {@link #age}. A tombstone lasts
+ * <p>The endpoint of a running task also disappears while its node is Down, and may return after a
+ * partition. A missing task therefore counts as ended only if it was shutting down, has been
+ * replaced, or stays missing for two consecutive periodic checks ({@link #age}). A tombstone lasts
  * until its address is used again. Not thread-safe.
  */
 public final class Tombstones {

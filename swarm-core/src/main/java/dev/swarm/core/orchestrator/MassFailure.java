@@ -11,7 +11,8 @@ import java.util.Optional;
 
 /**
  * Delays rescheduling when many nodes fail together, since the likely cause is the network or this
- * manager. Each Down node stores when the delay ends, so it still applies when other nodes return.
+ * manager. The end of the delay is stored in each failed node's status, so a node keeps its delay
+ * even if the other nodes recover.
  */
 public final class MassFailure {
   /** How long rescheduling waits after the last node of a mass failure went Down. */

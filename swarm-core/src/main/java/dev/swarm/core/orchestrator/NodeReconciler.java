@@ -18,8 +18,9 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Reconciles the tasks of one node. It orphans the tasks of a removed or long-Down node, and evicts
- * tasks whose reservations no longer fit.
+ * Reconciles the tasks of one node. It marks tasks ORPHANED if the node was removed or has been
+ * Down for 24 hours. It also evicts tasks if their CPU or memory reservations exceed the node's
+ * capacity.
  */
 public final class NodeReconciler {
   /**

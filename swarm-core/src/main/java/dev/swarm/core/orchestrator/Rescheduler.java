@@ -25,9 +25,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Moves a service's replicas off Down nodes once their reschedule delay has passed. A task is shut
- * down only in the same plan that assigns its replacement, so it stays if no other node has
- * capacity.
+ * Moves a service's replicas off Down nodes after their reschedule delay. Shuts down a task and
+ * assigns its replacement in one step. If no other node has capacity, the task stays.
  */
 final class Rescheduler {
   /** Limits the slots per plan; each replacement takes up to four commands. */

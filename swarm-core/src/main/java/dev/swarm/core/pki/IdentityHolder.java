@@ -5,10 +5,9 @@ import dev.swarm.core.port.Clock;
 import javax.net.ssl.SSLContext;
 
 /**
- * Holds the node's current certificate and key, and creates a TLS context per connection.
- * Connections opened after {@link #replace} use the new certificate and root CA, and cannot resume
- * older TLS sessions, which belong to their context. Existing connections are unaffected.
- * Thread-safe.
+ * Holds the node's current certificate and key. Connections opened after {@link #replace} use the
+ * new certificate and root CA. They cannot resume older TLS sessions, because each connection gets
+ * its own TLS context. Existing connections are unaffected. Thread-safe.
  */
 @PublicApi
 public final class IdentityHolder {

@@ -15,7 +15,10 @@ import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.bouncycastle.operator.jcajce.JcaContentVerifierProviderBuilder;
 
-/** Creates the signers and verifiers of certificates and CSRs, natively if possible. */
+/**
+ * Creates signers and verifiers for certificates and CSRs. Uses the Amazon Corretto Crypto Provider
+ * if it is available.
+ */
 final class Signatures {
   private static final Set<ASN1Encodable> PORTABLE_CURVES =
       Set.of(

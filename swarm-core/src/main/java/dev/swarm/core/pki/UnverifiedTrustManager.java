@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A TLS trust manager that accepts any server, for downloads that are verified by digest
- * afterwards. The JDK would add a host name check to a plain X509TrustManager.
+ * afterwards. It extends X509ExtendedTrustManager because the JDK adds a host name check to a plain
+ * X509TrustManager.
  */
 final class UnverifiedTrustManager extends X509ExtendedTrustManager {
   @Override

@@ -1,6 +1,6 @@
 package dev.swarm.core.placement;
 
-/** Passes nodes that have fewer tasks of the service than its limit for one node. */
+/** A scheduler filter that enforces a service's {@code --replicas-max-per-node} limit. */
 final class MaxReplicasFilter implements Filter.OfRoom {
   @Override
   public boolean concerns(Needs needs) {

@@ -3,8 +3,9 @@ package dev.swarm.core.placement;
 import dev.swarm.core.model.Node;
 
 /**
- * A scheduler filter that rejects a node while it still runs tasks of a removed network that
- * conflicts with one of the new task's networks.
+ * A scheduler filter that rejects a node while it still uses a removed network that conflicts with
+ * a network of the new task. Networks conflict if their subnets overlap or they share a VXLAN ID.
+ * On Docker Engine nodes, equal names also conflict.
  */
 final class NetworkConflictFilter implements Filter.OfNode {
   @Override

@@ -6,8 +6,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Submits write requests to the leader's control loop, the only way for code outside that loop to
- * change the cluster state, and reads that state. Thread-safe.
+ * Reads the cluster state and submits write requests to the leader's control loop. Code outside
+ * that loop has no other way to change the state. Thread-safe.
  */
 @PublicApi
 public interface Requests {

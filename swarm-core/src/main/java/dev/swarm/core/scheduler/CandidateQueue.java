@@ -6,8 +6,9 @@ import java.util.Iterator;
 import java.util.List;
 
 /**
- * A stable priority queue of candidate nodes, best first. It is a binary heap of packed longs: with
- * 100,000 nodes, comparing objects would cost more than all the filters.
+ * A stable priority queue of candidate nodes, best first. It is a binary heap of longs that each
+ * encode a node's rank and list position. With 100,000 nodes, comparing objects would cost more
+ * than running all the scheduler's filters.
  */
 final class CandidateQueue {
   /** The low bits of a heap entry hold the candidate's position; the high bits hold its rank. */

@@ -12,9 +12,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Detects a mass failure: more than a third of all nodes going Down together. The cluster state
- * caches the result, because every task on those nodes needs it. Down managers are not counted,
- * since a leader always reaches a majority of managers.
+ * Detects a mass failure: more than a third of all nodes going Down together, which suggests a
+ * network problem. Only Down workers count: the leader always reaches a majority of managers, so a
+ * Down manager is no sign that the leader is isolated. The cluster state caches the result, because
+ * rescheduling reads it for every task on the failed nodes.
  */
 public final class MassDown {
   /** Nodes that go Down within this window count as failing together. */

@@ -7,8 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The current and past tasks of one service replica, and its restart times, which are kept when
- * tasks are deleted.
+ * The current and past tasks of one service replica, and the times at which it restarted. Deleting
+ * a task does not remove any restart times.
  *
  * @param tasks oldest first
  * @param restarts the restart times under spec version {@code restartVersion}, oldest first; at

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Finds the node that last held a replica's local volume, from {@link Snapshot#volumeNodes} or else
- * the task history.
+ * Finds the node that last held a replica's local volume. Uses the node recorded in the cluster
+ * state, or the replica's task history if none is recorded.
  */
 public final class VolumeNodes {
   private VolumeNodes() {}

@@ -9,7 +9,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Renders a Go template once, holding the output and the variables in scope. */
+/**
+ * Renders a Go template. Each instance serves a single rendering, and holds its output and current
+ * variables.
+ */
 final class TemplateEvaluator {
   private static final class Binding {
     final String name;

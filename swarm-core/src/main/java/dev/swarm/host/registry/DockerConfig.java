@@ -15,9 +15,10 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Finds registry credentials in a Docker configuration directory. The order of precedence is {@code
- * DOCKER_AUTH_CONFIG}, the registry's entry in {@code credHelpers} or else {@code credsStore}, and
- * {@code auths}. Each lookup reads the file again and blocks. Thread-safe.
+ * Finds registry credentials in a Docker configuration directory. Tries the {@code
+ * DOCKER_AUTH_CONFIG} variable, then a credential helper, then {@code auths} in {@code
+ * config.json}. The helper is the registry's entry in {@code credHelpers}, or {@code credsStore} if
+ * there is no entry. Each lookup reads the file again and blocks. Thread-safe.
  */
 public final class DockerConfig {
   private static final String HUB_KEY = "https://index.docker.io/v1/";

@@ -11,8 +11,8 @@ import java.util.Map;
  * 2018).
  *
  * <p>The manager and each node have a score that rises with delays or flapping and decays over
- * time. Each point after the first adds one {@link #STEP}. A node's timeout uses the higher of its
- * own score and the manager's. Confined to the dispatcher's event loop.
+ * time. A node's timeout depends on the higher of its own score and the manager's: each point above
+ * 1 adds 2.5 s ({@link #STEP}). Confined to the dispatcher's event loop.
  */
 final class AdaptiveTimeouts {
   static final Duration STEP = Duration.ofMillis(2500);

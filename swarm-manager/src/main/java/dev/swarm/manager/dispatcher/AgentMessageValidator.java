@@ -16,7 +16,7 @@ import java.util.Set;
 /**
  * Validates messages to agents so that they cannot crash Docker Engine. Docker Engine dereferences
  * some fields without a nil check and stores a task before running it, so one incomplete message
- * crashes it at every later start. docs/design/architecture.md has the list.
+ * crashes it at every later start. docs/design/architecture.md lists the required fields.
  */
 final class AgentMessageValidator {
   private static final int KEYS_A_SUBSYSTEM = 3;

@@ -14,9 +14,9 @@ import java.util.stream.Collectors;
 /**
  * Finds the agents whose heartbeats have timed out.
  *
- * <p>A delayed check counts as at most two check intervals, and a pause of this manager resets
- * every timeout. Agents get extra time to register again after a long pause, or if the manager that
- * forwards their calls is unreachable.
+ * <p>If a periodic check runs late, at most two check intervals count toward the timeouts. If this
+ * manager's process was paused, every timeout restarts. Agents get extra time to register again
+ * after a long pause, or if the manager that forwards their calls is unreachable.
  */
 final class HeartbeatTimeoutChecker {
   static final Duration CHECK_INTERVAL = Duration.ofMillis(100);

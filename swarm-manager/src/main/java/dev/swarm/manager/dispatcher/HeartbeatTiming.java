@@ -7,8 +7,9 @@ import java.util.concurrent.TimeUnit;
  * The agents' heartbeat period, and the timeouts after which a node is marked Down. The period
  * grows with the cluster to cap the total heartbeat rate.
  *
- * <p>The timeouts tolerate a 2 s network partition. Its measured heartbeat delay is 2.3 s for the
- * Swarm daemon, which reconnects, and 3.4 s for Docker Engine, which does not.
+ * <p>The timeouts tolerate a 2 s network partition. In measurements, such a partition delays a
+ * heartbeat by 2.3 s for {@code swarm daemon}, which opens a new connection, and by 3.4 s for
+ * Docker Engine, which waits on the stalled connection.
  */
 record HeartbeatTiming(Duration period, Duration timeout, Duration dockerEngineTimeout) {
   /** The maximum heartbeat rate of all agents together. */

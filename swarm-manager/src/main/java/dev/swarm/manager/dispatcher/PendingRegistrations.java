@@ -8,8 +8,8 @@ import java.util.Map;
 
 /**
  * Tracks the deadlines for nodes to register with a newly elected leader, normally 12 s after the
- * election. If the previous leader reported the time since a node's last heartbeat, that node's
- * shorter heartbeat timeout continues instead.
+ * election. If the previous leader reported how long ago a node sent its last heartbeat, that node
+ * has less time: the remainder of its heartbeat timeout, plus 2 s to reconnect.
  */
 final class PendingRegistrations {
   /** A node that runs the Swarm daemon finds a new leader within this time. */

@@ -19,10 +19,10 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Notifies a node once the other nodes have stopped routing new connections to one of its tasks
- * that is marked for shutdown, so that the task can stop without losing requests. Waits at most 2
- * s, and only for nodes that get network updates from this manager. Confined to the dispatcher's
- * event loop.
+ * Lets a task that is marked for shutdown stop without losing requests. Waits until other nodes
+ * stop routing new connections to the task, then notifies the task's node. Waits at most 2 s, and
+ * only for nodes that get network updates from this manager. Confined to the dispatcher's event
+ * loop.
  */
 final class TaskDrainTracker {
   /** The longest wait for other nodes to apply the network update. */

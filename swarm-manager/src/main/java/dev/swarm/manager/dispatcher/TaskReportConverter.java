@@ -9,8 +9,8 @@ import dev.swarm.v1.TellTasksRequest;
 import dev.swarm.v1.ToldTask;
 
 /**
- * Converts from protobuf the list of its own tasks that a node reports after the cluster is
- * restored from a backup.
+ * Converts a node's task list from protobuf to model objects. Nodes send this list after the
+ * cluster is restored from a backup.
  */
 final class TaskReportConverter {
   private TaskReportConverter() {}

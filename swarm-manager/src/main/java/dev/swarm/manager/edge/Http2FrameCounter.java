@@ -4,7 +4,7 @@ import io.netty.buffer.ByteBuf;
 import java.util.Optional;
 
 /**
- * Counts one connection's HTTP/2 frames per minute against its peer's limits, reading only frame
+ * Counts one connection's HTTP/2 frames and checks them against per-minute limits. Reads only frame
  * types and lengths. Confined to the connection's thread.
  */
 final class Http2FrameCounter {

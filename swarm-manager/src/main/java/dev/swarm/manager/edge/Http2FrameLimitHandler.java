@@ -12,7 +12,10 @@ import io.netty.util.ReferenceCountUtil;
 import java.util.Optional;
 import org.slf4j.MDC;
 
-/** Closes a connection that exceeds its peer's limits on HTTP/2 frames or concurrent calls. */
+/**
+ * Closes a connection that sends too many HTTP/2 frames or opens too many concurrent calls. The
+ * limits differ for managers, workers and unauthenticated clients.
+ */
 final class Http2FrameLimitHandler extends ChannelInboundHandlerAdapter {
   private final PeerKind kind;
   private final String address;

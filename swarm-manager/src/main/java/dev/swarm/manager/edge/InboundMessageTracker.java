@@ -8,8 +8,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts the bytes of one call's partially received message against its node's memory budget. Bytes
- * are added on the connection's thread and released on the call's thread.
+ * Counts the bytes of a partially received message in one gRPC call, against the memory limit for
+ * the worker that sends it. Bytes are added on the connection's thread and released on the call's
+ * thread.
  */
 final class InboundMessageTracker extends ServerStreamTracer {
   private static final Context.Key<InboundMessageTracker> KEY = Context.key("arriving");

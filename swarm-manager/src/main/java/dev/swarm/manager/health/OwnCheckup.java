@@ -28,8 +28,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks that this manager can get a read confirmed and an empty Raft entry committed by the
- * leader, and measures its free disk space. Success is cached for 10 s unless the leadership
+ * Checks this manager's health: asks the leader to confirm its quorum and to commit an empty Raft
+ * entry, and measures the local free disk space. Success is cached for 10 s unless the leadership
  * changes. Thread-safe.
  */
 public final class OwnCheckup {

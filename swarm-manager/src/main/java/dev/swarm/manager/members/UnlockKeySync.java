@@ -18,9 +18,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Re-encrypts this manager's key files when the cluster's unlock key (autolock) is set, rotated or
- * removed. After a start it first waits to catch up with the Raft log, because a stale state could
- * decrypt the files or encrypt them with a discarded key. Failures are retried. Runs on an event
- * loop, which it blocks while writing.
+ * removed. At startup it waits until the manager has caught up with the Raft log. Otherwise it
+ * could apply an outdated setting, and store the files unencrypted or under a discarded key.
+ * Failures are retried. Runs on an event loop, which it blocks while writing.
  */
 public final class UnlockKeySync implements CommitListener {
   private static final Logger LOG = LoggerFactory.getLogger(UnlockKeySync.class);

@@ -8,8 +8,9 @@ import java.util.List;
 import java.util.function.ToIntFunction;
 
 /**
- * Micrometer gauges per service, such as desired and running tasks. Their labels reveal service
- * names, so they are separate from {@link ClusterGauges}. Thread-safe.
+ * Micrometer gauges per service, such as desired and running tasks. They are separate from {@link
+ * ClusterGauges} so that they can be left out, because their labels reveal service names.
+ * Thread-safe.
  */
 public final class ServiceGauges {
   private record Family(MultiGauge gauge, ToIntFunction<ServiceHealth> value) {}

@@ -28,8 +28,9 @@ import org.slf4j.LoggerFactory;
  * timeouts to notice. Like Ratis, this class holds a pre-vote and proceeds only if a majority has
  * lost the leader.
  *
- * <p>Followers try at staggered times to avoid split votes. A recently elected leader is left to
- * Ratis's timeouts, because machines that often pause would otherwise cause constant elections.
+ * <p>Followers try at staggered times to avoid split votes. If the leader was elected recently,
+ * only Ratis's own timeouts apply; otherwise, machines that often pause would cause constant
+ * elections.
  *
  * <p>Followers stay connected to each other, so that an election does not wait for connections.
  */

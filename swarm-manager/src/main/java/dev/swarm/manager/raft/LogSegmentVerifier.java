@@ -15,10 +15,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Verifies the checksums in one Raft log segment file before Ratis opens it. The file holds records
- * of length, entry and CRC-32C, then zeros. A write torn by power loss was never acknowledged and
- * is truncated; Ratis fails to do that in preallocated space. Other corruption causes an exception
- * that names the file and entry.
+ * Verifies the checksums in one Raft log segment file before Ratis opens it. Each record holds a
+ * length, an entry and a CRC-32C; the preallocated rest of the file is zeros. A write torn by power
+ * loss was never acknowledged, so this class truncates it. Ratis itself fails to truncate torn
+ * writes in preallocated space. Other corruption causes an exception that names the file and entry.
  */
 final class LogSegmentVerifier {
   private static final Logger LOG = LoggerFactory.getLogger(LogSegmentVerifier.class);

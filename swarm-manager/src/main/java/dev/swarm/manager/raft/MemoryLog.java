@@ -12,8 +12,8 @@ import java.util.concurrent.RejectedExecutionException;
 
 /**
  * An in-memory Raft log with one voter, for benchmarks and embedded tests. It is always the leader
- * and stores nothing. State machine calls run on the given executor, which must run tasks serially
- * and in order, or on the caller's thread with {@code Runnable::run}.
+ * and stores nothing. State machine calls run on the given executor, which must run them serially
+ * and in order. Pass {@code Runnable::run} to use the caller's thread.
  */
 public final class MemoryLog implements ReplicatedLog {
   private static final long TERM = 1;

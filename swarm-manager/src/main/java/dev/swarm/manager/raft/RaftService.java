@@ -29,9 +29,9 @@ import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.apache.ratis.util.JavaUtils;
 
 /**
- * The gRPC service that passes other managers' Raft messages to Ratis. It runs them on the log's
- * own pools and does not block the calling thread. Callers are already authorized as managers of
- * this cluster.
+ * The gRPC service that passes other managers' Raft messages to Ratis. It handles them on the
+ * thread pools of {@link RaftExecutors} and does not block the calling thread. Callers are already
+ * authorized as managers of this cluster.
  */
 final class RaftService extends RaftGrpc.RaftImplBase {
   private final String clusterId;

@@ -27,10 +27,12 @@ import org.apache.ratis.util.JavaUtils;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Submits requests to Ratis, and fails them on timeout or when the log stops. Thread-safe; requests
- * from one thread keep their order. Results complete on a separate executor: Ratis holds its locks
- * during callbacks, so calling it from one could deadlock. The exception is a committed proposal,
- * which Ratis reports without holding a lock.
+ * Submits requests to Ratis, and fails them on timeout or when the Raft log stops. Thread-safe;
+ * requests from one thread keep their order.
+ *
+ * <p>Results complete on a separate executor, because Ratis holds its locks during callbacks and
+ * calling Ratis from a callback could deadlock. However, Ratis reports a committed proposal without
+ * holding a lock, so that result completes directly.
  */
 final class RatisRequestTracker {
   private final RaftServer server;

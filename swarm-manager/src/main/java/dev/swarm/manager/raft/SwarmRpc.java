@@ -11,8 +11,9 @@ import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
 
 /**
- * A Ratis RPC type that makes Ratis send its messages through {@link RaftTransport}. Ratis
- * instantiates this class by name, so each Raft log passes its transport in the Ratis parameters.
+ * A Ratis RPC type that makes Ratis send its messages through {@link RaftTransport}. The transport
+ * is passed in the Ratis parameters, because Ratis creates this class by name, without constructor
+ * arguments.
  */
 public final class SwarmRpc implements RpcType {
   private static final String TRANSPORT = "swarm.transport";

@@ -20,8 +20,8 @@ import java.util.function.Supplier;
 
 /**
  * Requests task logs from agents and forwards them to clients with backpressure. Methods may be
- * called from any thread, through gRPC or in-process. Receivers are called on the event loop, which
- * other work should not keep busy.
+ * called from any thread, through gRPC or in-process. Callbacks run on the given event loop. Avoid
+ * running other heavy work on that loop.
  */
 public final class LogBroker implements CommitListener, AutoCloseable {
   private static final int SUBSCRIPTIONS_MAX = 256;

@@ -14,7 +14,7 @@ import java.util.Optional;
 /**
  * A gRPC interceptor that records the caller's IP address, or an empty string if unknown. For a
  * forwarded call this is the address that the forwarding manager saw. A loopback address is
- * replaced by this manager's advertised host. Install it inside {@link CallerInterceptor}, which
+ * replaced by this manager's advertised host. It must run after {@link CallerInterceptor}, which
  * lets only managers forward calls.
  */
 public final class CallerAddress implements ServerInterceptor {

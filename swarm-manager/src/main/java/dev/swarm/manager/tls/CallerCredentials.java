@@ -5,8 +5,8 @@ import io.grpc.Context;
 import java.util.Optional;
 
 /**
- * The certificates of a gRPC call's client and forwarding manager, kept to authorize the call again
- * when the cluster state changes.
+ * The certificates behind a gRPC call: one for the client and, if a manager forwarded the call, one
+ * for that manager. They are kept to authorize the call again when the cluster state changes.
  */
 sealed interface CallerCredentials {
   /** The current call's credentials; unset for in-process calls. */

@@ -18,9 +18,10 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 
 /**
- * Authenticates every call on the manager's port. It rejects callers that are certainly
- * unauthorized, and otherwise sets {@link Caller#KEY} in the call's context. This manager's state
- * may be stale, so {@link OpenCalls} makes the final decision on the serving manager.
+ * Authenticates every call on the manager's port, and stores the caller in the gRPC context under
+ * {@link Caller#KEY}. It rejects only callers that are certainly unauthorized, because this
+ * manager's state may be stale. The manager that executes the call, usually the leader, makes the
+ * final decision in {@link OpenCalls}.
  */
 public final class CallerInterceptor implements ServerInterceptor {
   private static final String SESSION_PEER = "dev.swarm.peer";

@@ -21,8 +21,9 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Merges endpoints gossiped by Docker Engine nodes into the network state from the managers.
- * Applies if the managers run the Swarm daemon. Used only from the worker's event loop.
+ * Merges endpoints gossiped by Docker Engine nodes into the network state from the managers. This
+ * class is for clusters whose managers run {@code swarm daemon} rather than Docker Engine. Used
+ * only from the worker's event loop.
  */
 final class GossipMerger {
   /**

@@ -5,8 +5,8 @@ import dev.swarm.core.network.PublishedPort;
 import java.util.List;
 
 /**
- * Forwards host ports to a container whose default gateway is an overlay network, where Docker
- * Engine leaves that to the network driver. Thread-safe.
+ * Forwards host ports to a container whose default gateway is on an overlay network. For such
+ * containers, Docker Engine leaves port forwarding to the network driver. Thread-safe.
  */
 public interface HostPorts {
   /**

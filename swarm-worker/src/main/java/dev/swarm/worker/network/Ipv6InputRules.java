@@ -6,9 +6,10 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * Computes the changes to the ip6tables filter table that send the IPv6 clients of published ports
- * through DOCKER-USER. These clients connect to a socket of the daemon, so their packets pass INPUT
- * and not FORWARD. The rules accept nothing, so the host's other INPUT rules also apply.
+ * Computes the changes to the ip6tables filter table that send IPv6 traffic for published ports
+ * through the DOCKER-USER chain. IPv6 clients connect to a socket of the daemon, so their packets
+ * traverse INPUT instead of FORWARD. The added rules have no ACCEPT target, so the host's other
+ * INPUT rules still apply.
  */
 final class Ipv6InputRules {
   private static final String CHAIN = "SWARM-INPUT";

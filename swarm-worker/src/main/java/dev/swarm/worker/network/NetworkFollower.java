@@ -29,9 +29,9 @@ import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 
 /**
- * Configures this node's overlay networks from the managers' updates, and signals when a task's
- * endpoints exist or it has left load balancing. The networks stay as they are while no manager is
- * reachable. Used only from the worker's event loop.
+ * Configures this node's overlay networks from the managers' updates. It lets callers wait until a
+ * starting task has its endpoints, or until a stopping task is removed from load balancing. The
+ * networks stay as they are while no manager is reachable. Used only from the worker's event loop.
  */
 public final class NetworkFollower {
   /** The maximum time that a task's stop waits for its removal from load balancing. */

@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
-/** Tests whether other nodes' kernels answer through an overlay network. */
+/**
+ * Tests whether other nodes are reachable through an overlay network, with probes that their
+ * kernels answer.
+ */
 @PublicApi
 public interface PathProbe {
   /**

@@ -16,9 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps containers from hanging on dead peers: marks ended tasks' addresses so that connections are
- * reset, and probes other nodes while no manager is reachable. Used only from the worker's event
- * loop.
+ * Keeps containers from hanging on dead peers. It has the kernel reset connections to ended tasks.
+ * While no manager is reachable, it also probes other nodes, to exclude the tasks of unreachable
+ * nodes from DNS and load balancing. Used only from the worker's event loop.
  */
 final class PeerMonitor {
   private static final Logger LOG = LoggerFactory.getLogger(PeerMonitor.class);

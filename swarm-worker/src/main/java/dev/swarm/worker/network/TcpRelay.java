@@ -19,7 +19,7 @@ import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Relays the connections of a listening socket's IPv6 clients to another address. */
+/** Accepts TCP connections from IPv6 clients and relays them to another address. */
 final class TcpRelay implements Closeable {
   private static final Logger LOG = LoggerFactory.getLogger(TcpRelay.class);
   private static final int BUFFER_BYTES = 8 << 10;

@@ -15,8 +15,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Serves the overlay network driver on a socket in Docker Engine's plugin directory. The engine
- * waits 15 s per call for a missing plugin, and forever for one that does not answer. It is
- * therefore best if systemd holds the socket and starts the daemon at the first call.
+ * waits 15 s per call if the socket is missing, and forever if the plugin does not answer. Socket
+ * activation avoids both waits and is recommended: systemd keeps the socket open, and starts the
+ * daemon at the first call.
  */
 public final class EnginePlugin implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(EnginePlugin.class);

@@ -25,9 +25,10 @@ import org.slf4j.LoggerFactory;
  * Removes the containers, networks and namespaces left by this host's former node IDs, for example
  * after the data directory was emptied. Stops when the node leaves its swarm.
  *
- * <p>An ID is former if no daemon holds its {@link HostNodeIdRegistry} lock and its certificate is
- * gone. An unregistered ID (after a reboot, or from an older release) is former if it owns overlay
- * networks whose driver is now this daemon.
+ * <p>An ID is former if its certificate is gone and no daemon holds its lock in {@link
+ * HostNodeIdRegistry}. That registry lacks IDs from before a reboot or from an older release. Such
+ * an ID is considered only if it owns overlay networks and Docker Engine now uses this daemon as
+ * their network plugin.
  */
 public final class FormerIdentities implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(FormerIdentities.class);

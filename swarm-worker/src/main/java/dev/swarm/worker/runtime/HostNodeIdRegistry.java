@@ -19,9 +19,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Records the node IDs that have used one Docker Engine since boot. Each ID has a file that holds
- * its data directory's path and is locked while the node runs. The files are in the engine's plugin
- * directory, so they survive an emptied data directory.
+ * Records the IDs of the nodes that have used a Docker Engine since the host booted. Each node has
+ * a file that holds the path of the node's data directory and is locked while the node runs. The
+ * files are in the engine's plugin directory, so they remain if a data directory is emptied.
  */
 final class HostNodeIdRegistry {
   private static final Pattern NODE_ID = Pattern.compile("[A-Za-z0-9]{1,64}");

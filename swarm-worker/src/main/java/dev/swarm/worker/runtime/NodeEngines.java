@@ -5,7 +5,7 @@ import dev.swarm.worker.engine.docker.AttachmentEngine;
 import java.util.Optional;
 
 /**
- * The task engines that a node uses while it is in a swarm.
+ * The engines (container or process runtimes) that run a node's tasks while the node is in a swarm.
  *
  * @param all all engines combined, for the agent
  * @param attachments attaches standalone containers to networks, if the node has Docker Engine

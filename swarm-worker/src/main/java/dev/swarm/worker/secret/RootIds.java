@@ -3,8 +3,8 @@ package dev.swarm.worker.secret;
 import dev.swarm.core.PublicApi;
 
 /**
- * The host's user and group ids of a container's root user. Under user namespace remapping, the ids
- * inside the container are offsets from these.
+ * The UID and GID on the host to which a container's root user is mapped. Under user namespace
+ * remapping, the IDs inside the container are offsets from these.
  */
 @PublicApi
 public record RootIds(long uid, long gid) {

@@ -6,8 +6,9 @@ import java.time.Duration;
 import java.util.function.Consumer;
 
 /**
- * An event loop decorator that passes task exceptions to a recovery handler. Otherwise a heartbeat
- * or retry that throws would never be rescheduled, and the node would stay disconnected.
+ * An event loop decorator that catches exceptions from each {@code Runnable} and passes them to a
+ * recovery handler. Otherwise a heartbeat or retry that throws would never be rescheduled, and the
+ * node would stay disconnected.
  */
 final class ExceptionCatchingLoop implements EventLoop {
   private final EventLoop loop;

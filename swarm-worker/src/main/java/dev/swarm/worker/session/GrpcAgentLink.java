@@ -45,8 +45,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An {@link AgentLink} over gRPC. The caller configures TLS on the channels. The persistent channel
- * needs keep-alive pings, or a stream on a dead connection would never fail. Thread-safe.
+ * An agent's connection to a manager, over gRPC. The caller supplies the channels and configures
+ * TLS on them. One long-lived channel carries all streams. It needs keep-alive pings, or a stream
+ * on a dead connection would never fail. Thread-safe.
  */
 @PublicApi
 public final class GrpcAgentLink implements AgentLink {

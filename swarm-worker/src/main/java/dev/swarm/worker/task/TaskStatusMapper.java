@@ -11,7 +11,10 @@ import docker.swarmkit.v1.TaskState;
 import docker.swarmkit.v1.TaskStatus;
 import java.util.concurrent.CompletionException;
 
-/** Converts engine results to task statuses. The caller sets the timestamp. */
+/**
+ * Converts the state, exit or error of a task's container or process to a task status. The caller
+ * sets the timestamp.
+ */
 final class TaskStatusMapper {
   static final int ERROR_CHARS_MAX = 4096;
 

@@ -19,7 +19,8 @@ import java.util.Optional;
 
 /**
  * Provides one task's secrets and configs with their templates rendered. A template can read only
- * the task's metadata, its environment and, by file name, its other unrendered secrets and configs.
+ * that task's metadata, environment, secrets and configs. It refers to a secret or config by file
+ * name, and gets the unrendered content.
  */
 final class RenderedDependencies implements Dependencies {
   private static final String GO_TEMPLATES = "golang";

@@ -11,9 +11,9 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 
 /**
- * Sends one encrypted request to another machine while they form a swarm automatically. To prevent
- * replay, both messages are bound to a random challenge from that machine, and the response is also
- * bound to the request.
+ * Sends one encrypted request to a peer during automatic swarm formation. To prevent replay, the
+ * request and the response are cryptographically bound to a random challenge from the peer. The
+ * response is also bound to the request.
  */
 final class BootstrapClient {
   private static final int TIMEOUT_MILLIS = 3000;

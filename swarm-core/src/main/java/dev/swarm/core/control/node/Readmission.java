@@ -19,9 +19,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Issues and checks readmission tokens, with which a node rejoins after its certificate expired
- * offline. A token is not stored. It is derived from the manager join token, the node, its current
- * certificate and the time, so it expires by itself and is invalid after use.
+ * Issues and checks readmission tokens, which let a node rejoin if its certificate expired while
+ * the node was offline. A token is not stored, but derived from the manager join token, the node's
+ * ID and certificate, and the time. It therefore expires by itself. It is also single-use, because
+ * rejoining replaces the certificate.
  */
 public final class Readmission {
   /** The length of a time window. A token is valid in the window of its issue and in the next. */

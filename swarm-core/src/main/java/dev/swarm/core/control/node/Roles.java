@@ -3,7 +3,10 @@ package dev.swarm.core.control.node;
 import dev.swarm.core.model.Node;
 import docker.swarmkit.v1.NodeRole;
 
-/** Changes the recorded role of a node, and requests certificate renewal if necessary. */
+/**
+ * Sets a node's role in the cluster state. A node that is promoted while it still holds an earlier
+ * manager certificate is asked to renew that certificate.
+ */
 public final class Roles {
   private Roles() {}
 

@@ -14,7 +14,8 @@ import java.util.function.Predicate;
  * it changes.
  *
  * <p>A service that an earlier release accepted can therefore still be scaled and updated after a
- * validation rule is added. Select the narrowest field that a rule reads.
+ * validation rule is added. Pass each rule only the fields that it reads, so that unrelated changes
+ * do not trigger it.
  *
  * @param stored empty when the service is being created
  */

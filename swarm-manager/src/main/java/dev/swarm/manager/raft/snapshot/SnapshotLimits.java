@@ -1,8 +1,8 @@
 package dev.swarm.manager.raft.snapshot;
 
 /**
- * Default thresholds for taking Raft snapshots, and the number to keep. The cluster's settings can
- * override the counts.
+ * The default thresholds for taking a Raft snapshot, and the number of snapshots to keep. The
+ * cluster's settings can override the entry threshold and the number kept.
  *
  * @param entries the number of entries that triggers a snapshot
  * @param bytes the total entry size that always triggers a snapshot; a small state is written

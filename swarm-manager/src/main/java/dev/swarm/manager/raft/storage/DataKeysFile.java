@@ -8,9 +8,10 @@ import java.security.SecureRandom;
 import java.util.Optional;
 
 /**
- * The file that holds the Raft log's encryption keys. To change the unlock key, call {@link
- * #prepare}, re-encrypt the node's TLS key, then call {@link #finish}. After a crash, one of the
- * two unlock keys then still opens both files.
+ * The file that holds the Raft log's encryption keys. With autolock, the unlock key encrypts both
+ * this file and the node's TLS key. To change the unlock key, call {@link #prepare}, re-encrypt the
+ * TLS key, then call {@link #finish}. After a crash at any step, either the old or the new unlock
+ * key decrypts both.
  */
 public final class DataKeysFile {
   private static final String NEXT = ".next";

@@ -10,8 +10,9 @@ import java.util.LinkedHashSet;
 import java.util.SequencedSet;
 
 /**
- * Picks free host ports for host-mode ports without a published port. Docker Engine does not do so
- * for tasks on the ingress network. Thread-safe.
+ * Picks a free host port when a task publishes a port in host mode without a port number. Needed
+ * only for tasks on the ingress network; for other tasks, Docker Engine picks the port.
+ * Thread-safe.
  */
 final class HostPortAllocator {
   private static final int REMEMBERED_MAX = 1024;

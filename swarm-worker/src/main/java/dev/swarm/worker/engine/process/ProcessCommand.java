@@ -15,7 +15,8 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 
 /**
- * The validated command, environment and stop settings of a process task, with defaults applied.
+ * The validated command, environment and stop settings of a task that runs as a host process.
+ * Defaults are already applied.
  *
  * @param command the program's absolute path, then its arguments
  * @param environment {@code NAME=value} entries

@@ -21,8 +21,8 @@ import org.slf4j.LoggerFactory;
  * captures a bounded amount of output and records the exit code, which only a parent can obtain.
  *
  * <p>The supervisor may run as root, so it uses a fixed script, fixed programs, an empty
- * environment and a directory that tasks cannot write. The service's command arrives on standard
- * input, which the supervisor passes unread to the unprivileged shell.
+ * environment and a directory that tasks cannot write. It never reads the service's command: a
+ * second shell, which runs as the task's user, reads the command from standard input.
  */
 final class Supervisor {
   private static final Logger LOG = LoggerFactory.getLogger(Supervisor.class);

@@ -13,8 +13,9 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * The on-disk state of one process task: its PIDs, user, exit code and output. Only the daemon and
- * the task's wrapper script (supervisor) write these files; the task can access only {@link #work}.
+ * The on-disk state of a task that runs as a host process: its PIDs, user, exit code and output.
+ * Only the daemon and the task's wrapper script (supervisor) write these files. The task can access
+ * only the {@link #work} subdirectory.
  *
  * <p>The script writes the PID files at the start and the exit code at the end, so a restarted
  * daemon can recover the state. A file that a power loss left empty or corrupt counts as missing.

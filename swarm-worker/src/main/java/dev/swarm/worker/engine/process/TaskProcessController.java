@@ -13,8 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Prepares, starts, stops and removes the process of one task. Methods block. Callers must hold the
- * lock to prepare, start, stop or remove.
+ * Prepares, starts, stops and removes the process of one task. Callers must hold this object's
+ * {@link #lock()} for these four operations. Methods block.
  */
 final class TaskProcessController {
   private static final Logger LOG = LoggerFactory.getLogger(TaskProcessController.class);

@@ -3,7 +3,7 @@ package dev.swarm.worker.engine.process;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The policy that decides which host user each process task runs as. */
+/** The policy that chooses the host user for each task that runs as a host process. */
 public sealed interface TaskUsers {
 
   /** Tasks run as the daemon's user, which is not root and so cannot switch users. */

@@ -41,8 +41,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Takes part in Docker Engine's gossip (NetworkDB): publishes the local endpoints and reports the
- * remote ones. Its port is open only while a Docker Engine node shares a network with this node or
- * is its manager. Thread-safe.
+ * remote ones. The gossip port is open only while this node shares a network with a Docker Engine
+ * node or has a Docker Engine manager. Thread-safe.
  */
 public final class Gossip implements Hearsay, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Gossip.class);

@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.function.BiFunction;
 
 /**
- * The DNS servers that containers were configured with. A container is identified by a network's ID
- * in the cluster and its address on that network. Implementations must be thread-safe.
+ * Looks up a container's configured DNS servers, given a swarm network ID and the container's IP
+ * address on that network. Implementations must be thread-safe.
  */
 @FunctionalInterface
 public interface ConfiguredServers {

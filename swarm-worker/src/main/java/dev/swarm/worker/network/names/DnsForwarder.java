@@ -28,13 +28,14 @@ import org.xbill.DNS.Header;
 import org.xbill.DNS.Rcode;
 
 /**
- * Forwards queries to upstream servers with their transport and options unchanged. Each query gets
- * a random port and ID, and only a matching response counts. Blocks the caller.
+ * Forwards DNS queries to upstream servers with their transport and options unchanged. Each query
+ * gets a random port and ID, and only a matching response counts. Blocks the caller.
  *
- * <p>Docker gives each server 4 s in turn, but the engine gives this resolver only 4 s in total.
- * The waits therefore overlap: the next server is queried when half of the remaining time has
- * passed, and its response is used only if all earlier servers fail or time out. As in Docker, a
- * slow server with private zones takes precedence over a fast fallback.
+ * <p>Docker Engine's embedded resolver waits 4 s for each server in turn. This daemon is one of
+ * those servers, so it has only 4 s for all its own upstream servers, and its waits overlap. The
+ * next server is queried when half of the remaining time has passed, and its response is used only
+ * if all earlier servers fail or time out. As in Docker Engine, a slow server with private zones
+ * takes precedence over a fast fallback.
  */
 final class DnsForwarder {
   /** The time for all servers together, which must be less than the engine's timeout of 4 s. */

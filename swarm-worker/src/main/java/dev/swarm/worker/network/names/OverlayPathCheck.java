@@ -25,9 +25,9 @@ import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
 /**
- * Detects blocked overlay traffic and MTU problems between this node and other Swarm daemon nodes.
- * It sends a small and a full-size DNS query to each node's resolver; any response, even a refusal,
- * proves that the path works.
+ * Detects blocked overlay traffic and MTU problems between this node and other nodes, except Docker
+ * Engine nodes. It sends a small and an MTU-sized DNS query to each node's resolver. Any response,
+ * even a refusal, proves that the path works.
  */
 final class OverlayPathCheck {
   static final int NODES_AT_ONCE = 16;

@@ -11,9 +11,10 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Selects the upstream servers for a container's query, as Docker's embedded resolver does. The
- * container's own servers, or else the engine's, are queried from the container's network
- * namespace. Without either, the host's servers are queried from the host's namespace.
+ * Selects the upstream DNS servers for a container's query, as Docker's embedded resolver does. It
+ * prefers the container's configured servers, then the engine's, then the host's. Normally the
+ * host's servers are queried from the host's network namespace, and the others from the
+ * container's.
  */
 final class UpstreamSelector {
   private static final int SERVERS_MAX = 3;

@@ -8,8 +8,9 @@ import dev.swarm.worker.network.KernelException;
 import java.util.List;
 
 /**
- * Forwards the network plugin's veth and port operations to the data plane. Removals before {@link
- * #connect} are dropped, because the data plane starts from the endpoints that exist by then.
+ * Forwards the network plugin's veth and port operations to the data plane. Until {@link #connect}
+ * supplies the data plane, removals are ignored. This is safe because the data plane is initialized
+ * only with the endpoints that still exist.
  */
 final class EndpointConnector implements Cables, HostPorts {
   private final AwaitedStartupDependency<Networks> networks = new AwaitedStartupDependency<>();

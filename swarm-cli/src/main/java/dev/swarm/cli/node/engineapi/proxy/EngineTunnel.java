@@ -26,8 +26,9 @@ import org.slf4j.LoggerFactory;
  * special handling. If both the request and the response have a defined end, the connection then
  * returns to the daemon's HTTP server.
  *
- * <p>Each direction uses one blocking thread, which provides back pressure. No thread is needed to
- * wait for client input after the request.
+ * <p>Each direction uses one blocking thread, which provides back pressure. The client-to-engine
+ * thread is released when the request is complete; the tunnel then waits for more input without
+ * blocking.
  */
 final class EngineTunnel extends AbstractConnection
     implements Connection.UpgradeTo, Connection.UpgradeFrom {
