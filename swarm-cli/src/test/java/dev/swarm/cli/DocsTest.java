@@ -49,7 +49,6 @@ class DocsTest {
   private static final Pattern JSON_FIELD = Pattern.compile("\"([A-Z]\\w*)\"");
 
   private record Source(String directory, String text) {
-    /** Returns whether the file's package ends with {@code qualifier}, such as {@code model.}. */
     boolean isIn(String qualifier) {
       return ("." + directory + ".").endsWith("." + qualifier);
     }

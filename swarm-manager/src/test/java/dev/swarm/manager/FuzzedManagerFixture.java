@@ -127,7 +127,6 @@ final class FuzzedManagerFixture implements AutoCloseable {
     return spec.build();
   }
 
-  /** Returns a valid request for {@code method}, or an empty one by default. */
   Message base(MethodDescriptor<?, ?> method) {
     String first =
         state().tasks().stream().map(task -> task.id().value()).sorted().findFirst().orElse("none");

@@ -133,7 +133,6 @@ class GrpcAuthorizationTest {
   private String clusterId = "";
   private List<MethodDescriptor<?, ?>> methods = List.of();
 
-  /** The kinds of caller by description, with their permitted methods. */
   private final Map<String, Caller> callers = new LinkedHashMap<>();
 
   /**
@@ -231,7 +230,6 @@ class GrpcAuthorizationTest {
     return new Caller(open, machine -> swarm.channel(holder, machine));
   }
 
-  /** Returns a caller that impersonates {@code victim} with the managers' forwarding header. */
   private Caller impersonating(NodeIdentity identity, NodeId victim) {
     Metadata headers = new Metadata();
     headers.put(

@@ -148,7 +148,6 @@ final class LoopbackCluster implements AutoCloseable {
     return machine;
   }
 
-  /** Starts the machine's manager, from its existing Raft log if it has one. */
   void start(Machine machine) throws IOException {
     run(machine, options -> options);
   }
@@ -227,7 +226,6 @@ final class LoopbackCluster implements AutoCloseable {
     done(leader().when(condition));
   }
 
-  /** Joins a new machine with the worker token. */
   Machine join(String name) throws CredentialException {
     JoinTokens tokens = state().cluster().orElseThrow().object().getRootCa().getJoinTokens();
     KeyPair keys = PrivateKeys.generate(RANDOM);
@@ -284,7 +282,6 @@ final class LoopbackCluster implements AutoCloseable {
             IssueNodeCertificateRequest.newBuilder()));
   }
 
-  /** Opens a connection to the manager on {@code to}, authenticated as {@code identity}. */
   ManagedChannel channel(IdentityHolder identity, Machine to) {
     ManagedChannel channel =
         new ManagerChannels(identity, loops, Runnable::run)
@@ -308,7 +305,6 @@ final class LoopbackCluster implements AutoCloseable {
     renew(machine);
   }
 
-  /** Sets the machine's desired role, and waits until it has that role. */
   void changeRole(Machine machine, NodeRole role) {
     Node node = node(machine);
     commit(new Change.PutNode(node.withSpec(node.spec().toBuilder().setDesiredRole(role).build())));

@@ -31,7 +31,6 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Tests that every future returned by a manager or its agent links completes or fails. */
 @Timeout(60)
 class ManagerFuturesTest {
   private static final String CLOSED = "the manager has been shut down";

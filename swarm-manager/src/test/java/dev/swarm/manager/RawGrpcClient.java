@@ -83,7 +83,6 @@ final class RawGrpcClient {
     }
   }
 
-  /** Returns all methods of the SwarmKit services. */
   static Stream<MethodDescriptor<?, ?>> methods() {
     return SERVICES.stream().flatMap(service -> service.getMethods().stream());
   }
@@ -118,7 +117,6 @@ final class RawGrpcClient {
     return answer.join();
   }
 
-  /** Starts a call, sends the messages and cancels it without half-closing. */
   static void startAndCancel(
       Channel channel, MethodDescriptor<?, ?> method, List<byte[]> messages) {
     ClientCall<byte[], byte[]> call =

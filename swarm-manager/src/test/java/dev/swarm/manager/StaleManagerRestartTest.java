@@ -31,7 +31,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests that a manager restarted from a stale snapshot catches up, despite later role changes. */
 class StaleManagerRestartTest {
   @TempDir Path directory;
   private LoopbackCluster swarm;
@@ -77,7 +76,6 @@ class StaleManagerRestartTest {
     }
   }
 
-  /** Stops the first manager, commits a change, restarts it and waits until it has caught up. */
   private void restartFirstAndAwaitCatchUp() throws IOException {
     swarm.stop(first);
     swarm.updateSpec(spec -> spec.getAnnotationsBuilder().putLabels("without", "m1"));

@@ -28,7 +28,6 @@ import org.junit.jupiter.api.io.TempDir;
 class StreamRevocationTest {
   @TempDir Path directory;
 
-  /** Records when a gRPC stream starts and how it ends. */
   private static final class ObservedStream<M extends Message> implements StreamObserver<M> {
     final CompletableFuture<Boolean> begun = new CompletableFuture<>();
     final CompletableFuture<Status> ended = new CompletableFuture<>();

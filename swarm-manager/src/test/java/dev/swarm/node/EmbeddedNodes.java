@@ -62,7 +62,6 @@ final class EmbeddedNodes implements AutoCloseable {
     }
   }
 
-  /** An engine whose tasks run until they are stopped. */
   Engine engine() {
     Engine engine = SimpleEngine.of("container", _ -> new CountDownLatch(1).await());
     closers.push(engine::close);
@@ -104,7 +103,6 @@ final class EmbeddedNodes implements AutoCloseable {
     }
   }
 
-  /** Polls {@code condition}, and treats an exception as "not yet". */
   static void await(String description, Callable<Boolean> condition) {
     long start = System.nanoTime();
     @Nullable Exception last = null;

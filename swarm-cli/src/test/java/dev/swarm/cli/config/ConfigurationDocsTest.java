@@ -11,9 +11,6 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/**
- * Checks the configuration docs and the packaged configuration files against the daemon's options.
- */
 class ConfigurationDocsTest {
   private static final Pattern COMMENTED = Pattern.compile("(?m)^#([a-z-]+:.*)$");
 

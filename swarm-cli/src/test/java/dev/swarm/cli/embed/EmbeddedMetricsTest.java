@@ -35,10 +35,6 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/**
- * Tests that an embedded manager reports its metrics, including failover times, to the
- * application's Micrometer registry.
- */
 @Timeout(120)
 class EmbeddedMetricsTest {
   private static final int REPLICAS = 4;

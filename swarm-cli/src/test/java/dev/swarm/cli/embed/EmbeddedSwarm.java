@@ -23,7 +23,6 @@ import java.util.List;
 final class EmbeddedSwarm {
   private EmbeddedSwarm() {}
 
-  /** Runs {@code program} as a service with two replicas, then scales it to five. */
   static void run(Runnable program) {
     try (Manager manager = Manager.inMemory()) {
       manager.ready().toCompletableFuture().join();

@@ -34,7 +34,6 @@ final class LinearizabilityChecker<S, O> {
   private int unordered;
   private S state;
 
-  /** A memoization key: a set of linearized calls and the state that they produced. */
   private record Reached<S>(BitSet done, S state) {}
 
   private record Step<S>(int call, S before) {}

@@ -56,7 +56,6 @@ public final class OperationHistory {
     return answer.map(done -> done ? Answer.DONE : Answer.REFUSED).orElse(Answer.UNKNOWN);
   }
 
-  /** Records a read; {@code seen} is empty if the object did not exist. */
   public synchronized void read(
       String name, long called, long returned, Optional<VersionedValue> seen) {
     of(name).add(new TimedOperation<>(called, returned, new ClientCall.Read(seen)));
@@ -74,7 +73,6 @@ public final class OperationHistory {
     return acknowledged;
   }
 
-  /** Describes each object whose history is not linearizable, with all its operations. */
   public synchronized List<String> violations() {
     lists.forEach(list -> list.what().keySet().forEach(this::of));
     return calls.keySet().stream().flatMap(name -> violation(name).stream()).toList();

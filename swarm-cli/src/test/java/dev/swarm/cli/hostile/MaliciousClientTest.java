@@ -54,7 +54,6 @@ class MaliciousClientTest {
     }
   }
 
-  /** Repeats the attack up to {@code times} times, and expects the server to disconnect. */
   private void repeatUntilDisconnected(RawHttp2Client peer, int times, Attack attack) {
     try {
       for (int i = 0; i < times; i++) {

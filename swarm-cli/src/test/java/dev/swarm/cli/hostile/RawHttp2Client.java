@@ -44,7 +44,6 @@ final class RawHttp2Client implements AutoCloseable {
     this.in = new DataInputStream(socket.getInputStream());
   }
 
-  /** Connects, and sends the HTTP/2 preface and a SETTINGS frame with the given payload. */
   static RawHttp2Client connect(InetAddress manager, int port, byte[] settings) throws IOException {
     SSLSocket socket =
         (SSLSocket) TlsContexts.unverified().getSocketFactory().createSocket(manager, port);
@@ -64,7 +63,6 @@ final class RawHttp2Client implements AutoCloseable {
     }
   }
 
-  /** Connects to a port on the loopback address. */
   static RawHttp2Client connect(int port, byte[] settings) throws IOException {
     return connect(InetAddress.getLoopbackAddress(), port, settings);
   }
@@ -89,7 +87,6 @@ final class RawHttp2Client implements AutoCloseable {
         ByteBuffer.allocate(9).putInt(length << 8 | type).put((byte) flags).putInt(stream).array());
   }
 
-  /** Starts a gRPC call by sending its headers. */
   void call(int stream, String path) throws IOException {
     frame(HEADERS, END_HEADERS, stream, headers(path));
   }
@@ -149,7 +146,6 @@ final class RawHttp2Client implements AutoCloseable {
     }
   }
 
-  /** Reads until the server closes the connection; fails if it stays open. */
   void expectEnd() {
     while (next().isPresent()) {
       // Discard the frame.

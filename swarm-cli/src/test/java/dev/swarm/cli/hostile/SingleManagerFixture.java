@@ -49,7 +49,6 @@ final class SingleManagerFixture implements AutoCloseable {
     return manager.port().orElseThrow();
   }
 
-  /** Asserts that the manager is still the leader and commits a write. */
   void assertHealthy() {
     assertTrue(manager.leads());
     var created =

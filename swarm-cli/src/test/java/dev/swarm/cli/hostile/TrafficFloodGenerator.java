@@ -96,7 +96,6 @@ public final class TrafficFloodGenerator {
 
   private TrafficFloodGenerator() {}
 
-  /** Runs the flood, then prints the number of attempts and how many failed with an I/O error. */
   @SuppressWarnings("SystemOut")
   public static void main(String[] arguments) throws IOException, InterruptedException {
     Kind kind = Kind.valueOf(arguments[0]);

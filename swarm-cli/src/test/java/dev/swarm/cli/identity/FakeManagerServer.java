@@ -108,7 +108,6 @@ final class FakeManagerServer implements AutoCloseable {
     return server.getPort();
   }
 
-  /** Issues a certificate for a new node from the current CA, and registers the node. */
   NodeIdentity node(NodeRole role) throws CredentialException {
     KeyPair keys = PrivateKeys.generate(random);
     String id = new RandomIds(random).next();

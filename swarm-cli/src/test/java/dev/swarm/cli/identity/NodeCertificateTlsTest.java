@@ -53,7 +53,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests joining, certificate renewal, CA rotation and authorization over real TLS connections. */
 class NodeCertificateTlsTest {
   private final MovableClock clock = new MovableClock();
   private final ExecutorService executor = Executors.newCachedThreadPool();

@@ -96,7 +96,6 @@ final class JavaApiSignatureLister {
     }
   }
 
-  /** Declared and inherited methods, without those that every object, record or enum has. */
   private static Stream<Method> methods(Class<?> type) {
     return Stream.concat(Arrays.stream(type.getMethods()), Arrays.stream(type.getDeclaredMethods()))
         .filter(JavaApiSignatureLister::isVisible)

@@ -6,7 +6,6 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import dev.swarm.core.PublicApi;
 import java.util.List;
 
-/** Finds the library types that are marked {@link PublicApi}. */
 final class PublicApiTypes {
   private static final List<Class<?>> ALL =
       new ClassFileImporter()

@@ -30,12 +30,10 @@ enum PublicInterfaceKind {
 
   static final Path RELEASES = Path.of("src/test/releases");
 
-  /** Returns the file in which {@code release} recorded this interface. */
   Path file(Path release) {
     return release.resolve(name().toLowerCase(Locale.ROOT).replace('_', '-') + ".txt");
   }
 
-  /** Lists the current state of this interface, one signature per line. */
   SortedSet<String> current() throws IOException, ReflectiveOperationException {
     return switch (this) {
       case JAVA -> JavaApiSignatureLister.of(PublicApiTypes.all());

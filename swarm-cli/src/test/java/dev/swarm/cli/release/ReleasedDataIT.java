@@ -110,7 +110,6 @@ class ReleasedDataIT {
     assertArrayEquals(SECRET, storedSecret(manager));
   }
 
-  /** Asserts that the restarted worker keeps its node ID and runs four new tasks. */
   private void assertTheWorkerResumes(LoopbackNode manager) throws IOException {
     Set<String> before = recorded().ids("tasks");
     LoopbackNode worker = start("worker", MANAGER_PORT + 1);

@@ -15,7 +15,6 @@ import docker.swarmkit.v1.UpdateConfig.UpdateOrder;
 record AtMostOneTaskInvariant(Simulation world) {
   private static final String LIMIT = "stop=15s";
 
-  /** Adds the on-disconnect label to every second service. */
   static ServiceSpec withOnDisconnect(ServiceSpec spec) {
     String name = spec.getAnnotations().getName();
     if (Integer.parseInt(name.substring(1)) % 2 == 1) {

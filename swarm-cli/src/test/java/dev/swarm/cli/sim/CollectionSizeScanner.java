@@ -49,7 +49,6 @@ final class CollectionSizeScanner {
     return collectionSizeScanner.sizes;
   }
 
-  /** Describes each field whose collections grew by more than {@code slack} elements. */
   static List<String> grown(Map<String, Integer> before, Map<String, Integer> after, int slack) {
     List<String> grown = new ArrayList<>();
     after.forEach(
@@ -120,7 +119,6 @@ final class CollectionSizeScanner {
     }
   }
 
-  /** Returns the class name without the numbered suffix of a lambda class. */
   private static String withoutNumber(Class<?> type) {
     String name = type.getName();
     int made = name.indexOf("$$");

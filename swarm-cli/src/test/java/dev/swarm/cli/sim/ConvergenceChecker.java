@@ -82,7 +82,6 @@ final class ConvergenceChecker {
     return missingOnHosts(now);
   }
 
-  /** Checks that the manager has its desired role and, if it runs, has applied all entries. */
   private String missing(Snapshot now, SimManager manager) {
     Node node = now.nodes().get(manager.nodeId());
     boolean wanted = node == null || node.spec().getDesiredRole() == NodeRole.MANAGER;
@@ -224,7 +223,6 @@ final class ConvergenceChecker {
     return never || done || policy.getMaxAttempts() > 0;
   }
 
-  /** Returns whether the task has the service's current spec, ignoring placement. */
   private static boolean hasCurrentSpec(Service service, Task task) {
     return withoutPlacement(task.template().spec())
             .equals(withoutPlacement(service.spec().getTask()))
@@ -235,7 +233,6 @@ final class ConvergenceChecker {
     return spec.toBuilder().clearPlacement().build();
   }
 
-  /** Returns whether the task is pending and no node can take it. */
   private static boolean waits(Snapshot now, Service service, Task task) {
     return task.state() == TaskState.PENDING
         && now.nodes().stream()
@@ -243,7 +240,6 @@ final class ConvergenceChecker {
             .noneMatch(node -> isEligible(service, node) && hasRoom(now, service, task, node));
   }
 
-  /** Returns whether the node has the task's resources and ports free, within the replica limit. */
   static boolean hasRoom(Snapshot now, Service service, Task waiting, Node node) {
     long nanoCpus = 0;
     long memoryBytes = 0;
@@ -273,7 +269,6 @@ final class ConvergenceChecker {
             .noneMatch(ports::contains);
   }
 
-  /** Checks that each engine runs exactly the tasks that the cluster state lists as running. */
   private String missingOnHosts(Snapshot now) {
     for (SimWorkerHost host : simulation.hosts()) {
       Set<String> wanted = new TreeSet<>();
@@ -293,7 +288,6 @@ final class ConvergenceChecker {
     return "";
   }
 
-  /** Checks that the host has the latest network state and routes only to running tasks. */
   private String missingNetworks(Snapshot now, SimWorkerHost host) {
     NetworkView wanted = simulation.invariants().networksOf(host.nodeId(), now.index());
     NetworkView applied = host.dataPlane().applied();

@@ -18,7 +18,6 @@ final class CpuStarvationInjector {
 
   private CpuStarvationInjector() {}
 
-  /** Starves the process that {@code stall} suspends. */
   static void begin(Simulation simulation, SimRandom simRandom, Consumer<Duration> stall) {
     Duration at = Duration.ZERO;
     for (int i = 0; i < STALLS; i++) {

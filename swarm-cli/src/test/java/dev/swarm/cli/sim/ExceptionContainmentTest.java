@@ -34,7 +34,6 @@ class ExceptionContainmentTest {
     LOG.setLevel(levelBefore);
   }
 
-  /** Returns one injection per controller, plus request decisions and draft updates. */
   static Stream<Named<Supplier<ExceptionInjector>>> everywhere() {
     return Stream.concat(
         Controllers.ALL.list().stream()

@@ -22,7 +22,6 @@ import java.util.function.BiPredicate;
 final class FailoverBugInjector {
   private FailoverBugInjector() {}
 
-  /** Shuts down a running task of a Down node immediately if {@code affected} holds. */
   static InjectedBug.PlanMutation shuttingDown(BiPredicate<Snapshot, Task> affected) {
     return (snapshot, key, sound) -> {
       if (key instanceof SlotKey(var service, var slot) && snapshot.services().contains(service)) {

@@ -62,9 +62,6 @@ final class FakeCertificateAuthority implements ClusterSecrets {
         .build();
   }
 
-  /**
-   * Returns the TLS info that a node reports for a certificate issued by the root in {@code pem}.
-   */
   static NodeTLSInfo tlsInfo(ByteString pem) {
     return ALL.stream()
         .filter(root -> pem(root).equals(pem))

@@ -85,7 +85,6 @@ final class FaultInjector {
     }
   }
 
-  /** Fails a random worker permanently, and joins a new one in its place. */
   private void replaceMachine() {
     SimWorkerHost host = simRandom.of(simulation.hosts());
     if (host.isUp()) {
@@ -147,7 +146,6 @@ final class FaultInjector {
     }
   }
 
-  /** Promotes or demotes a manager, and often reverses the change while it is in progress. */
   private void changeRole() {
     SimManager manager = simRandom.of(simulation.managers());
     NodeRole role = simRandom.oneIn(2) ? NodeRole.WORKER : NodeRole.MANAGER;
@@ -171,7 +169,6 @@ final class FaultInjector {
     simulation.raft().depose();
   }
 
-  /** Partitions a manager, usually the leader, from the others, sometimes in one direction only. */
   private void partitionManager() {
     SimManager manager =
         simulation.managers().stream()

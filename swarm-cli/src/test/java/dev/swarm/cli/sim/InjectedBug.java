@@ -83,7 +83,6 @@ enum InjectedBug {
     return violation;
   }
 
-  /** Creates the kind of simulation run that can expose this bug. */
   Simulation newSimulation(long seed) {
     if (!violation.isEmpty()) {
       return Simulation.stateful(seed, this);
@@ -91,7 +90,6 @@ enum InjectedBug {
     return needsClients() ? Simulation.withClients(seed, this) : new Simulation(seed, this);
   }
 
-  /** Returns whether only a run with concurrent clients (and on-disconnect services) exposes it. */
   private boolean needsClients() {
     return this == HASTY_SUCCESSOR || this == UNCONFIRMED_READ;
   }
@@ -141,7 +139,6 @@ enum InjectedBug {
     };
   }
 
-  /** Wraps the root CA rotation's requests so that they do not see nodes that are not Ready. */
   static Requests ignoringUnreadyNodes(Requests sound) {
     return new Requests() {
       @Override

@@ -27,7 +27,6 @@ final class InvariantChecker {
   /** The number of past snapshots kept. No agent receives an older state. */
   private static final int HISTORY_MAX = 5000;
 
-  /** An invariant that is checked on the cluster state before and after each Raft entry. */
   interface Invariant {
     void check(Snapshot before, Snapshot after);
   }
@@ -73,7 +72,6 @@ final class InvariantChecker {
     return newest;
   }
 
-  /** Returns the network view that the node should have at that index. */
   NetworkView networksOf(NodeId node, long index) {
     Snapshot at = history.getOrDefault(index, Snapshot.EMPTY);
     return NetworkStates.of(at).view(node, NetworkStates.partsOf(at, node));
@@ -147,7 +145,6 @@ final class InvariantChecker {
     }
   }
 
-  /** Checks that all managers have the same final state, and that it survives serialization. */
   void checkFinalState() {
     byte[] first = {};
     for (SimManager manager : simulation.managers()) {

@@ -73,7 +73,6 @@ final class LinearizabilityClients {
     over = true;
   }
 
-  /** Fails if the recorded history is not linearizable. */
   void check() {
     List<String> violations = operationHistory.violations();
     if (!violations.isEmpty()) {

@@ -43,7 +43,6 @@ final class NetworkSpecGenerator {
         new Network(name, Meta.NONE, NetworkPlan.of(spec.build(), snapshot).object()));
   }
 
-  /** Returns the spec with random network attachments, and sometimes a routing mesh port. */
   ServiceSpec withNetworks(ServiceSpec wished) {
     ServiceSpec.Builder spec = wished.toBuilder();
     if (simRandom.percent(70)) {

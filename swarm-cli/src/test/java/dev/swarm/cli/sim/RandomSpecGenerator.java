@@ -23,7 +23,6 @@ import docker.swarmkit.v1.UpdateConfig.FailureAction;
 import docker.swarmkit.v1.UpdateConfig.UpdateOrder;
 import java.util.List;
 
-/** Generates random service and node specs for the simulated workload. */
 final class RandomSpecGenerator {
   private static final int REPLICAS_MAX = 7;
 

@@ -135,7 +135,6 @@ final class RandomWorkload {
     return Optional.empty();
   }
 
-  /** Creates the cluster and its nodes, retrying until the request is acknowledged. */
   void initCluster() {
     if (initialized) {
       return;
@@ -218,9 +217,6 @@ final class RandomWorkload {
     }
   }
 
-  /**
-   * Removes the failed machine's node and joins a new one, retrying each step until it succeeds.
-   */
   void replace(SimWorkerHost lost) {
     replace(lost, new NodeId(simulation.ids().next()));
   }
@@ -310,7 +306,6 @@ final class RandomWorkload {
             });
   }
 
-  /** Stops the random requests and, in half of the runs, makes all workers active again. */
   void end() {
     phase++;
     if (simRandom.oneIn(2)) {
@@ -318,7 +313,6 @@ final class RandomWorkload {
     }
   }
 
-  /** Removes all services, retrying until none is left. */
   void removeAll() {
     leader()
         .ifPresent(
@@ -513,7 +507,6 @@ final class RandomWorkload {
         refused -> {});
   }
 
-  /** Checks that the snapshot reflects every acknowledged service creation, update and removal. */
   void check(Snapshot snapshot) {
     for (TrackedService trackedService : services) {
       if (trackedService.id.equals(ServiceId.NONE)) {

@@ -87,7 +87,6 @@ final class RescheduleInvariant implements InvariantChecker.Invariant {
     }
   }
 
-  /** Returns whether the task was runnable before this entry, or was created by it. */
   private static boolean isLive(Snapshot before, Task task) {
     return before.tasks().find(task.id()).map(Task::isRunnable).orElse(true);
   }

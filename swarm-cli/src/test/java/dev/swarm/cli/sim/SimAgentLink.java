@@ -74,7 +74,6 @@ final class SimAgentLink implements AgentLink {
     node = host.nodeId();
   }
 
-  /** The message queue for one direction of the connection. */
   private final class Pipe {
     private final ArrayDeque<Runnable> messages = new ArrayDeque<>();
     private boolean pumping;
@@ -221,7 +220,6 @@ final class SimAgentLink implements AgentLink {
     }
   }
 
-  /** Returns the leader to which the connected manager forwards calls, if any. */
   private Optional<SimManager.Process> leader() {
     if (!forwardsCalls() || !peer.filter(SimManager.Process::isAlive).isPresent()) {
       return Optional.empty();
@@ -419,7 +417,6 @@ final class SimAgentLink implements AgentLink {
     }
   }
 
-  /** Breaks the connection, and fails its open streams and calls. */
   private void breakDown(String why) {
     if (broken) {
       return;

@@ -28,7 +28,6 @@ final class SimDataPlane implements DataPlane {
     this.simRandom = simRandom;
   }
 
-  /** Returns the state that the simulated kernel has now. */
   NetworkView applied() {
     return applied;
   }

@@ -119,7 +119,6 @@ final class SimEngine implements Engine {
     return ids;
   }
 
-  /** Returns another task of the same slot that is running on this engine, if any. */
   Optional<Task> inSlotOf(Task task) {
     return containers.values().stream()
         .filter(container -> container.phase == Phase.RUNNING)
@@ -274,7 +273,6 @@ final class SimEngine implements Engine {
     }
   }
 
-  /** Checks that the running containers fit the machine and do not share a host port. */
   private void checkCapacity() {
     long nanoCpus = 0;
     long memoryBytes = 0;

@@ -90,7 +90,6 @@ final class SimManager {
     return new NodeId(log.id());
   }
 
-  /** Periodically starts or stops the manager to match its node's role. */
   void followRole() {
     simulation
         .time()

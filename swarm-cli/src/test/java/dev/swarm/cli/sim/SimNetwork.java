@@ -39,7 +39,6 @@ final class SimNetwork {
     return cuts.containsKey(workerManagerPair);
   }
 
-  /** Decides at random whether a connection survives a partition or is reset. */
   boolean survivesCut() {
     return simRandom.percent(60);
   }
@@ -50,7 +49,6 @@ final class SimNetwork {
     simulation.time().after(length, () -> heal(workerManagerPair));
   }
 
-  /** Partitions {@code host} from all managers. */
   void isolate(SimWorkerHost host, Duration length) {
     simulation.note(host + " is partitioned for " + length);
     simulation
@@ -62,7 +60,6 @@ final class SimNetwork {
     return blockedLinks.containsKey(directedLink);
   }
 
-  /** Drops messages from one manager to another for {@code length}. */
   void cut(DirectedLink directedLink, Duration length) {
     blockedLinks.merge(directedLink, 1, Integer::sum);
     simulation.raft().electIfNeeded();

@@ -76,19 +76,16 @@ final class SimRaftGroup {
     return leader == manager;
   }
 
-  /** Returns the leader, if it is alive and its messages reach {@code manager}. */
   Optional<SimReplicatedLog> leaderOf(int manager) {
     return leader >= 0 && members.get(leader).isAlive() && reaches(leader, manager)
         ? Optional.of(members.get(leader))
         : Optional.empty();
   }
 
-  /** Returns whether messages from {@code manager} reach a live leader. */
   boolean reachesLeader(int manager) {
     return leader >= 0 && members.get(leader).isAlive() && reaches(manager, leader);
   }
 
-  /** Starts an election if {@code manager}, which stepped down or crashed, was the leader. */
   void resigned(int manager) {
     if (leader == manager) {
       leader = -1;
@@ -96,7 +93,6 @@ final class SimRaftGroup {
     }
   }
 
-  /** Returns the number of committed entries. */
   int size() {
     return committed.size();
   }
@@ -134,7 +130,6 @@ final class SimRaftGroup {
         voting().stream().filter(m -> reachesBothWays(leading, m)).count(), voters.size());
   }
 
-  /** Returns whether a majority confirms that {@code manager} leads in that term. */
   boolean confirms(int manager, long asked) {
     return leader == manager && term == asked && hasLeaderWithQuorum();
   }
@@ -185,7 +180,6 @@ final class SimRaftGroup {
     members.forEach(SimReplicatedLog::follow);
   }
 
-  /** Advances the commit index after a manager has acknowledged more entries. */
   void acknowledged() {
     if (leader < 0) {
       return;
@@ -206,7 +200,6 @@ final class SimRaftGroup {
     replicateToAll();
   }
 
-  /** Returns how many entries a majority of {@code those} has acknowledged in this term. */
   private int majorityIndex(List<SimReplicatedLog> those) {
     List<Integer> reached = those.stream().map(m -> m.acknowledged(term)).sorted().toList();
     return reached.isEmpty() ? 0 : reached.get((reached.size() - 1) / 2);
@@ -221,7 +214,6 @@ final class SimRaftGroup {
     electIfNeeded();
   }
 
-  /** Transfers leadership to another manager, or fails if no other voter is alive. */
   CompletionStage<Void> transfer(int from) {
     if (leader != from) {
       return CompletableFuture.failedFuture(new NotLeaderException(leaderId()));

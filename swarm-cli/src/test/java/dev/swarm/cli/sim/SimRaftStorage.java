@@ -69,7 +69,6 @@ final class SimRaftStorage {
     return lastTerm() != other.lastTerm() ? lastTerm() < other.lastTerm() : size() <= other.size();
   }
 
-  /** Returns the length of the prefix that both logs share. */
   int sharedWith(SimRaftStorage other) {
     int shared = Math.min(size(), other.size());
     while (shared > 0 && entries.get(shared - 1) != other.entries.get(shared - 1)) {
@@ -83,7 +82,6 @@ final class SimRaftStorage {
     sync();
   }
 
-  /** Replaces everything after the shared prefix with the leader's entries. */
   void follow(SimRaftStorage leader) {
     int shared = sharedWith(leader);
     keep(shared);

@@ -54,7 +54,6 @@ final class SimReplicatedLog implements ReplicatedLog {
   private boolean doubting;
   private long standsStillUntilNanos;
 
-  /** A proposed entry and the future that completes when it is applied. */
   private record Proposal(SimRaftStorage.Entry entry, CompletableFuture<Void> reply) {}
 
   SimReplicatedLog(Simulation simulation, SimRaftGroup raft, int manager, SimRandom simRandom) {
@@ -109,7 +108,6 @@ final class SimReplicatedLog implements ReplicatedLog {
     follow();
   }
 
-  /** Simulates a process crash or, if {@code powerless}, a power loss. */
   void crash(boolean powerless) {
     machine = null;
     generation++;
@@ -122,7 +120,6 @@ final class SimReplicatedLog implements ReplicatedLog {
     raft.electIfNeeded();
   }
 
-  /** Deletes the log and the snapshot. */
   void forget() {
     copy.clear();
     applied = 0;
@@ -137,7 +134,6 @@ final class SimReplicatedLog implements ReplicatedLog {
     standsStillUntilNanos = simulation.time().nanoTime() + length.toNanos();
   }
 
-  /** Returns the number of entries acknowledged to the leader of term {@code asked}. */
   int acknowledged(long asked) {
     return acknowledgedTerm == asked ? acknowledged : 0;
   }
@@ -236,7 +232,6 @@ final class SimReplicatedLog implements ReplicatedLog {
     }
   }
 
-  /** Advances the commit index to {@code count}, and schedules the new entries to be applied. */
   void advanceCommitIndex(int count) {
     commitIndex = Math.max(commitIndex, count);
     pump();
@@ -293,7 +288,6 @@ final class SimReplicatedLog implements ReplicatedLog {
     }
   }
 
-  /** Starts a term as the elected leader by appending a no-op entry. */
   void begin(long elected) {
     if (machine != null && believesToLead) {
       notifyLeadership(machine, new Leadership("", term, false));

@@ -75,7 +75,6 @@ final class SimWorkerHost {
     return agent;
   }
 
-  /** Returns whether managers with that root CA accept this node's certificate. */
   boolean isTrustedBy(RootCA root) {
     // During a rotation, a certificate includes the new root, cross-signed by the old one.
     return Stream.of(signer.getCaCert(), RootRotations.signing(signer))
@@ -83,7 +82,6 @@ final class SimWorkerHost {
             known -> known.equals(root.getCaCert()) || known.equals(RootRotations.signing(root)));
   }
 
-  /** Requests a new certificate, and retries until it succeeds or the agent stops. */
   private void renew(SimEventLoop mine, Runnable renewed) {
     if (loop.filter(now -> now == mine).isEmpty()) {
       return;
@@ -264,7 +262,6 @@ final class SimWorkerHost {
     links.clear();
   }
 
-  /** Simulates a power loss, which stops the agent and all containers. */
   void crash() {
     simulation.note(this + " loses its power");
     stop();

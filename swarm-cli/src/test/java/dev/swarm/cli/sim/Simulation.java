@@ -212,7 +212,6 @@ final class Simulation {
     return hosts;
   }
 
-  /** Returns whether the node is a simulated worker rather than a manager. */
   boolean isHost(NodeId id) {
     return hosts.stream().anyMatch(host -> host.nodeId().equals(id));
   }
@@ -237,7 +236,6 @@ final class Simulation {
     return managers.stream().map(manager -> address(manager.index())).toList();
   }
 
-  /** Returns whether the machine at {@code address} answers a ping from {@code manager}. */
   boolean answers(int manager, String address) {
     return hosts.stream()
         .filter(host -> host.address().equals(address))
@@ -268,9 +266,6 @@ final class Simulation {
     return planned;
   }
 
-  /**
-   * Returns the request interface for root CA rotation, with the rotation bug if it is injected.
-   */
   Requests rotationRequests(Requests sound) {
     return hasBug(InjectedBug.HASTY_ROTATION) ? InjectedBug.ignoringUnreadyNodes(sound) : sound;
   }
@@ -384,7 +379,6 @@ final class Simulation {
     }
   }
 
-  /** Runs random requests and faults for {@code length}, then stops both. */
   private void runFaultPhase(Duration length) {
     calm = false;
     randomWorkload.begin();
@@ -419,7 +413,6 @@ final class Simulation {
     return Integer.getInteger("sim.notes", 60);
   }
 
-  /** Checks that unaffected services converge without a leader change, then ends the injection. */
   private void checkContainment(ExceptionInjector fault) {
     run(time.nanoTime() + ELECTED_WITHIN.toNanos());
     int before = timesLed;

@@ -101,7 +101,6 @@ class SimulationTest {
     }
   }
 
-  /** Combines the failures into one error: a line for each, and the trace of the first. */
   private static AssertionError all(List<AssertionError> failures) {
     String heads =
         failures.stream().map(SimulationTest::headOf).collect(Collectors.joining("\n", "", "\n"));

@@ -2,7 +2,6 @@ package dev.swarm.cli.sim;
 
 import dev.swarm.core.store.Change;
 
-/** Formats a cluster state change as one short line for the simulation trace. */
 final class StateChangeFormatter {
   private StateChangeFormatter() {}
 

@@ -115,7 +115,6 @@ final class StatefulSpecGenerator {
     };
   }
 
-  /** Returns how long a task of {@code service} must wait for its Down node. */
   static Duration rescheduleDelay(ServiceSpec service) {
     String label = service.getAnnotations().getLabelsOrDefault(LABEL, "");
     return switch (label) {

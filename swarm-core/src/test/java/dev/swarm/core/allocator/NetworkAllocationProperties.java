@@ -181,7 +181,6 @@ class NetworkAllocationProperties {
     private final List<NodeId> drained;
     private int names;
 
-    /** Creates a generator that also drains and reactivates the nodes in {@code drained}. */
     RandomOperations(ClusterFixture clusterFixture, List<NodeId> drained) {
       this.clusterFixture = clusterFixture;
       this.drained = drained;

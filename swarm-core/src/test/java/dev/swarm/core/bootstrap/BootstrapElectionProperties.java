@@ -20,7 +20,6 @@ import net.jqwik.api.constraints.IntRange;
 class BootstrapElectionProperties {
   private static final int EVENTS = 400;
 
-  /** A request or response in flight. */
   private record Message(
       int from, int to, String asker, Question question, Optional<Try.Heard> back) {}
 

@@ -109,7 +109,6 @@ public final class ControlApiFixture {
     return CreateServiceRequest.newBuilder().setSpec(spec).build();
   }
 
-  /** Builds an update request for the service's current version. */
   public UpdateServiceRequest updateRequest(String name, Consumer<ServiceSpec.Builder> edit) {
     Service service = service(name);
     ServiceSpec.Builder spec = service.spec().toBuilder();

@@ -88,7 +88,6 @@ class GossipClusterTest {
     }
   }
 
-  /** Asserts that the members hold no more state than freshly started ones. */
   private static void remembersNothingElse(GossipSimulation sim) {
     GossipSimulation others = sim.freshCopy();
     others.run(MET_BY_THEN);

@@ -28,7 +28,6 @@ class GossipCodecProperties {
   private static final Keyring KEYS =
       new Keyring(List.of(ByteString.copyFromUtf8("sixteen bytes...")));
 
-  /** Decodes the bytes; any exception other than {@link MalformedException} fails the test. */
   private static void read(byte[] bytes) {
     try {
       var _ = MessageCodec.datagram(bytes);

@@ -61,7 +61,6 @@ final class GossipSimulation {
     events.add(new Event(now + delay, numbers++, what));
   }
 
-  /** Starts or restarts a host's member, with {@code partners} as seed peers. */
   void start(int host, int... partners) {
     SimulatedHost machine = machine(host);
     if (machine.name.isEmpty() || !plants(InjectedBug.OLD_NAME)) {
@@ -120,7 +119,6 @@ final class GossipSimulation {
     lost = share;
   }
 
-  /** Rotates the keys; each host gets them after a random delay. */
   void rotateKeys() {
     cluster = BootstrapKeys.rotate(cluster, Instant.ofEpochMilli(now), () -> "secret" + secrets++);
     Keyring next = keys();
@@ -134,7 +132,6 @@ final class GossipSimulation {
     return plants(InjectedBug.NEWEST_KEY) ? new Keyring(sound.keys().reversed()) : sound;
   }
 
-  /** Joins the host to a network, with {@code count} serving containers. */
   void have(int host, String network, int count) {
     SortedMap<Integer, SimulatedHost.Container> containers = new TreeMap<>();
     for (int i = 0; i < count; i++) {
@@ -144,7 +141,6 @@ final class GossipSimulation {
     tell(machine(host));
   }
 
-  /** Sets a container's state, or removes the container if {@code next} is empty. */
   void change(int host, String network, int container, Optional<SimulatedHost.Container> next) {
     SimulatedHost machine = machine(host);
     SortedMap<Integer, SimulatedHost.Container> there =
@@ -190,7 +186,6 @@ final class GossipSimulation {
     }
   }
 
-  /** Returns the receiving member; empty if it is stopped or either host is partitioned. */
   private static Optional<GossipMember> reached(
       SimulatedHost from, SimulatedHost to, Keyring keys) {
     if (from.cut || to.cut) {

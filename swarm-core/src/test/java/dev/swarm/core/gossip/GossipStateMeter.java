@@ -71,7 +71,6 @@ final class GossipStateMeter {
     }
   }
 
-  /** Returns the class name without the number that the JVM appends to lambda classes. */
   private static String withoutNumber(Class<?> type) {
     return type.getSimpleName().replaceFirst("\\$\\$.*", "");
   }

@@ -38,7 +38,6 @@ class GossipedEndpointsTest {
   private static final NodeId SELF = RandomNetworkGenerator.node(0);
   private static final Ipv4 HERE = RandomNetworkGenerator.dataPath(0);
 
-  /** Returns only the part of the network that is local to {@link #SELF}. */
   private static NetworkState assigned(NetworkState whole) {
     Table.Builder<NodeId, NetworkNode> self = Table.<NodeId, NetworkNode>empty().edit();
     self.put(SELF, new NetworkNode(SELF, HERE, Optional.of(own(whole))));
@@ -80,7 +79,6 @@ class GossipedEndpointsTest {
     return rows;
   }
 
-  /** Maps each serving endpoint to its service and host. */
   private static SortedMap<String, String> serving(NetworkState state) {
     SortedMap<String, String> serving = new TreeMap<>();
     for (NetworkEndpoint endpoint : state.endpoints().values()) {

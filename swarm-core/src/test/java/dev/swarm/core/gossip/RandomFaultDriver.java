@@ -30,7 +30,6 @@ final class RandomFaultDriver {
     this.hosts = hosts;
   }
 
-  /** Starts all hosts and joins them to all networks, without containers. */
   void begin() {
     for (int host = 0; host < hosts; host++) {
       start(host);

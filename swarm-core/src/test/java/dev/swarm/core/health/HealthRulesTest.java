@@ -101,7 +101,6 @@ class HealthRulesTest {
         NOW, managers, nodes, tasks, networks, setAside, false, Instant.MIN, true);
   }
 
-  /** Returns facts with three healthy managers and the given orchestration holds. */
   private static HealthFacts still(boolean holdsStill, Instant tasksStayUntil) {
     return new HealthFacts(
         NOW, three(), List.of(), List.of(), List.of(), List.of(), holdsStill, tasksStayUntil, true);

@@ -76,7 +76,6 @@ class ServiceHealthTest {
     clusterFixture.settle();
   }
 
-  /** Lets the current task run, ends it, and waits until its replacement runs. */
   private void restartAfter(ServiceId service, Duration run, TaskState state, String error) {
     clusterFixture.advanceTime(run);
     end(service, state, error);

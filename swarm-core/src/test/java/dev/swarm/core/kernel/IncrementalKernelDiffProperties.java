@@ -57,7 +57,6 @@ class IncrementalKernelDiffProperties {
     return KernelDifference.between(desired.of(before, had), desired.of(after, has));
   }
 
-  /** Returns a copy with a few random changes to each network. */
   private static NetworkView edited(
       NetworkView view, RandomNetworkGenerator views, Random random, int news) {
     SortedMap<String, NetworkState> next = new TreeMap<>(view.networks());

@@ -107,7 +107,6 @@ class DnsResolutionTest {
     return new Answer.Addresses(List.of(addresses).stream().map(Ipv4::of).toList());
   }
 
-  /** Creates "web" with a VIP and "store" without one, each with a local and a remote task. */
   private void twoServices() {
     network(1, "back", false, false);
     service(1, WEB, "web", "10.0.1.100");

@@ -13,9 +13,6 @@ import java.time.Duration;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/**
- * Tests that new registry credentials apply immediately to a task that could not pull its image.
- */
 class FailedImagePullCredentialsTest {
   private final ClusterFixture clusterFixture = new ClusterFixture();
 

@@ -47,7 +47,6 @@ class RescheduleDelayTest {
     return ServiceSpecFixtures.label(spec, RescheduleDelay.LABEL, delay);
   }
 
-  /** Runs the service and marks the node of its task Down. */
   private Task lose(ServiceSpec spec) {
     Task task = clusterFixture.only(clusterFixture.liveTasks(clusterFixture.running(spec)));
     clusterFixture.state(task.node(), Node.State.DOWN);

@@ -35,7 +35,6 @@ class TaskReplacementReasonTest {
     return clusterFixture.task(id).attempt().cause();
   }
 
-  /** Asserts that both the old task and its only replacement have {@code cause}. */
   private void replaced(ServiceId id, TaskId old, Cause cause) {
     assertEquals(cause, causeOf(old));
     List<Task> wanted = clusterFixture.liveTasks(id);

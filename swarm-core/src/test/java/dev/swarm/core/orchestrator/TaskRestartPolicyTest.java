@@ -38,7 +38,6 @@ class TaskRestartPolicyTest {
     return ServiceSpecFixtures.restart(ServiceSpecFixtures.replicated("web", 1), condition, delay);
   }
 
-  /** Ends the service's only runnable task. */
   private void end(ServiceId id, TaskState state) {
     clusterFixture.report(clusterFixture.only(clusterFixture.liveTasks(id)).id(), state);
     clusterFixture.settle();

@@ -22,7 +22,6 @@ import org.junit.jupiter.api.Test;
 class GenericResourcesTest {
   private final ClusterFixture clusterFixture = new ClusterFixture();
 
-  /** Adds a node with a count of discrete SSDs and with named GPUs. */
   private NodeId node(String name, int disks, String... processors) {
     NodeId id = clusterFixture.node(name);
     NodeDescription.Builder description = clusterFixture.node(id).description().toBuilder();

@@ -188,7 +188,6 @@ class SchedulerProperties {
                         .anyMatch(p -> p.getPublishedPort() == port.getPublishedPort()));
   }
 
-  /** Asserts that the node counts in the error add up to the number of nodes checked. */
   private static void checkReasons(ClusterFixture clusterFixture, Task task) {
     String why = task.status().err();
     assertTrue(why.startsWith("no suitable node ("), why);

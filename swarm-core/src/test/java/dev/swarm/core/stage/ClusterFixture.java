@@ -147,7 +147,6 @@ public final class ClusterFixture {
             node.withSpec(node.spec().toBuilder().setAvailability(availability).build())));
   }
 
-  /** Makes the node advertise only these runtimes. */
   public void runtimes(NodeId id, String... names) {
     Node node = node(id);
     NodeDescription.Builder description = node.description().toBuilder();
@@ -197,14 +196,12 @@ public final class ClusterFixture {
     return id;
   }
 
-  /** Creates a service and lets the agents start its tasks. */
   public ServiceId running(ServiceSpec spec) {
     ServiceId id = service(spec);
     run();
     return id;
   }
 
-  /** Creates a job in its first iteration. */
   public ServiceId job(ServiceSpec spec) {
     ServiceId id = new ServiceId(nextId("s"));
     Service made = Service.create(id, spec, endpoint(spec), snapshot.index() + 1);
@@ -212,7 +209,6 @@ public final class ClusterFixture {
     return id;
   }
 
-  /** Starts the job's next iteration with {@code spec}. */
   public void runAgain(ServiceId id, ServiceSpec spec) {
     Service old = service(id);
     JobStatus.Builder next = old.job().orElseThrow().toBuilder();
@@ -253,7 +249,6 @@ public final class ClusterFixture {
             .build());
   }
 
-  /** Creates a network; empty if allocation fails. */
   public Optional<Network> network(NetworkSpec spec) {
     NetworkPlan plan = NetworkPlan.of(spec, snapshot);
     if (plan.refused().isPresent()) {
@@ -315,7 +310,6 @@ public final class ClusterFixture {
     }
   }
 
-  /** Runs the controllers and the simulated agents until nothing changes. */
   public void run() {
     for (int i = 0; i < ROUNDS_MAX; i++) {
       long before = snapshot.index();
@@ -359,7 +353,6 @@ public final class ClusterFixture {
     }
   }
 
-  /** Reconciles every key once and returns the number of commands. */
   public int reconcileAllKeys() {
     int commands = 0;
     for (Key key : rules.all(snapshot).toList()) {
@@ -452,7 +445,6 @@ public final class ClusterFixture {
     keys.wakeAll(snapshot);
   }
 
-  /** Applies a request, failing the test if it is rejected. */
   public <R> R accept(Decision<R> decision) {
     Decision.Context context = new Decision.Context(now, snapshot.index() + 1, ids);
     return switch (decision.decide(snapshot, context)) {
@@ -475,7 +467,6 @@ public final class ClusterFixture {
     return tasks().stream().filter(task -> task.serviceId().equals(service)).toList();
   }
 
-  /** Returns the service's runnable tasks that have not ended. */
   public List<Task> liveTasks(ServiceId service) {
     return tasks(service).stream()
         .filter(task -> task.isRunnable() && !task.state().isTerminal())

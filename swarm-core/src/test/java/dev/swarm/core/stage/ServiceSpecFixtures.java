@@ -129,12 +129,10 @@ public final class ServiceSpecFixtures {
     return with(spec, s -> s.getAnnotationsBuilder().putLabels(key, value));
   }
 
-  /** Adds a writable node-local volume. */
   public static ServiceSpec volume(ServiceSpec spec, String name) {
     return mount(spec, Mount.Type.VOLUME, name);
   }
 
-  /** Adds a writable bind mount. */
   public static ServiceSpec bind(ServiceSpec spec, String path) {
     return mount(spec, Mount.Type.BIND, path);
   }

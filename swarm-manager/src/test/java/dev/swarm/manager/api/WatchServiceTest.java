@@ -62,7 +62,6 @@ class WatchServiceTest {
     server.shutdownNow();
   }
 
-  /** A watch client that records messages, with optional manual flow control. */
   private static final class Client implements ClientResponseObserver<WatchRequest, WatchMessage> {
     final List<WatchMessage> messages = new ArrayList<>();
     Optional<Status> end = Optional.empty();

@@ -91,7 +91,6 @@ class BackupFileProperties {
     return BackupFile.read(new ByteArrayInputStream(file), key, RANDOM);
   }
 
-  /** Reads the header and verifies the checksum, without the key. */
   private static BackupHead inspect(byte[] file) throws IOException {
     InputStream in = new SummedInput(new ByteArrayInputStream(file));
     BackupHead head = BackupHead.read(in);

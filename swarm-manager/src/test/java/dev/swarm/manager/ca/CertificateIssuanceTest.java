@@ -150,7 +150,6 @@ class CertificateIssuanceTest {
     return new NodeId(join(asking(csr, tokens(OURS).getWorker())).value().getNodeId());
   }
 
-  /** Requests a renewal as a member, with a certificate and no token. */
   private RecordingObserver<IssueNodeCertificateResponse> renew(NodeId node, byte[] request) {
     PeerIdentity peer = new PeerIdentity(OURS.cluster().id(), NodeRole.WORKER, node.value());
     return ask(
@@ -166,7 +165,6 @@ class CertificateIssuanceTest {
     return recordingObserver;
   }
 
-  /** Builds the node's identity from the status response, as an agent would. */
   private PeerIdentity identity(NodeId node, KeyPair holder) throws CredentialException {
     byte[] chain = status(node).value().getCertificate().getCertificate().toByteArray();
     RootCertificate root =
@@ -275,7 +273,6 @@ class CertificateIssuanceTest {
         .get();
   }
 
-  /** The token's availability and labels override the request. */
   @Test
   void singleUseTokenSetsAvailabilityAndLabelsAndWorksOnce() throws Exception {
     var spec = NodeSpec.newBuilder().setAvailability(NodeSpec.Availability.PAUSE);

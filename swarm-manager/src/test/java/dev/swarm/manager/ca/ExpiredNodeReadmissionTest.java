@@ -33,9 +33,6 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests the single-use token that readmits a node whose certificate expired while it was offline.
- */
 class ExpiredNodeReadmissionTest {
   private static final SecureRandom RANDOM = new SecureRandom();
   private static final Duration YEAR = Duration.ofDays(365);
@@ -91,7 +88,6 @@ class ExpiredNodeReadmissionTest {
     return recordingObserver;
   }
 
-  /** Joins a node, stores its description and advances time until its certificate has expired. */
   private NodeId away() {
     String worker = founding.cluster().object().getRootCa().getJoinTokens().getWorker();
     NodeId id = new NodeId(ask(worker, "").value().getNodeId());

@@ -34,7 +34,6 @@ final class RecordingObserver<T> implements StreamObserver<T> {
     return values.getFirst();
   }
 
-  /** Asserts that the call failed with the given code, and returns the error message. */
   String refusal(Status.Code code) {
     assertEquals(1, ends.size());
     assertEquals(code, ends.getFirst().getCode());

@@ -111,7 +111,6 @@ class RootCaRotationTest {
     return node(id).certificate().getStatus().getState() == IssuanceStatus.State.ROTATE;
   }
 
-  /** Renews the node's certificate and verifies it against the trusted root CA. */
   private NodeIdentity renew(NodeId id, RootCertificate trusted) throws CredentialException {
     KeyPair keys = PrivateKeys.generate(RANDOM);
     byte[] csr = CertificateRequest.create(keys, RANDOM).pem();
@@ -191,7 +190,6 @@ class RootCaRotationTest {
     assertFalse(root().hasRootRotation());
   }
 
-  /** Registers the node with the issuer that it last reported. */
   private void registers(NodeId id) {
     requests
         .submit(NodeDecisions.register(id, node(id).description(), "10.0.0.1"))

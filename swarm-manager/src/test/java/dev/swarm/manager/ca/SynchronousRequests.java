@@ -18,7 +18,6 @@ import java.util.concurrent.CompletionStage;
 final class SynchronousRequests implements Requests {
   private Snapshot snapshot = Snapshot.EMPTY;
 
-  /** The current fake time. */
   Instant now;
 
   /** Changes to commit just before the next request, to simulate a concurrent write. */

@@ -69,7 +69,6 @@ final class DispatcherFixture {
           time::execute,
           () -> CAUGHT_UP);
 
-  /** Every state that was committed, by its index. */
   private final Map<Long, Snapshot> history = new HashMap<>();
 
   DispatcherFixture() {
@@ -96,7 +95,6 @@ final class DispatcherFixture {
     assertEquals(true, done.toCompletableFuture().getNow(false));
   }
 
-  /** Returns the network view that the node should have at the given index. */
   NetworkView view(NodeId node, long index) {
     Snapshot at = requireNonNull(index == 0 ? Snapshot.EMPTY : history.get(index));
     return NetworkStates.of(at).view(node, NetworkStates.partsOf(at, node));
@@ -114,7 +112,6 @@ final class DispatcherFixture {
     network(id, spec.build());
   }
 
-  /** Adds a node that has not registered yet. */
   NodeId node(String id) {
     commit(
         new Change.PutNode(

@@ -553,7 +553,6 @@ class DispatcherTest {
     assertTrue(result(control.submit(ClusterControl.update(request.build(), unused))).hasCluster());
   }
 
-  /** Sends a heartbeat and returns the period in the reply. */
   private Duration periodGiven(NodeId node, String session) {
     return Durations.toJava(result(beat(node, session)).getPeriod());
   }

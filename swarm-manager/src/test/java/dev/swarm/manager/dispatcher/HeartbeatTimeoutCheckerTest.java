@@ -77,7 +77,6 @@ class HeartbeatTimeoutCheckerTest {
         .isEmpty();
   }
 
-  /** Sends a heartbeat and runs a check. */
   private void heard(AgentSession session) {
     session.recordHeartbeat(PLAN);
     assertEquals(false, downAfter(session, 0));
@@ -219,7 +218,6 @@ class HeartbeatTimeoutCheckerTest {
     }
   }
 
-  /** The event between two checks. */
   enum Step {
     LOOK(LOOK_MILLIS, false),
     BEAT(LOOK_MILLIS, true),

@@ -191,7 +191,6 @@ class MaliciousStatusReportTest {
     aWriteSucceeds();
   }
 
-  /** Reports that are valid individually but too large together are split across Raft entries. */
   @Test
   void reportsExceedingOneRaftEntryAreAllCommitted() {
     create("many", 2_000);

@@ -128,7 +128,6 @@ class NodeUpdatesTest {
     idle.assertUpToDate();
   }
 
-  /** Nodes share the same message instance. */
   @Test
   void updateMessageIsBuiltOnceForAllNodes() {
     runningWeb();

@@ -16,7 +16,6 @@ class PendingRegistrationsProperties {
   private static final Duration TIMEOUT = HeartbeatTiming.of(5, Duration.ZERO).timeout();
   private static final NodeId NODE = new NodeId("n");
 
-  /** Returns the time until the node times out or the registration period ends. */
   private static Duration awaited(PendingRegistrations pendingRegistrations) {
     Duration time = Duration.ZERO;
     while (pendingRegistrations.takeTimedOut(TIMEOUT).isEmpty()

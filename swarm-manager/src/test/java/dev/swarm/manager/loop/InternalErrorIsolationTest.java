@@ -52,7 +52,6 @@ class InternalErrorIsolationTest {
     Plan reconcile(Snapshot snapshot, Instant now);
   }
 
-  /** A controller whose reconcile step each test supplies. */
   private final class ScriptedController implements Controller<ClusterKey> {
     private final BootstrapKeyController keys = new BootstrapKeyController();
 

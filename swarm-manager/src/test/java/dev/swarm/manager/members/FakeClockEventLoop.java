@@ -43,7 +43,6 @@ final class FakeClockEventLoop implements Clock, EventLoop {
     tasks.remove(scheduledTask);
   }
 
-  /** Runs the tasks that are due now. */
   void run() {
     pass(Duration.ZERO);
   }

@@ -42,7 +42,6 @@ final class FakeRaftLog implements ReplicatedLog {
     return request.answer();
   }
 
-  /** Asserts that {@code what} is the only pending operation, and returns its future. */
   CompletableFuture<Void> open(String what) {
     List<RecordedOperation> open = asked.stream().filter(one -> !one.answer().isDone()).toList();
     if (open.size() != 1 || !open.getFirst().what().equals(what)) {

@@ -85,7 +85,6 @@ final class ForwardingFixture implements AutoCloseable {
     log.leader("other", false);
   }
 
-  /** Returns an interceptor that simulates a worker's identity and address, and counts calls. */
   private ServerInterceptor connected() {
     return new ServerInterceptor() {
       @Override

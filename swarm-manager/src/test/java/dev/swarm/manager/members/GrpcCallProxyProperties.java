@@ -140,7 +140,6 @@ class GrpcCallProxyProperties {
     }
   }
 
-  /** The server side, which closes the call once it has sent and received all messages. */
   private static final class Leader extends CallSide {
     private final ServerCall<String, String> call;
     private boolean said;

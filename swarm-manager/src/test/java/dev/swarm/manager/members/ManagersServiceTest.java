@@ -71,7 +71,6 @@ class ManagersServiceTest {
     return channel;
   }
 
-  /** Starts a server at the joining manager's address that answers with {@code status}. */
   private void listen(Status status) throws IOException {
     answering = InProcessServerBuilder.generateName();
     servers.add(

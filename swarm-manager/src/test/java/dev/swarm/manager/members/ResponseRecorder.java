@@ -83,7 +83,6 @@ final class ResponseRecorder implements ClientResponseObserver<String, String> {
     }
   }
 
-  /** Waits for the call to succeed, and returns its responses. */
   List<String> all() {
     CallOutcome how = end();
     if (how.code() != Status.Code.OK) {

@@ -49,7 +49,6 @@ class RoleChangeTest {
     time.run();
   }
 
-  /** Completes the pending removal of {@code id} from the Raft group. */
   private void removed(String id) {
     log.peers.removeIf(peer -> peer.id().equals(id));
     log.open("remove " + id).complete(null);
@@ -249,7 +248,6 @@ class RoleChangeTest {
     log.assertOpen("remove m");
   }
 
-  /** A retry that was waiting when leadership was lost must not be taken by a follower. */
   @Test
   void scheduledRetryIsSkippedAfterLosingLeadership() {
     lead();

@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.function.Consumer;
 
-/** State machine wrapper that runs a test's callback before it records a leadership change. */
 record LeadershipHookStateMachine(RecordingStateMachine diary, Consumer<Leadership> look)
     implements StateMachine {
   @Override

@@ -332,7 +332,6 @@ class RaftReplicationTest {
     return List.of(one, raftTestCluster.join("two"), raftTestCluster.join("three"));
   }
 
-  /** Proposes to {@code leader}, or to the current leader if leadership has moved. */
   private void propose(Manager leader, String entry) {
     Manager now = leader.log().leadership().self() ? leader : raftTestCluster.leader();
     now.propose(entry);

@@ -99,7 +99,6 @@ final class RecordingStateMachine implements StateMachine {
     return !leaderships.isEmpty() && leaderships.getLast().self();
   }
 
-  /** Waits until {@code condition} holds; on timeout, fails with the recorded state. */
   synchronized void await(String what, Predicate<RecordingStateMachine> condition) {
     long end = System.nanoTime() + WAIT_MILLIS_MAX * 1_000_000;
     while (!condition.test(this)) {

@@ -24,10 +24,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Tests that a write torn by power loss is truncated from the Raft log, and other damage is
- * reported.
- */
 class TornWriteTest {
   private static final int SECTOR_BYTES = 512;
 
@@ -131,7 +127,6 @@ class TornWriteTest {
     assertThrows(IOException.class, () -> raftTestCluster.start("one", Start.RESTART));
   }
 
-  /** Fills several log segments, and returns the closed ones. */
   private List<Path> severalFiles() throws IOException {
     Manager one = raftTestCluster.start("one", Start.RESTART);
     one.stateMachine().awaitLeading();

@@ -94,7 +94,6 @@ class CallerAddressTest {
     }
   }
 
-  /** Runs {@code method} as the handler of an intercepted call. */
   private static void call(Attributes connection, Metadata headers, Runnable method) {
     var _ =
         new CallerAddress("192.0.2.77")
@@ -107,7 +106,6 @@ class CallerAddressTest {
                 });
   }
 
-  /** Returns the caller address that the handler sees. */
   private static String seen(Attributes connection, Metadata headers) {
     List<String> addresses = new ArrayList<>();
     call(connection, headers, () -> addresses.add(CallerAddress.current()));

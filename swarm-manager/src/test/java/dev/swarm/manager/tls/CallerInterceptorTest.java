@@ -43,7 +43,6 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import org.junit.jupiter.api.Test;
 
-/** Tests the authorization interceptors by calling every method with each kind of certificate. */
 class CallerInterceptorTest {
   private static final String CLUSTER = "ours";
   private static final SecureRandom RANDOM = new SecureRandom();
@@ -108,7 +107,6 @@ class CallerInterceptorTest {
                 });
   }
 
-  /** A stub server call that records its close status. */
   private static final class Call extends ServerCall<Object, Object> {
     private final MethodDescriptor<Object, Object> method;
     private final Attributes attributes;
@@ -150,7 +148,6 @@ class CallerInterceptorTest {
     }
   }
 
-  /** Returns the caller that the handler sees; empty if the call was rejected. */
   private Optional<Caller> reached(
       MethodDescriptor<?, ?> method, SSLSession session, String... forwardedFor) {
     Metadata headers = new Metadata();
@@ -203,7 +200,6 @@ class CallerInterceptorTest {
     assertEquals(0, inner.of("w"));
   }
 
-  /** Replaces the random serial number with a constant, for comparison. */
   private static Caller plain(Caller caller) {
     return switch (caller) {
       case Caller.Anonymous.INSTANCE -> caller;

@@ -28,7 +28,6 @@ class RolloutTest {
     swarm.close();
   }
 
-  /** Repeats a short wait until its timeout message contains {@code expected}. */
   private static String explanation(Rollout rollout, String expected) {
     Deadline deadline = Connection.after(TIMEOUT);
     while (true) {

@@ -154,7 +154,6 @@ final class ForeignTreeTest {
     Files.setAttribute(directory, "unix:uid", NOBODY);
   }
 
-  /** Deletes the tree in a separate JVM that runs as user nobody, from a copy of the classes. */
   private void deleteAsNobody() throws Exception {
     Files.setPosixFilePermissions(place, PosixFilePermissions.fromString("rwxrwxrwx"));
     Path classes = place.resolve("classes/dev/swarm/worker/disk");

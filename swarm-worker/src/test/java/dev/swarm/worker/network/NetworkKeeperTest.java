@@ -34,7 +34,6 @@ class NetworkKeeperTest {
           Set.copyOf(Settings.asked()),
           new TreeMap<>());
 
-  /** A fake kernel that takes on the desired state at each successful change. */
   private static final class FakeKernel implements NetworkKeeper.Kernel {
     KernelState state = KernelState.EMPTY;
     KernelState next = KernelState.EMPTY;

@@ -29,7 +29,6 @@ import java.util.function.Supplier;
 
 /** A fake engine with in-memory containers, whose operations take virtual time. */
 public final class ScriptedEngine implements Engine {
-  /** The state of one fake container. */
   public static final class FakeContainer {
     public boolean running;
     public int exitCode;
@@ -91,7 +90,6 @@ public final class ScriptedEngine implements Engine {
     this.changed = changed;
   }
 
-  /** Simulates an engine restart with a new version, and notifies the listener. */
   public void restartAs(String newVersion) {
     version = newVersion;
     changed.run();

@@ -58,7 +58,6 @@ public final class ScriptedManager {
   /** The number of graceful shutdown notices received. */
   public int breaks;
 
-  /** The addresses that the agent connected to, in order. */
   public final List<String> addresses = new ArrayList<>();
 
   public boolean publicationsReady = true;

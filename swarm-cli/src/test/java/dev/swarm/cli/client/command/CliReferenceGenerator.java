@@ -49,7 +49,6 @@ final class CliReferenceGenerator {
     }
   }
 
-  /** Escapes the characters that Markdown would read as table cells, HTML or emphasis. */
   private static String escape(String text) {
     return text.replaceAll("[|<*]", "\\\\$0");
   }

@@ -20,7 +20,6 @@ public final class CommandRunner {
   static final Instant NOW = Instant.parse("2026-03-01T12:00:00Z");
 
   public record Outcome(int code, String out, String err, List<FakeDaemon.Request> requests) {
-    /** Returns the requests other than GET, one per line. */
     public String changes() {
       return String.join(
           "\n",

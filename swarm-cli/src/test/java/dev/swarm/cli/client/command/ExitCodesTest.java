@@ -27,7 +27,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 class ExitCodesTest {
   @TempDir private Path folder;
 
-  /** Flags that accept negative values. */
   private static final Set<String> SIGNED =
       Set.of("memory-swap", "memory-swappiness", "oom-score-adj", "task-history-limit");
 

@@ -21,7 +21,6 @@ class GeneratedDocsTest {
       Pattern.compile("(?m)^\\| `([a-z -]+)` \\|([^|]*)\\|([^|]*)\\|");
   private static final Pattern FLAG = Pattern.compile("`(--[a-z0-9-]+)`");
 
-  /** A row of the tables in flags.md. */
   private record Row(String command, List<String> supported, List<String> unsupported) {}
 
   @Test

@@ -6,13 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 /** The exit code, standard output and standard error of a finished command. */
 public record CommandResult(String command, int code, String out, String err) {
 
-  /** Asserts that the command succeeded and returns its standard output. */
   public String ok() {
     assertEquals(0, code, this::toString);
     return out;
   }
 
-  /** Like {@link #ok}, but strips surrounding white space. */
   public String line() {
     return ok().strip();
   }
@@ -21,7 +19,6 @@ public record CommandResult(String command, int code, String out, String err) {
     return CliTable.parse(ok());
   }
 
-  /** Asserts exit code 1 and a one-line error message that contains all these words. */
   public void assertRejected(String... words) {
     assertEquals(1, code, this::toString);
     assertEquals(1, err.strip().lines().count(), this::toString);

@@ -26,7 +26,6 @@ public final class DebianPackage {
     }
   }
 
-  /** Installs the package, or upgrades an existing installation. */
   public static void install(DisposableDebian system) throws IOException {
     if (!Files.exists(system.file(INSIDE))) {
       Files.copy(file(), system.file(INSIDE));

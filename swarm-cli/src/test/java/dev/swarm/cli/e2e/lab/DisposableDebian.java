@@ -54,7 +54,6 @@ public final class DisposableDebian implements AutoCloseable {
         /lib/systemd/systemd >/dev/null 2>&1
       """;
 
-  /** A script that runs a command in a new cgroup. */
   private static final String GROUPED =
       "mkdir \"$0\" && echo $$ >\"$0/cgroup.procs\" && exec \"$@\"";
 
@@ -173,7 +172,6 @@ public final class DisposableDebian implements AutoCloseable {
         "its control groups are gone", BOOT_LIMIT, () -> ExternalCommands.run(words).succeeded());
   }
 
-  /** Kills all processes of the system. */
   @Override
   public void close() {
     ProcessHandle.of(firstProcess).ifPresent(ProcessHandle::destroyForcibly);

@@ -21,7 +21,6 @@ final class DockerApi implements AutoCloseable {
     http = new ZerodepDockerHttpClient.Builder().dockerHost(URI.create(url)).build();
   }
 
-  /** Sends a GET request, asserts status 200 and returns the JSON body. */
   JsonNode get(String path) throws IOException {
     try (DockerHttpClient.Response reply = open(path)) {
       byte[] body = reply.getBody().readAllBytes();
@@ -39,7 +38,6 @@ final class DockerApi implements AutoCloseable {
             .build());
   }
 
-  /** Encodes JSON as a {@code filters=} query parameter. */
   static String filters(String json) {
     return "filters=" + URLEncoder.encode(json, StandardCharsets.UTF_8);
   }

@@ -45,7 +45,6 @@ public enum EngineKind {
     }
   };
 
-  /** Returns the command line that starts a private instance of the engine on {@code host}. */
   abstract List<String> command(Host host);
 
   private static List<String> dockerd(Host host) {

@@ -48,7 +48,6 @@ enum EngineRootFilesystem {
     this.packages = packages;
   }
 
-  /** Returns a command line that runs {@code command} in this root filesystem. */
   List<String> inside(List<String> command) {
     List<String> words =
         new ArrayList<>(List.of("unshare", "--mount", "--propagation", "private", "sh", "-c"));

@@ -47,7 +47,6 @@ public final class ExternalCommands {
     }
   }
 
-  /** Returns the command line that runs a test class's main method in a new JVM. */
   public static List<String> java(Class<?> program) {
     return List.of(
         System.getProperty("java.home") + "/bin/java",
@@ -60,7 +59,6 @@ public final class ExternalCommands {
         program.getName());
   }
 
-  /** Waits for the process and returns its exit code. On timeout, kills it and returns -1. */
   private static int await(Process process, Duration limit) {
     try {
       if (process.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS)) {
@@ -76,7 +74,6 @@ public final class ExternalCommands {
     }
   }
 
-  /** Starts a command in the background, with all output appended to {@code log}. */
   static Process start(List<String> command, Map<String, String> environment, Path log) {
     try {
       ProcessBuilder builder = new ProcessBuilder(command);

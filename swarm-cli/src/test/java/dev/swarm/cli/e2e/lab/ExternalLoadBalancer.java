@@ -104,7 +104,6 @@ public final class ExternalLoadBalancer implements AutoCloseable {
     return new ResponseCounts(httpLoadController.served(), fewestServers);
   }
 
-  /** Like {@link #served()}, but first waits until at least one request has been served. */
   public ResponseCounts servedMore() throws IOException {
     Map<String, Integer> more = httpLoadController.servedMore();
     return new ResponseCounts(more, served().fewestServers());

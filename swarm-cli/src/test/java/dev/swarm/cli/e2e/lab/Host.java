@@ -213,7 +213,6 @@ public final class Host {
     return ExternalCommands.start(inside(command), environment, log);
   }
 
-  /** Returns a command line that runs {@code command} on this host. */
   public List<String> inside(List<String> command) {
     List<String> words = new ArrayList<>();
     words.addAll(
@@ -228,7 +227,6 @@ public final class Host {
     return page(Path.of("/proc/self/ns/net"), server.address(), port);
   }
 
-  /** Fetches a web server's root page from the given network namespace of this host. */
   public String page(Path namespace, String address, int port) {
     // Avoids busybox: the static build crashes in NSS modules that some machines configure.
     String get =

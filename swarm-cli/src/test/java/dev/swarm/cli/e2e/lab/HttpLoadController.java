@@ -29,7 +29,6 @@ public final class HttpLoadController implements AutoCloseable {
   private int marks;
   private int forgiven;
 
-  /** Counts of HTTP requests. */
   public record RequestTotals(int served, int failed) {}
 
   public HttpLoadController(Host clients) {
@@ -125,7 +124,6 @@ public final class HttpLoadController implements AutoCloseable {
         .orElseThrow();
   }
 
-  /** Like {@link #served()}, but waits until at least one request has been served. */
   public Map<String, Integer> servedMore() {
     List<Map<String, Integer>> more = new ArrayList<>();
     Poller.await(

@@ -6,7 +6,6 @@ import java.util.List;
 
 /** Records the latencies of a repeated operation and reports their percentiles. */
 public final class LatencyRecorder {
-  /** The operation to time. */
   public interface TimedOperation {
     void ask() throws Exception;
   }

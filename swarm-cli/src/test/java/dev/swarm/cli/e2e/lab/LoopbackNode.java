@@ -160,7 +160,6 @@ public final class LoopbackNode implements AutoCloseable {
         .orElseThrow(() -> new AssertionError(name + " has no figure " + series));
   }
 
-  /** Returns the start times, by PID, of the daemon's descendants that run {@code program}. */
   public Map<Long, Instant> running(String program) {
     return process
         .descendants()
@@ -170,7 +169,6 @@ public final class LoopbackNode implements AutoCloseable {
                 ProcessHandle::pid, one -> one.info().startInstant().orElse(Instant.EPOCH)));
   }
 
-  /** Simulates a power loss by killing the daemon and all its descendants. */
   public void losePower() {
     List<ProcessHandle> all = new ArrayList<>(process.descendants().toList());
     all.add(process.toHandle());

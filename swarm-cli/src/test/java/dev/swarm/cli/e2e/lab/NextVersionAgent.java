@@ -11,7 +11,6 @@ import org.jspecify.annotations.Nullable;
 
 /** A Java agent that replaces daemon classes with the patched ones built by {@link NextVersion}. */
 public final class NextVersionAgent implements ClassFileTransformer {
-  /** The directory of the replacement classes in the agent's jar. */
   static final String FOLDER = "next/";
 
   private final Set<String> names;

@@ -32,7 +32,6 @@ public final class Poller {
     }
   }
 
-  /** Asserts repeatedly that {@code condition} holds, for the duration {@code time}. */
   public static void assertStaysTrue(String what, Duration time, Callable<Boolean> condition) {
     long start = System.nanoTime();
     do {
@@ -44,7 +43,6 @@ public final class Poller {
     } while (System.nanoTime() - start < time.toNanos());
   }
 
-  /** Evaluates the condition once. Returns null if it holds, and otherwise the failure. */
   private static @Nullable Throwable evaluate(Callable<Boolean> condition) {
     try {
       return condition.call() ? null : new AssertionError("it does not hold");

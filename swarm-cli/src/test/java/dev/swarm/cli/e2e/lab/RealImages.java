@@ -110,7 +110,6 @@ public final class RealImages {
         "CMD [\"start-postgres\"]");
   }
 
-  /** Runs {@code script} with {@code argument} as $2, and imports the result on each host. */
   private static void build(
       String tag, List<Host> hosts, String script, String argument, String... instructions) {
     String root = hosts.getFirst().lab().directory().resolve("real-image").toString();

@@ -19,7 +19,6 @@ import java.util.stream.Stream;
 public final class SshHost {
   private static final Duration BOOT_LIMIT = Duration.ofSeconds(20);
 
-  /** A script that mounts an overlay on the test machine's root and runs sshd inside it. */
   private static final String SERVE =
       """
       set -e
@@ -76,7 +75,6 @@ public final class SshHost {
     return new SshHost(host);
   }
 
-  /** Returns the path of the private key for logging in. */
   public String key() {
     return host.disk().resolve("key").toString();
   }

@@ -18,7 +18,6 @@ public final class SwarmDriver {
     this.manager = manager;
   }
 
-  /** Starts an engine and a daemon on {@code manager} and makes it the manager of a new swarm. */
   public static SwarmDriver init(Host manager) {
     manager.engine().start();
     manager.daemon().start();
@@ -38,7 +37,6 @@ public final class SwarmDriver {
     return manager.swarm("join-token", "-q", "worker").line();
   }
 
-  /** Starts the host's engine and Swarm daemon, and joins the daemon as a worker. */
   public void join(Host worker) {
     worker.engine().start();
     worker.daemon().start();
@@ -83,7 +81,6 @@ public final class SwarmDriver {
     assertEquals(node.name(), updated.line());
   }
 
-  /** Creates a busybox service that only sleeps, and waits until all its tasks run. */
   public void createIdle(String name, int replicas) {
     manager
         .swarm(
@@ -138,7 +135,6 @@ public final class SwarmDriver {
     return placement(service).stream().filter(task -> task.endsWith(" " + node.name())).count();
   }
 
-  /** Waits until each host's engine runs exactly the given number of task containers. */
   public static void awaitContainers(Map<Host, Integer> wanted) {
     wanted.forEach(
         (host, count) ->

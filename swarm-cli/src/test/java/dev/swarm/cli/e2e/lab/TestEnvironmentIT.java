@@ -58,7 +58,6 @@ final class TestEnvironmentIT {
     assertEquals(List.of(), ownProcesses(files));
   }
 
-  /** Returns the command lines of all processes that name a file under {@code directory}. */
   private static List<String> ownProcesses(Path directory) {
     return ProcessHandle.allProcesses()
         .map(process -> process.info().commandLine().orElse(""))

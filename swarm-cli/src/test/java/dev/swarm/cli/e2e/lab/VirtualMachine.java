@@ -62,7 +62,6 @@ public final class VirtualMachine implements AutoCloseable {
     return directory.resolve(name).toString();
   }
 
-  /** Returns the prefix that makes a command run in the guest. */
   public List<String> prefix() {
     return List.of("bash", file("guest-exec.sh"));
   }

@@ -202,7 +202,6 @@ final class BackendChangeKernelIT {
     alpha.apply(view);
   }
 
-  /** Starts a script and returns its log. */
   private Path client(
       String name, Host host, List<String> prefix, String script, String address, int port) {
     Path log = host.log(name);
@@ -216,7 +215,6 @@ final class BackendChangeKernelIT {
     return Files.readString(log).lines().filter(line -> line.contains(text)).count();
   }
 
-  /** Waits until each log has more lines with the text than it has now. */
   private static Duration awaitMore(List<Path> logs, String text, int more) throws IOException {
     long start = System.nanoTime();
     List<Long> before = new ArrayList<>();

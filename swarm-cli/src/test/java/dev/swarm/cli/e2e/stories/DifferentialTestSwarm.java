@@ -24,7 +24,6 @@ final class DifferentialTestSwarm {
   private static final Pattern ADDRESS = Pattern.compile("\\b\\d+\\.\\d+\\.\\d+\\.\\d+\\b");
   private static final Pattern PLACEHOLDER = Pattern.compile("<[a-z-]+(@[a-z]+)?>");
 
-  /** Shell functions for probes. */
   private static final String FUNCTIONS =
       """
       addresses() { ip -o -4 addr | busybox awk '$2 != "lo" { print $4 }'; }
@@ -89,7 +88,6 @@ final class DifferentialTestSwarm {
     return docker ? manager.docker(line) : manager.daemon().docker(line);
   }
 
-  /** Waits for {@code count} running containers, and records their names and addresses. */
   void awaitContainers(int count) {
     Poller.await(
         count + " containers run in " + this,
@@ -142,7 +140,6 @@ final class DifferentialTestSwarm {
     return Objects.requireNonNull(containers.get(name), name);
   }
 
-  /** Starts a program of this machine in a container's network namespace. */
   void startIn(String name, List<String> program) {
     Container container = container(name);
     List<String> words =

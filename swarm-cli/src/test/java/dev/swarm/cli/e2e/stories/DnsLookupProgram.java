@@ -28,7 +28,6 @@ final class DnsLookupProgram {
     return program(DnsLookupProgram.class);
   }
 
-  /** The command line of a test program that uses the DNS library. */
   static List<String> program(Class<?> main) {
     String classes =
         Stream.of(DnsLookupProgram.class, Message.class, Logger.class)

@@ -34,7 +34,6 @@ record EchoClient(Function<List<String>, CommandResult> place) {
     return bash(script, address, Integer.toString(port), Long.toString(bytes)).line();
   }
 
-  /** Returns a client that connects from the network namespace of a process on a host. */
   static EchoClient from(Host host, long pid) {
     return new EchoClient(
         words -> {

@@ -410,7 +410,6 @@ final class EncryptedOverlayIT {
     return in(namespace, "grep ^Icmp: /proc/net/snmp").ok();
   }
 
-  /** Returns tcpdump's lines for the packets between the nodes while {@code action} runs. */
   private List<String> capture(Runnable action) {
     String start = delimit();
     action.run();

@@ -60,7 +60,6 @@ final class ExampleDatabase {
     writer = container(manager, "writer");
   }
 
-  /** Returns the ID of a service's container on a host, asserting that exactly one is running. */
   static String container(Host host, String service) {
     String filter = "label=com.docker.swarm.service.name=" + service;
     List<String> ids = host.docker("ps", "-q", "--filter", filter).ok().lines().toList();
@@ -76,7 +75,6 @@ final class ExampleDatabase {
     return manager.docker("logs", "--tail", "1", writer).line();
   }
 
-  /** Waits for a new commit, and checks that the original server process accepted it. */
   void assertWritableAndNeverRestarted() {
     String before = lastAcknowledged();
     Poller.await(

@@ -166,7 +166,6 @@ final class FloodIT {
     }
   }
 
-  /** Waits until one manager is the leader and the other two are reachable. */
   private static void awaitManagers(Host asked) {
     Poller.await(
         "three managers",

@@ -32,7 +32,6 @@ final class FootprintBenchmark {
   private static final int CALLS = 60;
   private static final Duration IDLE = Duration.ofSeconds(45);
 
-  /** A manager and a worker that run one build, and the latencies measured on them. */
   private static final class MeasuredBuild {
     private final String name;
     private final Path launcher;

@@ -143,7 +143,6 @@ final class ManagerFailoverIT {
     swarm.awaitReady(joining);
   }
 
-  /** Returns the sorted "hostname status" lines of the managers, from {@code node ls}. */
   private static List<String> managers(Host asked) {
     return asked
         .daemon()

@@ -142,7 +142,6 @@ final class MixedNetworkIT {
         "http://tasks.web");
   }
 
-  /** Counts the gossip key rotations in the manager's log. */
   private static long rotations(Host manager) {
     try (Stream<String> lines = Files.lines(manager.log("swarm"))) {
       return lines.filter(line -> line.contains("gossip encryption keys")).count();

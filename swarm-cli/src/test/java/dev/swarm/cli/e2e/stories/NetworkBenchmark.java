@@ -90,7 +90,6 @@ final class NetworkBenchmark {
     return node.docker("ps", "-q", "--filter", "name=" + service + ".").line();
   }
 
-  /** Returns the container's address on the network {@code lan}. */
   private static String address(Host node, String container) {
     String format = "{{(index .NetworkSettings.Networks \"lan\").IPAddress}}";
     return node.docker("inspect", "-f", format, container).line();
@@ -186,7 +185,6 @@ final class NetworkBenchmark {
                 .formatted(what, at(times, 50).toMillis(), at(times, 99).toMillis()));
   }
 
-  /** Covers both the routing mesh and the VIP, and both stop-first and start-first updates. */
   @Test
   void measuresFailedRequestsDuringUpdatesAndDrains() throws IOException {
     String server =

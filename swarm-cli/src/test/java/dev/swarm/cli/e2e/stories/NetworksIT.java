@@ -128,7 +128,6 @@ final class NetworksIT {
         .orElseThrow();
   }
 
-  /** Fetches the page at {@code address} from inside the host's shell container. */
   private static String page(Host host, String address) {
     return host.daemon()
         .docker("exec", shell(host), "wget", "-q", "-O", "-", "http://" + address)
@@ -452,7 +451,6 @@ final class NetworksIT {
     }
   }
 
-  /** Starts an {@link AddressEchoServer} in the network namespace of the node's "echo" task. */
   private static Process serve(Host node) {
     String task = node.daemon().docker("ps", "-q", "--filter", "name=echo").line();
     List<String> words = new ArrayList<>(List.of("nsenter", "-t", pid(node, task), "--net", "--"));
@@ -483,7 +481,6 @@ final class NetworksIT {
         .orElseThrow();
   }
 
-  /** Updates the name that the web servers reply with, and waits until the update completes. */
   private void rename(String name) {
     manager
         .daemon()

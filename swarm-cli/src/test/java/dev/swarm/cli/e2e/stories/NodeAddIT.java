@@ -26,7 +26,6 @@ import org.junit.jupiter.api.Test;
 final class NodeAddIT {
   private static final Duration LIMIT = Duration.ofMinutes(4);
 
-  /** Returns the {@code node add} command line for a user on {@code manager}. */
   private static List<String> add(Host manager, SshHost there, String... flags) {
     List<String> words = new ArrayList<>(List.of("env", "SWARM_HOST=" + manager.daemon().url()));
     words.addAll(List.of(DaemonProcess.program().toString(), "node", "add", there.url()));

@@ -169,7 +169,6 @@ final class OverlayKernelIT {
         true);
   }
 
-  /** Makes 16 calls and returns the distinct replies: a server's name and the client IP it saw. */
   private static Set<String> answers(EchoClient echoClient, String address, int port, boolean udp) {
     TreeSet<String> seen = new TreeSet<>();
     for (int i = 0; i < 16; i++) {

@@ -153,7 +153,6 @@ final class OverlayNode implements AutoCloseable {
     return host.run(words.toArray(String[]::new));
   }
 
-  /** Starts an {@link AddressEchoServer} in the container and waits until it listens. */
   void serve(String container) {
     Path log = host.log(container);
     List<String> command =

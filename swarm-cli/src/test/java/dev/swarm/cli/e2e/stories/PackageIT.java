@@ -106,7 +106,6 @@ final class PackageIT {
     return system.run("swarm", "service", "ls", "--format", "{{.Replicas}}").line();
   }
 
-  /** Lists all files except those in dpkg's database, /var/log and /var/cache. */
   private static String files(DisposableDebian system) {
     return system
         .run(
@@ -117,7 +116,6 @@ final class PackageIT {
         .ok();
   }
 
-  /** Runs the unit's ExecStart command and waits for the daemon's READY=1 notification. */
   private Process startUnit(DisposableDebian system) throws Exception {
     Path log = records.resolve("notified.log");
     Files.writeString(log, "");

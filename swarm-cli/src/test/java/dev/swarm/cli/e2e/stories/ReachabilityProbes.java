@@ -23,7 +23,6 @@ final class ReachabilityProbes {
     return from.place().apply(command).out().strip();
   }
 
-  /** Retries until the server answers, and returns the answer. */
   static String answer(EchoClient from, String protocol, String address, int port) {
     String[] answer = {""};
     Poller.await(

@@ -283,7 +283,6 @@ final class RealStackIT {
         });
   }
 
-  /** Waits until the swarm has converged and every request returns {@code page} again. */
   private void awaitRecovery(HttpLoadController httpLoadController, String page) {
     nodes.forEach(swarm::awaitReady);
     awaitReplicas();

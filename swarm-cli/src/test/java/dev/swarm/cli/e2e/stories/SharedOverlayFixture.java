@@ -24,7 +24,6 @@ final class SharedOverlayFixture {
 
   private SharedOverlayFixture() {}
 
-  /** Creates the network and the global service {@code web}. */
   static void create(Host manager) {
     manager.daemon().docker("network", "create", "-d", "overlay", "--attachable", NETWORK).ok();
     onEachNode(
@@ -74,7 +73,6 @@ final class SharedOverlayFixture {
     return inside(from, "busybox timeout 10 wget -q -O - http://" + name + "/" + file);
   }
 
-  /** Returns the number of addresses that a name resolves to from the host's web container. */
   static long resolvedAddressCount(Host from, String name) {
     return inside(from, "busybox nslookup " + name + " | grep -c 'Address.* 10\\.0\\.'")
         .out()
@@ -85,7 +83,6 @@ final class SharedOverlayFixture {
         .orElse(0);
   }
 
-  /** Creates a global service on the network. */
   static void onEachNode(Host manager, String name, String... rest) {
     List<String> words = new ArrayList<>(List.of("service", "create", "-d", "--name", name));
     words.addAll(List.of("--mode", "global", "--network", NETWORK));

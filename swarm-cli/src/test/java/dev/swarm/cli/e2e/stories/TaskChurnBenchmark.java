@@ -124,7 +124,6 @@ record TaskChurnBenchmark(
         .orElseThrow();
   }
 
-  /** Kills tasks one by one and returns the exit time of each. */
   private Map<Task, Long> kill(SortedMap<String, Task> seen) {
     Map<Task, Long> killed = new LinkedHashMap<>();
     for (int i = 0; i < KILLS; i++) {
@@ -187,7 +186,6 @@ record TaskChurnBenchmark(
     return Duration.of(Math.max(0, then - start), ChronoUnit.MICROS);
   }
 
-  /** Returns the time of the first probe after {@code start} whose result contains {@code word}. */
   private static long first(List<String> lines, String what, String word, long start) {
     return times(lines, what, word, start)
         .min(Long::compare)

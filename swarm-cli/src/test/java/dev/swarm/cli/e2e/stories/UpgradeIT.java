@@ -72,7 +72,6 @@ final class UpgradeIT {
     Poller.await(name + " is in the swarm", LIMIT, node::isMember);
   }
 
-  /** Returns the start time of each task's process, by PID. */
   private static Map<Long, Instant> tasks() {
     return ProcessHandle.allProcesses()
         .filter(one -> one.info().arguments().map(List::of).equals(Optional.of(List.of(SECONDS))))
@@ -189,7 +188,6 @@ final class UpgradeIT {
     return node("m1").ask("swarm").path("FeatureLevel").asInt();
   }
 
-  /** Returns the node that {@code node upgrade-order} recommends upgrading next. */
   private String next() {
     String advice = node("m2").swarm("node", "upgrade-order").ok().lines().toList().getLast();
     Matcher named = Pattern.compile("(?:Upgrade|begin with) (\\w+)").matcher(advice);

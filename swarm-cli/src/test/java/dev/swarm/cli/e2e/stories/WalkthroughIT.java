@@ -208,7 +208,6 @@ final class WalkthroughIT {
     manager.swarm("service", "create", "--replicas", "-1", "busybox").assertUsageError("-1");
   }
 
-  /** Checks the service and task listings, and returns the host that runs the only task. */
   private Host listTheService() {
     testEnvironment.journal().step("6. service ls and ps");
     CliTable services = manager.swarm("service", "ls").table();
@@ -297,7 +296,6 @@ final class WalkthroughIT {
     swarm.scale("webserver", 2);
   }
 
-  /** Returns the current state of the task that was lost in the power failure. */
   private String lostTask(Host busy) {
     CliTable tasks = manager.swarm("service", "ps", "webserver").table();
     return tasks.rows().stream()

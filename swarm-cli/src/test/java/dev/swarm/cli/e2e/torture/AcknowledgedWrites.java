@@ -16,9 +16,6 @@ final class AcknowledgedWrites {
     return nanos.size();
   }
 
-  /**
-   * Returns the longest gap between consecutive acknowledgements that ends after the given time.
-   */
   synchronized Duration longestGapSince(long fromNanos) {
     long longest = 0;
     for (int i = 1; i < nanos.size(); i++) {

@@ -76,7 +76,6 @@ final class FaultTestCluster {
     return Stream.of(managers, workers).flatMap(Collection::stream).toList();
   }
 
-  /** Waits for a leader, and returns the one reported by the first manager that knows one. */
   FaultTestNode leader() {
     List<FaultTestNode> found = new ArrayList<>();
     Poller.await(
@@ -176,7 +175,6 @@ final class FaultTestCluster {
     }
   }
 
-  /** Returns the tasks that should be running according to a manager. */
   private List<RunningTask> wanted() {
     if (services.isEmpty()) {
       return List.of();

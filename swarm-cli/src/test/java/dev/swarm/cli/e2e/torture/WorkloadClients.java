@@ -37,7 +37,6 @@ final class WorkloadClients implements AutoCloseable {
     }
   }
 
-  /** Stops the clients and waits for their pending calls. */
   @Override
   public void close() {
     clients.forEach(WorkloadClient::end);

@@ -23,9 +23,6 @@ import org.junit.jupiter.api.parallel.Resources;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/**
- * Tests that the daemon rejects invalid options at startup, names the flag and creates no files.
- */
 @ResourceLock(Resources.SYSTEM_ERR)
 class DaemonFlagsTest {
   private final ByteArrayOutputStream said = new ByteArrayOutputStream();

@@ -14,7 +14,6 @@ class DaemonShutdownCoordinatorTest {
   private final DaemonShutdownCoordinator end = new DaemonShutdownCoordinator();
   private final List<String> said = new CopyOnWriteArrayList<>();
 
-  /** Shuts down, and returns the exit codes that the main thread and the requesting thread get. */
   private List<Integer> codes(AutoCloseable daemon) throws Exception {
     CompletableFuture<Integer> asked = CompletableFuture.supplyAsync(end::requestAndAwait);
     int code = end.awaitAndClose(daemon, said::add);

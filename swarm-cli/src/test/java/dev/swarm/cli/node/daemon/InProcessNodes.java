@@ -49,7 +49,6 @@ public final class InProcessNodes implements AutoCloseable {
     this.disk = disk;
   }
 
-  /** Starts a node that is not in a swarm. */
   TestNode node(String name) throws IOException {
     return node(name, freeAddress());
   }
@@ -139,7 +138,6 @@ public final class InProcessNodes implements AutoCloseable {
       startBackgroundJoin("127.0.0.1:1", TOKEN);
     }
 
-    /** Stores a pending join and restarts the node, which then continues the join. */
     void startBackgroundJoin(String manager, String token) throws IOException {
       NodeDirectory directory = new NodeDirectory(dataDir, new SecureRandom());
       directory.create();
@@ -147,7 +145,6 @@ public final class InProcessNodes implements AutoCloseable {
       restart();
     }
 
-    /** Enables autolock, and waits until the node's private key is encrypted. */
     void enableAutolock() {
       Cluster now = cluster();
       ClusterSpec.Builder spec = now.getSpec().toBuilder();
@@ -186,9 +183,6 @@ public final class InProcessNodes implements AutoCloseable {
       return control().getNode(GetNodeRequest.newBuilder().setNodeId(of.id()).build()).getNode();
     }
 
-    /**
-     * Sets a node's desired role, like {@code node promote} and {@code node demote}, with retries.
-     */
     void setDesiredRole(TestNode of, NodeRole role) {
       await("the wish is taken", () -> trySetDesiredRole(of, role));
     }
@@ -223,7 +217,6 @@ public final class InProcessNodes implements AutoCloseable {
                       .build());
     }
 
-    /** Returns whether the leader lists {@code of} as a reachable manager. */
     boolean hasManager(TestNode of) {
       Node now = node(of);
       return now.hasManagerStatus()

@@ -36,7 +36,6 @@ class SwarmApiOnManagerTest {
 
   @TempDir Path disk;
 
-  /** Returns the requests that a manager rejects with or without a leader, and their errors. */
   private static Map<String, String> alwaysRejected() {
     Map<String, String> table = new LinkedHashMap<>();
     table.put(INIT, "503 " + MEMBER);

@@ -77,7 +77,6 @@ class DashboardServerTest {
     return link.getRawPath() + "?" + link.getRawQuery();
   }
 
-  /** Returns a signed-in client that sends the dashboard's anti-CSRF header. */
   private DashboardTestClient signedIn() throws IOException {
     String cookie = anonymous().get(link()).header("Set-Cookie").orElseThrow();
     return anonymous()

@@ -180,7 +180,6 @@ class BlankNamesAndIdsTest {
     assertEquals(before, objects());
   }
 
-  /** Returns the request's fields that identify an object: IDs, versions and log selectors. */
   private static List<FieldDescriptor> references(Descriptor request) {
     return request.getFields().stream()
         .filter(

@@ -93,7 +93,6 @@ class EventsEndpointTest {
         Object.newBuilder().setService(old));
   }
 
-  /** Requests past events. The fake engine returns {@code engine} as its history. */
   private List<JsonNode> past(String query, String engine) throws Exception {
     try (SocketChannel client =
         apiServerFixture.send(

@@ -37,7 +37,6 @@ public final class FakeEngine implements AutoCloseable {
   private final Path socket;
   private final ServerSocketChannel server;
 
-  /** A connection to the fake engine whose request headers have been read. */
   record Call(String head, SocketChannel channel) implements AutoCloseable {
     String read(int bytes) throws IOException {
       return FakeEngine.read(channel, bytes);

@@ -186,7 +186,6 @@ record FuzzedBody(String target, byte[] bytes) {
     };
   }
 
-  /** Corrupts the JSON text by truncation, a bit flip or an insertion. */
   private static byte[] broken(Random random, byte[] bytes) {
     int place = bytes.length == 0 ? 0 : random.nextInt(bytes.length);
     return switch (random.nextInt(6)) {

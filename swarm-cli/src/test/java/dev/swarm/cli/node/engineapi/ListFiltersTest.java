@@ -18,10 +18,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/**
- * Tests that each swarm list filter in Docker's API reference includes matching objects and
- * excludes others.
- */
 @Timeout(60)
 class ListFiltersTest {
   private static final String LABELS = "\"Labels\":{\"tier\":\"one\"}";

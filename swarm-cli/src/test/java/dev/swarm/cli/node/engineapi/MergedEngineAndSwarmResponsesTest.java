@@ -157,7 +157,6 @@ class MergedEngineAndSwarmResponsesTest {
     }
   }
 
-  /** Inspects a network while the engine returns the {@code local} bodies in order. */
   private String answered(String network, String... local) throws Exception {
     try (SocketChannel client =
         apiServerFixture.send(

@@ -14,10 +14,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Tests that the socket which tasks mount serves Docker's swarm API but none of this project's
- * extensions.
- */
 @Timeout(120)
 final class TaskSocketRoutesTest {
   private static final String NOT_FOUND = "HTTP/1.1 404 Not Found\r\nContent-Length: 0\r\n\r\n";

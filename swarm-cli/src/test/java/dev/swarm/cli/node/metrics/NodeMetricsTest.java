@@ -77,7 +77,6 @@ class NodeMetricsTest {
     }
   }
 
-  /** Updates the per-service gauges with each service in turn, then scrapes them. */
   private static String scrapeServices(ServiceHealth... updates) {
     PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     ServiceGauges gauges = new ServiceGauges(registry);

@@ -70,7 +70,6 @@ class LimitedJoinTokenProperties {
     settle();
   }
 
-  /** Stores a cluster whose regular worker token belongs to the current root CA. */
   private void settle() {
     var object = docker.swarmkit.v1.Cluster.newBuilder().setFeatureLevel(FeatureLevel.known());
     object
@@ -120,7 +119,6 @@ class LimitedJoinTokenProperties {
     assertEquals(expected, controlApiFixture.snapshot.invitations().find(id).orElseThrow().uses());
   }
 
-  /** Also checks that the stored token round-trips through Raft entries and snapshots. */
   @Example
   void tokenSecretIsNotStored() throws IOException {
     String token = create(3, 60).getToken();

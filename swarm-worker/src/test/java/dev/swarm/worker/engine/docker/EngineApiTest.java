@@ -81,7 +81,6 @@ final class EngineApiTest {
     assertTrue(end.get() <= 0, "the connection is left open");
   }
 
-  /** Sends half a reply, reads until the client disconnects, and returns the last read's result. */
   private int stopHalfWay() {
     try (SocketChannel connection = engine.accept()) {
       connection.write(

@@ -53,7 +53,6 @@ final class ProcessTaskDriver {
     return get(engine.await(task));
   }
 
-  /** Prepares and starts the task, and returns its PID. */
   long start(Task task) throws Exception {
     get(engine.prepare(task, AssignmentSet.EMPTY));
     return get(engine.start(task)).container().getPid();

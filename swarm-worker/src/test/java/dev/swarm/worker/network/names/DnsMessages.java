@@ -20,7 +20,6 @@ final class DnsMessages {
     return message(name, type).toWire();
   }
 
-  /** Builds an EDNS query that advertises a UDP payload size of {@code bytes}. */
   static byte[] extended(String name, int type, int bytes) {
     Message message = message(name, type);
     message.addRecord(new OPTRecord(bytes, 0, 0), Section.ADDITIONAL);

@@ -25,10 +25,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Tests that the client reads files and standard input in the encodings and layouts that editors
- * and shells produce.
- */
 class InputEncodingTest {
   private static final String MARK = "\uFEFF";
   private static final String SERVICE = "services:\n  a:\n    image: x\n";
@@ -44,7 +40,6 @@ class InputEncodingTest {
     return client().withStdin(yaml).run("stack", "config", "-c", "-");
   }
 
-  /** Writes a file with a byte order mark and CRLF line endings. */
   private Path windowsFile(String name, String text, Charset charset) throws IOException {
     return Files.writeString(folder.resolve(name), MARK + text.replace("\n", "\r\n"), charset);
   }

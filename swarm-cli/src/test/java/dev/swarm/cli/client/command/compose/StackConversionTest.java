@@ -31,7 +31,6 @@ class StackConversionTest {
       Map.of("TAG", "1.27", "EMPTY", "", "HOME", "/root", "COUNT", "4", "YES", "yes");
   private static final String C = "/TaskTemplate/ContainerSpec";
 
-  /** Resolves every name to the ID {@code id-name}. */
   private static final ObjectIdResolver REFERENCES =
       new ObjectIdResolver() {
         @Override
@@ -75,7 +74,6 @@ class StackConversionTest {
     return ComposeProject.load(List.of("-"), in, VARIABLES, true);
   }
 
-  /** Converts a service with the given keys, in a file that declares the objects it may use. */
   private static JsonNode web(String keys) throws IOException {
     ComposeProject composeProject =
         project("services:\n  web:\n    image: nginx\n" + keys.indent(4) + DECLARED);
@@ -392,7 +390,6 @@ class StackConversionTest {
     assertTrue(text.contains(message), text);
   }
 
-  /** Replaces each word of each valid example with values of the wrong type or size. */
   @Test
   void wrongTypeOrSizeValuesConvertOrFailWithAFilePosition() {
     List<String> values =

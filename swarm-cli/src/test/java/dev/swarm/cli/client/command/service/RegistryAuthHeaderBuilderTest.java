@@ -23,9 +23,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Tests that {@code --with-registry-auth} finds the credentials that {@code docker login} stored.
- */
 class RegistryAuthHeaderBuilderTest {
   private static final String IMAGE = "r.example:5000/app";
   private static final String HUB = "https://index.docker.io/v1/";

@@ -449,7 +449,6 @@ class ServiceFlagsTest {
         .map(a -> a.get().length == 4 ? a : Arguments.of(a.get()[0], a.get()[1], a.get()[2], ""));
   }
 
-  /** Returns a spec with {@code value} at {@code pointer}. */
   private static String wrapped(String pointer, String value) {
     List<String> names = new ArrayList<>(List.of(pointer.substring(1).split("/")));
     String json = value;

@@ -25,7 +25,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 class DoctorCommandTest {
   @TempDir Path folder;
 
-  /** Runs against a daemon that is a worker of the manager at the given port. */
   private Outcome onWorker(int managerPort, String... words) throws IOException {
     String info =
         """

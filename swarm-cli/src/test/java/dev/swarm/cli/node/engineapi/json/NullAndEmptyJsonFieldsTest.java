@@ -28,7 +28,6 @@ class NullAndEmptyJsonFieldsTest {
   private static final int SEEDS = 12;
   private static final JsonNodeFactory MAKE = JsonNodeFactory.instance;
 
-  /** JSON objects with arbitrary keys. */
   private static final Set<String> MAPS =
       Set.of("Labels", "Options", "DriverOpts", "Sysctls", "AuxiliaryAddresses");
 
@@ -36,7 +35,6 @@ class NullAndEmptyJsonFieldsTest {
   private static final Set<String> NOT_EMPTY =
       Set.of("TaskTemplate", "ProcessSpec", "CredentialSpec");
 
-  /** A fully populated JSON request body and the mapping that parses it. */
   private record Body(JsonMapping shape, ObjectNode json) {
     Body changed(FieldLocation fieldLocation, Consumer<ObjectNode> change) {
       ObjectNode copy = json.deepCopy();
@@ -44,7 +42,6 @@ class NullAndEmptyJsonFieldsTest {
       return new Body(shape, copy);
     }
 
-    /** Returns the parsed message, or the error text. */
     Object read() {
       try {
         return shape.read(JsonInput.body(json, 99));

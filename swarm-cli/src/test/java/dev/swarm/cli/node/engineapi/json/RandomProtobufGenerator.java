@@ -25,7 +25,6 @@ import java.util.Set;
  * its valid range.
  */
 public final class RandomProtobufGenerator {
-  /** Fields that have no JSON form. */
   static final Set<String> WITHOUT_JSON =
       Set.of(
           "Annotations.indices", // internal to managers
