@@ -75,7 +75,6 @@ class ReconcileProperties {
                 .setOrder(startFirst ? UpdateOrder.START_FIRST : UpdateOrder.STOP_FIRST));
   }
 
-  /** Builds a cluster from random events, with arbitrary gaps between reconciliations. */
   private static ClusterFixture randomCluster(Random dice) {
     ClusterFixture clusterFixture = new ClusterFixture();
     clusterFixture.cluster(FeatureLevel.known() - dice.nextInt(2), dice.nextInt(4));
@@ -220,7 +219,6 @@ class ReconcileProperties {
     }
   }
 
-  /** Whether the task ended before the last spec change and has a newer task in its slot. */
   private static boolean isHistory(ClusterFixture clusterFixture, Task task) {
     return task.meta().version() < clusterFixture.service(task.serviceId()).specVersion()
         && !clusterFixture.snapshot().tasksIn(task.serviceId(), task.slot()).getLast().equals(task);

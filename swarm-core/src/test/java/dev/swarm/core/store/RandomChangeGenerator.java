@@ -59,9 +59,6 @@ final class RandomChangeGenerator {
     return snapshot;
   }
 
-  /**
-   * Generates an entry of one to three changes, each based on the state after the previous change.
-   */
   Entry next(int number) {
     Random dice = new Random(number);
     List<Change> changes = new ArrayList<>();

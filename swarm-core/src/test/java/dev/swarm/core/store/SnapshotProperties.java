@@ -78,10 +78,6 @@ class SnapshotProperties {
     }
   }
 
-  /**
-   * Asserts that each task's delta records chain from its old to its new version, and that other
-   * tasks are unchanged.
-   */
   private static void checkDelta(Snapshot before, Snapshot after, Delta delta) {
     Map<TaskId, Optional<Task>> last = new HashMap<>();
     for (Delta.Changed<Task> changed : delta.tasks()) {

@@ -27,9 +27,6 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests the network keys, attachments and gossip peers in session messages for Docker Engine nodes.
- */
 class SessionMessageTest {
   private static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");
   private static final List<WeightedPeer> MANAGERS =

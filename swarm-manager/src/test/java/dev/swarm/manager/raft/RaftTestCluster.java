@@ -40,7 +40,6 @@ final class RaftTestCluster implements AutoCloseable {
     this.tune = tune;
   }
 
-  /** One test replica: its Raft log, recording state machine and gRPC server. */
   record Manager(Peer peer, RatisLog log, RecordingStateMachine stateMachine, Server port) {
     void propose(String entry) {
       done(log.propose(bytes(entry)));
@@ -92,7 +91,6 @@ final class RaftTestCluster implements AutoCloseable {
     return manager;
   }
 
-  /** Starts the first manager of a new cluster, and waits until it is the leader. */
   Manager bootstrap(String id) throws IOException {
     Manager manager = start(id, Start.NEW_CLUSTER);
     manager.stateMachine().awaitLeading();
@@ -105,7 +103,6 @@ final class RaftTestCluster implements AutoCloseable {
     return manager;
   }
 
-  /** Waits until a running manager is the leader, and returns it. */
   Manager leader() {
     List<Manager> leading = new ArrayList<>();
     for (int tries = 0; tries < 600 && leading.isEmpty(); tries++) {
@@ -125,14 +122,12 @@ final class RaftTestCluster implements AutoCloseable {
     return leading.getLast();
   }
 
-  /** Stops the manager's server and closes its log, as if the process had exited. */
   void stop(String id) {
     Manager manager = Optional.ofNullable(running.remove(id)).orElseThrow();
     manager.port().shutdownNow();
     manager.log().close();
   }
 
-  /** Makes the manager unreachable while it keeps running. */
   void makeUnreachable(String id) {
     Optional.ofNullable(running.get(id)).orElseThrow().port().shutdownNow();
   }

@@ -96,7 +96,6 @@ final class FleetReport {
                     .map(before -> after.residentMegabytes() - before.residentMegabytes()));
   }
 
-  /** Extracts one number from a run, if the run included the necessary steps. */
   private interface Metric {
     Optional<Double> in(RunResult run);
   }
@@ -115,7 +114,6 @@ final class FleetReport {
     return run -> total.in(run).map(value -> 1000 * value / run.load().tasks());
   }
 
-  /** A table of the ratios between a run and a reference run. */
   private final class Comparison {
     private final RunResult run;
     private final RunResult reference;

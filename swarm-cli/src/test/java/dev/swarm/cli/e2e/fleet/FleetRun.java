@@ -247,7 +247,6 @@ final class FleetRun {
         });
   }
 
-  /** Measures a manager's failure, and counts the tasks that restart during and after it. */
   private void recover(FleetStep step, Action failure) throws Exception {
     FleetStatus before = agents.status();
     record(step, measure(step, failure));
@@ -392,7 +391,6 @@ final class FleetRun {
         });
   }
 
-  /** Waits until the manager lists every agent as Ready, and returns the nodes' versions. */
   private Map<String, Long> awaitReadyWorkers() {
     Map<String, Long> versions = new HashMap<>();
     awaitManager(

@@ -67,7 +67,6 @@ final class ManagerApi {
         JSON.createObjectNode().put("Name", NETWORK).put("Driver", "overlay"));
   }
 
-  /** Creates one of the load's services and returns its ID. */
   String createService(FleetLoad load, int index, String revision) throws IOException {
     return post(RequestTarget.of("services", "create"), spec(load, index, revision))
         .get("ID")
@@ -115,7 +114,6 @@ final class ManagerApi {
         service -> service.at("/UpdateStatus/State").asText().equals("completed"));
   }
 
-  /** Lists all tasks, and counts the running ones that have the given revision. */
   long listRunningTasks(String revision) throws IOException {
     return count(
         RequestTarget.of("tasks"),
@@ -125,7 +123,6 @@ final class ManagerApi {
                 && task.at("/Spec/ContainerSpec/Env/0").asText().equals(revision));
   }
 
-  /** Reads the response of {@code GET /tasks} without parsing it, and returns its size. */
   long downloadTasks() throws IOException {
     try (ApiClient client = new ApiClient(endpoint);
         InputStream body = client.stream(RequestTarget.of("tasks"))) {
@@ -155,7 +152,6 @@ final class ManagerApi {
                 && node.at("/ManagerStatus/Reachability").asText().equals("reachable"));
   }
 
-  /** Returns the leader's address, or an empty string if there is no leader. */
   String leaderAddress() throws IOException {
     for (JsonNode node : get(nodesWith("role", "manager"))) {
       if (node.at("/ManagerStatus/Leader").asBoolean()) {

@@ -16,7 +16,6 @@ final class ManagerGroup {
   private final FleetSettings settings;
   private final List<Host> live = new ArrayList<>();
 
-  /** The CPU time of the manager processes that have been killed. */
   private Duration killedCpuTime = Duration.ZERO;
 
   /** Starts the managers and forms a swarm in which they run no tasks. */
@@ -55,7 +54,6 @@ final class ManagerGroup {
     return List.copyOf(live);
   }
 
-  /** Returns the API of the first live manager. */
   ManagerApi api() {
     return api(live.getFirst());
   }
@@ -68,14 +66,12 @@ final class ManagerGroup {
     return kind.process(host);
   }
 
-  /** Returns the total CPU time of all manager processes so far. */
   Duration cpuTime() {
     return live.stream()
         .map(host -> ProcessUsage.cpuTime(process(host)))
         .reduce(killedCpuTime, Duration::plus);
   }
 
-  /** Returns the largest RSS of a live manager. */
   double residentMegabytes() throws IOException {
     double largest = 0;
     for (Host host : live) {
@@ -84,7 +80,6 @@ final class ManagerGroup {
     return largest;
   }
 
-  /** Returns the live manager that is the leader, if there is one. */
   Optional<Host> leader() throws IOException {
     String address = api().leaderAddress();
     return live.stream().filter(host -> api(host).address().equals(address)).findFirst();

@@ -5,7 +5,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 
-/** Reads the CPU time and memory of a running process. */
 final class ProcessUsage {
   private ProcessUsage() {}
 

@@ -138,7 +138,6 @@ public final class ContainerEngineProcess {
     return ExternalCommands.run(words);
   }
 
-  /** Returns the ID and start time of each running task container, sorted by ID. */
   public List<String> tasks() {
     List<String> ids =
         quietly("ps", "-q", "--no-trunc", "--filter", "label=com.docker.swarm.task.id")

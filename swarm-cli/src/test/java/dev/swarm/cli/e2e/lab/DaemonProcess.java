@@ -31,7 +31,6 @@ public final class DaemonProcess {
     this.host = host;
   }
 
-  /** Returns the path of the {@code swarm} launcher that the build produced. */
   public static Path program() {
     return Path.of(System.getProperty("swarm.e2e.home", "target/swarm"))
         .toAbsolutePath()
@@ -125,7 +124,6 @@ public final class DaemonProcess {
     thaw();
   }
 
-  /** Suspends the daemon with SIGSTOP until {@link #thaw}. */
   public void freeze() {
     signal("-STOP");
   }

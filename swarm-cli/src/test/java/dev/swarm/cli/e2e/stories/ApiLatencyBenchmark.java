@@ -113,9 +113,6 @@ final class ApiLatencyBenchmark {
       return new ApiClient(Endpoint.parse(measuredServer.url(host)));
     }
 
-    /**
-     * Restarts both servers, then times init, the first calls, leave and a second manager's join.
-     */
     void begin() throws Exception {
       measuredServer.restart(first);
       measuredServer.restart(second);
@@ -170,7 +167,6 @@ final class ApiLatencyBenchmark {
       client.get(RequestTarget.of("volumes"));
     }
 
-    /** Initializes a swarm and creates services with zero replicas. */
     void settle(ApiClient client) throws IOException {
       init(client);
       for (int i = 0; i < SERVICES; i++) {

@@ -35,7 +35,6 @@ import java.util.concurrent.Future;
 final class NodeApiFixture implements AutoCloseable {
   private static final ObjectMapper JSON = new ObjectMapper();
 
-  /** The requests that only a manager can serve. */
   static final List<String> MANAGER_REQUESTS =
       List.of(
           "GET /swarm",
@@ -120,7 +119,6 @@ final class NodeApiFixture implements AutoCloseable {
     }
   }
 
-  /** Returns a force-new-cluster request with additional JSON fields. */
   static String forced(String fields) {
     return FORCE.substring(0, FORCE.length() - 1) + "," + fields + "}";
   }
@@ -140,7 +138,6 @@ final class NodeApiFixture implements AutoCloseable {
     }
   }
 
-  /** Asserts that each request fails with its error in the table, and leaves the node unchanged. */
   void assertRejects(Map<String, String> table) throws IOException {
     LocalNodeStatus before = one.node().status();
     List<String> files = files();

@@ -28,7 +28,6 @@ public record FleetStatus(
     long endpointsReceived,
     long endpointsKnown) {
 
-  /** Returns whether exactly {@code tasks} tasks are running, all with the given revision. */
   public boolean runsOnly(String revision, long tasks) {
     return running.getOrDefault(revision, 0L) == tasks && tasksStarted - tasksStopped == tasks;
   }

@@ -60,7 +60,6 @@ public final class LoadGenerator {
     }
   }
 
-  /** Returns the source address of the agent with the given index. */
   public static String agentAddress(int index) {
     return "100.64." + index / AGENTS_PER_OCTET + "." + (1 + index % AGENTS_PER_OCTET);
   }

@@ -95,7 +95,6 @@ final class SimulatedHost implements EventLoop {
         .build();
   }
 
-  /** Returns the node description that this machine registers with. */
   NodeDescription.Builder describe(NodeIdentity identity) {
     EngineDescription.Builder engine = EngineDescription.newBuilder().setEngineVersion("28.5.2");
     for (String plugin :
