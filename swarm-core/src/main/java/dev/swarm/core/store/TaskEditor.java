@@ -59,7 +59,7 @@ final class TaskEditor {
     this.index = index;
     assigned = TaskStatus.of(TaskState.ASSIGNED, at, "scheduler assigned task to node");
     created = TaskStatus.of(TaskState.PENDING, at, "pending task scheduling");
-    waits = TaskStatus.of(TaskState.NEW, at, "waiting to be tried again");
+    waits = TaskStatus.of(TaskState.NEW, at, "waiting for the restart delay to end");
   }
 
   void create(Change.CreateTask create) {
@@ -102,7 +102,7 @@ final class TaskEditor {
       status = compact(status.after(advance.status().get()));
     }
     if (!desired.isRunnable() && node.isNone() && status.state().isBefore(TaskState.ASSIGNED)) {
-      status = TaskStatus.of(TaskState.SHUTDOWN, at, "called off before it had a node");
+      status = TaskStatus.of(TaskState.SHUTDOWN, at, "cancelled before it was assigned to a node");
     }
     Attempt attempt = attempt(old, status.state(), desired, advance.cause());
     index.store(
