@@ -22,20 +22,20 @@ import java.util.function.UnaryOperator;
 /** Makes a node the only manager of a cluster, for init, restore and force-new-cluster. */
 final class ClusterInitializer {
   private final NodeLifecycle lifecycle;
-  private final LocalManager.Settings managers;
-  private final Backups backups;
+  private final LocalManagerRunner.Settings managers;
+  private final BackupCodec backupCodec;
   private final Clock clock;
   private final SecureRandom random;
 
   ClusterInitializer(
       NodeLifecycle lifecycle,
-      LocalManager.Settings managers,
-      Backups backups,
+      LocalManagerRunner.Settings managers,
+      BackupCodec backupCodec,
       Clock clock,
       SecureRandom random) {
     this.lifecycle = lifecycle;
     this.managers = managers;
-    this.backups = backups;
+    this.backupCodec = backupCodec;
     this.clock = clock;
     this.random = random;
   }
@@ -87,7 +87,7 @@ final class ClusterInitializer {
               lifecycle
                   .defaults()
                   .resolve(request.listenAddr(), request.advertiseAddr(), request.dataPathAddr());
-          RestoredCluster restored = backups.open(request.backup(), request.key());
+          RestoredCluster restored = backupCodec.open(request.backup(), request.key());
           return bootstrap(
               restored.identity(),
               addresses,
@@ -105,7 +105,9 @@ final class ClusterInitializer {
         identity,
         addresses,
         new Startup(
-            Startup.Kind.BOOTSTRAP, LocalManager.passphrase(unlock), managers.factory(firstStart)));
+            Startup.Kind.BOOTSTRAP,
+            LocalManagerRunner.passphrase(unlock),
+            managers.factory(firstStart)));
     return identity.nodeId();
   }
 
@@ -114,7 +116,7 @@ final class ClusterInitializer {
     // The request is validated before the manager is stopped.
     var _ =
         settings.spec(
-            LocalManager.of(now)
+            LocalManagerRunner.of(now)
                 .running()
                 .flatMap(manager -> manager.requests().snapshot().cluster())
                 .map(cluster -> cluster.object().getSpec())
@@ -127,7 +129,7 @@ final class ClusterInitializer {
             request.dataPathAddr());
     Membership alone =
         lifecycle.forceNewCluster(addresses, managers.factory(ManagerOptions::withForceNewCluster));
-    LocalManager.of(alone)
+    LocalManagerRunner.of(alone)
         .running()
         .ifPresent(manager -> ForceNewClusterConfigurer.apply(manager, settings, alone.nodeId()));
     alone.awaitRegistered();

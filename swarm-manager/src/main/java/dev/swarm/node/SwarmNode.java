@@ -70,14 +70,14 @@ public final class SwarmNode implements AutoCloseable {
 
   private final NodeLifecycle lifecycle;
   private final ClusterInitializer initializer;
-  private final Backups backups;
+  private final BackupCodec backupCodec;
 
-  private SwarmNode(NodeConfig config, LocalManager.Settings settings) throws IOException {
+  private SwarmNode(NodeConfig config, LocalManagerRunner.Settings settings) throws IOException {
     Clock clock = new SystemClock();
     SecureRandom random = new SecureRandom();
     lifecycle = new NodeLifecycle(config, settings.factory(UnaryOperator.identity()));
-    backups = new Backups(clock, random);
-    initializer = new ClusterInitializer(lifecycle, settings, backups, clock, random);
+    backupCodec = new BackupCodec(clock, random);
+    initializer = new ClusterInitializer(lifecycle, settings, backupCodec, clock, random);
   }
 
   /**
@@ -194,7 +194,7 @@ public final class SwarmNode implements AutoCloseable {
   private Channel clientChannel() {
     Membership member =
         lifecycle.membership().filter(Membership::isManager).orElseThrow(lifecycle::notManager);
-    return LocalManager.of(member)
+    return LocalManagerRunner.of(member)
         .channel()
         .orElseThrow(
             () -> Status.UNAVAILABLE.withDescription(status().whyNoManager()).asRuntimeException());
@@ -226,7 +226,7 @@ public final class SwarmNode implements AutoCloseable {
    */
   public Backup backup(String key) {
     try {
-      return backups.create(
+      return backupCodec.create(
           Waits.await(
               requireManager().upToDate(), READ_TIMEOUT, "cannot read the latest swarm state"),
           key);
@@ -278,7 +278,7 @@ public final class SwarmNode implements AutoCloseable {
    * @param clusterVersion the version of the cluster object that contains the change
    */
   public void awaitKeysStored(long clusterVersion) {
-    Optional<LocalManager> local = localManager();
+    Optional<LocalManagerRunner> local = localManager();
     try {
       if (local.isPresent()) {
         local.get().awaitKeysStored(clusterVersion);
@@ -296,7 +296,7 @@ public final class SwarmNode implements AutoCloseable {
    * leads.
    */
   public LocalNodeStatus awaitManagerStatus() {
-    localManager().ifPresent(LocalManager::awaitFirstLeader);
+    localManager().ifPresent(LocalManagerRunner::awaitFirstLeader);
     return status();
   }
 
@@ -331,12 +331,12 @@ public final class SwarmNode implements AutoCloseable {
    * @throws NodeStateException if no manager runs on this node
    */
   public Channel channel() {
-    return localManager().flatMap(LocalManager::channel).orElseThrow(lifecycle::notManager);
+    return localManager().flatMap(LocalManagerRunner::channel).orElseThrow(lifecycle::notManager);
   }
 
   /** The manager that currently runs on this node, for metrics. The caller must not close it. */
   public Optional<Manager> manager() {
-    return localManager().flatMap(LocalManager::running);
+    return localManager().flatMap(LocalManagerRunner::running);
   }
 
   /** The cluster's ID, if the node is a member. */
@@ -361,8 +361,8 @@ public final class SwarmNode implements AutoCloseable {
     lifecycle.membership().ifPresent(member -> member.attachments().release(attachment));
   }
 
-  private Optional<LocalManager> localManager() {
-    return lifecycle.membership().map(LocalManager::of);
+  private Optional<LocalManagerRunner> localManager() {
+    return lifecycle.membership().map(LocalManagerRunner::of);
   }
 
   private Manager requireManager() {
@@ -458,7 +458,7 @@ public final class SwarmNode implements AutoCloseable {
      * called. The caller can prepare other resources in between.
      */
     public SwarmNode open() throws IOException {
-      return new SwarmNode(config, new LocalManager.Settings(measures, certificateValidity));
+      return new SwarmNode(config, new LocalManagerRunner.Settings(measures, certificateValidity));
     }
   }
 }

@@ -19,7 +19,7 @@ import org.snakeyaml.engine.v2.nodes.Tag;
 final class DaemonConfigFileParser {
   private final String name;
   private final List<String> problems;
-  private final Map<DaemonOption, OptionValue> settings = new EnumMap<>(DaemonOption.class);
+  private final Map<DaemonOption, DaemonOptionValue> settings = new EnumMap<>(DaemonOption.class);
 
   private DaemonConfigFileParser(String name, List<String> problems) {
     this.name = name;
@@ -32,7 +32,8 @@ final class DaemonConfigFileParser {
    * @param name the file name for error messages
    * @param problems receives a message for each error; valid options are still read
    */
-  static Map<DaemonOption, OptionValue> read(String name, String text, List<String> problems) {
+  static Map<DaemonOption, DaemonOptionValue> read(
+      String name, String text, List<String> problems) {
     DaemonConfigFileParser file = new DaemonConfigFileParser(name, problems);
     try {
       file.document(YamlDocumentParser.parse(text).iterator());
@@ -87,8 +88,8 @@ final class DaemonConfigFileParser {
     }
     DaemonOption option = known.get();
     List<String> values = values(option, tuple.getValueNode());
-    OptionValue before =
-        settings.put(option, new OptionValue(values, position(tuple.getKeyNode())));
+    DaemonOptionValue before =
+        settings.put(option, new DaemonOptionValue(values, position(tuple.getKeyNode())));
     if (before != null) {
       addProblem(tuple.getKeyNode(), "\"" + key + "\" was already set at " + before.origin());
     }

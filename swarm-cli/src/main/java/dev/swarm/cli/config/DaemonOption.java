@@ -253,7 +253,7 @@ public enum DaemonOption {
                 "FILE",
                 "Configuration file; for NAME.yaml, drop-in files in the directory NAME.d"
                     + " override its options")
-            .withDefault(ConfigSources.FILE);
+            .withDefault(DaemonConfigSources.FILE);
     public static final Flag SHOW =
         Flag.toggle("show-config", "Print every option with its value and source, then exit");
     public static final Flag CHECK =

@@ -25,9 +25,9 @@ public final class DaemonSettings {
   /** Known {@code SWARM_} variables that are not daemon options. */
   private static final Set<String> OTHER_VARIABLES = Set.of("SWARM_HOST", "SWARM_DAEMON_JAVA_OPTS");
 
-  private final Map<DaemonOption, OptionValue> all;
+  private final Map<DaemonOption, DaemonOptionValue> all;
 
-  private DaemonSettings(Map<DaemonOption, OptionValue> all) {
+  private DaemonSettings(Map<DaemonOption, DaemonOptionValue> all) {
     this.all = all;
   }
 
@@ -37,10 +37,10 @@ public final class DaemonSettings {
    *
    * @param layers in order of increasing precedence, applied on top of the defaults
    */
-  public static DaemonSettings of(List<Map<DaemonOption, OptionValue>> layers) {
-    Map<DaemonOption, OptionValue> all = new EnumMap<>(DaemonOption.class);
+  public static DaemonSettings of(List<Map<DaemonOption, DaemonOptionValue>> layers) {
+    Map<DaemonOption, DaemonOptionValue> all = new EnumMap<>(DaemonOption.class);
     for (DaemonOption option : DaemonOption.values()) {
-      all.put(option, new OptionValue(option.defaults(), OptionValue.BUILT_IN));
+      all.put(option, new DaemonOptionValue(option.defaults(), DaemonOptionValue.BUILT_IN));
     }
     layers.forEach(all::putAll);
     return new DaemonSettings(all);
@@ -51,9 +51,9 @@ public final class DaemonSettings {
    *
    * @param problems receives a message for each error
    */
-  public static Map<DaemonOption, OptionValue> ofEnvironment(
+  public static Map<DaemonOption, DaemonOptionValue> ofEnvironment(
       Map<String, String> environment, List<String> problems) {
-    Map<DaemonOption, OptionValue> settings = new EnumMap<>(DaemonOption.class);
+    Map<DaemonOption, DaemonOptionValue> settings = new EnumMap<>(DaemonOption.class);
     for (DaemonOption option : DaemonOption.values()) {
       String text = environment.getOrDefault(option.variable(), "").strip();
       List<String> values = new ArrayList<>();
@@ -65,7 +65,7 @@ public final class DaemonSettings {
         problems.add(option.variable() + ": " + e.getMessage());
       }
       if (!text.isEmpty()) {
-        settings.put(option, new OptionValue(values, option.variable()));
+        settings.put(option, new DaemonOptionValue(values, option.variable()));
       }
     }
     return settings;
@@ -124,8 +124,8 @@ public final class DaemonSettings {
     return !list(option).isEmpty();
   }
 
-  private OptionValue setting(DaemonOption option) {
-    return all.getOrDefault(option, new OptionValue(List.of(), OptionValue.BUILT_IN));
+  private DaemonOptionValue setting(DaemonOption option) {
+    return all.getOrDefault(option, new DaemonOptionValue(List.of(), DaemonOptionValue.BUILT_IN));
   }
 
   public List<DaemonOption> changed(DaemonSettings other) {
@@ -139,7 +139,7 @@ public final class DaemonSettings {
    * restart.
    */
   public DaemonSettings reloaded(DaemonSettings other) {
-    Map<DaemonOption, OptionValue> merged = new EnumMap<>(all);
+    Map<DaemonOption, DaemonOptionValue> merged = new EnumMap<>(all);
     for (DaemonOption option : DaemonOption.values()) {
       if (option.reloadable()) {
         merged.put(option, other.setting(option));
@@ -159,8 +159,8 @@ public final class DaemonSettings {
             ? DaemonOption.of(flag.group(1)).map(option -> setting(option).origin()).orElse("")
             : "";
     return origin.isEmpty()
-            || origin.equals(OptionValue.BUILT_IN)
-            || origin.equals(OptionValue.COMMAND_LINE)
+            || origin.equals(DaemonOptionValue.BUILT_IN)
+            || origin.equals(DaemonOptionValue.COMMAND_LINE)
         ? sentence
         : origin + ": " + sentence;
   }

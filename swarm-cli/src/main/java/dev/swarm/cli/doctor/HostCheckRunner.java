@@ -160,7 +160,7 @@ public final class HostCheckRunner {
    * start.
    */
   public static void atStartUp(Path engine, Consumer<String> failures, Consumer<String> warnings) {
-    Host host = new LocalHostAccess();
+    Host host = new LocalCommandAndFileAccess();
     Consumer<Finding> log =
         finding -> {
           if (finding.status() == Finding.Status.FAILED) {

@@ -149,7 +149,8 @@ public final class ApiClient implements Closeable {
     }
     String text =
         new String(reply.body().readNBytes(ERROR_BYTES_MAX), StandardCharsets.UTF_8).strip();
-    throw new DaemonErrorException(reply.status(), DockerCommandRewriter.of(message(reply, text)));
+    throw new DaemonErrorException(
+        reply.status(), DockerCommandHintRewriter.of(message(reply, text)));
   }
 
   private static String message(HttpReply reply, String text) {

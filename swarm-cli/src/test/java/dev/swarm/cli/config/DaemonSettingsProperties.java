@@ -14,12 +14,12 @@ import net.jqwik.api.Provide;
 
 class DaemonSettingsProperties {
   @Provide
-  Arbitrary<List<Map<DaemonOption, OptionValue>>> layers() {
+  Arbitrary<List<Map<DaemonOption, DaemonOptionValue>>> layers() {
     return Arbitraries.of(DaemonOption.class)
         .flatMap(
             option ->
                 values(option)
-                    .map(values -> Map.entry(option, new OptionValue(values, "somewhere"))))
+                    .map(values -> Map.entry(option, new DaemonOptionValue(values, "somewhere"))))
         .list()
         .ofMaxSize(8)
         .map(DaemonSettingsProperties::layer)
@@ -27,9 +27,9 @@ class DaemonSettingsProperties {
         .ofMaxSize(4);
   }
 
-  private static Map<DaemonOption, OptionValue> layer(
-      List<Map.Entry<DaemonOption, OptionValue>> entries) {
-    Map<DaemonOption, OptionValue> layer = new EnumMap<>(DaemonOption.class);
+  private static Map<DaemonOption, DaemonOptionValue> layer(
+      List<Map.Entry<DaemonOption, DaemonOptionValue>> entries) {
+    Map<DaemonOption, DaemonOptionValue> layer = new EnumMap<>(DaemonOption.class);
     entries.forEach(entry -> layer.put(entry.getKey(), entry.getValue()));
     return layer;
   }
@@ -45,12 +45,12 @@ class DaemonSettingsProperties {
 
   @Property
   void lastLayerThatSetsAnOptionWins(
-      @ForAll("layers") List<Map<DaemonOption, OptionValue>> layers) {
+      @ForAll("layers") List<Map<DaemonOption, DaemonOptionValue>> layers) {
     DaemonSettings daemonSettings = DaemonSettings.of(layers);
     for (DaemonOption option : DaemonOption.values()) {
       List<String> expected = option.defaults();
-      for (Map<DaemonOption, OptionValue> layer : layers) {
-        OptionValue said = layer.get(option);
+      for (Map<DaemonOption, DaemonOptionValue> layer : layers) {
+        DaemonOptionValue said = layer.get(option);
         expected = said == null ? expected : said.values();
       }
       assertEquals(expected, daemonSettings.list(option), option::key);
@@ -59,7 +59,7 @@ class DaemonSettingsProperties {
 
   @Property
   void printedConfigurationParsesToTheSameSettings(
-      @ForAll("layers") List<Map<DaemonOption, OptionValue>> layers) {
+      @ForAll("layers") List<Map<DaemonOption, DaemonOptionValue>> layers) {
     DaemonSettings daemonSettings = DaemonSettings.of(layers);
     List<String> problems = new ArrayList<>();
     DaemonSettings again =
@@ -71,8 +71,8 @@ class DaemonSettingsProperties {
 
   @Property
   void reloadChangesOnlyReloadableOptions(
-      @ForAll("layers") List<Map<DaemonOption, OptionValue>> before,
-      @ForAll("layers") List<Map<DaemonOption, OptionValue>> after) {
+      @ForAll("layers") List<Map<DaemonOption, DaemonOptionValue>> before,
+      @ForAll("layers") List<Map<DaemonOption, DaemonOptionValue>> after) {
     DaemonSettings next = DaemonSettings.of(after);
     DaemonSettings now = DaemonSettings.of(before).reloaded(next);
     List<DaemonOption> left = now.changed(next);

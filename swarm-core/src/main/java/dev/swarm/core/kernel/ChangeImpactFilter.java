@@ -95,8 +95,6 @@ final class ChangeImpactFilter {
         .forEach(service -> services.add(service.id()));
   }
 
-  
-
   /**
    * Returns a copy of an overlay network's state without the endpoints and services that the change
    * cannot affect.

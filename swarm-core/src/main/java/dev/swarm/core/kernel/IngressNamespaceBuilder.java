@@ -47,7 +47,7 @@ final class IngressNamespaceBuilder {
     ingress.addTaskNeighbours();
     ingress.addReturnRoutes();
     into.tables.put(KernelNames.TABLE, ingress.table());
-    IngressIsolation.addBridged(ingress.nativeNodes(), into);
+    IngressIsolationRules.addBridged(ingress.nativeNodes(), into);
   }
 
   private void uplink() {
@@ -150,7 +150,7 @@ final class IngressNamespaceBuilder {
     table.chain("post", NftTableBuilder.SOURCE, sources());
     table.set("nodes", "ipv4_addr", nativeNodes());
     table.set("host_only", "inet_proto . inet_service", hostOnlyPorts());
-    IngressIsolation.addRouted(members, table);
+    IngressIsolationRules.addRouted(members, table);
     DnsPortRules.add(members, table);
     ports(table);
     return table.build();
@@ -171,7 +171,7 @@ final class IngressNamespaceBuilder {
             own -> {
               String fromDocker =
                   "%s ip daddr %s ip saddr != @nodes%s!= @host_only"
-                      .formatted(IngressIsolation.FROM_TUNNEL, own, port);
+                      .formatted(IngressIsolationRules.FROM_TUNNEL, own, port);
               rules.add(fromDocker + port + "vmap @here");
               rules.add(fromDocker + port + "vmap @ports");
             });

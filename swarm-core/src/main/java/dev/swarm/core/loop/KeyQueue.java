@@ -19,7 +19,7 @@ public final class KeyQueue {
   private final KeyEvents events;
   private final PendingReconcileQueue pending = new PendingReconcileQueue();
   private final ReconcileTimers reconcileTimers = new ReconcileTimers();
-  private final QuarantinedKeys quarantined = new QuarantinedKeys();
+  private final FailedReconcileTracker quarantined = new FailedReconcileTracker();
 
   public KeyQueue(Rules rules, KeyEvents events) {
     this.rules = rules;

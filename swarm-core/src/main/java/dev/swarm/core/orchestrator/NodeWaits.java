@@ -74,14 +74,16 @@ public final class NodeWaits {
     if (service == null) {
       return Optional.empty();
     }
-    return switch (TaskDisposition.of(snapshot, task, service, now)) {
-      case TaskDisposition.Held(Instant until) -> {
+    return switch (TaskReplacementVerdict.of(snapshot, task, service, now)) {
+      case TaskReplacementVerdict.Held(Instant until) -> {
         Kind kind = until.equals(Instant.MAX) ? Kind.NEVER : Kind.DELAY;
         yield Optional.of(one(snapshot, service, task, kind, until));
       }
-      case TaskDisposition.StrandedOnDownNode _ ->
+      case TaskReplacementVerdict.StrandedOnDownNode _ ->
           Optional.of(one(snapshot, service, task, Kind.NO_OTHER_NODE, Instant.MAX));
-      case TaskDisposition.Stays _, TaskDisposition.Ended _, TaskDisposition.Evicted _ ->
+      case TaskReplacementVerdict.Stays _,
+          TaskReplacementVerdict.Ended _,
+          TaskReplacementVerdict.Evicted _ ->
           Optional.empty();
     };
   }

@@ -90,11 +90,12 @@ final class Rescheduler {
     }
     List<Command> shutdowns = new ArrayList<>();
     for (Task old : runnable) {
-      TaskDisposition taskDisposition = TaskDisposition.of(snapshot, old, service, now);
-      if (taskDisposition instanceof TaskDisposition.Held(Instant until)) {
+      TaskReplacementVerdict taskReplacementVerdict =
+          TaskReplacementVerdict.of(snapshot, old, service, now);
+      if (taskReplacementVerdict instanceof TaskReplacementVerdict.Held(Instant until)) {
         plan.wakeAt(until);
       }
-      if (!(taskDisposition instanceof TaskDisposition.StrandedOnDownNode(Cause why))
+      if (!(taskReplacementVerdict instanceof TaskReplacementVerdict.StrandedOnDownNode(Cause why))
           || JobReconciler.isOfEarlierRun(service, old)) {
         return Optional.empty();
       }

@@ -131,8 +131,8 @@ final class RollingUpdater {
       Task old = snapshot.tasks().find(id).orElseThrow();
       if (plan.isFull()) {
         plan.more();
-      } else if (TaskDisposition.of(snapshot, old, service, now)
-          instanceof TaskDisposition.Held(Instant until)) {
+      } else if (TaskReplacementVerdict.of(snapshot, old, service, now)
+          instanceof TaskReplacementVerdict.Held(Instant until)) {
         plan.wakeAt(until);
       } else {
         plan.add(Command.callOff(old.id(), TaskState.SHUTDOWN, cause));
@@ -197,7 +197,7 @@ final class RollingUpdater {
     }
     boolean startsAtOnce =
         policy.startFirst()
-            || (nothingToStop && !ReplacementStartGate.isPending(snapshot, service.id(), slot));
+            || (nothingToStop && !ReplacementStartPolicy.isPending(snapshot, service.id(), slot));
     plan.add(
         new Command.Create(
             service.id(),

@@ -81,7 +81,8 @@ public final class SlotReconciler {
     return task.isRunnable()
         && task.desired() != TaskState.READY
         && !JobReconciler.isOfEarlierRun(service, task)
-        && TaskDisposition.of(snapshot, task, service, now) instanceof TaskDisposition.Stays;
+        && TaskReplacementVerdict.of(snapshot, task, service, now)
+            instanceof TaskReplacementVerdict.Stays;
   }
 
   /**
@@ -111,16 +112,17 @@ public final class SlotReconciler {
     Cause because = Cause.Plain.NONE;
     for (Task task : runnable) {
       switch (fitness(service, task, runnable)) {
-        case TaskDisposition.Stays _, TaskDisposition.StrandedOnDownNode _ -> staying.add(task);
-        case TaskDisposition.Held(Instant until) -> {
+        case TaskReplacementVerdict.Stays _, TaskReplacementVerdict.StrandedOnDownNode _ ->
+            staying.add(task);
+        case TaskReplacementVerdict.Held(Instant until) -> {
           staying.add(task);
           plan.wakeAt(until);
         }
-        case TaskDisposition.Ended(Cause how) -> {
+        case TaskReplacementVerdict.Ended(Cause how) -> {
           plan.add(Command.callOff(task.id(), TaskState.SHUTDOWN, how));
           ended = Optional.of(task);
         }
-        case TaskDisposition.Evicted(Cause why) -> {
+        case TaskReplacementVerdict.Evicted(Cause why) -> {
           plan.add(Command.callOff(task.id(), TaskState.SHUTDOWN, why));
           left = Optional.of(task);
           because = why;
@@ -146,13 +148,14 @@ public final class SlotReconciler {
    * Decides whether a task stays on its node. A task that awaits a replacement on a Down node is
    * evicted if its replica already has a task on a live node.
    */
-  private TaskDisposition fitness(Service service, Task task, List<Task> runnable) {
-    TaskDisposition taskDisposition = TaskDisposition.of(snapshot, task, service, now);
-    return taskDisposition instanceof TaskDisposition.StrandedOnDownNode(Cause why)
+  private TaskReplacementVerdict fitness(Service service, Task task, List<Task> runnable) {
+    TaskReplacementVerdict taskReplacementVerdict =
+        TaskReplacementVerdict.of(snapshot, task, service, now);
+    return taskReplacementVerdict instanceof TaskReplacementVerdict.StrandedOnDownNode(Cause why)
             && runnable.stream()
                 .anyMatch(other -> other.occupiesNode() && !snapshot.down().contains(other.node()))
-        ? new TaskDisposition.Evicted(why)
-        : taskDisposition;
+        ? new TaskReplacementVerdict.Evicted(why)
+        : taskReplacementVerdict;
   }
 
   /**
@@ -208,7 +211,7 @@ public final class SlotReconciler {
     }
     int failures = RestartDelay.failuresAfter(ended, now);
     boolean delayed = !RestartDelay.isNone(policy, failures);
-    boolean waits = delayed || ReplacementStartGate.isPending(snapshot, serviceId, slot);
+    boolean waits = delayed || ReplacementStartPolicy.isPending(snapshot, serviceId, slot);
     boolean failedEarly = ended.state() == TaskState.REJECTED || ended.desired() == TaskState.READY;
     plan.add(
         new Command.Create(
@@ -216,7 +219,7 @@ public final class SlotReconciler {
             slot,
             node,
             waits ? TaskState.READY : service.template().goal(),
-            Attempt.after(true, failures, TaskDisposition.end(ended)),
+            Attempt.after(true, failures, TaskReplacementVerdict.end(ended)),
             delayed && failedEarly));
   }
 
@@ -230,8 +233,8 @@ public final class SlotReconciler {
     boolean alike = service.template().isCurrent(old);
     int failures = alike ? RestartDelay.failuresAfter(old, now) : 0;
     boolean held =
-        ReplacementStartGate.mustStopFirst(snapshot, old)
-            || ReplacementStartGate.isPending(snapshot, service.id(), old.slot());
+        ReplacementStartPolicy.mustStopFirst(snapshot, old)
+            || ReplacementStartPolicy.isPending(snapshot, service.id(), old.slot());
     return new Command.Create(
         service.id(),
         old.slot(),
@@ -258,7 +261,7 @@ public final class SlotReconciler {
       if (tasks.subList(0, i).stream().anyMatch(Task::isRunnable)) {
         return; // an update in progress stops it first, see RollingUpdater
       }
-      Instant startAt = ReplacementStartGate.startAt(snapshot, service, held);
+      Instant startAt = ReplacementStartPolicy.startAt(snapshot, service, held);
       if (startAt.isAfter(now)) {
         plan.wakeAt(startAt);
       } else {

@@ -56,7 +56,7 @@ final class NodeFailureDetector {
   private final Set<NodeId> confirming = new HashSet<>();
   private final Set<NodeId> registering = new HashSet<>();
   private final PendingRegistrations pendingRegistrations = new PendingRegistrations();
-  private final DisconnectedNodes disconnected;
+  private final DisconnectedNodeTracker disconnected;
   private AdaptiveTimeouts timeouts = new AdaptiveTimeouts();
 
   /** How long after this leader's election a node may still use the previous heartbeat period. */
@@ -92,7 +92,7 @@ final class NodeFailureDetector {
     this.probe = probe;
     this.probes = probes;
     this.backlog = backlog;
-    disconnected = new DisconnectedNodes(events, probe, probes);
+    disconnected = new DisconnectedNodeTracker(events, probe, probes);
     pauses =
         new PauseDetector(HeartbeatTimeoutChecker.CHECK_INTERVAL, clock.nanoTime(), clock.now());
   }

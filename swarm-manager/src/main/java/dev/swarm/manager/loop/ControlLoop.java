@@ -58,7 +58,7 @@ public final class ControlLoop implements Requests {
   private final EntryTimestampClock time;
   private final IdSource ids;
   private final Faults faults = new Faults();
-  private final CommittedState replica;
+  private final ClusterStateMachine replica;
   private final RequestQueue requests;
   private final StatusReportQueue statusReportQueue = new StatusReportQueue();
   private final StatusReportProcessor intake;
@@ -67,7 +67,7 @@ public final class ControlLoop implements Requests {
   private final Rules rules;
   private volatile List<Key> setAside = List.of(); // read by any thread
   private boolean leading;
-  private CommittedState.@Nullable Proposal inFlight;
+  private ClusterStateMachine.@Nullable Proposal inFlight;
   private boolean turnDue;
   private Consumer<Runnable> turns = Runnable::run;
   private @Nullable Cancellable timer;
@@ -81,7 +81,7 @@ public final class ControlLoop implements Requests {
     keys = new KeyQueue(rules, new ReconcileLogger(faults, this::snapshot));
     intake = new StatusReportProcessor(statusReportQueue, faults, keys::wake);
     replica =
-        new CommittedState(
+        new ClusterStateMachine(
             faults,
             (snapshot, deltas) -> events.execute(() -> onUnexpectedCommit(snapshot, deltas)));
     requests = new RequestQueue(faults, this::snapshot, keys::wake);
@@ -321,8 +321,8 @@ public final class ControlLoop implements Requests {
   private void propose(ControlLoopIteration controlLoopIteration) {
     Draft draft = controlLoopIteration.draft();
     byte[] entry = draft.encode();
-    CommittedState.Proposal proposal =
-        new CommittedState.Proposal(
+    ClusterStateMachine.Proposal proposal =
+        new ClusterStateMachine.Proposal(
             entry,
             draft.snapshot(),
             draft.deltas(),
@@ -355,7 +355,7 @@ public final class ControlLoop implements Requests {
   }
 
   private void proposed(
-      CommittedState.Proposal proposal,
+      ClusterStateMachine.Proposal proposal,
       @Nullable Throwable failure,
       ControlLoopIteration controlLoopIteration) {
     if (proposal == inFlight) {

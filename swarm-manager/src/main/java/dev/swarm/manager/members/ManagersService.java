@@ -46,7 +46,7 @@ public final class ManagersService extends ManagersGrpc.ManagersImplBase {
 
   private final Requests requests;
   private final ReplicatedLog log;
-  private final VoterRemovalCheck removalCheck;
+  private final RaftVoterRemovalVerifier removalCheck;
   private final Supplier<ByteString> keys;
   private final Function<Peer, ManagedChannel> dial;
   private final Executor blocking;
@@ -61,7 +61,7 @@ public final class ManagersService extends ManagersGrpc.ManagersImplBase {
       Function<Peer, CompletionStage<Void>> enter) {
     this.requests = requests;
     this.log = log;
-    removalCheck = new VoterRemovalCheck(log);
+    removalCheck = new RaftVoterRemovalVerifier(log);
     this.keys = keys;
     this.dial = dial;
     this.blocking = blocking;

@@ -71,7 +71,7 @@ final class RaftReplica {
             ratisRequestTracker,
             options.membershipTimeout(),
             options.electionTimeoutMax().multipliedBy(2));
-    new FastFailover(server, division, transport, options.electionTimeoutMin())
+    new EarlyElectionTrigger(server, division, transport, options.electionTimeoutMin())
         .watch(executors.timer());
     CompletableFuture<Void> _ = state.failure().thenAccept(this::stopAfterFailure);
     CompletableFuture<Void> _ =

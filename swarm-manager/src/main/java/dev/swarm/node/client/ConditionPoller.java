@@ -18,16 +18,19 @@ final class ConditionPoller {
    * @param obstacle returns why the goal has not been reached
    */
   static void until(
-      Connection connection,
+      RetryingManagerConnection retryingManagerConnection,
       Duration timeout,
       String goal,
-      Function<Connection, Optional<String>> obstacle) {
-    Deadline deadline = Connection.after(timeout);
+      Function<RetryingManagerConnection, Optional<String>> obstacle) {
+    Deadline deadline = RetryingManagerConnection.after(timeout);
     String reason = "";
-    for (Duration pause = Connection.BACKOFF.first(); ; pause = Connection.BACKOFF.after(pause)) {
+    for (Duration pause = RetryingManagerConnection.BACKOFF.first();
+        ;
+        pause = RetryingManagerConnection.BACKOFF.after(pause)) {
       UnavailableException outage = null;
       try {
-        Optional<String> found = obstacle.apply(connection.withTimeout(pollTimeout(deadline)));
+        Optional<String> found =
+            obstacle.apply(retryingManagerConnection.withTimeout(pollTimeout(deadline)));
         if (found.isEmpty()) {
           return;
         }
@@ -42,10 +45,10 @@ final class ConditionPoller {
                 : outage.getMessage() + (reason.isEmpty() ? "" : "\nLast known state: " + reason);
         throw new WaitTimeoutException(
             "timed out after %s waiting for %s: %s"
-                .formatted(Connection.format(timeout), goal, detail),
+                .formatted(RetryingManagerConnection.format(timeout), goal, detail),
             outage);
       }
-      Connection.sleep(pause, deadline);
+      RetryingManagerConnection.sleep(pause, deadline);
     }
   }
 

@@ -19,8 +19,8 @@ import java.util.Map;
  */
 @PublicApi
 public final class Configs extends SwarmObjects<Config> {
-  Configs(Connection connection) {
-    super(connection, "config", Config.class, Config::getId);
+  Configs(RetryingManagerConnection retryingManagerConnection) {
+    super(retryingManagerConnection, "config", Config.class, Config::getId);
   }
 
   @Override

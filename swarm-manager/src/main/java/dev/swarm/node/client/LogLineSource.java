@@ -55,9 +55,10 @@ final class LogLineSource
     this.openedAt = openedAt;
   }
 
-  static Feed<LogLine> open(Connection connection, LogSelector selector, LogQuery query) {
+  static Feed<LogLine> open(
+      RetryingManagerConnection retryingManagerConnection, LogSelector selector, LogQuery query) {
     return new ResumingFeed<>(
-        connection,
+        retryingManagerConnection,
         LogsGrpc.getSubscribeLogsMethod(),
         new LogLineSource(selector, query, new SystemClock().now()));
   }
@@ -111,7 +112,7 @@ final class LogLineSource
 
   @Override
   public boolean resumesAfter(Status status) {
-    return Connection.isTransient(status)
+    return RetryingManagerConnection.isTransient(status)
         && !String.valueOf(status.getDescription()).startsWith(INCOMPLETE);
   }
 

@@ -15,8 +15,8 @@ import java.util.Map;
 /** Creates, reads and removes swarm-scoped networks. */
 @PublicApi
 public final class Networks extends SwarmObjects<Network> {
-  Networks(Connection connection) {
-    super(connection, "network", Network.class, Network::getId);
+  Networks(RetryingManagerConnection retryingManagerConnection) {
+    super(retryingManagerConnection, "network", Network.class, Network::getId);
   }
 
   @Override

@@ -27,8 +27,8 @@ import java.util.function.Consumer;
  */
 @PublicApi
 public final class Nodes extends SwarmObjects<Node> {
-  Nodes(Connection connection) {
-    super(connection, "node", Node.class, Node::getId);
+  Nodes(RetryingManagerConnection retryingManagerConnection) {
+    super(retryingManagerConnection, "node", Node.class, Node::getId);
   }
 
   @Override

@@ -49,7 +49,7 @@ final class ResumingFeed<Q, R, T> implements Feed<T> {
 
   private record Ended<R>(Status status, boolean established) implements Signal<R> {}
 
-  private final Connection connection;
+  private final RetryingManagerConnection retryingManagerConnection;
   private final MethodDescriptor<Q, R> method;
   private final Source<Q, R, T> source;
   private final BlockingQueue<Signal<R>> signals = new LinkedBlockingQueue<>();
@@ -57,25 +57,28 @@ final class ResumingFeed<Q, R, T> implements Feed<T> {
   private volatile @Nullable ClientCall<Q, R> call;
   private volatile boolean closed;
   private boolean responded;
-  private Deadline reconnectAt = Connection.after(Duration.ZERO);
-  private Duration pause = Connection.BACKOFF.first();
+  private Deadline reconnectAt = RetryingManagerConnection.after(Duration.ZERO);
+  private Duration pause = RetryingManagerConnection.BACKOFF.first();
 
   /** When to stop reconnecting; null unless the last call failed. */
   private @Nullable Deadline outage;
 
-  ResumingFeed(Connection connection, MethodDescriptor<Q, R> method, Source<Q, R, T> source) {
-    this.connection = connection;
+  ResumingFeed(
+      RetryingManagerConnection retryingManagerConnection,
+      MethodDescriptor<Q, R> method,
+      Source<Q, R, T> source) {
+    this.retryingManagerConnection = retryingManagerConnection;
     this.method = method;
     this.source = source;
     connect();
   }
 
   void awaitFirstResponse() {
-    Deadline deadline = connection.deadline();
+    Deadline deadline = retryingManagerConnection.deadline();
     while (!responded && !closed) {
       if (!advance(deadline)) {
         close();
-        throw connection.unavailable(Status.DEADLINE_EXCEEDED);
+        throw retryingManagerConnection.unavailable(Status.DEADLINE_EXCEEDED);
       }
     }
   }
@@ -117,7 +120,7 @@ final class ResumingFeed<Q, R, T> implements Feed<T> {
   }
 
   private boolean fill(Duration timeout) {
-    Deadline deadline = Connection.after(timeout);
+    Deadline deadline = RetryingManagerConnection.after(timeout);
     while (!closed && items.isEmpty()) {
       if (!advance(deadline)) {
         return false;
@@ -143,7 +146,7 @@ final class ResumingFeed<Q, R, T> implements Feed<T> {
       return true;
     } catch (InterruptedException e) {
       close();
-      throw Connection.interrupted(e);
+      throw RetryingManagerConnection.interrupted(e);
     } catch (RuntimeException e) {
       close();
       throw e;
@@ -168,28 +171,30 @@ final class ResumingFeed<Q, R, T> implements Feed<T> {
       return;
     }
     if (!source.resumesAfter(status)) {
-      throw Connection.translate(status);
+      throw RetryingManagerConnection.translate(status);
     }
     if (outage == null || ended.established()) {
-      outage = connection.deadline();
-      pause = Connection.BACKOFF.first();
+      outage = retryingManagerConnection.deadline();
+      pause = RetryingManagerConnection.BACKOFF.first();
     } else if (outage.isExpired()) {
-      throw connection.unavailable(status);
+      throw retryingManagerConnection.unavailable(status);
     } else {
-      pause = Connection.BACKOFF.after(pause);
+      pause = RetryingManagerConnection.BACKOFF.after(pause);
     }
-    reconnectAt = Connection.after(pause);
+    reconnectAt = RetryingManagerConnection.after(pause);
   }
 
   private synchronized void connect() {
     if (closed) {
       return;
     }
-    Deadline established = Connection.after(ESTABLISHED_AFTER);
+    Deadline established = RetryingManagerConnection.after(ESTABLISHED_AFTER);
     Context callers = Context.ROOT.attach();
     try {
       ClientCall<Q, R> next =
-          connection.channel().newCall(method, CallOptions.DEFAULT.withExecutor(Runnable::run));
+          retryingManagerConnection
+              .channel()
+              .newCall(method, CallOptions.DEFAULT.withExecutor(Runnable::run));
       next.start(
           new ClientCall.Listener<>() {
             @Override

@@ -15,11 +15,11 @@ import java.util.Optional;
  */
 @PublicApi
 public final class Rollout {
-  private final Connection connection;
+  private final RetryingManagerConnection retryingManagerConnection;
   private final Service service;
 
-  Rollout(Connection connection, Service service) {
-    this.connection = connection;
+  Rollout(RetryingManagerConnection retryingManagerConnection, Service service) {
+    this.retryingManagerConnection = retryingManagerConnection;
     this.service = service;
   }
 
@@ -73,7 +73,7 @@ public final class Rollout {
   private List<Task> await(Duration timeout, String verb) {
     List<Task> converged = new ArrayList<>();
     ConditionPoller.until(
-        connection,
+        retryingManagerConnection,
         timeout,
         "service " + name() + " to " + verb,
         poll -> {

@@ -18,8 +18,8 @@ import java.util.function.Consumer;
 /** The operations on secrets. Only tasks receive a secret's data; the client never returns it. */
 @PublicApi
 public final class Secrets extends SwarmObjects<Secret> {
-  Secrets(Connection connection) {
-    super(connection, "secret", Secret.class, Secret::getId);
+  Secrets(RetryingManagerConnection retryingManagerConnection) {
+    super(retryingManagerConnection, "secret", Secret.class, Secret::getId);
   }
 
   @Override

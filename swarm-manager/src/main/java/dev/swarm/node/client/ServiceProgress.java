@@ -34,22 +34,22 @@ import java.util.stream.Stream;
 record ServiceProgress(
     Service service, List<Task> tasks, Set<String> upToDate, Set<String> unavailableNodes) {
 
-  static ServiceProgress read(Connection connection, String id) {
-    Tasks api = new Tasks(connection);
+  static ServiceProgress read(RetryingManagerConnection retryingManagerConnection, String id) {
+    Tasks api = new Tasks(retryingManagerConnection);
     List<Task> tasks = api.matching(filters -> filters.addServiceIds(id));
     Set<String> upToDate =
         api.matching(filters -> filters.addServiceIds(id).setUpToDate(true)).stream()
             .map(Task::getId)
             .collect(Collectors.toSet());
     // Read after the tasks: otherwise a rollback in between would look like convergence.
-    Service service = new Services(connection).byId(id);
+    Service service = new Services(retryingManagerConnection).byId(id);
     ServiceProgress progress = new ServiceProgress(service, tasks, upToDate, Set.of());
     if (!progress.isGlobal() && (progress.isJob() || progress.obstacle().isPresent())) {
       return progress; // the nodes cannot change the result
     }
     // The orchestrator may not have reacted yet to a node that was just drained.
     Set<String> unavailable =
-        new Nodes(connection)
+        new Nodes(retryingManagerConnection)
             .list().stream()
                 .filter(
                     node ->

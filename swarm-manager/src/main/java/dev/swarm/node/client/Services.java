@@ -26,8 +26,8 @@ import java.util.function.Function;
  */
 @PublicApi
 public final class Services extends SwarmObjects<Service> {
-  Services(Connection connection) {
-    super(connection, "service", Service.class, Service::getId);
+  Services(RetryingManagerConnection retryingManagerConnection) {
+    super(retryingManagerConnection, "service", Service.class, Service::getId);
   }
 
   @Override

@@ -50,10 +50,10 @@ import java.util.function.Supplier;
 public final class SwarmClient {
   private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
 
-  private final Connection connection;
+  private final RetryingManagerConnection retryingManagerConnection;
 
-  private SwarmClient(Connection connection) {
-    this.connection = connection;
+  private SwarmClient(RetryingManagerConnection retryingManagerConnection) {
+    this.retryingManagerConnection = retryingManagerConnection;
   }
 
   /**
@@ -71,7 +71,7 @@ public final class SwarmClient {
    */
   public static SwarmClient of(Supplier<? extends Channel> manager) {
     return new SwarmClient(
-        new Connection(Objects.requireNonNull(manager, "manager"), DEFAULT_TIMEOUT));
+        new RetryingManagerConnection(Objects.requireNonNull(manager, "manager"), DEFAULT_TIMEOUT));
   }
 
   /**
@@ -83,42 +83,42 @@ public final class SwarmClient {
     if (!timeout.isPositive()) {
       throw new IllegalArgumentException("the timeout must be positive, but is " + timeout);
     }
-    return new SwarmClient(connection.withTimeout(timeout));
+    return new SwarmClient(retryingManagerConnection.withTimeout(timeout));
   }
 
   /** Returns the operations on services. */
   public Services services() {
-    return new Services(connection);
+    return new Services(retryingManagerConnection);
   }
 
   /** Returns the operations on tasks. */
   public Tasks tasks() {
-    return new Tasks(connection);
+    return new Tasks(retryingManagerConnection);
   }
 
   /** Returns the operations on nodes. */
   public Nodes nodes() {
-    return new Nodes(connection);
+    return new Nodes(retryingManagerConnection);
   }
 
   /** Returns the operations on networks. */
   public Networks networks() {
-    return new Networks(connection);
+    return new Networks(retryingManagerConnection);
   }
 
   /** Returns the operations on secrets. */
   public Secrets secrets() {
-    return new Secrets(connection);
+    return new Secrets(retryingManagerConnection);
   }
 
   /** Returns the operations on configs. */
   public Configs configs() {
-    return new Configs(connection);
+    return new Configs(retryingManagerConnection);
   }
 
   /** Returns the cluster object: its settings and root CA certificate, without private keys. */
   public Cluster cluster() {
-    return connection
+    return retryingManagerConnection
         .call(control -> control.listClusters(ListClustersRequest.getDefaultInstance()))
         .getClusters(0);
   }
@@ -163,13 +163,14 @@ public final class SwarmClient {
    */
   public Feed<Event<Message>> events() {
     return WatchEventSource.open(
-        connection,
+        retryingManagerConnection,
         Message.class,
         List.of("cluster", "node", "service", "task", "network", "secret", "config"));
   }
 
   private Cluster updateCluster(Consumer<ClusterSpec.Builder> edit, KeyRotation rotation) {
-    return new VersionedUpdate<>(connection, "the cluster", this::cluster, Cluster::getSpec)
+    return new VersionedUpdate<>(
+            retryingManagerConnection, "the cluster", this::cluster, Cluster::getSpec)
         .run(
             cluster(),
             current -> {

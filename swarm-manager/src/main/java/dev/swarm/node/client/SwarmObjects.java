@@ -24,13 +24,17 @@ import java.util.function.Predicate;
 @PublicApi
 public abstract sealed class SwarmObjects<T extends Message>
     permits Services, Tasks, Nodes, Networks, Secrets, Configs {
-  final Connection connection;
+  final RetryingManagerConnection connection;
   private final String kind;
   private final Class<T> type;
   private final Function<T, String> idOf;
 
-  SwarmObjects(Connection connection, String kind, Class<T> type, Function<T, String> idOf) {
-    this.connection = connection;
+  SwarmObjects(
+      RetryingManagerConnection retryingManagerConnection,
+      String kind,
+      Class<T> type,
+      Function<T, String> idOf) {
+    this.connection = retryingManagerConnection;
     this.kind = kind;
     this.type = type;
     this.idOf = idOf;

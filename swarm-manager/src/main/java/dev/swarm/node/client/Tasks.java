@@ -16,8 +16,8 @@ import java.util.function.Consumer;
  */
 @PublicApi
 public final class Tasks extends SwarmObjects<Task> {
-  Tasks(Connection connection) {
-    super(connection, "task", Task.class, Task::getId);
+  Tasks(RetryingManagerConnection retryingManagerConnection) {
+    super(retryingManagerConnection, "task", Task.class, Task::getId);
   }
 
   @Override

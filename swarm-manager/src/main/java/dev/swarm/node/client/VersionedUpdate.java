@@ -13,7 +13,7 @@ import java.util.function.Supplier;
  * @param subject names the object in error messages
  */
 record VersionedUpdate<T, S>(
-    Connection connection, String subject, Supplier<T> read, Function<T, S> specOf) {
+    RetryingManagerConnection connection, String subject, Supplier<T> read, Function<T, S> specOf) {
   /** Sends {@code spec} with the version of {@code current}, and returns the stored object. */
   interface Write<T, S> {
     T send(ControlBlockingStub control, T current, S spec);

@@ -24,10 +24,13 @@ final class WatchEventSource<T>
     this.kinds = kinds;
   }
 
-  static <T> Feed<Event<T>> open(Connection connection, Class<T> type, List<String> kinds) {
+  static <T> Feed<Event<T>> open(
+      RetryingManagerConnection retryingManagerConnection, Class<T> type, List<String> kinds) {
     var feed =
         new ResumingFeed<>(
-            connection, WatchGrpc.getWatchMethod(), new WatchEventSource<>(type, kinds));
+            retryingManagerConnection,
+            WatchGrpc.getWatchMethod(),
+            new WatchEventSource<>(type, kinds));
     feed.awaitFirstResponse();
     return feed;
   }
@@ -52,7 +55,7 @@ final class WatchEventSource<T>
 
   @Override
   public boolean resumesAfter(Status status) {
-    return Connection.isTransient(status)
+    return RetryingManagerConnection.isTransient(status)
         || status.getCode() == Status.Code.ABORTED
         || status.getCode() == Status.Code.RESOURCE_EXHAUSTED;
   }

@@ -712,7 +712,7 @@ class DispatcherTest {
   void disconnectedNodeIsMarkedDownAfterOneMinute() {
     hostsAnswer = true;
     takeBreak(NODE);
-    time.pass(DisconnectedNodes.LENGTH_MAX.minusSeconds(1));
+    time.pass(DisconnectedNodeTracker.LENGTH_MAX.minusSeconds(1));
     assertTrue(isOnBreak(NODE));
     time.pass(Duration.ofSeconds(2));
     assertTrue(isDown(NODE));
@@ -736,8 +736,8 @@ class DispatcherTest {
   void disconnectedNodeWithUnreachableHostIsMarkedDownEarly() {
     takeBreak(NODE);
     time.pass(
-        DisconnectedNodes.PROBE_EVERY
-            .multipliedBy(DisconnectedNodes.UNANSWERED_MAX)
+        DisconnectedNodeTracker.PROBE_EVERY
+            .multipliedBy(DisconnectedNodeTracker.UNANSWERED_MAX)
             .plusSeconds(1));
     assertTrue(isDown(NODE));
   }

@@ -29,7 +29,7 @@ class RolloutTest {
   }
 
   private static String explanation(Rollout rollout, String expected) {
-    Deadline deadline = Connection.after(TIMEOUT);
+    Deadline deadline = RetryingManagerConnection.after(TIMEOUT);
     while (true) {
       String message =
           assertThrows(

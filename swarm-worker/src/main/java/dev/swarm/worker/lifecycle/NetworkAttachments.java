@@ -73,7 +73,7 @@ public final class NetworkAttachments {
       return Optional.empty();
     }
     try {
-      return ManagerFailover.ask(
+      return FailoverManagerCaller.ask(
           node.hasManagerCertificate() ? List.of(state.advertise()) : state.managerAddresses(),
           address -> {
             ManagedChannel channel = channels.open(HostPort.manager(address), node.identity());

@@ -52,7 +52,7 @@ public final class KernelReader {
     Namespace.Builder host = new Namespace.Builder();
     devices.put(KernelState.HOST, host(host));
     read.put(KernelState.HOST, host);
-    IngressUplinkMatcher.match(devices, read);
+    IngressVethPairMatcher.match(devices, read);
     SortedMap<String, Namespace> namespaces = new TreeMap<>();
     read.forEach((name, builder) -> namespaces.put(name, builder.build()));
     return new KernelState(namespaces);

@@ -43,7 +43,7 @@ public final class NetworkFollower {
   private final DataPlane plane;
   private final EventLoop loop;
   private final Optional<GossipMerger> overheard;
-  private final Optional<PeerMonitor> peers;
+  private final Optional<DeadPeerMonitor> peers;
   private final BiConsumer<String, String> explain;
   private final Map<String, WaitingTask> waiting = new TreeMap<>();
   private final Map<String, CompletableFuture<Void>> stopping = new HashMap<>();
@@ -76,7 +76,9 @@ public final class NetworkFollower {
     NetworkView saved = plane.wanted();
     told = Tombstones.removedFrom(saved);
     peers =
-        plane.probe().map(probe -> new PeerMonitor(probe, loop, nodeId, saved, () -> follow(told)));
+        plane
+            .probe()
+            .map(probe -> new DeadPeerMonitor(probe, loop, nodeId, saved, () -> follow(told)));
     applied = NetworkView.EMPTY;
     overheard = hearsay.map(others -> new GossipMerger(others, loop, nodeId, () -> follow(told)));
     follow(told);
@@ -91,12 +93,12 @@ public final class NetworkFollower {
     reader = new UpdateReader();
     fresh = true;
     acknowledge = nowApplied;
-    peers.ifPresent(PeerMonitor::connected);
+    peers.ifPresent(DeadPeerMonitor::connected);
   }
 
   public void disconnected() {
     end();
-    peers.ifPresent(PeerMonitor::disconnected);
+    peers.ifPresent(DeadPeerMonitor::disconnected);
   }
 
   /** Records that the manager's stream of network updates has ended. */
@@ -107,7 +109,7 @@ public final class NetworkFollower {
 
   public void close() {
     overheard.ifPresent(GossipMerger::close);
-    peers.ifPresent(PeerMonitor::close);
+    peers.ifPresent(DeadPeerMonitor::close);
   }
 
   /**

@@ -72,7 +72,8 @@ public final class SystemKernel implements NetworkKeeper.Kernel {
 
   @Override
   public Optional<Namespace> hostRulesIfChanged() throws KernelException {
-    OptionalInt generation = programs.runsLocally() ? NftGeneration.current() : OptionalInt.empty();
+    OptionalInt generation =
+        programs.runsLocally() ? NftRulesetGenerationReader.current() : OptionalInt.empty();
     if (generation.isEmpty() || generation.equals(nftGeneration)) {
       return Optional.empty();
     }

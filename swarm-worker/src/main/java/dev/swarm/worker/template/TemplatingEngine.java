@@ -31,9 +31,10 @@ public final class TemplatingEngine extends ForwardingEngine {
   public CompletionStage<Unit> prepare(Task task, Dependencies dependencies) {
     return rendered(
         task,
-        RenderedDependencies.isTemplated(task, dependencies),
+        RenderedSecretsAndConfigs.isTemplated(task, dependencies),
         (context, expanded) ->
-            super.prepare(expanded, new RenderedDependencies(expanded, context, dependencies)));
+            super.prepare(
+                expanded, new RenderedSecretsAndConfigs(expanded, context, dependencies)));
   }
 
   @Override

@@ -28,9 +28,9 @@ import dev.swarm.cli.client.command.node.NodeRmCommand;
 import dev.swarm.cli.client.command.node.NodeRoleCommands;
 import dev.swarm.cli.client.command.node.NodeUpdateCommand;
 import dev.swarm.cli.client.command.node.NodeUpgradeOrderCommand;
-import dev.swarm.cli.client.command.secret.SecretOrConfig;
 import dev.swarm.cli.client.command.secret.SecretOrConfigCreateCommand;
 import dev.swarm.cli.client.command.secret.SecretOrConfigInspectCommand;
+import dev.swarm.cli.client.command.secret.SecretOrConfigKind;
 import dev.swarm.cli.client.command.secret.SecretOrConfigLsCommand;
 import dev.swarm.cli.client.command.secret.SecretOrConfigRmCommand;
 import dev.swarm.cli.client.command.service.ServiceCreateCommand;
@@ -194,16 +194,18 @@ final class CommandCatalog {
           case "service rm", "service remove" -> ServiceRmCommand.command();
           case "task ls", "task list" -> TaskLsCommand.command();
           case "task inspect" -> TaskInspectCommand.command();
-          case "secret create" -> SecretOrConfigCreateCommand.command(SecretOrConfig.SECRET);
-          case "secret ls", "secret list" -> SecretOrConfigLsCommand.command(SecretOrConfig.SECRET);
-          case "secret inspect" -> SecretOrConfigInspectCommand.command(SecretOrConfig.SECRET);
+          case "secret create" -> SecretOrConfigCreateCommand.command(SecretOrConfigKind.SECRET);
+          case "secret ls", "secret list" ->
+              SecretOrConfigLsCommand.command(SecretOrConfigKind.SECRET);
+          case "secret inspect" -> SecretOrConfigInspectCommand.command(SecretOrConfigKind.SECRET);
           case "secret rm", "secret remove" ->
-              SecretOrConfigRmCommand.command(SecretOrConfig.SECRET);
-          case "config create" -> SecretOrConfigCreateCommand.command(SecretOrConfig.CONFIG);
-          case "config ls", "config list" -> SecretOrConfigLsCommand.command(SecretOrConfig.CONFIG);
-          case "config inspect" -> SecretOrConfigInspectCommand.command(SecretOrConfig.CONFIG);
+              SecretOrConfigRmCommand.command(SecretOrConfigKind.SECRET);
+          case "config create" -> SecretOrConfigCreateCommand.command(SecretOrConfigKind.CONFIG);
+          case "config ls", "config list" ->
+              SecretOrConfigLsCommand.command(SecretOrConfigKind.CONFIG);
+          case "config inspect" -> SecretOrConfigInspectCommand.command(SecretOrConfigKind.CONFIG);
           case "config rm", "config remove" ->
-              SecretOrConfigRmCommand.command(SecretOrConfig.CONFIG);
+              SecretOrConfigRmCommand.command(SecretOrConfigKind.CONFIG);
           case "network create" -> NetworkCreateCommand.command();
           case "network ls", "network list" -> NetworkLsCommand.command();
           case "network inspect" -> NetworkInspectCommand.command();

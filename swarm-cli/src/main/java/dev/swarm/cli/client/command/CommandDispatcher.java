@@ -132,7 +132,7 @@ public final class CommandDispatcher {
 
   /** Treats {@code swarm help service create} as {@code swarm service create --help}. */
   private int helpOn(List<String> words) {
-    Optional<Command> node = DaemonCommandDescriptions.find(words.getFirst());
+    Optional<Command> node = ServerCommandHelpCatalog.find(words.getFirst());
     if (node.isPresent()) {
       String path = node.get().path();
       clientEnvironment

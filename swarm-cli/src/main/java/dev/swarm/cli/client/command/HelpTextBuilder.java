@@ -37,7 +37,7 @@ final class HelpTextBuilder {
   private static String summary(String word) {
     return CommandCatalog.GROUPS.contains(word)
         ? "Manage " + word + "s"
-        : DaemonCommandDescriptions.find(word).orElseGet(() -> CommandCatalog.get(word)).summary();
+        : ServerCommandHelpCatalog.find(word).orElseGet(() -> CommandCatalog.get(word)).summary();
   }
 
   static String group(String group) {

@@ -45,7 +45,7 @@ public final class Manual {
   static List<Command> commands() {
     return Stream.concat(
             CommandCatalog.PATHS.stream().map(CommandCatalog::get),
-            OF_NODES.stream().map(path -> DaemonCommandDescriptions.find(path).orElseThrow()))
+            OF_NODES.stream().map(path -> ServerCommandHelpCatalog.find(path).orElseThrow()))
         .sorted(Comparator.comparing(Command::path))
         .toList();
   }

@@ -80,7 +80,7 @@ final class ShellCompleter {
     }
     int length = CommandCatalog.length(before);
     String path = String.join(" ", before.subList(0, length));
-    return CommandCatalog.find(path).or(() -> DaemonCommandDescriptions.find(path)).stream()
+    return CommandCatalog.find(path).or(() -> ServerCommandHelpCatalog.find(path)).stream()
         .flatMap(command -> within(command, before.subList(length, before.size()), last));
   }
 

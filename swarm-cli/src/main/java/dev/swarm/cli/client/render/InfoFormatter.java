@@ -1,7 +1,7 @@
 package dev.swarm.cli.client.render;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.swarm.cli.http.DockerCommandRewriter;
+import dev.swarm.cli.http.DockerCommandHintRewriter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,7 +45,7 @@ public final class InfoFormatter {
     List<String> managers = new ArrayList<>();
     swarm.path("RemoteManagers").forEach(manager -> managers.add(manager.path("Addr").asText()));
     line("Manager addresses", String.join(", ", managers));
-    line("Error", DockerCommandRewriter.of(swarm.path("Error").asText()));
+    line("Error", DockerCommandHintRewriter.of(swarm.path("Error").asText()));
   }
 
   private static String meaning(String state) {
@@ -122,7 +122,7 @@ public final class InfoFormatter {
     if (!warnings.isEmpty()) {
       terminalTextBuilder.line("Warnings:");
       for (JsonNode warning : warnings) {
-        DockerCommandRewriter.of(warning.asText())
+        DockerCommandHintRewriter.of(warning.asText())
             .lines()
             .forEach(text -> terminalTextBuilder.line(" " + text.strip()));
       }

@@ -48,7 +48,7 @@ public final class ServiceInspectFormatter {
         .line("ID:\t\t" + service.path("ID").asText())
         .line("Name:\t\t" + spec.path("Name").asText())
         .map("Labels:", spec.path("Labels"), " ", "=");
-    String mode = ServiceTable.mode(spec.path("Mode"));
+    String mode = ServiceTableFormatter.mode(spec.path("Mode"));
     terminalTextBuilder
         .line("Service Mode:\t" + TableValueFormatter.capitalize(mode))
         .lineIf(" Replicas:\t", spec.path("Mode").path("Replicated").path("Replicas"))

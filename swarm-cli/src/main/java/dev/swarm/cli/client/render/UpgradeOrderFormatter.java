@@ -15,10 +15,10 @@ import java.util.Optional;
 public final class UpgradeOrderFormatter {
   private static final Comparator<NodeVersion> BY_PROGRAM =
       Comparator.comparingLong(NodeVersion::level)
-          .thenComparing(NodeVersion::program, NaturalOrder.NATURAL);
+          .thenComparing(NodeVersion::program, NaturalOrderComparator.NATURAL);
   private static final Comparator<NodeVersion> BY_TURN =
       Comparator.comparingInt(NodeVersion::turn)
-          .thenComparing(NodeVersion::name, NaturalOrder.NATURAL);
+          .thenComparing(NodeVersion::name, NaturalOrderComparator.NATURAL);
 
   private final List<NodeVersion> nodes;
 

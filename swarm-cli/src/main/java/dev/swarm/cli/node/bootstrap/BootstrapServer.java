@@ -33,7 +33,7 @@ final class BootstrapServer implements Closeable {
   private static final int CALLS_MAX = 64;
 
   private final BootstrapOptions options;
-  private final ElectionStateFile memory;
+  private final BootstrapElectionStore memory;
   private final BootstrapNodeOperations node;
   private final RandomGenerator random;
   private final ServerSocket socket;
@@ -41,7 +41,7 @@ final class BootstrapServer implements Closeable {
 
   private BootstrapServer(
       BootstrapOptions options,
-      ElectionStateFile memory,
+      BootstrapElectionStore memory,
       BootstrapNodeOperations node,
       RandomGenerator random,
       ServerSocket socket) {
@@ -58,7 +58,7 @@ final class BootstrapServer implements Closeable {
    */
   static BootstrapServer start(
       BootstrapOptions options,
-      ElectionStateFile memory,
+      BootstrapElectionStore memory,
       BootstrapNodeOperations node,
       Executor blocking,
       Pause pause,

@@ -2,11 +2,11 @@ package dev.swarm.cli.node.command;
 
 import dev.swarm.cli.config.ArgumentAndEnvDecoder;
 import dev.swarm.cli.config.ConfigError;
-import dev.swarm.cli.config.ConfigSources;
+import dev.swarm.cli.config.DaemonConfigSources;
 import dev.swarm.cli.config.DaemonOption;
 import dev.swarm.cli.config.DaemonOption.CommandLineOnlyFlags;
+import dev.swarm.cli.config.DaemonOptionValue;
 import dev.swarm.cli.config.DaemonSettings;
-import dev.swarm.cli.config.OptionValue;
 import dev.swarm.cli.node.daemon.ConfigReloader;
 import dev.swarm.cli.node.daemon.Daemon;
 import dev.swarm.cli.node.log.JavaLoggingBridge;
@@ -58,13 +58,13 @@ public final class DaemonCommand {
 
   /** Runs {@code swarm daemon} and returns the exit code. Called by reflection. */
   public static int run(String[] arguments) {
-    Optional<EnginePlugin> handedIn = InheritedPluginSocket.serve();
+    Optional<EnginePlugin> handedIn = SystemdPluginSocketServer.serve();
     Map<String, String> environment = ArgumentAndEnvDecoder.SELF.environment(System.getenv());
     var command =
         new DaemonCommand(environment, handedIn, NativeCryptoInstaller::installInBackground);
     int code = ServerCommandRunner.run(command.spec, arguments);
     if (code != 0) {
-      handedIn.ifPresent(InheritedPluginSocket::serveAfterFailedStart);
+      handedIn.ifPresent(SystemdPluginSocketServer::serveAfterFailedStart);
     }
     return code;
   }
@@ -79,7 +79,7 @@ public final class DaemonCommand {
 
   private int call() throws Exception {
     ParseResult line = spec.commandLine().getParseResult();
-    ConfigSources sources = sources(line);
+    DaemonConfigSources sources = sources(line);
     DaemonSettings daemonSettings;
     DaemonOptions options;
     try {
@@ -135,15 +135,16 @@ public final class DaemonCommand {
     }
   }
 
-  private ConfigSources sources(ParseResult line) {
-    Map<DaemonOption, OptionValue> flags = new EnumMap<>(DaemonOption.class);
+  private DaemonConfigSources sources(ParseResult line) {
+    Map<DaemonOption, DaemonOptionValue> flags = new EnumMap<>(DaemonOption.class);
     for (DaemonOption option : DaemonOption.values()) {
       if (line.hasMatchedOption(option.flag().display())) {
-        flags.put(option, new OptionValue(values(line, option), OptionValue.COMMAND_LINE));
+        flags.put(
+            option, new DaemonOptionValue(values(line, option), DaemonOptionValue.COMMAND_LINE));
       }
     }
     String file = line.matchedOptionValue(CommandLineOnlyFlags.CONFIG_FILE.display(), "");
-    return ConfigSources.of(file, environment, flags);
+    return DaemonConfigSources.of(file, environment, flags);
   }
 
   private static List<String> values(ParseResult line, DaemonOption option) {

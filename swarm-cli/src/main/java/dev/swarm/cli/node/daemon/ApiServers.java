@@ -3,7 +3,7 @@ package dev.swarm.cli.node.daemon;
 import dev.swarm.cli.node.dashboard.DashboardServer;
 import dev.swarm.cli.node.engineapi.EngineApiServer;
 import dev.swarm.cli.node.engineapi.proxy.UnixSocketEngineClient;
-import dev.swarm.cli.node.engineapi.routes.SwarmNodeAdapter;
+import dev.swarm.cli.node.engineapi.routes.SwarmNodeApiAdapter;
 import dev.swarm.cli.node.options.DaemonOptions;
 import dev.swarm.cli.node.tasksocket.SocketRemounter;
 import dev.swarm.cli.node.tasksocket.TaskApiSocketFile;
@@ -65,8 +65,8 @@ final class ApiServers implements AutoCloseable {
    */
   static ApiServers open(DaemonOptions options, SwarmNode node, CountDownLatch loaded)
       throws IOException {
-    SwarmNodeAdapter adapter =
-        new SwarmNodeAdapter(node, loaded, HOLD_WHILE_LOADING, new SystemClock());
+    SwarmNodeApiAdapter adapter =
+        new SwarmNodeApiAdapter(node, loaded, HOLD_WHILE_LOADING, new SystemClock());
     IdSource ids = new RandomIds(new SecureRandom());
     EngineApiServer api =
         EngineApiServer.start(

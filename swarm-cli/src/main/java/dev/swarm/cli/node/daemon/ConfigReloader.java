@@ -1,7 +1,7 @@
 package dev.swarm.cli.node.daemon;
 
 import dev.swarm.cli.config.ConfigError;
-import dev.swarm.cli.config.ConfigSources;
+import dev.swarm.cli.config.DaemonConfigSources;
 import dev.swarm.cli.config.DaemonOption;
 import dev.swarm.cli.config.DaemonSettings;
 import dev.swarm.cli.node.log.ProgramLog;
@@ -26,10 +26,10 @@ public final class ConfigReloader {
     void reload(DaemonOptions options) throws IOException;
   }
 
-  private final ConfigSources sources;
+  private final DaemonConfigSources sources;
   private DaemonSettings current;
 
-  public ConfigReloader(ConfigSources sources, DaemonSettings current) {
+  public ConfigReloader(DaemonConfigSources sources, DaemonSettings current) {
     this.sources = sources;
     this.current = current;
   }

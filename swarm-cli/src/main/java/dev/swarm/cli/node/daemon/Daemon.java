@@ -1,7 +1,7 @@
 package dev.swarm.cli.node.daemon;
 
 import dev.swarm.cli.doctor.HostCheckRunner;
-import dev.swarm.cli.node.bootstrap.AutoBootstrap;
+import dev.swarm.cli.node.bootstrap.AutomaticSwarmBootstrapper;
 import dev.swarm.cli.node.bootstrap.SwarmNodeBootstrapAdapter;
 import dev.swarm.cli.node.metrics.MetricsServer;
 import dev.swarm.cli.node.metrics.NodeMetrics;
@@ -40,13 +40,13 @@ public final class Daemon implements AutoCloseable {
   private final ApiServers servers;
 
   private final Optional<MetricsServer> metrics;
-  private final Optional<AutoBootstrap> bootstrap;
+  private final Optional<AutomaticSwarmBootstrapper> bootstrap;
 
   private Daemon(
       SwarmNode node,
       ApiServers servers,
       Optional<MetricsServer> metrics,
-      Optional<AutoBootstrap> bootstrap) {
+      Optional<AutomaticSwarmBootstrapper> bootstrap) {
 
     this.node = node;
     this.servers = servers;
@@ -62,16 +62,17 @@ public final class Daemon implements AutoCloseable {
    */
   public static Daemon start(DaemonOptions options, Optional<EnginePlugin> handedIn)
       throws IOException {
-    SwarmNode node = NodeBuilderFactory.builder(options, handedIn).open();
+    SwarmNode node = SwarmNodeBuilderFactory.builder(options, handedIn).open();
     @Nullable ApiServers servers = null;
     Optional<MetricsServer> metrics = Optional.empty();
-    Optional<AutoBootstrap> bootstrap = Optional.empty();
+    Optional<AutomaticSwarmBootstrapper> bootstrap = Optional.empty();
     boolean started = false;
     try {
       metrics = serveMetrics(options, node);
       prepareTaskSocket(options);
       var loaded = new CountDownLatch(1);
-      CompletableFuture<Optional<AutoBootstrap>> resumed = resume(options, node, loaded);
+      CompletableFuture<Optional<AutomaticSwarmBootstrapper>> resumed =
+          resume(options, node, loaded);
       try {
         servers = ApiServers.open(options, node, loaded);
       } finally {
@@ -81,7 +82,7 @@ public final class Daemon implements AutoCloseable {
     } finally {
       if (!started) {
         metrics.ifPresent(MetricsServer::close);
-        bootstrap.ifPresent(AutoBootstrap::close);
+        bootstrap.ifPresent(AutomaticSwarmBootstrapper::close);
         Optional.ofNullable(servers).ifPresent(Daemon::discard);
         options.taskSocket().ifPresent(Daemon::discard);
         node.close();
@@ -101,7 +102,7 @@ public final class Daemon implements AutoCloseable {
   }
 
   /** Resumes the node on another thread, and opens {@code loaded} when that has ended. */
-  private static CompletableFuture<Optional<AutoBootstrap>> resume(
+  private static CompletableFuture<Optional<AutomaticSwarmBootstrapper>> resume(
       DaemonOptions options, SwarmNode node, CountDownLatch loaded) {
     return CompletableFuture.supplyAsync(
         () -> {
@@ -174,14 +175,14 @@ public final class Daemon implements AutoCloseable {
     }
   }
 
-  private static Optional<AutoBootstrap> bootstrap(DaemonOptions options, SwarmNode node)
-      throws IOException {
+  private static Optional<AutomaticSwarmBootstrapper> bootstrap(
+      DaemonOptions options, SwarmNode node) throws IOException {
     if (options.bootstrap().isEmpty()) {
       return Optional.empty();
     }
     SecureRandom random = new SecureRandom();
     return Optional.of(
-        AutoBootstrap.start(
+        AutomaticSwarmBootstrapper.start(
             options.bootstrap().get(),
             options.dataDir().resolve("bootstrap"),
             new RandomIds(random).next(),
@@ -251,7 +252,7 @@ public final class Daemon implements AutoCloseable {
   @Override
   public void close() throws IOException {
     metrics.ifPresent(MetricsServer::close);
-    bootstrap.ifPresent(AutoBootstrap::close);
+    bootstrap.ifPresent(AutomaticSwarmBootstrapper::close);
     timers.close();
     try (node) {
       servers.close();

@@ -3,7 +3,7 @@ package dev.swarm.cli.node.dashboard;
 import dev.swarm.cli.http.Endpoint;
 import dev.swarm.cli.node.engineapi.http.IdleTimeoutDisabler;
 import dev.swarm.cli.node.engineapi.http.JsonErrorHandler;
-import dev.swarm.cli.node.engineapi.http.TlsFiles;
+import dev.swarm.cli.node.engineapi.http.TlsCertificateFiles;
 import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.IdSource;
 import java.io.IOException;
@@ -47,7 +47,7 @@ public final class DashboardServer implements AutoCloseable {
    */
   public static DashboardServer start(
       InetSocketAddress address,
-      Optional<TlsFiles> tls,
+      Optional<TlsCertificateFiles> tls,
       AuthMethod authMethod,
       Endpoint daemon,
       IdSource ids,
@@ -102,7 +102,7 @@ public final class DashboardServer implements AutoCloseable {
    * @throws IOException if a file is unusable; the previous certificate stays in use
    */
   public void reloadCertificates() throws IOException {
-    TlsFiles.reload(server);
+    TlsCertificateFiles.reload(server);
   }
 
   /** Stops listening and aborts open requests. */

@@ -43,8 +43,8 @@ final class ContainerDemoScenario {
       """;
 
   private final List<DemoNode> nodes;
-  private final DemoCluster demoCluster;
-  private final SimulatedMachines simulatedMachines;
+  private final DemoClusterStarter demoClusterStarter;
+  private final NamespaceMachineSimulator namespaceMachineSimulator;
   private final Path directory;
   private final ClientCommandRunner clientCommandRunner;
   private final ClusterPoller clusterPoller;
@@ -54,16 +54,16 @@ final class ContainerDemoScenario {
   /** Creates the scenario. The first of {@code nodes} is the manager. */
   ContainerDemoScenario(
       List<DemoNode> nodes,
-      DemoCluster demoCluster,
-      SimulatedMachines simulatedMachines,
+      DemoClusterStarter demoClusterStarter,
+      NamespaceMachineSimulator namespaceMachineSimulator,
       Path directory,
       ClientCommandRunner clientCommandRunner,
       ClusterPoller clusterPoller,
       DemoPrinter demoPrinter,
       Sleeper sleeper) {
     this.nodes = nodes;
-    this.demoCluster = demoCluster;
-    this.simulatedMachines = simulatedMachines;
+    this.demoClusterStarter = demoClusterStarter;
+    this.namespaceMachineSimulator = namespaceMachineSimulator;
     this.directory = directory;
     this.clientCommandRunner = clientCommandRunner;
     this.clusterPoller = clusterPoller;
@@ -72,7 +72,7 @@ final class ContainerDemoScenario {
   }
 
   void run() throws DemoFailedException, IOException, InterruptedException {
-    demoCluster.form();
+    demoClusterStarter.form();
     deploy();
     demoPrinter.explain(
         "An external client calls port "
@@ -96,7 +96,7 @@ final class ContainerDemoScenario {
 
   private void visitEach(List<DemoNode> among) throws DemoFailedException, InterruptedException {
     for (DemoNode node : among) {
-      String address = simulatedMachines.address(node.name());
+      String address = namespaceMachineSimulator.address(node.name());
       demoPrinter.command("visitor", "wget -q -O - http://" + address + ":" + PORT);
       for (int visit = 0; visit < VISITS; visit++) {
         demoPrinter.line(visit(address));
@@ -112,9 +112,9 @@ final class ContainerDemoScenario {
     long start = sleeper.nanoTime();
     while (true) {
       try {
-        return simulatedMachines.visit(address, PORT);
+        return namespaceMachineSimulator.visit(address, PORT);
       } catch (IOException | DemoFailedException e) {
-        if (sleeper.nanoTime() - start > DemoCluster.SETTLE_WITHIN.toNanos()) {
+        if (sleeper.nanoTime() - start > DemoClusterStarter.SETTLE_WITHIN.toNanos()) {
           throw new DemoFailedException("the demo web page does not respond: " + e.getMessage(), e);
         }
         sleeper.sleep(POLL_INTERVAL);
@@ -125,14 +125,14 @@ final class ContainerDemoScenario {
   private void loseWorker() throws DemoFailedException, InterruptedException {
     DemoNode victim = nodes.getLast();
     demoPrinter.explain(victim.name() + " loses power, with its engine and its containers.");
-    simulatedMachines.losePower(victim.name());
+    namespaceMachineSimulator.losePower(victim.name());
     clusterPoller.await(
         "the manager did not mark the powered-off demo node as Down",
-        DemoCluster.SETTLE_WITHIN,
+        DemoClusterStarter.SETTLE_WITHIN,
         () -> "down".equals(clusterPoller.nodeStates().get(victim.name())));
     clusterPoller.await(
         "the tasks of the powered-off demo node were not rescheduled",
-        DemoCluster.SETTLE_WITHIN,
+        DemoClusterStarter.SETTLE_WITHIN,
         () ->
             clusterPoller.running("shop_page").values().stream()
                     .filter(task -> !task.node().equals(victim.name()))

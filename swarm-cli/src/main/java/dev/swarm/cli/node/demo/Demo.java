@@ -26,7 +26,7 @@ public final class Demo {
   private final boolean engines;
   private final List<DemoNode> nodes = new ArrayList<>();
   private final CountDownLatch signalled = new CountDownLatch(1);
-  private Optional<SimulatedMachines> rack = Optional.empty();
+  private Optional<NamespaceMachineSimulator> rack = Optional.empty();
   private boolean ending;
 
   /**
@@ -115,17 +115,17 @@ public final class Demo {
       DemoDirectory directory,
       boolean root)
       throws DemoFailedException, IOException, InterruptedException {
-    DemoPageClient demoPageClient = DemoPageClient.at(port);
+    DemoWebPageClient demoWebPageClient = DemoWebPageClient.at(port);
     List<String> engine = new ArrayList<>(List.of("--engine", "none", "--runtime", "process"));
     if (root) {
       engine.addAll(List.of("--process-user", OTHER_USER));
     }
-    String address = "127.0.0.1:" + DemoPageClient.freePort();
+    String address = "127.0.0.1:" + DemoWebPageClient.freePort();
     DemoNode manager =
         new DemoNode(NAMES.getFirst(), directory.path(), address, engine, words -> words, program);
     List<DemoNode> workers = new ArrayList<>();
     for (String name : NAMES.subList(1, NAMES.size())) {
-      String unused = "127.0.0.1:" + DemoPageClient.freePort();
+      String unused = "127.0.0.1:" + DemoWebPageClient.freePort();
       workers.add(new DemoNode(name, directory.path(), unused, engine, words -> words, program));
     }
     keep(manager, workers);
@@ -134,25 +134,25 @@ public final class Demo {
             + " daemon",
         "in its own process. Their files and logs are in " + directory.path() + ".");
     printSwarmHost(manager);
-    Path server = directory.webServer(demoPageClient.port());
+    Path server = directory.webServer(demoWebPageClient.port());
     try (ClusterPoller clusterPoller = new ClusterPoller(manager, sleeper)) {
-      DemoCluster demoCluster =
-          new DemoCluster(
+      DemoClusterStarter demoClusterStarter =
+          new DemoClusterStarter(
               manager, workers, address, clientCommandRunner, clusterPoller, demoPrinter, sleeper);
       ProcessDemoScenario processDemoScenario =
           new ProcessDemoScenario(
               manager,
               workers,
-              demoCluster,
+              demoClusterStarter,
               server,
-              demoPageClient,
+              demoWebPageClient,
               clientCommandRunner,
               clusterPoller,
               demoPrinter,
               sleeper);
       processDemoScenario.run();
       if (keep) {
-        waitForSignal(demoPageClient.url(), manager);
+        waitForSignal(demoWebPageClient.url(), manager);
       }
       processDemoScenario.removeService();
     }
@@ -164,7 +164,7 @@ public final class Demo {
       DemoDirectory directory,
       boolean root)
       throws DemoFailedException, IOException, InterruptedException {
-    List<String> missing = SimulatedMachines.missing();
+    List<String> missing = NamespaceMachineSimulator.missing();
     if (!root || !missing.isEmpty()) {
       throw new DemoFailedException(
           "--engine requires root and the Debian packages docker.io, iproute2, nftables, conntrack"
@@ -174,7 +174,7 @@ public final class Demo {
     demoPrinter.explain(
         "Simulating three machines with network namespaces: manager0, worker0 and worker1,",
         "each with its own Docker Engine. Their files and logs are in " + directory.path() + ".");
-    SimulatedMachines machines = new SimulatedMachines(directory.path());
+    NamespaceMachineSimulator machines = new NamespaceMachineSimulator(directory.path());
     synchronized (nodes) {
       rack = Optional.of(machines);
     }
@@ -199,8 +199,8 @@ public final class Demo {
     printSwarmHost(manager);
     try (ClusterPoller clusterPoller = new ClusterPoller(manager, sleeper)) {
       String address = machines.address(manager.name()) + ":2377";
-      DemoCluster demoCluster =
-          new DemoCluster(
+      DemoClusterStarter demoClusterStarter =
+          new DemoClusterStarter(
               manager,
               all.subList(1, all.size()),
               address,
@@ -210,7 +210,7 @@ public final class Demo {
               sleeper);
       new ContainerDemoScenario(
               all,
-              demoCluster,
+              demoClusterStarter,
               machines,
               directory.path(),
               clientCommandRunner,
@@ -298,7 +298,7 @@ public final class Demo {
 
   /** Stops the demo's daemons and tasks, and returns whether any daemon had been started. */
   private boolean stopNodes() throws DemoFailedException, IOException, InterruptedException {
-    Optional<SimulatedMachines> machines;
+    Optional<NamespaceMachineSimulator> machines;
     synchronized (nodes) {
       ending = true;
       machines = rack;

@@ -11,7 +11,7 @@ final class FailoverDemoStep {
   private static final double NANOS_A_SECOND = 1e9;
 
   private final ClusterPoller clusterPoller;
-  private final DemoPageClient demoPageClient;
+  private final DemoWebPageClient demoWebPageClient;
   private final Sleeper sleeper;
   private final DemoPrinter demoPrinter;
   private long startNanos;
@@ -21,11 +21,11 @@ final class FailoverDemoStep {
 
   FailoverDemoStep(
       ClusterPoller clusterPoller,
-      DemoPageClient demoPageClient,
+      DemoWebPageClient demoWebPageClient,
       Sleeper sleeper,
       DemoPrinter demoPrinter) {
     this.clusterPoller = clusterPoller;
-    this.demoPageClient = demoPageClient;
+    this.demoWebPageClient = demoWebPageClient;
     this.sleeper = sleeper;
     this.demoPrinter = demoPrinter;
   }
@@ -45,7 +45,7 @@ final class FailoverDemoStep {
         "no replacement task started after the loss of node " + node.name(),
         TIMEOUT,
         () -> {
-          if (!answering && demoPageClient.answers()) {
+          if (!answering && demoWebPageClient.answers()) {
             answering = true;
             report("the page responds again");
           }

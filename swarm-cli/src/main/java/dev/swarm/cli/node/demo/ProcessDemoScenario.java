@@ -22,9 +22,9 @@ final class ProcessDemoScenario {
 
   private final DemoNode manager;
   private final List<DemoNode> workers;
-  private final DemoCluster demoCluster;
+  private final DemoClusterStarter demoClusterStarter;
   private final Path program;
-  private final DemoPageClient demoPageClient;
+  private final DemoWebPageClient demoWebPageClient;
   private final ClientCommandRunner clientCommandRunner;
   private final ClusterPoller clusterPoller;
   private final DemoPrinter demoPrinter;
@@ -33,18 +33,18 @@ final class ProcessDemoScenario {
   ProcessDemoScenario(
       DemoNode manager,
       List<DemoNode> workers,
-      DemoCluster demoCluster,
+      DemoClusterStarter demoClusterStarter,
       Path program,
-      DemoPageClient demoPageClient,
+      DemoWebPageClient demoWebPageClient,
       ClientCommandRunner clientCommandRunner,
       ClusterPoller clusterPoller,
       DemoPrinter demoPrinter,
       Sleeper sleeper) {
     this.manager = manager;
     this.workers = workers;
-    this.demoCluster = demoCluster;
+    this.demoClusterStarter = demoClusterStarter;
     this.program = program;
-    this.demoPageClient = demoPageClient;
+    this.demoWebPageClient = demoWebPageClient;
     this.clientCommandRunner = clientCommandRunner;
     this.clusterPoller = clusterPoller;
     this.demoPrinter = demoPrinter;
@@ -56,7 +56,7 @@ final class ProcessDemoScenario {
    * crash.
    */
   void run() throws DemoFailedException, InterruptedException {
-    demoCluster.form();
+    demoClusterStarter.form();
     drainManager();
     deploy();
     loseWorker();
@@ -82,16 +82,17 @@ final class ProcessDemoScenario {
         "--runtime",
         "process",
         "--publish",
-        "mode=host,target=" + demoPageClient.port() + ",published=" + demoPageClient.port(),
+        "mode=host,target=" + demoWebPageClient.port() + ",published=" + demoWebPageClient.port(),
         program.toString());
     clientCommandRunner.run(manager, "service", "ls");
     clientCommandRunner.run(manager, "service", "ps", SERVICE);
-    demoPrinter.explain("You can open " + demoPageClient.url() + " in a browser. It shows:");
+    demoPrinter.explain("You can open " + demoWebPageClient.url() + " in a browser. It shows:");
     demoPrinter.line(visit());
   }
 
   private void loseWorker() throws DemoFailedException, InterruptedException {
-    RunningTask task = demoCluster.queryWithRetries(() -> clusterPoller.running(SERVICE)).get(SLOT);
+    RunningTask task =
+        demoClusterStarter.queryWithRetries(() -> clusterPoller.running(SERVICE)).get(SLOT);
     if (task == null) {
       throw new DemoFailedException(SERVICE + "." + SLOT + " is no longer running");
     }
@@ -103,7 +104,7 @@ final class ProcessDemoScenario {
             + ")",
         "and of its web server (" + list(victim.tasks()) + "). Seconds since then:");
     double seconds =
-        new FailoverDemoStep(clusterPoller, demoPageClient, sleeper, demoPrinter)
+        new FailoverDemoStep(clusterPoller, demoWebPageClient, sleeper, demoPrinter)
             .watch(victim, SERVICE, SLOT, task);
     demoPrinter.line(
         String.format(
@@ -119,7 +120,7 @@ final class ProcessDemoScenario {
     demoPrinter.explain(
         "Power is back at " + victim.name() + ": its daemon starts and reconnects to the swarm.");
     victim.start();
-    demoCluster.awaitReady(victim.name() + " did not come back");
+    demoClusterStarter.awaitReady(victim.name() + " did not come back");
     clientCommandRunner.run(manager, "node", "ls");
     demoPrinter.explain("With both workers available, scale the service to two replicas.");
     clientCommandRunner.run(manager, "service", "scale", SERVICE + "=2");
@@ -143,8 +144,8 @@ final class ProcessDemoScenario {
     long start = sleeper.nanoTime();
     manager.start();
     clusterPoller.await(
-        "manager0 did not come back", DemoCluster.START_WITHIN, clusterPoller::answers);
-    demoCluster.awaitReady("the workers did not reconnect to the manager");
+        "manager0 did not come back", DemoClusterStarter.START_WITHIN, clusterPoller::answers);
+    demoClusterStarter.awaitReady("the workers did not reconnect to the manager");
     demoPrinter.line(
         String.format(
             Locale.ROOT,
@@ -170,14 +171,14 @@ final class ProcessDemoScenario {
     clientCommandRunner.run(manager, "service", "rm", SERVICE);
     clusterPoller.await(
         "the web servers did not stop",
-        DemoCluster.SETTLE_WITHIN,
-        () -> servers().isEmpty() && !demoPageClient.answers());
+        DemoClusterStarter.SETTLE_WITHIN,
+        () -> servers().isEmpty() && !demoWebPageClient.answers());
   }
 
   private String visit() throws DemoFailedException, InterruptedException {
     // A running task may not be listening yet.
-    awaitHere("the demo web page did not respond", demoPageClient::answers);
-    return demoCluster.queryWithRetries(demoPageClient::fetch);
+    awaitHere("the demo web page did not respond", demoWebPageClient::answers);
+    return demoClusterStarter.queryWithRetries(demoWebPageClient::fetch);
   }
 
   private void visitBoth() throws DemoFailedException, InterruptedException {
@@ -196,9 +197,9 @@ final class ProcessDemoScenario {
     long start = sleeper.nanoTime();
     try {
       while (!condition.holds()) {
-        if (sleeper.nanoTime() - start > DemoCluster.SETTLE_WITHIN.toNanos()) {
+        if (sleeper.nanoTime() - start > DemoClusterStarter.SETTLE_WITHIN.toNanos()) {
           throw new DemoFailedException(
-              what + " within " + DemoCluster.SETTLE_WITHIN.toSeconds() + " s");
+              what + " within " + DemoClusterStarter.SETTLE_WITHIN.toSeconds() + " s");
         }
         sleeper.sleep(Duration.ofMillis(25));
       }

@@ -5,10 +5,10 @@ import dev.swarm.cli.node.engineapi.http.DaemonVersionAndHostInfo;
 import dev.swarm.cli.node.engineapi.http.IdleTimeoutDisabler;
 import dev.swarm.cli.node.engineapi.http.JsonErrorHandler;
 import dev.swarm.cli.node.engineapi.http.Route;
-import dev.swarm.cli.node.engineapi.http.TlsFiles;
+import dev.swarm.cli.node.engineapi.http.TlsCertificateFiles;
 import dev.swarm.cli.node.engineapi.proxy.AdvertisedApiVersions;
 import dev.swarm.cli.node.engineapi.proxy.LocalEngineClient;
-import dev.swarm.cli.node.engineapi.proxy.NoEngineHandler;
+import dev.swarm.cli.node.engineapi.proxy.MissingEngineErrorHandler;
 import dev.swarm.cli.node.engineapi.routes.LocalSwarmOperations;
 import dev.swarm.cli.node.engineapi.routes.RouteTable;
 import dev.swarm.cli.node.engineapi.routes.SwarmEventConverter;
@@ -122,7 +122,7 @@ public final class EngineApiServer implements AutoCloseable {
    * @param address must be resolved; port 0 selects a free port
    * @param tls if empty, clients are not authenticated
    */
-  public record TcpListenAddress(InetSocketAddress address, Optional<TlsFiles> tls) {
+  public record TcpListenAddress(InetSocketAddress address, Optional<TlsCertificateFiles> tls) {
     private boolean isExposedWithoutTls() {
       return tls.isEmpty() && !address.getAddress().isLoopbackAddress();
     }
@@ -167,7 +167,8 @@ public final class EngineApiServer implements AutoCloseable {
     Optional<Connector> tasks =
         listenAddresses.taskSocket().map(path -> unixConnector(server, path));
     tasks.ifPresent(server::addConnector);
-    Handler elsewhere = engine.map(LocalEngineClient::passThrough).orElseGet(NoEngineHandler::new);
+    Handler elsewhere =
+        engine.map(LocalEngineClient::passThrough).orElseGet(MissingEngineErrorHandler::new);
     AdvertisedApiVersions advertisedApiVersions = new AdvertisedApiVersions(identity, engine);
     engine.ifPresent(inner -> inner.startWith(server));
     SwarmEventWatcher events =
@@ -240,7 +241,7 @@ public final class EngineApiServer implements AutoCloseable {
    *     the others keep the old ones
    */
   public void reloadCertificates() throws IOException {
-    TlsFiles.reload(server);
+    TlsCertificateFiles.reload(server);
   }
 
   /** Stops listening, aborts open requests and removes the sockets. */

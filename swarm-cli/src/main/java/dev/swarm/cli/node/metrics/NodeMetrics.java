@@ -131,7 +131,7 @@ public final class NodeMetrics implements AutoCloseable {
         .description("Duration of Engine API requests, until the response is complete")
         .tags(
             Tags.of(
-                "method", HttpMethodLabels.known(request.getMethod()),
+                "method", HttpMethodLabelMapper.known(request.getMethod()),
                 "route", route,
                 "status", String.valueOf(response.getStatus())))
         .register(registry)

@@ -8,7 +8,7 @@ import static dev.swarm.cli.config.DaemonOption.DASHBOARD_TLS_KEY;
 
 import dev.swarm.cli.config.DaemonOption;
 import dev.swarm.cli.config.DaemonSettings;
-import dev.swarm.cli.node.engineapi.http.TlsFiles;
+import dev.swarm.cli.node.engineapi.http.TlsCertificateFiles;
 import dev.swarm.core.net.HostPort;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -68,7 +68,7 @@ record DashboardFlags(String address, String cert, String key, String ca, String
     return Optional.of(
         new DashboardOptions(
             resolve(),
-            new TlsFiles(given(ca), Path.of(cert), Path.of(key)),
+            new TlsCertificateFiles(given(ca), Path.of(cert), Path.of(key)),
             given(password),
             sockets.getFirst()));
   }

@@ -4,7 +4,7 @@ import dev.swarm.cli.http.Endpoint;
 import dev.swarm.cli.node.dashboard.AuthMethod;
 import dev.swarm.cli.node.dashboard.DashboardServer;
 import dev.swarm.cli.node.dashboard.PasswordAuth;
-import dev.swarm.cli.node.engineapi.http.TlsFiles;
+import dev.swarm.cli.node.engineapi.http.TlsCertificateFiles;
 import dev.swarm.core.net.HostPort;
 import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.IdSource;
@@ -21,7 +21,7 @@ import java.util.Optional;
  * @param socket the daemon's API socket, to which the dashboard forwards requests
  */
 public record DashboardOptions(
-    InetSocketAddress address, TlsFiles tls, Optional<Path> password, Path socket) {
+    InetSocketAddress address, TlsCertificateFiles tls, Optional<Path> password, Path socket) {
   public DashboardOptions {
     if (tls.ca().isEmpty() && password.isEmpty()) {
       throw new IllegalArgumentException("the dashboard requires a password or a client CA");

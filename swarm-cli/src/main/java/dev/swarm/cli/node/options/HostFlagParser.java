@@ -2,7 +2,7 @@ package dev.swarm.cli.node.options;
 
 import dev.swarm.cli.node.engineapi.EngineApiServer.ListenAddresses;
 import dev.swarm.cli.node.engineapi.EngineApiServer.TcpListenAddress;
-import dev.swarm.cli.node.engineapi.http.TlsFiles;
+import dev.swarm.cli.node.engineapi.http.TlsCertificateFiles;
 import dev.swarm.core.net.HostPort;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -35,7 +35,7 @@ final class HostFlagParser {
     static final TcpFlags NONE = new TcpFlags(false, "", "", "", false);
 
     /** Returns the TLS files; empty if TLS is off. Throws if the TLS flags are incomplete. */
-    Optional<TlsFiles> tls() {
+    Optional<TlsCertificateFiles> tls() {
       if (!tlsVerify) {
         if (!ca.isEmpty() || !cert.isEmpty() || !key.isEmpty()) {
           throw new IllegalArgumentException(
@@ -48,7 +48,7 @@ final class HostFlagParser {
         throw new IllegalArgumentException(
             "--tlsverify needs the PEM files --tlscacert, --tlscert and --tlskey");
       }
-      return Optional.of(new TlsFiles(Path.of(ca), Path.of(cert), Path.of(key)));
+      return Optional.of(new TlsCertificateFiles(Path.of(ca), Path.of(cert), Path.of(key)));
     }
   }
 
@@ -58,7 +58,7 @@ final class HostFlagParser {
    * @throws IllegalArgumentException if an address or a flag is invalid
    */
   static ListenAddresses parse(List<String> hosts, TcpFlags flags) {
-    Optional<TlsFiles> tls = flags.tls();
+    Optional<TlsCertificateFiles> tls = flags.tls();
     List<Path> sockets = new ArrayList<>();
     List<TcpListenAddress> tcp = new ArrayList<>();
     for (String written : new LinkedHashSet<>(hosts)) {
@@ -94,7 +94,8 @@ final class HostFlagParser {
   }
 
   // API access equals root access, so an unauthenticated port is limited to loopback by default.
-  private static TcpListenAddress tcp(String host, Optional<TlsFiles> tls, boolean insecure) {
+  private static TcpListenAddress tcp(
+      String host, Optional<TlsCertificateFiles> tls, boolean insecure) {
     String text = host.substring("tcp://".length());
     HostPort written =
         parse(

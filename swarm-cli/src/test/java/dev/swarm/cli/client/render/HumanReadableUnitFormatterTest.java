@@ -67,7 +67,7 @@ class HumanReadableUnitFormatterTest {
   void naturalOrderSortsDigitsNumerically() {
     List<String> sorted =
         List.of("node-10", "node-2", "node-02b", "node", "alpha").stream()
-            .sorted(NaturalOrder.NATURAL)
+            .sorted(NaturalOrderComparator.NATURAL)
             .toList();
     assertEquals(List.of("alpha", "node", "node-2", "node-02b", "node-10"), sorted);
   }

@@ -49,33 +49,33 @@ class ObjectFormattingTest {
         w10       worker10   Down      Active                          20.10.24
         """
             .replace("~", ""),
-        NodeTable.render(NODES, json("{'NodeID':'m0'}"), ""));
+        NodeTableFormatter.render(NODES, json("{'NodeID':'m0'}"), ""));
   }
 
   @Test
   void nodeTableSupportsTemplatesAndJson() {
     JsonNode info = json("{'NodeID':'m0'}");
-    assertEquals("m0\nm1\nw2\nw10\n", NodeTable.render(NODES, info, "{{.ID}}"));
+    assertEquals("m0\nm1\nw2\nw10\n", NodeTableFormatter.render(NODES, info, "{{.ID}}"));
     assertEquals(
         "HOSTNAME   AVAILABILITY\n"
             + "manager0   PAUSE\n"
             + "manager1   ACTIVE\n"
             + "worker2    DRAIN\n"
             + "worker10   ACTIVE\n",
-        NodeTable.render(NODES, info, "table {{.Hostname}}\\t{{upper .Availability}}"));
-    String first = NodeTable.render(NODES, info, "json").lines().findFirst().orElse("");
+        NodeTableFormatter.render(NODES, info, "table {{.Hostname}}\\t{{upper .Availability}}"));
+    String first = NodeTableFormatter.render(NODES, info, "json").lines().findFirst().orElse("");
     assertEquals(
         "{\"Availability\":\"Pause\",\"EngineVersion\":\"swarm-0.1\",\"Hostname\":\"manager0\",\"ID\":\"m0\","
             + "\"ManagerStatus\":\"Leader\",\"Self\":true,\"Status\":\"Ready\",\"TLSStatus\":\"Unknown\"}",
         first);
-    assertThrows(TemplateError.class, () -> NodeTable.render(NODES, info, "{{.Foo}}"));
+    assertThrows(TemplateError.class, () -> NodeTableFormatter.render(NODES, info, "{{.Foo}}"));
   }
 
   @Test
   void emptyListPrintsOnlyTheHeader() {
     assertEquals(
         "ID        NAME      MODE      REPLICAS   IMAGE     PORTS\n",
-        ServiceTable.render(Json.array(), ""));
+        ServiceTableFormatter.render(Json.array(), ""));
   }
 
   @Test
@@ -102,7 +102,7 @@ class ObjectFormattingTest {
         abcdefghijkl   webserver   replicated       1/2                   nginx:1.25             *:80-81->80-81/tcp, *:5353->53/udp
         """
             .replace("~", ""),
-        ServiceTable.render(services, ""));
+        ServiceTableFormatter.render(services, ""));
   }
 
   private static final JsonNode TASKS =
@@ -119,9 +119,10 @@ class ObjectFormattingTest {
             'Status':{'State':'pending','Timestamp':'2026-03-01T11:00:00Z','Err':'no suitable node'}}]
           """);
 
-  private static TaskTable.Options options(String format, boolean full) {
+  private static TaskTableFormatter.Options options(String format, boolean full) {
     Map<String, String> nodes = Map.of("n1", "worker0", "n2", "worker1", "", "");
-    return new TaskTable.Options(format, full, id -> "web", id -> nodes.getOrDefault(id, id), NOW);
+    return new TaskTableFormatter.Options(
+        format, full, id -> "web", id -> nodes.getOrDefault(id, id), NOW);
   }
 
   @Test
@@ -134,7 +135,7 @@ class ObjectFormattingTest {
         ten       web.10      busybox:latest             Running         Pending about an hour ago      "no suitable node"                 ~
         """
             .replace("~", ""),
-        TaskTable.render(TASKS, options("", false)));
+        TaskTableFormatter.render(TASKS, options("", false)));
   }
 
   @Test
@@ -149,12 +150,13 @@ class ObjectFormattingTest {
             """);
     assertEquals(
         1,
-        TaskTable.render(tasks, options("", true))
+        TaskTableFormatter.render(tasks, options("", true))
             .lines()
             .filter(line -> line.contains("node drained: worker0"))
             .count());
-    assertFalse(TaskTable.render(tasks, options("", false)).contains("drained"));
-    assertFalse(TaskTable.render(tasks, options("{{.ID}} {{.Error}}", true)).contains("drained"));
+    assertFalse(TaskTableFormatter.render(tasks, options("", false)).contains("drained"));
+    assertFalse(
+        TaskTableFormatter.render(tasks, options("{{.ID}} {{.Error}}", true)).contains("drained"));
   }
 
   @Test
@@ -168,14 +170,14 @@ class ObjectFormattingTest {
             """
                 .formatted(reason));
 
-    assertTrue(TaskTable.render(tasks, options("", true)).contains(reason));
+    assertTrue(TaskTableFormatter.render(tasks, options("", true)).contains(reason));
   }
 
   @Test
   void templateOutputDoesNotIndentOlderTasks() {
     assertEquals(
         "new web.1\nold web.1\nten web.10\n",
-        TaskTable.render(TASKS, options("{{.ID}} {{.Name}}", true)));
+        TaskTableFormatter.render(TASKS, options("{{.ID}} {{.Name}}", true)));
   }
 
   @Test
@@ -290,7 +292,8 @@ class ObjectFormattingTest {
              {'ID':'b','Slot':3,'NodeID':'','DesiredState':'running','Status':{'State':'pending','Err':'no suitable node (1 node not available)'}},
              {'ID':'c','Slot':1,'NodeID':'n1','DesiredState':'shutdown','Status':{'State':'failed','Err':'old'}}]
             """);
-    ConvergenceProgress view = ConvergenceProgress.of(service, tasks, Set.of("n1"), false);
+    ServiceConvergenceProgress view =
+        ServiceConvergenceProgress.of(service, tasks, Set.of("n1"), false);
     assertEquals(
         "[overall progress: 1 out of 2 tasks, 1/2: running  9/9, 2/2: no suitable node (1 node not"
             + " available)]",
@@ -304,7 +307,8 @@ class ObjectFormattingTest {
             .toList()
             .toString());
     assertEquals(false, view.converged());
-    ConvergenceProgress lost = ConvergenceProgress.of(service, tasks, Set.of(), false);
+    ServiceConvergenceProgress lost =
+        ServiceConvergenceProgress.of(service, tasks, Set.of(), false);
     assertEquals("0 out of 2 tasks", lost.lines().getFirst().text());
   }
 
@@ -313,13 +317,14 @@ class ObjectFormattingTest {
     JsonNode global = json("{'Spec':{'Mode':{'Global':{}}}}");
     assertEquals(
         "waiting for new tasks",
-        ConvergenceProgress.of(global, Json.array(), Set.of("n1"), false)
+        ServiceConvergenceProgress.of(global, Json.array(), Set.of("n1"), false)
             .lines()
             .getFirst()
             .text());
     JsonNode running =
         json("[{'NodeID':'n1','DesiredState':'running','Status':{'State':'running'}}]");
-    assertEquals(true, ConvergenceProgress.of(global, running, Set.of("n1"), true).converged());
+    assertEquals(
+        true, ServiceConvergenceProgress.of(global, running, Set.of("n1"), true).converged());
     JsonNode job =
         json(
             "{'Spec':{'Mode':{'ReplicatedJob':{'MaxConcurrent':1,'TotalCompletions':2}}},'JobStatus':{'JobIteration':{'Index':4}}}");
@@ -330,7 +335,7 @@ class ObjectFormattingTest {
              {'Slot':1,'JobIteration':{'Index':4},'DesiredState':'complete','Status':{'State':'running'}},
              {'Slot':1,'JobIteration':{'Index':3},'DesiredState':'complete','Status':{'State':'complete'}}]
             """);
-    ConvergenceProgress view = ConvergenceProgress.of(job, done, Set.of("n1"), false);
+    ServiceConvergenceProgress view = ServiceConvergenceProgress.of(job, done, Set.of("n1"), false);
     assertEquals("1 out of 2 complete", view.lines().getFirst().text());
     assertEquals(false, view.converged());
   }

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.swarm.cli.client.command.DaemonCommandDescriptions;
+import dev.swarm.cli.client.command.ServerCommandHelpCatalog;
 import dev.swarm.cli.terminal.Flag;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -89,7 +89,7 @@ class ServerCommandRunnerTest {
 
   private static Set<String> known(String command) {
     Set<String> flags = new TreeSet<>();
-    for (Flag flag : DaemonCommandDescriptions.find(command).orElseThrow().flags()) {
+    for (Flag flag : ServerCommandHelpCatalog.find(command).orElseThrow().flags()) {
       String letter = flag.letter() == '\0' ? "" : " -" + flag.letter();
       Set<String> names = new TreeSet<>(List.of(("--" + flag.name() + letter).split(" ")));
       flags.add(

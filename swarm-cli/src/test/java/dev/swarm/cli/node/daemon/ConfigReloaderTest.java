@@ -2,7 +2,7 @@ package dev.swarm.cli.node.daemon;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.swarm.cli.config.ConfigSources;
+import dev.swarm.cli.config.DaemonConfigSources;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -22,8 +22,8 @@ class ConfigReloaderTest {
   @Test
   void invalidConfigurationIsNotApplied() throws Exception {
     write("");
-    ConfigSources sources =
-        new ConfigSources(folder.resolve("daemon.yaml"), true, Map.of(), Map.of());
+    DaemonConfigSources sources =
+        new DaemonConfigSources(folder.resolve("daemon.yaml"), true, Map.of(), Map.of());
     ConfigReloader configReloader = new ConfigReloader(sources, sources.read());
     ConfigReloader.Target daemon = options -> taken.add(options.listenAddr());
     write("listen-addr: 127.0.0.1:4000\n");

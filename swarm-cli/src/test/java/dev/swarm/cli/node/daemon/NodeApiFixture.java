@@ -11,7 +11,7 @@ import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.node.daemon.InProcessNodes.TestNode;
 import dev.swarm.cli.node.engineapi.EngineApiServer;
 import dev.swarm.cli.node.engineapi.EngineApiServer.ListenAddresses;
-import dev.swarm.cli.node.engineapi.routes.SwarmNodeAdapter;
+import dev.swarm.cli.node.engineapi.routes.SwarmNodeApiAdapter;
 import dev.swarm.host.SystemClock;
 import dev.swarm.manager.RandomIds;
 import dev.swarm.worker.api.LocalNodeStatus;
@@ -78,11 +78,11 @@ final class NodeApiFixture implements AutoCloseable {
   NodeApiFixture(TestNode testNode) throws IOException {
     this(
         testNode,
-        new SwarmNodeAdapter(
+        new SwarmNodeApiAdapter(
             testNode.node(), new CountDownLatch(0), Duration.ZERO, new SystemClock()));
   }
 
-  NodeApiFixture(TestNode testNode, SwarmNodeAdapter node) throws IOException {
+  NodeApiFixture(TestNode testNode, SwarmNodeApiAdapter node) throws IOException {
     this.one = testNode;
     socket = testNode.dataDir.resolveSibling(testNode.name + ".sock");
     server =

@@ -8,7 +8,7 @@ import static dev.swarm.cli.node.daemon.NodeApiFixture.MANAGER_REQUESTS;
 import static dev.swarm.cli.node.daemon.NodeApiFixture.UNLOCK;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.swarm.cli.http.DockerCommandRewriter;
+import dev.swarm.cli.http.DockerCommandHintRewriter;
 import dev.swarm.cli.node.daemon.InProcessNodes.TestNode;
 import dev.swarm.worker.api.LocalNodeStatus;
 import docker.swarmkit.v1.NodeRole;
@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 class SwarmApiOnNonManagerTest {
   private static final String OUTSIDE = "This node is not part of a swarm";
   private static final String JOIN_FIRST =
-      DockerCommandRewriter.of(
+      DockerCommandHintRewriter.of(
           "This node is not a swarm manager. Use \"docker swarm init\" or \"docker swarm join\" to"
               + " connect this node to swarm and try again.");
   private static final String WORKER =

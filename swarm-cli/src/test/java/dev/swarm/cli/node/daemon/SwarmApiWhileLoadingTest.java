@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.cli.node.daemon.InProcessNodes.TestNode;
-import dev.swarm.cli.node.engineapi.routes.SwarmNodeAdapter;
+import dev.swarm.cli.node.engineapi.routes.SwarmNodeApiAdapter;
 import dev.swarm.host.SystemClock;
 import dev.swarm.worker.api.LocalNodeStatus;
 import java.io.IOException;
@@ -28,7 +28,7 @@ class SwarmApiWhileLoadingTest {
   void swarmRequestsAreRejectedIfLoadingOutlastsTheHold() throws IOException {
     try (InProcessNodes nodes = new InProcessNodes(disk)) {
       TestNode node = nodes.node("loading");
-      var adapter = new SwarmNodeAdapter(node.node(), loaded, Duration.ZERO, new SystemClock());
+      var adapter = new SwarmNodeApiAdapter(node.node(), loaded, Duration.ZERO, new SystemClock());
       try (NodeApiFixture api = new NodeApiFixture(node, adapter)) {
         List<String> requests = new ArrayList<>(NodeApiFixture.MANAGER_REQUESTS);
         requests.addAll(List.of(NodeApiFixture.INIT, NodeApiFixture.JOIN, NodeApiFixture.LEAVE));
@@ -50,7 +50,7 @@ class SwarmApiWhileLoadingTest {
   void statusWaitsForLoadingButTheStatusForPingsDoesNot() throws Exception {
     try (InProcessNodes nodes = new InProcessNodes(disk)) {
       var adapter =
-          new SwarmNodeAdapter(
+          new SwarmNodeApiAdapter(
               nodes.node("loading").node(), loaded, Duration.ofDays(1), new SystemClock());
       var status = new FutureTask<>(adapter::status);
       Thread caller = Thread.ofPlatform().daemon().start(status);

@@ -2,7 +2,7 @@ package dev.swarm.cli.node.engineapi;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.swarm.cli.node.engineapi.http.TlsFiles;
+import dev.swarm.cli.node.engineapi.http.TlsCertificateFiles;
 import dev.swarm.core.pki.NodeIdentity;
 import dev.swarm.core.pki.PrivateKeys;
 import dev.swarm.manager.RandomIds;
@@ -193,7 +193,7 @@ class ApiAuthorizationTest {
 
   @Test
   void tlsClientWithoutCertificateGetsNoResponse() throws Exception {
-    TlsFiles files = files("own");
+    TlsCertificateFiles files = files("own");
     Map<String, String> answered = new TreeMap<>();
     try (ApiServerFixture apiServerFixture =
         new ApiServerFixture(
@@ -247,7 +247,7 @@ class ApiAuthorizationTest {
     }
   }
 
-  private TlsFiles files(String name) throws IOException {
+  private TlsCertificateFiles files(String name) throws IOException {
     NodeIdentity identity =
         ClusterBootstrap.create(
                 ClusterBootstrap.defaultSpec(),
@@ -256,7 +256,7 @@ class ApiAuthorizationTest {
                 new SecureRandom(),
                 Instant.now())
             .identity();
-    return new TlsFiles(
+    return new TlsCertificateFiles(
         Files.write(directory.resolve(name + "-ca.pem"), identity.root().pem()),
         Files.write(directory.resolve(name + "-cert.pem"), identity.chainPem()),
         Files.write(directory.resolve(name + "-key.pem"), PrivateKeys.encode(identity.key())));

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.swarm.cli.node.engineapi.http.TlsFiles;
+import dev.swarm.cli.node.engineapi.http.TlsCertificateFiles;
 import dev.swarm.core.pki.NodeIdentity;
 import dev.swarm.core.pki.PrivateKeys;
 import dev.swarm.manager.RandomIds;
@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class EngineApiTlsTest {
   @TempDir Path directory;
 
-  private TlsFiles files(String name) throws IOException {
+  private TlsCertificateFiles files(String name) throws IOException {
     NodeIdentity identity =
         ClusterBootstrap.create(
                 ClusterBootstrap.defaultSpec(),
@@ -41,18 +41,18 @@ class EngineApiTlsTest {
                 new SecureRandom(),
                 Instant.now())
             .identity();
-    return new TlsFiles(
+    return new TlsCertificateFiles(
         Files.write(directory.resolve(name + "-ca.pem"), identity.root().pem()),
         Files.write(directory.resolve(name + "-cert.pem"), identity.chainPem()),
         Files.write(directory.resolve(name + "-key.pem"), PrivateKeys.encode(identity.key())));
   }
 
-  private static EngineApiServer.TcpListenAddress loopback(TlsFiles files) {
+  private static EngineApiServer.TcpListenAddress loopback(TlsCertificateFiles files) {
     return new EngineApiServer.TcpListenAddress(
         new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), Optional.of(files));
   }
 
-  private static SSLSocket connect(TlsFiles client, int port) throws Exception {
+  private static SSLSocket connect(TlsCertificateFiles client, int port) throws Exception {
     SslContextFactory.Server contexts = client.open();
     contexts.start();
     SSLSocket socket =
@@ -71,7 +71,7 @@ class EngineApiTlsTest {
 
   @Test
   void hijackedTlsConnectionSupportsHalfClose() throws Exception {
-    TlsFiles files = files("own");
+    TlsCertificateFiles files = files("own");
     try (ApiServerFixture apiServerFixture =
             new ApiServerFixture(directory, List.of(loopback(files)));
         SSLSocket client = connect(files, apiServerFixture.server.tcpPorts().getFirst())) {
@@ -91,7 +91,7 @@ class EngineApiTlsTest {
 
   @Test
   void tlsConnectionIsReusableAfterAProxiedRequest() throws Exception {
-    TlsFiles files = files("own");
+    TlsCertificateFiles files = files("own");
     String reply = "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\n{}";
     try (ApiServerFixture apiServerFixture =
             new ApiServerFixture(directory, List.of(loopback(files)));
@@ -123,9 +123,9 @@ class EngineApiTlsTest {
 
   @Test
   void clientCertificateFromAnotherCaIsRejected() throws Exception {
-    TlsFiles files = files("own");
-    TlsFiles others = files("other");
-    TlsFiles stranger = new TlsFiles(files.ca(), others.cert(), others.key());
+    TlsCertificateFiles files = files("own");
+    TlsCertificateFiles others = files("other");
+    TlsCertificateFiles stranger = new TlsCertificateFiles(files.ca(), others.cert(), others.key());
     try (ApiServerFixture apiServerFixture =
             new ApiServerFixture(directory, List.of(loopback(files)));
         SSLSocket client = connect(stranger, apiServerFixture.server.tcpPorts().getFirst())) {
@@ -142,7 +142,7 @@ class EngineApiTlsTest {
   @ParameterizedTest
   @ValueSource(strings = {"UTF-8", "UTF-16LE"})
   void pemFilesMayStartWithAByteOrderMark(Charset charset) throws Exception {
-    TlsFiles files = files("own");
+    TlsCertificateFiles files = files("own");
     Certificate expected = files.open().getKeyStore().getCertificate("daemon");
     for (Path file : List.of(files.ca().orElseThrow(), files.cert(), files.key())) {
       Files.writeString(file, "\uFEFF" + Files.readString(file).replace("\n", "\r\n"), charset);
@@ -155,13 +155,15 @@ class EngineApiTlsTest {
 
   @Test
   void errorForMissingTlsFileNamesTheFile() throws Exception {
-    TlsFiles files = files("own");
+    TlsCertificateFiles files = files("own");
     Path missing = directory.resolve("missing.pem");
     IOException refusal =
         assertThrows(
-            IOException.class, () -> new TlsFiles(missing, files.cert(), files.key()).open());
+            IOException.class,
+            () -> new TlsCertificateFiles(missing, files.cert(), files.key()).open());
     assertTrue(String.valueOf(refusal.getMessage()).contains("missing.pem"));
     assertThrows(
-        IOException.class, () -> new TlsFiles(files.ca(), files.key(), files.key()).open());
+        IOException.class,
+        () -> new TlsCertificateFiles(files.ca(), files.key(), files.key()).open());
   }
 }

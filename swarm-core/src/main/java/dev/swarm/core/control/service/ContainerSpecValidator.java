@@ -24,7 +24,7 @@ final class ContainerSpecValidator {
 
   private ContainerSpecValidator() {}
 
-  static Optional<Rejection> check(SpecField<ContainerSpec> container) {
+  static Optional<Rejection> check(SpecFieldChange<ContainerSpec> container) {
     return container
         .check(ContainerSpec::getImage, image -> ImageReference.flaw(image).map(Refuse::invalid))
         .or(

@@ -39,7 +39,7 @@ final class HostAddressValidator {
     }
   }
 
-  static Optional<Rejection> check(SpecField<ServiceSpec> field) {
+  static Optional<Rejection> check(SpecFieldChange<ServiceSpec> field) {
     ServiceSpec spec = field.requested();
     return field.check(
         PublishSettings::of,

@@ -20,12 +20,12 @@ final class ProcessServiceValidator {
 
   private ProcessServiceValidator() {}
 
-  static Optional<Rejection> check(SpecField<ServiceSpec> service) {
+  static Optional<Rejection> check(SpecFieldChange<ServiceSpec> service) {
     if (!isProcess(service.requested())) {
       return Checks.OK;
     }
-    SpecField<ServiceSpec> spec = service.comparedOnlyIf(ProcessServiceValidator::isProcess);
-    SpecField<TaskSpec> task = spec.at(ServiceSpec::getTask);
+    SpecFieldChange<ServiceSpec> spec = service.comparedOnlyIf(ProcessServiceValidator::isProcess);
+    SpecFieldChange<TaskSpec> task = spec.at(ServiceSpec::getTask);
     return spec.checkEach(
             all -> References.networks(all).toList(),
             _ ->
@@ -50,8 +50,8 @@ final class ProcessServiceValidator {
     return spec.getTask().getGeneric().getKind().equalsIgnoreCase(KIND);
   }
 
-  private static Optional<Rejection> limits(SpecField<ResourceRequirements> required) {
-    SpecField<Resources> limits = required.at(ResourceRequirements::getLimits);
+  private static Optional<Rejection> limits(SpecFieldChange<ResourceRequirements> required) {
+    SpecFieldChange<Resources> limits = required.at(ResourceRequirements::getLimits);
     return limits
         .check(Resources::getNanoCpus, cpus -> noLimit(cpus != 0))
         .or(() -> limits.check(Resources::getMemoryBytes, bytes -> noLimit(bytes != 0)))

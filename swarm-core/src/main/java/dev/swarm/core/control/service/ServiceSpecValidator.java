@@ -31,7 +31,7 @@ final class ServiceSpecValidator {
   /** Validates the parts of {@code requested} that differ from {@code stored}. */
   static Optional<Rejection> check(
       boolean present, ServiceSpec requested, Optional<ServiceSpec> stored) {
-    SpecField<ServiceSpec> spec = new SpecField<>(requested, stored);
+    SpecFieldChange<ServiceSpec> spec = new SpecFieldChange<>(requested, stored);
     return Checks.refuseIf(!present, "the spec of the service is missing")
         .or(() -> Checks.size(requested, SPEC_BYTES_MAX, "spec of the service"))
         .or(() -> annotations(spec.at(ServiceSpec::getAnnotations)))
@@ -55,7 +55,7 @@ final class ServiceSpecValidator {
     }
   }
 
-  private static Optional<Rejection> annotations(SpecField<Annotations> annotations) {
+  private static Optional<Rejection> annotations(SpecFieldChange<Annotations> annotations) {
     return annotations
         .check(Annotations::getName, name -> NameRules.dnsLabel("service", name))
         .or(
@@ -71,7 +71,10 @@ final class ServiceSpecValidator {
   }
 
   private static Optional<Rejection> label(
-      SpecField<Annotations> annotations, String key, Predicate<Annotations> valid, String error) {
+      SpecFieldChange<Annotations> annotations,
+      String key,
+      Predicate<Annotations> valid,
+      String error) {
     return annotations.check(
         all -> Optional.ofNullable(all.getLabelsMap().get(key)),
         _ -> Checks.refuseIf(!valid.test(annotations.requested()), error));
@@ -128,7 +131,7 @@ final class ServiceSpecValidator {
                     what + "-order must be stop-first or start-first"));
   }
 
-  private static Optional<Rejection> endpoint(SpecField<EndpointSpec> field) {
+  private static Optional<Rejection> endpoint(SpecFieldChange<EndpointSpec> field) {
     EndpointSpec endpoint = field.requested();
     return Checks.refuseIf(
             endpoint.getMode() == EndpointSpec.ResolutionMode.UNRECOGNIZED,

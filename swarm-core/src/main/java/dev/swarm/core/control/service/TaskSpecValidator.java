@@ -32,14 +32,14 @@ final class TaskSpecValidator {
 
   private TaskSpecValidator() {}
 
-  static Optional<Rejection> check(SpecField<TaskSpec> task) {
+  static Optional<Rejection> check(SpecFieldChange<TaskSpec> task) {
     return task.check(TaskSpec::getResources, TaskSpecValidator::resources)
         .or(() -> task.check(TaskSpec::getRestart, TaskSpecValidator::restart))
         .or(() -> placement(task.at(TaskSpec::getPlacement)))
         .or(() -> runtime(task));
   }
 
-  private static Optional<Rejection> runtime(SpecField<TaskSpec> task) {
+  private static Optional<Rejection> runtime(SpecFieldChange<TaskSpec> task) {
     return switch (task.requested().getRuntimeCase()) {
       case CONTAINER ->
           ContainerSpecValidator.check(
@@ -150,7 +150,7 @@ final class TaskSpecValidator {
                     "restart-condition must be none, on-failure or any"));
   }
 
-  private static Optional<Rejection> placement(SpecField<Placement> placement) {
+  private static Optional<Rejection> placement(SpecFieldChange<Placement> placement) {
     return placement
         .checkEach(Placement::getConstraintsList, TaskSpecValidator::constraint)
         .or(() -> placement.checkEach(Placement::getPreferencesList, TaskSpecValidator::preference))

@@ -12,11 +12,11 @@ final class LeftoverProcessKiller {
   private static final long PAUSE_MILLIS = 10;
 
   private final TaskUsers users;
-  private final Supervisor supervisor;
+  private final SupervisorScriptRunner supervisorScriptRunner;
 
-  LeftoverProcessKiller(TaskUsers users, Supervisor supervisor) {
+  LeftoverProcessKiller(TaskUsers users, SupervisorScriptRunner supervisorScriptRunner) {
     this.users = users;
-    this.supervisor = supervisor;
+    this.supervisorScriptRunner = supervisorScriptRunner;
   }
 
   /**
@@ -27,7 +27,7 @@ final class LeftoverProcessKiller {
   void end(TaskDirectory directory) throws IOException, InterruptedException {
     Optional<ProcessIdentity> child = directory.child();
     if (child.isPresent() && child.get().mayLeadGroup()) {
-      supervisor.signal("KILL", -child.get().pid());
+      supervisorScriptRunner.signal("KILL", -child.get().pid());
     }
     if (directory.group().isPresent()) {
       TaskCgroupManager.kill(directory.group().get());
@@ -43,7 +43,7 @@ final class LeftoverProcessKiller {
       if (!HostUidScanner.running().contains(user.uid())) {
         return;
       }
-      supervisor.killAll(user);
+      supervisorScriptRunner.killAll(user);
       Thread.sleep(PAUSE_MILLIS);
     }
     throw new IOException(

@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 record ProcessEngineContext(
     ProcessSettings settings,
     Clock clock,
-    Supervisor supervisor,
+    SupervisorScriptRunner supervisor,
     TaskCgroupManager groups,
     TaskUserAllocator users,
     LeftoverProcessKiller leftoverKiller) {
@@ -61,14 +61,14 @@ record ProcessEngineContext(
                       settings.directory(),
                       closed));
     }
-    Supervisor supervisor = new Supervisor(settings.programs());
+    SupervisorScriptRunner supervisorScriptRunner = new SupervisorScriptRunner(settings.programs());
     return new ProcessEngineContext(
         settings,
         clock,
-        supervisor,
-        groups(settings, supervisor, hierarchies),
+        supervisorScriptRunner,
+        groups(settings, supervisorScriptRunner, hierarchies),
         new TaskUserAllocator(settings.directory(), settings.users(), HostUidScanner::all),
-        new LeftoverProcessKiller(settings.users(), supervisor));
+        new LeftoverProcessKiller(settings.users(), supervisorScriptRunner));
   }
 
   /** Returns {@code directory} or its nearest ancestor that other users cannot traverse, if any. */
@@ -82,10 +82,13 @@ record ProcessEngineContext(
   }
 
   private static TaskCgroupManager groups(
-      ProcessSettings settings, Supervisor supervisor, List<Path> hierarchies) {
+      ProcessSettings settings,
+      SupervisorScriptRunner supervisorScriptRunner,
+      List<Path> hierarchies) {
     try {
       TaskCgroupManager groups =
-          TaskCgroupManager.find(hierarchies, name(settings.directory()), supervisor::canJoin);
+          TaskCgroupManager.find(
+              hierarchies, name(settings.directory()), supervisorScriptRunner::canJoin);
       if (groups.supervisors().isEmpty() && !(settings.users() instanceof TaskUsers.Range)) {
         LOG.warn(
             "cannot create cgroups on this node: a task's child process that starts its own session"

@@ -60,11 +60,11 @@ public final class Resolver implements AutoCloseable {
 
   private volatile Names names = Names.none(new NodeId(""));
   private volatile Map<String, DesiredListener> wanted = Map.of();
-  private volatile Optional<OverlayPathCheck.CheckedNetwork> around = Optional.empty();
-  private volatile Optional<OverlayPathCheck.CheckedNetwork> encrypted = Optional.empty();
+  private volatile Optional<OverlayConnectivityChecker.CheckedNetwork> around = Optional.empty();
+  private volatile Optional<OverlayConnectivityChecker.CheckedNetwork> encrypted = Optional.empty();
   private volatile List<String> blocked = List.of();
-  private final OverlayPathCheck paths;
-  private final OverlayPathCheck encryptedPaths;
+  private final OverlayConnectivityChecker paths;
+  private final OverlayConnectivityChecker encryptedPaths;
   private Cancellable next = () -> {};
   private Cancellable nextCheck;
 
@@ -106,10 +106,10 @@ public final class Resolver implements AutoCloseable {
                 new SystemClock()),
             random);
     paths =
-        new OverlayPathCheck(
+        new OverlayConnectivityChecker(
             new DnsForwarder(new UpstreamSockets(), random, CHECK_PATIENCE), DnsListener.PORT);
     encryptedPaths =
-        new OverlayPathCheck(
+        new OverlayConnectivityChecker(
             new DnsForwarder(new UpstreamSockets(), random, CHECK_PATIENCE), DnsListener.PORT);
     nextCheck = loop.schedule(CHECK_EVERY, this::check);
   }
@@ -186,13 +186,13 @@ public final class Resolver implements AutoCloseable {
         view.networks().values().stream()
             .filter(state -> state.shape().ingress())
             .findFirst()
-            .map(state -> new OverlayPathCheck.CheckedNetwork(state, facts));
+            .map(state -> new OverlayConnectivityChecker.CheckedNetwork(state, facts));
     // A firewall can pass VXLAN and still drop ESP, which all encrypted networks share.
     encrypted =
         view.networks().values().stream()
             .filter(state -> state.shape().encrypted() && !state.shape().ingress())
             .max(Comparator.comparingInt(state -> state.nodes().size()))
-            .map(state -> new OverlayPathCheck.CheckedNetwork(state, facts));
+            .map(state -> new OverlayConnectivityChecker.CheckedNetwork(state, facts));
     loop.execute(this::reconcileListeners);
   }
 

@@ -23,16 +23,16 @@ final class NetworkDriver {
   private static final Pattern CLUSTER_ID = Pattern.compile("[A-Za-z0-9]{1,64}");
   private final AwaitedStartupDependency<NetworkPluginRecordStore<EngineNetwork>> networks;
   private final NetworkPluginRecordStore<EngineEndpoint> endpoints;
-  private final EndpointConnector endpointConnector;
+  private final PluginDataPlaneAdapter pluginDataPlaneAdapter;
   private final ContainerInterfaceNamer naming = new ContainerInterfaceNamer();
 
   NetworkDriver(
       AwaitedStartupDependency<NetworkPluginRecordStore<EngineNetwork>> networks,
       NetworkPluginRecordStore<EngineEndpoint> endpoints,
-      EndpointConnector endpointConnector) {
+      PluginDataPlaneAdapter pluginDataPlaneAdapter) {
     this.networks = networks;
     this.endpoints = endpoints;
-    this.endpointConnector = endpointConnector;
+    this.pluginDataPlaneAdapter = pluginDataPlaneAdapter;
   }
 
   void createNetwork(PluginRequest call) throws KernelException {
@@ -115,19 +115,19 @@ final class NetworkDriver {
   private void unplug(EngineEndpoint endpoint) {
     naming.forget(endpoint);
     if (!endpoint.ports().isEmpty()) {
-      endpointConnector.revoke(endpoint.network(), endpoint.address());
+      pluginDataPlaneAdapter.revoke(endpoint.network(), endpoint.address());
     }
-    endpointConnector.unplug(endpoint.network(), endpoint.address(), endpoint.suffix());
+    pluginDataPlaneAdapter.unplug(endpoint.network(), endpoint.address(), endpoint.suffix());
   }
 
   ObjectNode join(PluginRequest call) throws KernelException {
     String id = call.id("EndpointID");
     EngineNetwork network = networkOf(call);
     EngineEndpoint endpoint = endpointOf(call);
-    endpointConnector.plug(endpoint.network(), endpoint.address(), endpoint.suffix());
+    pluginDataPlaneAdapter.plug(endpoint.network(), endpoint.address(), endpoint.suffix());
     // The engine may have restarted and deleted the endpoint during the wait.
     if (endpoints.change(id, now -> now.withSandbox(now.sandbox().joined(call))).isEmpty()) {
-      endpointConnector.unplug(endpoint.network(), endpoint.address(), endpoint.suffix());
+      pluginDataPlaneAdapter.unplug(endpoint.network(), endpoint.address(), endpoint.suffix());
       throw unknown("endpoint", id);
     }
     ObjectNode answer = JsonNodeFactory.instance.objectNode();
@@ -151,9 +151,9 @@ final class NetworkDriver {
       revoke(call);
       return;
     }
-    endpointConnector.publish(endpoint.network(), endpoint.address(), ports);
+    pluginDataPlaneAdapter.publish(endpoint.network(), endpoint.address(), ports);
     if (endpoints.change(id, now -> now.withPorts(ports)).isEmpty()) {
-      endpointConnector.revoke(endpoint.network(), endpoint.address());
+      pluginDataPlaneAdapter.revoke(endpoint.network(), endpoint.address());
       throw unknown("endpoint", id);
     }
   }
@@ -161,7 +161,8 @@ final class NetworkDriver {
   void revoke(PluginRequest call) {
     endpoints
         .change(call.id("EndpointID"), now -> now.withPorts(List.of()))
-        .ifPresent(endpoint -> endpointConnector.revoke(endpoint.network(), endpoint.address()));
+        .ifPresent(
+            endpoint -> pluginDataPlaneAdapter.revoke(endpoint.network(), endpoint.address()));
   }
 
   private EngineNetwork networkOf(PluginRequest call) throws KernelException {

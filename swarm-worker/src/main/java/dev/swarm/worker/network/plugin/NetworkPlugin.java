@@ -31,7 +31,7 @@ public final class NetworkPlugin {
   private final AwaitedStartupDependency<NetworkPluginRecordStore<EngineNetwork>> networks =
       new AwaitedStartupDependency<>();
   private final NetworkPluginRecordStore<EngineEndpoint> endpoints;
-  private final EndpointConnector endpointConnector = new EndpointConnector();
+  private final PluginDataPlaneAdapter pluginDataPlaneAdapter = new PluginDataPlaneAdapter();
   private final IpamDriver addresses = new IpamDriver();
   private final NetworkDriver driver;
   private volatile String lastProbe = "";
@@ -46,7 +46,7 @@ public final class NetworkPlugin {
   public NetworkPlugin(Disk endpoints) throws IOException {
     this.endpoints =
         new NetworkPluginRecordStore<>(endpoints, EngineEndpoint::write, EngineEndpoint::read);
-    this.driver = new NetworkDriver(networks, this.endpoints, endpointConnector);
+    this.driver = new NetworkDriver(networks, this.endpoints, pluginDataPlaneAdapter);
   }
 
   /**
@@ -64,7 +64,7 @@ public final class NetworkPlugin {
    * the existing attachments.
    */
   public void connect(Cables cables, HostPorts ports) {
-    endpointConnector.connect(cables, ports);
+    pluginDataPlaneAdapter.connect(cables, ports);
   }
 
   /**
@@ -73,7 +73,7 @@ public final class NetworkPlugin {
    * @param why the error message for the user
    */
   public void disconnect(String why) {
-    endpointConnector.disconnect(why);
+    pluginDataPlaneAdapter.disconnect(why);
     if (networks.getIfPresent().isEmpty()) {
       networks.fail(why);
     }

@@ -22,7 +22,8 @@ final class HungOrChangingDirectoryTest {
     Process hung = new ProcessBuilder("sleep", "1000").start();
     IOException said =
         assertThrows(
-            IOException.class, () -> Supervisor.exitCode(hung, "/mnt/far", Duration.ofMillis(1)));
+            IOException.class,
+            () -> SupervisorScriptRunner.exitCode(hung, "/mnt/far", Duration.ofMillis(1)));
     assertEquals(
         "cannot access /mnt/far on this node within 0 s: check for a hung mount",
         said.getMessage());

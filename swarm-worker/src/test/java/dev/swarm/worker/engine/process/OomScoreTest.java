@@ -15,7 +15,7 @@ final class OomScoreTest {
   void taskDoesNotInheritANegativeScore(String daemon, String task, @TempDir Path directory)
       throws Exception {
     Path score = Files.writeString(directory.resolve("oom_score_adj"), daemon + "\n");
-    String script = Supervisor.resetOomScore(score.toString());
+    String script = SupervisorScriptRunner.resetOomScore(score.toString());
     new ProcessBuilder("sh", "-c", script).start().waitFor();
     assertEquals(task, Files.readString(score).strip());
   }

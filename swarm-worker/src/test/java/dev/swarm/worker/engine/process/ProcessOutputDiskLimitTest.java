@@ -25,7 +25,8 @@ import org.junit.jupiter.api.io.TempDir;
 @EnabledOnOs(OS.LINUX)
 final class ProcessOutputDiskLimitTest {
   private static final long LOG_BYTES_MAX = 4 << 20;
-  private static final long ALL_BYTES_MAX = LOG_BYTES_MAX + 4 * Supervisor.SEGMENT_BYTES_MAX;
+  private static final long ALL_BYTES_MAX =
+      LOG_BYTES_MAX + 4 * SupervisorScriptRunner.SEGMENT_BYTES_MAX;
 
   @TempDir Path directory;
   private ProcessEngine engine;

@@ -165,8 +165,10 @@ final class ProcessPrivilegesTest {
     task.create(Optional.of(new TaskUser(FIRST, FIRST)), Optional.empty());
     List<String> line = new ArrayList<>(List.of("/bin/sh", "-c", "trap '' INT QUIT; exec \"$@\""));
     line.add("daemon");
-    line.addAll(new Supervisor(SystemPrograms.find()).commandLine(task, TaskCgroupManager.NONE));
-    Process supervisor = Supervisor.bare(line).redirectInput(Redirect.PIPE).start();
+    line.addAll(
+        new SupervisorScriptRunner(SystemPrograms.find())
+            .commandLine(task, TaskCgroupManager.NONE));
+    Process supervisor = SupervisorScriptRunner.bare(line).redirectInput(Redirect.PIPE).start();
     try (OutputStream input = supervisor.getOutputStream()) {
       String script =
           LaunchScriptBuilder.of(
@@ -257,11 +259,13 @@ final class ProcessPrivilegesTest {
     TaskDirectory task = new TaskDirectory(directory.resolve("task"));
     String line =
         String.join(
-            " ", new Supervisor(SystemPrograms.find()).commandLine(task, TaskCgroupManager.NONE));
+            " ",
+            new SupervisorScriptRunner(SystemPrograms.find())
+                .commandLine(task, TaskCgroupManager.NONE));
     assertTrue(
         line.startsWith("/usr/bin/env --default-signal /usr/bin/setsid /usr/bin/sh -c umask 077;"),
         line);
     Map<String, String> none = Map.of();
-    assertEquals(none, Supervisor.bare(List.of("true")).environment());
+    assertEquals(none, SupervisorScriptRunner.bare(List.of("true")).environment());
   }
 }

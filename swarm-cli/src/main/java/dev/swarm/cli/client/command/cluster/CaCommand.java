@@ -9,7 +9,7 @@ import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.framework.InterruptHook;
 import dev.swarm.cli.client.command.framework.ProgressDisplay;
 import dev.swarm.cli.client.command.spec.JsonFieldEditor;
-import dev.swarm.cli.client.render.ConvergenceProgress.Line;
+import dev.swarm.cli.client.render.ServiceConvergenceProgress.Line;
 import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.terminal.Flag;
 import java.io.IOException;

@@ -27,7 +27,7 @@ public final class JoinTokenCommand {
   }
 
   private static List<Flag> flags() {
-    List<Flag> flags = new ArrayList<>(UserDataOptions.flags());
+    List<Flag> flags = new ArrayList<>(JoinBootScriptOptions.flags());
     flags.add(Flag.toggle("quiet", "Only display the token").withLetter('q'));
     flags.add(Flag.toggle("rotate", "Replace the join token with a new one"));
     return flags;
@@ -47,8 +47,8 @@ public final class JoinTokenCommand {
       throws IOException {
     String role = role(operands.getFirst());
     boolean worker = role.equals("worker");
-    if (UserDataOptions.isWanted(parsedFlags)) {
-      UserDataOptions data = UserDataOptions.of(parsedFlags, role);
+    if (JoinBootScriptOptions.isWanted(parsedFlags)) {
+      JoinBootScriptOptions data = JoinBootScriptOptions.of(parsedFlags, role);
       commandContext.print(
           data.render(
               JoinInstructionsPrinter.managers(commandContext),

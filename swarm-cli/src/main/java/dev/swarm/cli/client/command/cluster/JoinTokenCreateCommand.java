@@ -28,7 +28,7 @@ public final class JoinTokenCreateCommand {
 
   public static Command command() {
     List<Flag> flags = new ArrayList<>(limits());
-    flags.addAll(UserDataOptions.flags());
+    flags.addAll(JoinBootScriptOptions.flags());
     flags.add(Flag.toggle("quiet", "Only display the token").withLetter('q'));
     return Command.of(
         "join-token create",
@@ -60,8 +60,8 @@ public final class JoinTokenCreateCommand {
       CommandContext commandContext, ParsedFlags parsedFlags, List<String> operands)
       throws IOException {
     String role = JoinTokenCommand.role(operands.getFirst());
-    if (UserDataOptions.isWanted(parsedFlags)) {
-      UserDataOptions data = UserDataOptions.of(parsedFlags, role);
+    if (JoinBootScriptOptions.isWanted(parsedFlags)) {
+      JoinBootScriptOptions data = JoinBootScriptOptions.of(parsedFlags, role);
       commandContext.print(
           data.render(
               JoinInstructionsPrinter.managers(commandContext),

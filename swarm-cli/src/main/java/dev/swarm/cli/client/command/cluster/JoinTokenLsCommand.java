@@ -5,7 +5,7 @@ import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.framework.ListCommandFlags;
-import dev.swarm.cli.client.render.JoinTokenTable;
+import dev.swarm.cli.client.render.JoinTokenTableFormatter;
 import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.terminal.Flag;
 import java.io.IOException;
@@ -35,7 +35,7 @@ public final class JoinTokenLsCommand {
       throws IOException {
     JsonNode tokens = commandContext.api().get(RequestTarget.of("swarm", "join-tokens"));
     commandContext.print(
-        JoinTokenTable.render(
+        JoinTokenTableFormatter.render(
             tokens,
             ListCommandFlags.format(parsedFlags),
             commandContext.clientEnvironment().clock().instant()));

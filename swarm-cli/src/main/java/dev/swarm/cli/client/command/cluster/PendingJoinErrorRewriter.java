@@ -3,7 +3,7 @@ package dev.swarm.cli.client.command.cluster;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.http.DaemonErrorException;
-import dev.swarm.cli.http.DockerCommandRewriter;
+import dev.swarm.cli.http.DockerCommandHintRewriter;
 import java.io.IOException;
 
 /**
@@ -28,7 +28,7 @@ final class PendingJoinErrorRewriter {
     if (!swarm.path("LocalNodeState").asText().equals("pending")) {
       return e;
     }
-    String error = DockerCommandRewriter.of(swarm.path("Error").asText());
+    String error = DockerCommandHintRewriter.of(swarm.path("Error").asText());
     return new IOException(
         (timedOut
                 ? "this node has not joined the swarm yet"

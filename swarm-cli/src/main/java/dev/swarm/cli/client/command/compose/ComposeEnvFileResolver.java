@@ -13,8 +13,8 @@ import java.util.Map;
 
 /** Merges the variables from a Compose service's {@code env_file} into its {@code environment}. */
 final class ComposeEnvFileResolver {
-  private static final MappingSchema LONG =
-      new MappingSchema()
+  private static final YamlMappingSchema LONG =
+      new YamlMappingSchema()
           .field("path", ComposeValueSchemas.TEXT)
           .field("required", ComposeValueSchemas.BOOLEAN)
           .ignored("format");

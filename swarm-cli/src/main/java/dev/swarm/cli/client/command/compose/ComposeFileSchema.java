@@ -19,8 +19,8 @@ import java.util.regex.Pattern;
 final class ComposeFileSchema {
   private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9._-]+");
 
-  private static final MappingSchema IPAM_CONFIG =
-      new MappingSchema()
+  private static final YamlMappingSchema IPAM_CONFIG =
+      new YamlMappingSchema()
           .field("subnet", TEXT)
           .field("gateway", TEXT)
           .field("ip_range", TEXT)
@@ -29,12 +29,12 @@ final class ComposeFileSchema {
   private static final ComposeSchema NETWORK =
       external(
           "network",
-          new MappingSchema()
+          new YamlMappingSchema()
               .field("driver", TEXT)
               .field("driver_opts", OPTIONS)
               .field(
                   "ipam",
-                  new MappingSchema()
+                  new YamlMappingSchema()
                       .field("driver", TEXT)
                       .field("config", list(IPAM_CONFIG))
                       .field("options", OPTIONS))
@@ -48,7 +48,7 @@ final class ComposeFileSchema {
   private static final ComposeSchema VOLUME =
       external(
           "volume",
-          new MappingSchema()
+          new YamlMappingSchema()
               .field("driver", TEXT)
               .field("driver_opts", OPTIONS)
               .field("labels", LABELS),
@@ -63,8 +63,8 @@ final class ComposeFileSchema {
   private static final ComposeSchema CONFIG =
       external("config", file(), List.of("file", "environment", "content"));
 
-  static final MappingSchema FILE =
-      new MappingSchema()
+  static final YamlMappingSchema FILE =
+      new YamlMappingSchema()
           .field("version", TEXT)
           .field("services", named(ComposeServiceSchema.SERVICE))
           .field("networks", named(NETWORK))
@@ -77,8 +77,8 @@ final class ComposeFileSchema {
 
   private ComposeFileSchema() {}
 
-  private static MappingSchema file() {
-    return new MappingSchema()
+  private static YamlMappingSchema file() {
+    return new YamlMappingSchema()
         .field("file", TEXT)
         .field("environment", TEXT)
         .field("content", TEXT)
@@ -92,10 +92,10 @@ final class ComposeFileSchema {
    * errors.
    */
   private static ComposeSchema external(
-      String noun, MappingSchema mappingSchema, List<String> others) {
-    mappingSchema.field("name", TEXT).field("external", ComposeFileSchema::isExternal);
+      String noun, YamlMappingSchema yamlMappingSchema, List<String> others) {
+    yamlMappingSchema.field("name", TEXT).field("external", ComposeFileSchema::isExternal);
     return (yamlValue, composeWarnings) -> {
-      Mapping mapping = mappingSchema.read(yamlValue, composeWarnings);
+      Mapping mapping = yamlMappingSchema.read(yamlValue, composeWarnings);
       if (!(mapping.entries().get("external") instanceof Mapping outside)) {
         return mapping;
       }
@@ -136,7 +136,7 @@ final class ComposeFileSchema {
   private static YamlValue isExternal(YamlValue yamlValue, ComposeWarnings composeWarnings) {
     Scalar yes = new Scalar(yamlValue.place(), ScalarType.BOOLEAN, "true", false);
     return yamlValue instanceof Mapping
-        ? new MappingSchema()
+        ? new YamlMappingSchema()
             .field("name", TEXT)
             .read(yamlValue, composeWarnings)
             .with("external", yes)

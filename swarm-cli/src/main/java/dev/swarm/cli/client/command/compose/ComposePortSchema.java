@@ -13,8 +13,8 @@ final class ComposePortSchema {
 
   private static final int PORT_MAX = 65535;
 
-  private static final MappingSchema LONG =
-      new MappingSchema()
+  private static final YamlMappingSchema LONG =
+      new YamlMappingSchema()
           .field("target", ComposePortSchema::number)
           .field("published", ComposePortSchema::number)
           .field("protocol", ComposeValueSchemas.oneOf("tcp", "udp", "sctp"))

@@ -32,8 +32,8 @@ final class ComposeServiceSchema {
   private static final String VOLUMES =
       "define a top-level volume and mount it in each service that shares it";
 
-  private static final MappingSchema UPDATE =
-      new MappingSchema()
+  private static final YamlMappingSchema UPDATE =
+      new YamlMappingSchema()
           .field("parallelism", INTEGER)
           .field("delay", DURATION)
           .field("failure_action", oneOf("pause", "continue", "rollback"))
@@ -41,40 +41,43 @@ final class ComposeServiceSchema {
           .field("max_failure_ratio", RATIO)
           .field("order", oneOf("start-first", "stop-first"));
 
-  private static final MappingSchema GENERIC =
-      new MappingSchema()
+  private static final YamlMappingSchema GENERIC =
+      new YamlMappingSchema()
           .field(
               "discrete_resource_spec",
-              new MappingSchema().field("kind", TEXT).field("value", INTEGER));
+              new YamlMappingSchema().field("kind", TEXT).field("value", INTEGER));
 
-  private static final MappingSchema RESOURCES =
-      new MappingSchema()
+  private static final YamlMappingSchema RESOURCES =
+      new YamlMappingSchema()
           .field(
               "limits",
-              new MappingSchema().field("cpus", CPUS).field("memory", BYTES).field("pids", INTEGER))
+              new YamlMappingSchema()
+                  .field("cpus", CPUS)
+                  .field("memory", BYTES)
+                  .field("pids", INTEGER))
           .field(
               "reservations",
-              new MappingSchema()
+              new YamlMappingSchema()
                   .field("cpus", CPUS)
                   .field("memory", BYTES)
                   .field("generic_resources", list(GENERIC))
                   .unsupported("devices"));
 
-  private static final MappingSchema RESTART =
-      new MappingSchema()
+  private static final YamlMappingSchema RESTART =
+      new YamlMappingSchema()
           .field("condition", oneOf("none", "on-failure", "any"))
           .field("delay", DURATION)
           .field("max_attempts", INTEGER)
           .field("window", DURATION);
 
-  private static final MappingSchema PLACEMENT =
-      new MappingSchema()
+  private static final YamlMappingSchema PLACEMENT =
+      new YamlMappingSchema()
           .field("constraints", TEXTS)
-          .field("preferences", list(new MappingSchema().field("spread", TEXT)))
+          .field("preferences", list(new YamlMappingSchema().field("spread", TEXT)))
           .field("max_replicas_per_node", INTEGER);
 
-  private static final MappingSchema DEPLOY =
-      new MappingSchema()
+  private static final YamlMappingSchema DEPLOY =
+      new YamlMappingSchema()
           .field("mode", oneOf("replicated", "global", "replicated-job", "global-job"))
           .field("endpoint_mode", oneOf("vip", "dnsrr"))
           .field("replicas", INTEGER)
@@ -85,8 +88,8 @@ final class ComposeServiceSchema {
           .field("restart_policy", RESTART)
           .field("placement", PLACEMENT);
 
-  private static final MappingSchema HEALTH =
-      new MappingSchema()
+  private static final YamlMappingSchema HEALTH =
+      new YamlMappingSchema()
           .field("disable", BOOLEAN)
           .field("interval", DURATION)
           .field("timeout", DURATION)
@@ -95,16 +98,16 @@ final class ComposeServiceSchema {
           .field("retries", INTEGER)
           .field("test", ComposeServiceSchema::healthTest);
 
-  private static final MappingSchema FILE =
-      new MappingSchema()
+  private static final YamlMappingSchema FILE =
+      new YamlMappingSchema()
           .field("source", TEXT)
           .field("target", TEXT)
           .field("uid", TEXT)
           .field("gid", TEXT)
           .field("mode", INTEGER);
 
-  private static final MappingSchema NETWORK =
-      new MappingSchema()
+  private static final YamlMappingSchema NETWORK =
+      new YamlMappingSchema()
           .field("aliases", TEXTS)
           .field("driver_opts", OPTIONS)
           .unsupported(
@@ -116,11 +119,11 @@ final class ComposeServiceSchema {
               "gw_priority",
               "interface_name");
 
-  private static final MappingSchema ULIMIT =
-      new MappingSchema().field("soft", INTEGER).field("hard", INTEGER);
+  private static final YamlMappingSchema ULIMIT =
+      new YamlMappingSchema().field("soft", INTEGER).field("hard", INTEGER);
 
-  static final MappingSchema SERVICE =
-      new MappingSchema()
+  static final YamlMappingSchema SERVICE =
+      new YamlMappingSchema()
           .field("image", TEXT)
           .field("command", COMMAND)
           .field("entrypoint", COMMAND)
@@ -142,7 +145,7 @@ final class ComposeServiceSchema {
           .field("runtime", ComposeServiceSchema::runtime)
           .field("restart", TEXT)
           .field("healthcheck", HEALTH)
-          .field("logging", new MappingSchema().field("driver", TEXT).field("options", OPTIONS))
+          .field("logging", new YamlMappingSchema().field("driver", TEXT).field("options", OPTIONS))
           .field(
               "dns",
               ComposeValueSchemas.oneOr(list(ComposeValueSchemas.checked(FlagValueParsers::ip))))
@@ -163,7 +166,10 @@ final class ComposeServiceSchema {
           .field("isolation", TEXT)
           .field(
               "credential_spec",
-              new MappingSchema().field("config", TEXT).field("file", TEXT).field("registry", TEXT))
+              new YamlMappingSchema()
+                  .field("config", TEXT)
+                  .field("file", TEXT)
+                  .field("registry", TEXT))
           .ignored("depends_on", "annotations", "pull_policy", "attach")
           .deprecated("container_name", "Setting the container name is not supported.")
           .deprecated(

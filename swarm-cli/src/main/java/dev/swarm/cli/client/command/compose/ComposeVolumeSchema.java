@@ -15,8 +15,8 @@ final class ComposeVolumeSchema {
   private static final Set<String> PROPAGATIONS =
       Set.of("rprivate", "private", "rshared", "shared", "rslave", "slave");
 
-  private static final MappingSchema LONG =
-      new MappingSchema()
+  private static final YamlMappingSchema LONG =
+      new YamlMappingSchema()
           .field(
               "type",
               ComposeValueSchemas.oneOf("volume", "bind", "tmpfs", "npipe", "cluster", "image"))
@@ -26,21 +26,21 @@ final class ComposeVolumeSchema {
           .field("consistency", ComposeValueSchemas.TEXT)
           .field(
               "bind",
-              new MappingSchema()
+              new YamlMappingSchema()
                   .field("propagation", ComposeValueSchemas.TEXT)
                   .field("create_host_path", ComposeValueSchemas.BOOLEAN)
                   .unsupported("selinux", "recursive"))
           .field(
               "volume",
-              new MappingSchema()
+              new YamlMappingSchema()
                   .field("nocopy", ComposeValueSchemas.BOOLEAN)
                   .field("subpath", ComposeValueSchemas.TEXT)
                   .unsupported("labels"))
-          .field("image", new MappingSchema().field("subpath", ComposeValueSchemas.TEXT))
-          .field("cluster", new MappingSchema())
+          .field("image", new YamlMappingSchema().field("subpath", ComposeValueSchemas.TEXT))
+          .field("cluster", new YamlMappingSchema())
           .field(
               "tmpfs",
-              new MappingSchema()
+              new YamlMappingSchema()
                   .field("size", ComposeValueSchemas.BYTES)
                   .field("mode", ComposeValueSchemas.INTEGER));
 

@@ -1,6 +1,6 @@
 package dev.swarm.cli.client.command.framework;
 
-import dev.swarm.cli.client.render.ConvergenceProgress.Line;
+import dev.swarm.cli.client.render.ServiceConvergenceProgress.Line;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.HashMap;

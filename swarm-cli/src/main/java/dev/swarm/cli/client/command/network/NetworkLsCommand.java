@@ -5,7 +5,7 @@ import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.framework.ListCommandFlags;
-import dev.swarm.cli.client.render.NetworkTable;
+import dev.swarm.cli.client.render.NetworkTableFormatter;
 import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.terminal.Flag;
 import java.io.IOException;
@@ -33,7 +33,7 @@ public final class NetworkLsCommand {
                 CommandContext.filtered(
                     RequestTarget.of("networks"), CommandContext.filters(parsedFlags)));
     commandContext.print(
-        NetworkTable.render(
+        NetworkTableFormatter.render(
             networks, ListCommandFlags.format(parsedFlags), parsedFlags.on("no-trunc")));
     return 0;
   }

@@ -6,7 +6,7 @@ import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.framework.ListCommandFlags;
-import dev.swarm.cli.client.render.NodeTable;
+import dev.swarm.cli.client.render.NodeTableFormatter;
 import dev.swarm.cli.http.RequestTarget;
 import java.io.IOException;
 import java.util.List;
@@ -33,7 +33,8 @@ public final class NodeLsCommand {
         nodes.isEmpty() || parsedFlags.on("quiet")
             ? MissingNode.getInstance()
             : commandContext.info().path("Swarm");
-    commandContext.print(NodeTable.render(nodes, info, ListCommandFlags.format(parsedFlags)));
+    commandContext.print(
+        NodeTableFormatter.render(nodes, info, ListCommandFlags.format(parsedFlags)));
     return 0;
   }
 }

@@ -21,7 +21,7 @@ import java.util.List;
 public final class SecretOrConfigCreateCommand {
   private SecretOrConfigCreateCommand() {}
 
-  public static Command command(SecretOrConfig kind) {
+  public static Command command(SecretOrConfigKind kind) {
     List<Flag> flags = new ArrayList<>();
     flags.add(
         Flag.list("label", "list", kind.capital() + " labels (\"key=value\")").withLetter('l'));
@@ -30,13 +30,13 @@ public final class SecretOrConfigCreateCommand {
             "template-driver",
             "string",
             "Template driver that expands placeholders in the data (\"golang\")"));
-    if (kind == SecretOrConfig.SECRET) {
+    if (kind == SecretOrConfigKind.SECRET) {
       flags.add(Flag.value("driver", "string", "Secret driver").withLetter('d'));
     }
     return Command.of(
         kind.noun() + " create",
         kind.operand() + " file|-",
-        kind == SecretOrConfig.SECRET ? 1 : 2,
+        kind == SecretOrConfigKind.SECRET ? 1 : 2,
         2,
         "Create a " + kind.noun() + " from a file, or from standard input (-)",
         List.copyOf(flags),
@@ -47,7 +47,7 @@ public final class SecretOrConfigCreateCommand {
       CommandContext commandContext,
       ParsedFlags parsedFlags,
       List<String> operands,
-      SecretOrConfig kind)
+      SecretOrConfigKind kind)
       throws IOException {
     ObjectNode spec = Json.object().put("Name", operands.getFirst());
     ObjectNode labels = spec.putObject("Labels");
@@ -70,7 +70,8 @@ public final class SecretOrConfigCreateCommand {
     return 0;
   }
 
-  private static byte[] read(InputStream in, String file, SecretOrConfig kind) throws IOException {
+  private static byte[] read(InputStream in, String file, SecretOrConfigKind kind)
+      throws IOException {
     if (file.isEmpty()) {
       throw new IOException(
           kind.noun() + " file is required: specify a path, or - to read from standard input");
@@ -93,7 +94,7 @@ public final class SecretOrConfigCreateCommand {
     return data;
   }
 
-  private static byte[] readFile(String file, SecretOrConfig kind) throws IOException {
+  private static byte[] readFile(String file, SecretOrConfigKind kind) throws IOException {
     Path path = Path.of(file);
     if (Files.isDirectory(path)) {
       throw new IOException("error reading from " + file + ": it is a directory");
@@ -108,7 +109,7 @@ public final class SecretOrConfigCreateCommand {
   }
 
   /** Reads at most one byte more than the limit, which is enough to detect oversized data. */
-  private static byte[] readSome(InputStream in, SecretOrConfig kind) throws IOException {
+  private static byte[] readSome(InputStream in, SecretOrConfigKind kind) throws IOException {
     return in.readNBytes(kind.kibibytesMax() * 1024 + 1);
   }
 }

@@ -8,7 +8,7 @@ import dev.swarm.cli.client.render.SecretAndConfigInspectFormatter;
 public final class SecretOrConfigInspectCommand {
   private SecretOrConfigInspectCommand() {}
 
-  public static Command command(SecretOrConfig kind) {
+  public static Command command(SecretOrConfigKind kind) {
     return Command.of(
         kind.noun() + " inspect",
         kind.operand() + " [" + kind.operand() + "...]",
@@ -23,7 +23,7 @@ public final class SecretOrConfigInspectCommand {
                 operands,
                 kind.noun(),
                 reference -> commandContext.api().get(kind.one(reference)),
-                kind == SecretOrConfig.SECRET
+                kind == SecretOrConfigKind.SECRET
                     ? SecretAndConfigInspectFormatter::secret
                     : SecretAndConfigInspectFormatter::config));
   }

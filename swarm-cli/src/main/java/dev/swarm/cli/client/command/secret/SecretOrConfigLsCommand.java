@@ -5,7 +5,7 @@ import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.framework.ListCommandFlags;
-import dev.swarm.cli.client.render.SecretAndConfigTable;
+import dev.swarm.cli.client.render.SecretAndConfigTableFormatter;
 import java.io.IOException;
 import java.time.Instant;
 
@@ -13,7 +13,7 @@ import java.time.Instant;
 public final class SecretOrConfigLsCommand {
   private SecretOrConfigLsCommand() {}
 
-  public static Command command(SecretOrConfig kind) {
+  public static Command command(SecretOrConfigKind kind) {
     return Command.of(
         kind.noun() + " ls",
         "",
@@ -25,7 +25,7 @@ public final class SecretOrConfigLsCommand {
   }
 
   private static int run(
-      CommandContext commandContext, ParsedFlags parsedFlags, SecretOrConfig kind)
+      CommandContext commandContext, ParsedFlags parsedFlags, SecretOrConfigKind kind)
       throws IOException {
     JsonNode objects =
         commandContext
@@ -35,8 +35,8 @@ public final class SecretOrConfigLsCommand {
     String format = ListCommandFlags.format(parsedFlags);
     commandContext.print(
         switch (kind) {
-          case SECRET -> SecretAndConfigTable.secrets(objects, format, now);
-          case CONFIG -> SecretAndConfigTable.configs(objects, format, now);
+          case SECRET -> SecretAndConfigTableFormatter.secrets(objects, format, now);
+          case CONFIG -> SecretAndConfigTableFormatter.configs(objects, format, now);
         });
     return 0;
   }

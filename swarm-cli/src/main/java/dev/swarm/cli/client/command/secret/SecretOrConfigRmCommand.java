@@ -8,7 +8,7 @@ import java.util.List;
 public final class SecretOrConfigRmCommand {
   private SecretOrConfigRmCommand() {}
 
-  public static Command command(SecretOrConfig kind) {
+  public static Command command(SecretOrConfigKind kind) {
     return Command.of(
         kind.noun() + " rm",
         kind.operand() + " [" + kind.operand() + "...]",

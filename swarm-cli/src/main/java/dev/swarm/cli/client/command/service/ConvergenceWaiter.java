@@ -7,9 +7,9 @@ import dev.swarm.cli.client.command.framework.InterruptHook;
 import dev.swarm.cli.client.command.framework.ObjectNameCache;
 import dev.swarm.cli.client.command.framework.ProgressDisplay;
 import dev.swarm.cli.client.command.task.TaskWarningPrinter;
-import dev.swarm.cli.client.render.ConvergenceProgress;
-import dev.swarm.cli.client.render.ConvergenceProgress.FinalOutcome;
-import dev.swarm.cli.client.render.ConvergenceProgress.Line;
+import dev.swarm.cli.client.render.ServiceConvergenceProgress;
+import dev.swarm.cli.client.render.ServiceConvergenceProgress.FinalOutcome;
+import dev.swarm.cli.client.render.ServiceConvergenceProgress.Line;
 import dev.swarm.cli.http.Json;
 import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.core.spec.Defaults;
@@ -264,7 +264,8 @@ public final class ConvergenceWaiter {
   private OptionalInt pollTasks(JsonNode now, ActiveNodeCache nodes) throws IOException {
     List<JsonNode> tasks = tasks(now);
     warnings.print(tasks);
-    ConvergenceProgress view = ConvergenceProgress.of(now, tasks, nodes.ids(), rollingBack);
+    ServiceConvergenceProgress view =
+        ServiceConvergenceProgress.of(now, tasks, nodes.ids(), rollingBack);
     progressDisplay.show(view.lines());
     ending = view.ending();
     if (ending.isPresent() && ending.get().all() && !isUpdating(now)) {
@@ -350,7 +351,7 @@ public final class ConvergenceWaiter {
         commandContext.api().get(CommandContext.filtered(RequestTarget.of("tasks"), filters))) {
       String id = task.path("ID").asText();
       tasks.put(id, task);
-      if (ConvergenceProgress.isFailed(task)
+      if (ServiceConvergenceProgress.isFailed(task)
           && (failures.containsKey(id) || failures.size() < FAILURES_KEPT_MAX)) {
         failures.put(id, task);
       }

@@ -5,7 +5,7 @@ import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.framework.ListCommandFlags;
-import dev.swarm.cli.client.render.ServiceTable;
+import dev.swarm.cli.client.render.ServiceTableFormatter;
 import dev.swarm.cli.http.RequestTarget;
 import java.io.IOException;
 import java.util.List;
@@ -28,7 +28,8 @@ public final class ServiceLsCommand {
         commandContext
             .api()
             .get(parsedFlags.on("quiet") ? requestTarget : requestTarget.with("status", "true"));
-    commandContext.print(ServiceTable.render(services, ListCommandFlags.format(parsedFlags)));
+    commandContext.print(
+        ServiceTableFormatter.render(services, ListCommandFlags.format(parsedFlags)));
     return 0;
   }
 }

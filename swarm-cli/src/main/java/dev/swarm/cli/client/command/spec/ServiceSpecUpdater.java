@@ -153,7 +153,8 @@ public final class ServiceSpecUpdater {
     lists(container);
     servicePolicyFlagApplier.health(container);
     if (parsedFlags.hasAny("cap-add", "cap-drop")) {
-      CapabilityEditor.edit(container, parsedFlags.all("cap-add"), parsedFlags.all("cap-drop"));
+      LinuxCapabilityEditor.edit(
+          container, parsedFlags.all("cap-add"), parsedFlags.all("cap-drop"));
     }
     new SecretAndConfigEditor(parsedFlags, container, objectIdResolver).apply();
   }

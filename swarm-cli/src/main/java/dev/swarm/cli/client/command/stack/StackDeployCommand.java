@@ -42,7 +42,7 @@ public final class StackDeployCommand {
   private static int run(
       CommandContext commandContext, ParsedFlags parsedFlags, List<String> operands)
       throws IOException {
-    StackNamespace stackNamespace = StackObjectQuery.named(operands.getFirst());
+    StackNamespace stackNamespace = StackResourceFetcher.named(operands.getFirst());
     String resolve =
         parsedFlags.has("resolve-image") ? parsedFlags.text("resolve-image") : "always";
     ComposeProject composeProject = StackConfigCommand.load(commandContext, parsedFlags, true);

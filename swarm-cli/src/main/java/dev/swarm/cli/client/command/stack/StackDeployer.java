@@ -7,7 +7,7 @@ import dev.swarm.cli.client.command.compose.StackNamespace;
 import dev.swarm.cli.client.command.compose.StackResourceRequestBuilder;
 import dev.swarm.cli.client.command.compose.StackServiceSpecBuilder;
 import dev.swarm.cli.client.command.framework.CommandContext;
-import dev.swarm.cli.client.command.secret.SecretOrConfig;
+import dev.swarm.cli.client.command.secret.SecretOrConfigKind;
 import dev.swarm.cli.client.command.service.ApiObjectIdResolver;
 import dev.swarm.cli.client.command.service.ConvergenceWaiter;
 import dev.swarm.cli.client.command.service.ImageDigestResolver;
@@ -38,7 +38,7 @@ final class StackDeployer {
   private final CommandContext commandContext;
   private final ComposeProject composeProject;
   private final StackNamespace stackNamespace;
-  private final StackObjectQuery selection;
+  private final StackResourceFetcher selection;
   private final String resolveImage;
   private final boolean withAuth;
 
@@ -57,7 +57,7 @@ final class StackDeployer {
     this.commandContext = commandContext;
     this.composeProject = composeProject;
     this.stackNamespace = stackNamespace;
-    this.selection = new StackObjectQuery(commandContext, stackNamespace);
+    this.selection = new StackResourceFetcher(commandContext, stackNamespace);
     this.resolveImage = resolveImage;
     this.withAuth = withAuth;
   }
@@ -87,10 +87,10 @@ final class StackDeployer {
     checkExternal(objects.externalNetworks());
     createNetworks(objects.networks());
     for (ObjectNode secret : secrets) {
-      store(SecretOrConfig.SECRET, secret);
+      store(SecretOrConfigKind.SECRET, secret);
     }
     for (ObjectNode config : configs) {
-      store(SecretOrConfig.CONFIG, config);
+      store(SecretOrConfigKind.CONFIG, config);
     }
     return deploy(
         new StackServiceSpecBuilder(composeProject, stackNamespace)
@@ -135,7 +135,7 @@ final class StackDeployer {
   }
 
   /** Creates a secret or config, or updates its labels. The daemon rejects a change to its data. */
-  private void store(SecretOrConfig kind, ObjectNode spec) throws IOException {
+  private void store(SecretOrConfigKind kind, ObjectNode spec) throws IOException {
     String name = spec.path("Name").asText();
     String what = kind.noun() + " " + name;
     JsonNode old;

@@ -6,7 +6,7 @@ import dev.swarm.cli.client.command.compose.StackNamespace;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
-import dev.swarm.cli.client.render.StackTable;
+import dev.swarm.cli.client.render.StackTableFormatter;
 import dev.swarm.cli.http.Json;
 import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.terminal.Flag;
@@ -43,7 +43,7 @@ public final class StackLsCommand {
       String name = service.path("Spec").path("Labels").path(StackNamespace.LABEL).asText();
       stacks.merge(name, 1, Integer::sum);
     }
-    commandContext.print(StackTable.render(stacks, parsedFlags.text("format")));
+    commandContext.print(StackTableFormatter.render(stacks, parsedFlags.text("format")));
     return 0;
   }
 }

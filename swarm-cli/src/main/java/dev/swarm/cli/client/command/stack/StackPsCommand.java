@@ -31,12 +31,13 @@ public final class StackPsCommand {
   private static int run(
       CommandContext commandContext, ParsedFlags parsedFlags, List<String> operands)
       throws IOException {
-    StackNamespace stackNamespace = StackObjectQuery.named(operands.getFirst());
+    StackNamespace stackNamespace = StackResourceFetcher.named(operands.getFirst());
     RequestTarget requestTarget =
-        new StackObjectQuery(commandContext, stackNamespace)
+        new StackResourceFetcher(commandContext, stackNamespace)
             .target("tasks", CommandContext.filters(parsedFlags));
     Set<String> services = new TreeSet<>();
-    for (JsonNode service : new StackObjectQuery(commandContext, stackNamespace).all("services")) {
+    for (JsonNode service :
+        new StackResourceFetcher(commandContext, stackNamespace).all("services")) {
       services.add(service.path("ID").asText());
     }
     // Skip the tasks of removed services: they remain for a while, and their names cannot be

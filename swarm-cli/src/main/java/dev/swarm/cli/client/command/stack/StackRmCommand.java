@@ -44,7 +44,7 @@ public final class StackRmCommand {
   private static int run(
       CommandContext commandContext, ParsedFlags parsedFlags, List<String> operands)
       throws IOException {
-    List<StackNamespace> stacks = operands.stream().map(StackObjectQuery::named).toList();
+    List<StackNamespace> stacks = operands.stream().map(StackResourceFetcher::named).toList();
     boolean wait = parsedFlags.has("detach") && !parsedFlags.on("detach");
     int code = 0;
     for (StackNamespace stackNamespace : stacks) {
@@ -56,7 +56,7 @@ public final class StackRmCommand {
   private static int remove(
       CommandContext commandContext, StackNamespace stackNamespace, boolean wait)
       throws IOException {
-    StackObjectQuery selection = new StackObjectQuery(commandContext, stackNamespace);
+    StackResourceFetcher selection = new StackResourceFetcher(commandContext, stackNamespace);
     Map<String, List<JsonNode>> found = new LinkedHashMap<>();
     for (String kind : KINDS) {
       List<JsonNode> objects = new ArrayList<>();
@@ -113,7 +113,7 @@ public final class StackRmCommand {
     return all;
   }
 
-  private static void await(CommandContext commandContext, StackObjectQuery selection)
+  private static void await(CommandContext commandContext, StackResourceFetcher selection)
       throws IOException {
     try {
       while (!ended(selection.all("tasks"))) {

@@ -6,7 +6,7 @@ import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.framework.ListCommandFlags;
-import dev.swarm.cli.client.render.ServiceTable;
+import dev.swarm.cli.client.render.ServiceTableFormatter;
 import dev.swarm.cli.http.RequestTarget;
 import java.io.IOException;
 import java.util.List;
@@ -29,9 +29,9 @@ public final class StackServicesCommand {
   private static int run(
       CommandContext commandContext, ParsedFlags parsedFlags, List<String> operands)
       throws IOException {
-    StackNamespace stackNamespace = StackObjectQuery.named(operands.getFirst());
+    StackNamespace stackNamespace = StackResourceFetcher.named(operands.getFirst());
     RequestTarget requestTarget =
-        new StackObjectQuery(commandContext, stackNamespace)
+        new StackResourceFetcher(commandContext, stackNamespace)
             .target("services", CommandContext.filters(parsedFlags));
     JsonNode services =
         commandContext
@@ -41,7 +41,8 @@ public final class StackServicesCommand {
       commandContext.err().print("Nothing found in stack: " + stackNamespace.name() + "\n");
       return 0;
     }
-    commandContext.print(ServiceTable.render(services, ListCommandFlags.format(parsedFlags)));
+    commandContext.print(
+        ServiceTableFormatter.render(services, ListCommandFlags.format(parsedFlags)));
     return 0;
   }
 }

@@ -7,12 +7,12 @@ import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.render.DoctorReportFormatter;
 import dev.swarm.cli.client.render.InspectOutputFormatter;
-import dev.swarm.cli.config.ConfigSources;
+import dev.swarm.cli.config.DaemonConfigSources;
 import dev.swarm.cli.config.DaemonOption;
 import dev.swarm.cli.config.DaemonSettings;
 import dev.swarm.cli.doctor.DaemonSwarmStatus;
 import dev.swarm.cli.doctor.HostCheckRunner;
-import dev.swarm.cli.doctor.LocalHostAccess;
+import dev.swarm.cli.doctor.LocalCommandAndFileAccess;
 import dev.swarm.cli.http.Endpoint;
 import dev.swarm.cli.http.Json;
 import dev.swarm.cli.terminal.Flag;
@@ -66,7 +66,8 @@ public final class DoctorCommand {
         commandContext.api().endpoint() instanceof Endpoint.Unix
             ? DaemonSwarmStatus.read(commandContext.api())
             : Optional.empty();
-    List<Finding> findings = HostCheckRunner.examine(new LocalHostAccess(), request, daemon);
+    List<Finding> findings =
+        HostCheckRunner.examine(new LocalCommandAndFileAccess(), request, daemon);
     JsonNode report = DoctorReportFormatter.json(findings);
     String format = parsedFlags.text("format");
     switch (format) {
@@ -81,7 +82,7 @@ public final class DoctorCommand {
       CommandContext commandContext, ParsedFlags parsedFlags) throws IOException {
     List<String> problems = new ArrayList<>();
     DaemonSettings daemon =
-        ConfigSources.of("", commandContext.clientEnvironment().environment(), Map.of())
+        DaemonConfigSources.of("", commandContext.clientEnvironment().environment(), Map.of())
             .read(problems);
     problems.forEach(commandContext::warn);
     int dataPathPort = parsedFlags.value("data-path-port", DoctorCommand::port).orElse(0);

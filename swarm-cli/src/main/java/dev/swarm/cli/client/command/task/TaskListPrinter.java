@@ -5,7 +5,7 @@ import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.framework.ListCommandFlags;
 import dev.swarm.cli.client.command.framework.ObjectNameCache;
-import dev.swarm.cli.client.render.TaskTable;
+import dev.swarm.cli.client.render.TaskTableFormatter;
 import dev.swarm.cli.terminal.Flag;
 import java.util.List;
 
@@ -27,14 +27,14 @@ public final class TaskListPrinter {
       CommandContext commandContext, ParsedFlags parsedFlags, Iterable<JsonNode> tasks) {
     ObjectNameCache objectNameCache =
         new ObjectNameCache(commandContext, !parsedFlags.on("no-resolve"));
-    TaskTable.Options options =
-        new TaskTable.Options(
+    TaskTableFormatter.Options options =
+        new TaskTableFormatter.Options(
             ListCommandFlags.format(parsedFlags),
             parsedFlags.on("no-trunc") || parsedFlags.on("quiet"),
             objectNameCache::service,
             objectNameCache::node,
             commandContext.clientEnvironment().clock().instant());
-    commandContext.print(TaskTable.render(tasks, options));
+    commandContext.print(TaskTableFormatter.render(tasks, options));
     if (!parsedFlags.on("quiet") && !parsedFlags.has("format")) {
       new TaskWarningPrinter(commandContext, objectNameCache).print(tasks);
     }

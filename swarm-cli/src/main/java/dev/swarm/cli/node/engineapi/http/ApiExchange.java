@@ -3,8 +3,8 @@ package dev.swarm.cli.node.engineapi.http;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.Message;
-import dev.swarm.cli.node.engineapi.json.JsonInput;
-import dev.swarm.cli.node.engineapi.json.JsonMapping;
+import dev.swarm.cli.node.engineapi.json.JsonValueWithPath;
+import dev.swarm.cli.node.engineapi.json.ProtobufJsonMapping;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -158,10 +158,10 @@ public final class ApiExchange {
   }
 
   /** Reads the body as JSON. An empty body yields an empty object. */
-  public JsonInput body() throws IOException {
+  public JsonValueWithPath body() throws IOException {
     byte[] body = HttpBodyCodec.bytes(request);
     read = Optional.of(body);
-    return JsonInput.body(HttpBodyCodec.read(request, body), apiMinor);
+    return JsonValueWithPath.body(HttpBodyCodec.read(request, body), apiMinor);
   }
 
   /**
@@ -177,15 +177,16 @@ public final class ApiExchange {
     return HttpBodyCodec.read(request, read.orElseThrow());
   }
 
-  public <M extends Message> M body(JsonMapping jsonMapping, Class<M> type) throws IOException {
-    JsonInput in = body();
-    M message = jsonMapping.readAs(type, in);
+  public <M extends Message> M body(ProtobufJsonMapping protobufJsonMapping, Class<M> type)
+      throws IOException {
+    JsonValueWithPath in = body();
+    M message = protobufJsonMapping.readAs(type, in);
     logUnknownFields(in);
     return message;
   }
 
   /** Logs the body's unknown JSON fields at debug level. As in Docker, they are not an error. */
-  public void logUnknownFields(JsonInput in) {
+  public void logUnknownFields(JsonValueWithPath in) {
     if (!in.unknownFields().isEmpty()) {
       LOG.debug(
           "API request {} {}: ignored unknown JSON fields {}",

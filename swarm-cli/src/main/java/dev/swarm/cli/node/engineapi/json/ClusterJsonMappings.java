@@ -22,8 +22,8 @@ import java.util.Base64;
 
 /** Maps the swarm's cluster object and its spec between protobuf and Engine API JSON. */
 public final class ClusterJsonMappings {
-  private static final JsonMapping RAFT =
-      JsonMapping.of(RaftConfig.getDefaultInstance())
+  private static final ProtobufJsonMapping RAFT =
+      ProtobufJsonMapping.of(RaftConfig.getDefaultInstance())
           .field("SnapshotInterval", "snapshot_interval")
           .always("KeepOldSnapshots", "keep_old_snapshots")
           .field("LogEntriesForSlowFollowers", "log_entries_for_slow_followers")
@@ -31,16 +31,16 @@ public final class ClusterJsonMappings {
           .always("HeartbeatTick", "heartbeat_tick")
           .build();
 
-  private static final JsonMapping EXTERNAL_CA =
-      JsonMapping.of(ExternalCA.getDefaultInstance())
+  private static final ProtobufJsonMapping EXTERNAL_CA =
+      ProtobufJsonMapping.of(ExternalCA.getDefaultInstance())
           .required("Protocol", "protocol")
           .always("URL", "url")
           .field("Options", "options")
           .always("CACert", "ca_cert", ScalarJsonConverter.TEXT)
           .build();
 
-  private static final JsonMapping CA_CONFIG =
-      JsonMapping.of(CAConfig.getDefaultInstance())
+  private static final ProtobufJsonMapping CA_CONFIG =
+      ProtobufJsonMapping.of(CAConfig.getDefaultInstance())
           .field("NodeCertExpiry", "node_cert_expiry")
           .field("ExternalCAs", "external_cas", EXTERNAL_CA)
           .secret("SigningCACert", "signing_ca_cert", ScalarJsonConverter.TEXT)
@@ -49,48 +49,48 @@ public final class ClusterJsonMappings {
           .build();
 
   /** The spec in an init or update request, which is merged into the existing spec. */
-  public static final JsonMapping CLUSTER_SPEC =
-      JsonMapping.of(ClusterSpec.getDefaultInstance())
+  public static final ProtobufJsonMapping CLUSTER_SPEC =
+      ProtobufJsonMapping.of(ClusterSpec.getDefaultInstance())
           .inline("annotations", CommonJsonMappings.ANNOTATIONS)
           .always(
               "Orchestration",
               "orchestration",
-              JsonMapping.of(OrchestrationConfig.getDefaultInstance())
+              ProtobufJsonMapping.of(OrchestrationConfig.getDefaultInstance())
                   .always("TaskHistoryRetentionLimit", "task_history_retention_limit")
                   .build())
           .always("Raft", "raft", RAFT)
           .always(
               "Dispatcher",
               "dispatcher",
-              JsonMapping.of(DispatcherConfig.getDefaultInstance())
+              ProtobufJsonMapping.of(DispatcherConfig.getDefaultInstance())
                   .field("HeartbeatPeriod", "heartbeat_period")
                   .build())
           .always("CAConfig", "ca_config", CA_CONFIG)
           .always(
               "TaskDefaults",
               "task_defaults",
-              JsonMapping.of(TaskDefaults.getDefaultInstance())
+              ProtobufJsonMapping.of(TaskDefaults.getDefaultInstance())
                   .field("LogDriver", "log_driver", CommonJsonMappings.DRIVER)
                   .build())
           .always(
               "EncryptionConfig",
               "encryption_config",
-              JsonMapping.of(EncryptionConfig.getDefaultInstance())
+              ProtobufJsonMapping.of(EncryptionConfig.getDefaultInstance())
                   .always("AutoLockManagers", "auto_lock_managers")
                   .build())
           .build();
 
-  private static final JsonMapping TOKENS =
-      JsonMapping.of(JoinTokens.getDefaultInstance())
+  private static final ProtobufJsonMapping TOKENS =
+      ProtobufJsonMapping.of(JoinTokens.getDefaultInstance())
           .always("Worker", "worker")
           .always("Manager", "manager")
           .build();
 
   /** The cluster without its join tokens, as in {@code /info}; output only. */
-  public static final JsonMapping CLUSTER_INFO = info().build();
+  public static final ProtobufJsonMapping CLUSTER_INFO = info().build();
 
   /** The cluster with its join tokens, as in {@code /swarm}; output only. */
-  public static final JsonMapping SWARM =
+  public static final ProtobufJsonMapping SWARM =
       info()
           .written(
               (from, out) ->
@@ -99,8 +99,8 @@ public final class ClusterJsonMappings {
 
   private ClusterJsonMappings() {}
 
-  private static JsonMapping.Builder info() {
-    return JsonMapping.of(Cluster.getDefaultInstance())
+  private static ProtobufJsonMapping.Builder info() {
+    return ProtobufJsonMapping.of(Cluster.getDefaultInstance())
         .always("ID", "id")
         .inline("meta", CommonJsonMappings.META)
         .always("Spec", "spec", CLUSTER_SPEC)

@@ -15,61 +15,61 @@ import docker.swarmkit.v1.Version;
 
 /** JSON mappings that several Engine API objects share, such as metadata, resources and ports. */
 final class CommonJsonMappings {
-  static final JsonMapping VERSION =
-      JsonMapping.of(Version.getDefaultInstance()).field("Index", "index").build();
+  static final ProtobufJsonMapping VERSION =
+      ProtobufJsonMapping.of(Version.getDefaultInstance()).field("Index", "index").build();
 
-  static final JsonMapping META =
-      JsonMapping.of(Meta.getDefaultInstance())
+  static final ProtobufJsonMapping META =
+      ProtobufJsonMapping.of(Meta.getDefaultInstance())
           .always("Version", "version", VERSION)
           .always("CreatedAt", "created_at")
           .always("UpdatedAt", "updated_at")
           .build();
 
-  static final JsonMapping ANNOTATIONS =
-      JsonMapping.of(Annotations.getDefaultInstance())
+  static final ProtobufJsonMapping ANNOTATIONS =
+      ProtobufJsonMapping.of(Annotations.getDefaultInstance())
           .field("Name", "name")
           .always("Labels", "labels")
           .build();
 
-  static final JsonMapping DRIVER =
-      JsonMapping.of(Driver.getDefaultInstance())
+  static final ProtobufJsonMapping DRIVER =
+      ProtobufJsonMapping.of(Driver.getDefaultInstance())
           .field("Name", "name")
           .field("Options", "options")
           .build();
 
-  static final JsonMapping PLATFORM =
-      JsonMapping.of(Platform.getDefaultInstance())
+  static final ProtobufJsonMapping PLATFORM =
+      ProtobufJsonMapping.of(Platform.getDefaultInstance())
           .field("Architecture", "architecture")
           .field("OS", "os")
           .build();
 
-  static final JsonMapping GENERIC_RESOURCE =
-      JsonMapping.of(GenericResource.getDefaultInstance())
+  static final ProtobufJsonMapping GENERIC_RESOURCE =
+      ProtobufJsonMapping.of(GenericResource.getDefaultInstance())
           .field(
               "NamedResourceSpec",
               "named_resource_spec",
-              JsonMapping.of(NamedGenericResource.getDefaultInstance())
+              ProtobufJsonMapping.of(NamedGenericResource.getDefaultInstance())
                   .field("Kind", "kind")
                   .field("Value", "value")
                   .build())
           .field(
               "DiscreteResourceSpec",
               "discrete_resource_spec",
-              JsonMapping.of(DiscreteGenericResource.getDefaultInstance())
+              ProtobufJsonMapping.of(DiscreteGenericResource.getDefaultInstance())
                   .field("Kind", "kind")
                   .field("Value", "value", ScalarJsonConverter.AMOUNT)
                   .build())
           .build();
 
-  static final JsonMapping RESOURCES =
-      JsonMapping.of(Resources.getDefaultInstance())
+  static final ProtobufJsonMapping RESOURCES =
+      ProtobufJsonMapping.of(Resources.getDefaultInstance())
           .field("NanoCPUs", "nano_cpus", ScalarJsonConverter.AMOUNT)
           .field("MemoryBytes", "memory_bytes", ScalarJsonConverter.AMOUNT)
           .field("GenericResources", "generic", GENERIC_RESOURCE)
           .build();
 
-  static final JsonMapping PORT =
-      JsonMapping.of(PortConfig.getDefaultInstance())
+  static final ProtobufJsonMapping PORT =
+      ProtobufJsonMapping.of(PortConfig.getDefaultInstance())
           .field("Name", "name")
           .always("Protocol", "protocol")
           .field("TargetPort", "target_port", ScalarJsonConverter.PORT)
@@ -79,7 +79,7 @@ final class CommonJsonMappings {
           .check(CommonJsonMappings::targetByDefault)
           .build();
 
-  private static void targetByDefault(JsonInput.Members in, Message.Builder port) {
+  private static void targetByDefault(JsonValueWithPath.Members in, Message.Builder port) {
     FieldDescriptor target =
         port.getDescriptorForType().findFieldByNumber(PortConfig.TARGET_PORT_FIELD_NUMBER);
     FieldDescriptor published =

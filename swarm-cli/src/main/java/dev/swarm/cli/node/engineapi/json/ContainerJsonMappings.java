@@ -31,8 +31,8 @@ final class ContainerJsonMappings {
           v -> parsed((String) v),
           v -> ((String) v).isEmpty());
 
-  private static final JsonMapping CREDENTIAL_SPEC =
-      JsonMapping.of(Privileges.CredentialSpec.getDefaultInstance())
+  private static final ProtobufJsonMapping CREDENTIAL_SPEC =
+      ProtobufJsonMapping.of(Privileges.CredentialSpec.getDefaultInstance())
           .always("Config", "config")
           .since(40)
           .always("File", "file")
@@ -45,8 +45,8 @@ final class ContainerJsonMappings {
               })
           .build();
 
-  private static final JsonMapping SELINUX =
-      JsonMapping.of(Privileges.SELinuxContext.getDefaultInstance())
+  private static final ProtobufJsonMapping SELINUX =
+      ProtobufJsonMapping.of(Privileges.SELinuxContext.getDefaultInstance())
           .always("Disable", "disable")
           .always("User", "user")
           .always("Role", "role")
@@ -54,17 +54,19 @@ final class ContainerJsonMappings {
           .always("Level", "level")
           .build();
 
-  private static final JsonMapping SECCOMP =
-      JsonMapping.of(Privileges.SeccompOpts.getDefaultInstance())
+  private static final ProtobufJsonMapping SECCOMP =
+      ProtobufJsonMapping.of(Privileges.SeccompOpts.getDefaultInstance())
           .always("Mode", "mode")
           .field("Profile", "profile")
           .build();
 
-  private static final JsonMapping APPARMOR =
-      JsonMapping.of(Privileges.AppArmorOpts.getDefaultInstance()).always("Mode", "mode").build();
+  private static final ProtobufJsonMapping APPARMOR =
+      ProtobufJsonMapping.of(Privileges.AppArmorOpts.getDefaultInstance())
+          .always("Mode", "mode")
+          .build();
 
-  private static final JsonMapping PRIVILEGES =
-      JsonMapping.of(Privileges.getDefaultInstance())
+  private static final ProtobufJsonMapping PRIVILEGES =
+      ProtobufJsonMapping.of(Privileges.getDefaultInstance())
           .orNull("CredentialSpec", "credential_spec", CREDENTIAL_SPEC)
           .orNull("SELinuxContext", "selinux_context", SELINUX)
           .field("Seccomp", "seccomp", SECCOMP)
@@ -75,8 +77,8 @@ final class ContainerJsonMappings {
           .since(44)
           .build();
 
-  private static final JsonMapping BIND_OPTIONS =
-      JsonMapping.of(Mount.BindOptions.getDefaultInstance())
+  private static final ProtobufJsonMapping BIND_OPTIONS =
+      ProtobufJsonMapping.of(Mount.BindOptions.getDefaultInstance())
           .always("Propagation", "propagation")
           .field("NonRecursive", "nonrecursive")
           .field("CreateMountpoint", "createmountpoint")
@@ -84,27 +86,29 @@ final class ContainerJsonMappings {
           .field("ReadOnlyForceRecursive", "readonlyforcerecursive")
           .build();
 
-  private static final JsonMapping VOLUME_OPTIONS =
-      JsonMapping.of(Mount.VolumeOptions.getDefaultInstance())
+  private static final ProtobufJsonMapping VOLUME_OPTIONS =
+      ProtobufJsonMapping.of(Mount.VolumeOptions.getDefaultInstance())
           .field("NoCopy", "nocopy")
           .field("Labels", "labels")
           .field("Subpath", "subpath")
           .field("DriverConfig", "driver_config", CommonJsonMappings.DRIVER)
           .build();
 
-  private static final JsonMapping TMPFS_OPTIONS =
-      JsonMapping.of(Mount.TmpfsOptions.getDefaultInstance())
+  private static final ProtobufJsonMapping TMPFS_OPTIONS =
+      ProtobufJsonMapping.of(Mount.TmpfsOptions.getDefaultInstance())
           .field("SizeBytes", "size_bytes", ScalarJsonConverter.AMOUNT)
           .field("Mode", "mode")
           .field("Options", "options", WORD_LISTS)
           .since(46)
           .build();
 
-  private static final JsonMapping IMAGE_OPTIONS =
-      JsonMapping.of(Mount.ImageOptions.getDefaultInstance()).field("Subpath", "subpath").build();
+  private static final ProtobufJsonMapping IMAGE_OPTIONS =
+      ProtobufJsonMapping.of(Mount.ImageOptions.getDefaultInstance())
+          .field("Subpath", "subpath")
+          .build();
 
-  private static final JsonMapping MOUNT =
-      JsonMapping.of(Mount.getDefaultInstance())
+  private static final ProtobufJsonMapping MOUNT =
+      ProtobufJsonMapping.of(Mount.getDefaultInstance())
           .always("Type", "type")
           .field("Source", "source")
           .field("Target", "target")
@@ -118,8 +122,8 @@ final class ContainerJsonMappings {
           .ignored("ClusterOptions")
           .build();
 
-  private static final JsonMapping HEALTHCHECK =
-      JsonMapping.of(HealthConfig.getDefaultInstance())
+  private static final ProtobufJsonMapping HEALTHCHECK =
+      ProtobufJsonMapping.of(HealthConfig.getDefaultInstance())
           .field("Test", "test")
           .field("Interval", "interval")
           .field("Timeout", "timeout")
@@ -129,32 +133,35 @@ final class ContainerJsonMappings {
           .field("Retries", "retries", ScalarJsonConverter.COUNT)
           .build();
 
-  private static final JsonMapping DNS =
-      JsonMapping.of(ContainerSpec.DNSConfig.getDefaultInstance())
+  private static final ProtobufJsonMapping DNS =
+      ProtobufJsonMapping.of(ContainerSpec.DNSConfig.getDefaultInstance())
           .field("Nameservers", "nameservers")
           .field("Search", "search")
           .field("Options", "options")
           .build();
 
-  private static final JsonMapping FILE_TARGET =
-      JsonMapping.of(FileTarget.getDefaultInstance())
+  private static final ProtobufJsonMapping FILE_TARGET =
+      ProtobufJsonMapping.of(FileTarget.getDefaultInstance())
           .always("Name", "name")
           .always("UID", "uid")
           .always("GID", "gid")
           .always("Mode", "mode")
           .build();
 
-  private static final JsonMapping SECRET_REFERENCE =
-      JsonMapping.of(SecretReference.getDefaultInstance())
+  private static final ProtobufJsonMapping SECRET_REFERENCE =
+      ProtobufJsonMapping.of(SecretReference.getDefaultInstance())
           .orNull("File", "file", FILE_TARGET)
           .always("SecretID", "secret_id")
           .always("SecretName", "secret_name")
           .build();
 
-  private static final JsonMapping CONFIG_REFERENCE =
-      JsonMapping.of(ConfigReference.getDefaultInstance())
+  private static final ProtobufJsonMapping CONFIG_REFERENCE =
+      ProtobufJsonMapping.of(ConfigReference.getDefaultInstance())
           .field("File", "file", FILE_TARGET)
-          .field("Runtime", "runtime", JsonMapping.of(RuntimeTarget.getDefaultInstance()).build())
+          .field(
+              "Runtime",
+              "runtime",
+              ProtobufJsonMapping.of(RuntimeTarget.getDefaultInstance()).build())
           .since(40)
           .always("ConfigID", "config_id")
           .always("ConfigName", "config_name")
@@ -166,15 +173,15 @@ final class ContainerJsonMappings {
               })
           .build();
 
-  private static final JsonMapping ULIMIT =
-      JsonMapping.of(ContainerSpec.Ulimit.getDefaultInstance())
+  private static final ProtobufJsonMapping ULIMIT =
+      ProtobufJsonMapping.of(ContainerSpec.Ulimit.getDefaultInstance())
           .always("Name", "name")
           .always("Hard", "hard")
           .always("Soft", "soft")
           .build();
 
-  static final JsonMapping CONTAINER_SPEC =
-      JsonMapping.of(ContainerSpec.getDefaultInstance())
+  static final ProtobufJsonMapping CONTAINER_SPEC =
+      ProtobufJsonMapping.of(ContainerSpec.getDefaultInstance())
           .field("Image", "image")
           .field("Labels", "labels")
           .field("Command", "command")
@@ -215,9 +222,9 @@ final class ContainerJsonMappings {
 
   private ContainerJsonMappings() {}
 
-  private static ArrayNode wordLists(JsonInput in) {
+  private static ArrayNode wordLists(JsonValueWithPath in) {
     ArrayNode lists = JsonNodeFactory.instance.arrayNode();
-    for (JsonInput words : in.elements()) {
+    for (JsonValueWithPath words : in.elements()) {
       if (!words.isNull()) {
         ArrayNode list = lists.addArray();
         words.elements().stream()

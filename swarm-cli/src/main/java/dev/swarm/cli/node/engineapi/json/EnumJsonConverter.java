@@ -50,7 +50,7 @@ public final class EnumJsonConverter implements JsonValueConverter {
   }
 
   @Override
-  public Object read(JsonInput in) {
+  public Object read(JsonValueWithPath in) {
     String text = (String) ScalarJsonConverter.STRING.read(in);
     if (text.isEmpty()) {
       return byName.values().iterator().next();

@@ -5,15 +5,15 @@ import dev.swarm.v1.Invitation;
 
 /** JSON mappings for join tokens with an expiry time or a use limit. */
 public final class JoinTokenJsonMappings {
-  public static final JsonMapping REQUEST =
-      JsonMapping.of(CreateInvitationRequest.getDefaultInstance())
+  public static final ProtobufJsonMapping REQUEST =
+      ProtobufJsonMapping.of(CreateInvitationRequest.getDefaultInstance())
           .field("ExpiresAfter", "expires_after")
           .field("UsesMax", "uses_max", ScalarJsonConverter.COUNT)
           .inline("node", NodeJsonMappings.NODE_SPEC)
           .build();
 
-  public static final JsonMapping INVITATION =
-      JsonMapping.of(Invitation.getDefaultInstance())
+  public static final ProtobufJsonMapping INVITATION =
+      ProtobufJsonMapping.of(Invitation.getDefaultInstance())
           .always("ID", "id")
           .always("State", "state")
           .always("CreatedAt", "created_at")

@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /** Maps one JSON field to one protobuf field. A null field or list element counts as absent. */
-final class JsonFieldMapping implements JsonMapping.FieldRule {
+final class JsonFieldMapping implements ProtobufJsonMapping.FieldRule {
 
   /** How an absent or empty protobuf field is written to JSON. */
   enum EmptyValuePolicy {
@@ -50,26 +50,26 @@ final class JsonFieldMapping implements JsonMapping.FieldRule {
   }
 
   @Override
-  public void read(JsonInput.Members in, Message.Builder into) {
-    Optional<JsonInput> found = in.get(json);
+  public void read(JsonValueWithPath.Members in, Message.Builder into) {
+    Optional<JsonValueWithPath> found = in.get(json);
     if (found.isEmpty()) {
       return;
     }
-    JsonInput value = found.get();
+    JsonValueWithPath value = found.get();
     if (isMap) {
       readMap(value, into);
     } else if (isRepeated) {
       into.setField(
           proto, value.elements().stream().filter(item -> !item.isNull()).map(type::read).toList());
-    } else if (type instanceof JsonMapping jsonMapping) {
+    } else if (type instanceof ProtobufJsonMapping protobufJsonMapping) {
       rejectOneofConflict(value, into);
-      jsonMapping.merge(value, into.getFieldBuilder(proto));
+      protobufJsonMapping.merge(value, into.getFieldBuilder(proto));
     } else {
       readSingle(value, into);
     }
   }
 
-  private void readSingle(JsonInput value, Message.Builder into) {
+  private void readSingle(JsonValueWithPath value, Message.Builder into) {
     Object read = type.read(value);
     if (type.isEmpty(read)) {
       into.clearField(proto);
@@ -79,12 +79,12 @@ final class JsonFieldMapping implements JsonMapping.FieldRule {
     }
   }
 
-  private void readMap(JsonInput value, Message.Builder into) {
+  private void readMap(JsonValueWithPath value, Message.Builder into) {
     into.clearField(proto);
     value.entries().forEach((key, item) -> into.addRepeatedField(proto, entry(into, key, item)));
   }
 
-  private Message entry(Message.Builder into, String key, JsonInput item) {
+  private Message entry(Message.Builder into, String key, JsonValueWithPath item) {
     Message.Builder entry = into.newBuilderForField(proto);
     FieldDescriptor keyField = proto.getMessageType().findFieldByNumber(1);
     FieldDescriptor valueField = proto.getMessageType().findFieldByNumber(2);
@@ -93,7 +93,7 @@ final class JsonFieldMapping implements JsonMapping.FieldRule {
     return entry.build();
   }
 
-  private void rejectOneofConflict(JsonInput value, Message.Builder into) {
+  private void rejectOneofConflict(JsonValueWithPath value, Message.Builder into) {
     var oneof = proto.getContainingOneof();
     if (oneof != null && into.hasOneof(oneof)) {
       FieldDescriptor first = into.getOneofFieldDescriptor(oneof);
@@ -131,7 +131,7 @@ final class JsonFieldMapping implements JsonMapping.FieldRule {
       case OMITTED, NEVER_WRITTEN -> {}
       case WRITTEN -> out.set(json, written(from.getField(proto)));
       case NULL -> out.set(json, NullNode.getInstance());
-      case EMPTY_OBJECT -> out.set(json, JsonMapping.emptyObject());
+      case EMPTY_OBJECT -> out.set(json, ProtobufJsonMapping.emptyObject());
     }
   }
 

@@ -13,7 +13,7 @@ public interface JsonValueConverter {
    *
    * @throws InvalidJsonException naming the path
    */
-  Object read(JsonInput in);
+  Object read(JsonValueWithPath in);
 
   JsonNode write(Object value);
 

@@ -17,21 +17,21 @@ import java.util.TreeMap;
  * different JSON format than one under {@code /networks}.
  */
 public final class NetworkJsonMappings {
-  private static final JsonMapping IPAM =
-      JsonMapping.of(IPAMOptions.getDefaultInstance())
+  private static final ProtobufJsonMapping IPAM =
+      ProtobufJsonMapping.of(IPAMOptions.getDefaultInstance())
           .orEmpty("Driver", "driver", CommonJsonMappings.DRIVER)
           .field(
               "Configs",
               "configs",
-              JsonMapping.of(IPAMConfig.getDefaultInstance())
+              ProtobufJsonMapping.of(IPAMConfig.getDefaultInstance())
                   .field("Subnet", "subnet")
                   .field("Range", "range")
                   .field("Gateway", "gateway")
                   .build())
           .build();
 
-  private static final JsonMapping SPEC =
-      JsonMapping.of(NetworkSpec.getDefaultInstance())
+  private static final ProtobufJsonMapping SPEC =
+      ProtobufJsonMapping.of(NetworkSpec.getDefaultInstance())
           .inline("annotations", CommonJsonMappings.ANNOTATIONS)
           .field("DriverConfiguration", "driver_config", CommonJsonMappings.DRIVER)
           .field("IPv6Enabled", "ipv6_enabled")
@@ -43,8 +43,8 @@ public final class NetworkJsonMappings {
           .written((from, out) -> out.put("Scope", "swarm"))
           .build();
 
-  private static final JsonMapping NETWORK =
-      JsonMapping.of(Network.getDefaultInstance())
+  private static final ProtobufJsonMapping NETWORK =
+      ProtobufJsonMapping.of(Network.getDefaultInstance())
           .always("ID", "id")
           .inline("meta", CommonJsonMappings.META)
           .always("Spec", "spec", SPEC)
@@ -52,19 +52,19 @@ public final class NetworkJsonMappings {
           .field("IPAMOptions", "ipam", IPAM)
           .build();
 
-  static final JsonMapping ATTACHMENT =
-      JsonMapping.of(NetworkAttachment.getDefaultInstance())
-          .always("Network", "network", new JsonCache(NETWORK))
+  static final ProtobufJsonMapping ATTACHMENT =
+      ProtobufJsonMapping.of(NetworkAttachment.getDefaultInstance())
+          .always("Network", "network", new ProtobufJsonCache(NETWORK))
           .field("Addresses", "addresses")
           .build();
 
-  private static final JsonMapping RESOURCE_IPAM =
-      JsonMapping.of(IPAMOptions.getDefaultInstance())
+  private static final ProtobufJsonMapping RESOURCE_IPAM =
+      ProtobufJsonMapping.of(IPAMOptions.getDefaultInstance())
           .member(new FlatDriver("Driver", "Options", "default"))
           .field(
               "Config",
               "configs",
-              JsonMapping.of(IPAMConfig.getDefaultInstance())
+              ProtobufJsonMapping.of(IPAMConfig.getDefaultInstance())
                   .field("Subnet", "subnet")
                   .field("IPRange", "range")
                   .field("Gateway", "gateway")
@@ -72,8 +72,8 @@ public final class NetworkJsonMappings {
                   .build())
           .build();
 
-  public static final JsonMapping CREATE =
-      JsonMapping.of(NetworkSpec.getDefaultInstance())
+  public static final ProtobufJsonMapping CREATE =
+      ProtobufJsonMapping.of(NetworkSpec.getDefaultInstance())
           .inline("annotations", CommonJsonMappings.ANNOTATIONS)
           .member(new FlatDriver("Driver", "Options", "overlay"))
           .field("EnableIPv6", "ipv6_enabled")
@@ -120,9 +120,9 @@ public final class NetworkJsonMappings {
    * for its name and options.
    */
   private record FlatDriver(String name, String options, String otherwise)
-      implements JsonMapping.FieldRule {
+      implements ProtobufJsonMapping.FieldRule {
     @Override
-    public void read(JsonInput.Members in, Message.Builder into) {
+    public void read(JsonValueWithPath.Members in, Message.Builder into) {
       Driver.Builder driver = Driver.newBuilder();
       String given = in.get(name).map(v -> (String) ScalarJsonConverter.STRING.read(v)).orElse("");
       driver.setName(given.isEmpty() ? otherwise : given);
@@ -166,9 +166,9 @@ public final class NetworkJsonMappings {
   }
 
   /** Maps {@code ConfigFrom.Network}, the name of a config-only network, to its protobuf field. */
-  private static final class ConfigFrom implements JsonMapping.FieldRule {
+  private static final class ConfigFrom implements ProtobufJsonMapping.FieldRule {
     @Override
-    public void read(JsonInput.Members in, Message.Builder into) {
+    public void read(JsonValueWithPath.Members in, Message.Builder into) {
       in.get("ConfigFrom")
           .flatMap(from -> from.members().get("Network"))
           .map(v -> (String) ScalarJsonConverter.STRING.read(v))

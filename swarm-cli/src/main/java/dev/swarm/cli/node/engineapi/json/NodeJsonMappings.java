@@ -13,47 +13,49 @@ import docker.swarmkit.v1.Topology;
 
 /** JSON mappings for nodes and their specs in the Engine API. */
 public final class NodeJsonMappings {
-  public static final JsonMapping NODE_SPEC =
-      JsonMapping.of(NodeSpec.getDefaultInstance())
+  public static final ProtobufJsonMapping NODE_SPEC =
+      ProtobufJsonMapping.of(NodeSpec.getDefaultInstance())
           .inline("annotations", CommonJsonMappings.ANNOTATIONS)
           // Required: they default to worker and active, so a typo could demote a manager.
           .required("Role", "desired_role")
           .required("Availability", "availability")
           .build();
 
-  private static final JsonMapping ENGINE =
-      JsonMapping.of(EngineDescription.getDefaultInstance())
+  private static final ProtobufJsonMapping ENGINE =
+      ProtobufJsonMapping.of(EngineDescription.getDefaultInstance())
           .field("EngineVersion", "engine_version")
           .field("Labels", "labels")
           .field(
               "Plugins",
               "plugins",
-              JsonMapping.of(PluginDescription.getDefaultInstance())
+              ProtobufJsonMapping.of(PluginDescription.getDefaultInstance())
                   .field("Type", "type")
                   .field("Name", "name")
                   .build())
           .build();
 
-  private static final JsonMapping TLS_INFO =
-      JsonMapping.of(NodeTLSInfo.getDefaultInstance())
+  private static final ProtobufJsonMapping TLS_INFO =
+      ProtobufJsonMapping.of(NodeTLSInfo.getDefaultInstance())
           .field("TrustRoot", "trust_root", ScalarJsonConverter.TEXT)
           .field("CertIssuerSubject", "cert_issuer_subject")
           .field("CertIssuerPublicKey", "cert_issuer_public_key")
           .build();
 
-  private static final JsonMapping CSI_INFO =
-      JsonMapping.of(NodeCSIInfo.getDefaultInstance())
+  private static final ProtobufJsonMapping CSI_INFO =
+      ProtobufJsonMapping.of(NodeCSIInfo.getDefaultInstance())
           .field("PluginName", "plugin_name")
           .field("NodeID", "node_id")
           .field("MaxVolumesPerNode", "max_volumes_per_node")
           .field(
               "AccessibleTopology",
               "accessible_topology",
-              JsonMapping.of(Topology.getDefaultInstance()).field("Segments", "segments").build())
+              ProtobufJsonMapping.of(Topology.getDefaultInstance())
+                  .field("Segments", "segments")
+                  .build())
           .build();
 
-  private static final JsonMapping DESCRIPTION =
-      JsonMapping.of(NodeDescription.getDefaultInstance())
+  private static final ProtobufJsonMapping DESCRIPTION =
+      ProtobufJsonMapping.of(NodeDescription.getDefaultInstance())
           .field("Hostname", "hostname")
           .always("Platform", "platform", CommonJsonMappings.PLATFORM)
           .always("Resources", "resources", CommonJsonMappings.RESOURCES)
@@ -64,22 +66,22 @@ public final class NodeJsonMappings {
           .field("FeatureLevel", "feature_level")
           .build();
 
-  private static final JsonMapping STATUS =
-      JsonMapping.of(NodeStatus.getDefaultInstance())
+  private static final ProtobufJsonMapping STATUS =
+      ProtobufJsonMapping.of(NodeStatus.getDefaultInstance())
           .always("State", "state")
           .field("Message", "message")
           .field("Addr", "addr")
           .build();
 
-  private static final JsonMapping MANAGER_STATUS =
-      JsonMapping.of(ManagerStatus.getDefaultInstance())
+  private static final ProtobufJsonMapping MANAGER_STATUS =
+      ProtobufJsonMapping.of(ManagerStatus.getDefaultInstance())
           .field("Leader", "leader")
           .always("Reachability", "reachability")
           .field("Addr", "addr")
           .build();
 
-  public static final JsonMapping NODE =
-      JsonMapping.of(Node.getDefaultInstance())
+  public static final ProtobufJsonMapping NODE =
+      ProtobufJsonMapping.of(Node.getDefaultInstance())
           .always("ID", "id")
           .inline("meta", CommonJsonMappings.META)
           .always("Spec", "spec", NODE_SPEC)

@@ -22,7 +22,7 @@ import java.util.function.Predicate;
  * the JSON path.
  */
 public record ScalarJsonConverter(
-    Function<JsonInput, Object> reader,
+    Function<JsonValueWithPath, Object> reader,
     Function<Object, JsonNode> writer,
     Predicate<Object> emptiness)
     implements JsonValueConverter {
@@ -154,7 +154,7 @@ public record ScalarJsonConverter(
   }
 
   @Override
-  public Object read(JsonInput in) {
+  public Object read(JsonValueWithPath in) {
     return reader.apply(in);
   }
 
@@ -168,7 +168,7 @@ public record ScalarJsonConverter(
     return emptiness.test(value);
   }
 
-  private static Object string(JsonInput in) {
+  private static Object string(JsonValueWithPath in) {
     if (!in.node().isTextual()) {
       throw in.expected("a string");
     }
@@ -181,14 +181,14 @@ public record ScalarJsonConverter(
     return text;
   }
 
-  private static Object bool(JsonInput in) {
+  private static Object bool(JsonValueWithPath in) {
     if (!in.node().isBoolean()) {
       throw in.expected("true or false");
     }
     return in.node().booleanValue();
   }
 
-  private static long int64(JsonInput in) {
+  private static long int64(JsonValueWithPath in) {
     if (!in.node().isIntegralNumber()) {
       throw in.expected("a whole number");
     }
@@ -198,14 +198,14 @@ public record ScalarJsonConverter(
     return in.node().longValue();
   }
 
-  private static Object notNegative(JsonInput in, long value) {
+  private static Object notNegative(JsonValueWithPath in, long value) {
     if (value < 0) {
       throw in.bad(value + " must not be negative");
     }
     return value;
   }
 
-  private static long between(JsonInput in, long min, long max) {
+  private static long between(JsonValueWithPath in, long min, long max) {
     long value = int64(in);
     if (min == 0) {
       notNegative(in, value);
@@ -216,7 +216,7 @@ public record ScalarJsonConverter(
     return value;
   }
 
-  private static Object uint64(JsonInput in) {
+  private static Object uint64(JsonValueWithPath in) {
     if (!in.node().isIntegralNumber()) {
       throw in.expected("a whole number");
     }
@@ -230,7 +230,7 @@ public record ScalarJsonConverter(
     return value.longValue();
   }
 
-  private static Object float32(JsonInput in) {
+  private static Object float32(JsonValueWithPath in) {
     if (!in.node().isNumber()) {
       throw in.expected("a number");
     }
@@ -241,7 +241,7 @@ public record ScalarJsonConverter(
     return value;
   }
 
-  private static Object base64(JsonInput in) {
+  private static Object base64(JsonValueWithPath in) {
     try {
       return ByteString.copyFrom(Base64.getDecoder().decode((String) string(in)));
     } catch (IllegalArgumentException e) {

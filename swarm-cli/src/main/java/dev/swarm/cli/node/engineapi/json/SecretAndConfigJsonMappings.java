@@ -7,8 +7,8 @@ import docker.swarmkit.v1.SecretSpec;
 
 /** JSON mappings for secrets and configs. Managers return secrets without their data. */
 public final class SecretAndConfigJsonMappings {
-  public static final JsonMapping SECRET_SPEC =
-      JsonMapping.of(SecretSpec.getDefaultInstance())
+  public static final ProtobufJsonMapping SECRET_SPEC =
+      ProtobufJsonMapping.of(SecretSpec.getDefaultInstance())
           .inline("annotations", CommonJsonMappings.ANNOTATIONS)
           .field("Data", "data")
           .field("Driver", "driver", CommonJsonMappings.DRIVER)
@@ -16,23 +16,23 @@ public final class SecretAndConfigJsonMappings {
           .since(37)
           .build();
 
-  public static final JsonMapping CONFIG_SPEC =
-      JsonMapping.of(ConfigSpec.getDefaultInstance())
+  public static final ProtobufJsonMapping CONFIG_SPEC =
+      ProtobufJsonMapping.of(ConfigSpec.getDefaultInstance())
           .inline("annotations", CommonJsonMappings.ANNOTATIONS)
           .field("Data", "data")
           .field("Templating", "templating", CommonJsonMappings.DRIVER)
           .since(37)
           .build();
 
-  public static final JsonMapping SECRET =
-      JsonMapping.of(Secret.getDefaultInstance())
+  public static final ProtobufJsonMapping SECRET =
+      ProtobufJsonMapping.of(Secret.getDefaultInstance())
           .always("ID", "id")
           .inline("meta", CommonJsonMappings.META)
           .always("Spec", "spec", SECRET_SPEC)
           .build();
 
-  public static final JsonMapping CONFIG =
-      JsonMapping.of(Config.getDefaultInstance())
+  public static final ProtobufJsonMapping CONFIG =
+      ProtobufJsonMapping.of(Config.getDefaultInstance())
           .always("ID", "id")
           .inline("meta", CommonJsonMappings.META)
           .always("Spec", "spec", CONFIG_SPEC)

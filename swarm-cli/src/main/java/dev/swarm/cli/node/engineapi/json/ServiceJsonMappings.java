@@ -19,14 +19,14 @@ import docker.swarmkit.v1.UpdateStatus;
 
 /** JSON mappings for services and their specs in the Engine API. */
 public final class ServiceJsonMappings {
-  private static final JsonMapping REPLICATED =
-      JsonMapping.of(ReplicatedService.getDefaultInstance())
+  private static final ProtobufJsonMapping REPLICATED =
+      ProtobufJsonMapping.of(ReplicatedService.getDefaultInstance())
           .check((in, into) -> ((ReplicatedService.Builder) into).setReplicas(Defaults.REPLICAS))
           .always("Replicas", "replicas")
           .build();
 
-  private static final JsonMapping REPLICATED_JOB =
-      JsonMapping.of(ReplicatedJob.getDefaultInstance())
+  private static final ProtobufJsonMapping REPLICATED_JOB =
+      ProtobufJsonMapping.of(ReplicatedJob.getDefaultInstance())
           .check((in, into) -> ((ReplicatedJob.Builder) into).setMaxConcurrent(1))
           .always("MaxConcurrent", "max_concurrent")
           .check(
@@ -37,18 +37,24 @@ public final class ServiceJsonMappings {
           .always("TotalCompletions", "total_completions")
           .build();
 
-  private static final JsonMapping MODE =
-      JsonMapping.of(ServiceSpec.getDefaultInstance())
+  private static final ProtobufJsonMapping MODE =
+      ProtobufJsonMapping.of(ServiceSpec.getDefaultInstance())
           .field("Replicated", "replicated", REPLICATED)
-          .field("Global", "global", JsonMapping.of(GlobalService.getDefaultInstance()).build())
+          .field(
+              "Global",
+              "global",
+              ProtobufJsonMapping.of(GlobalService.getDefaultInstance()).build())
           .field("ReplicatedJob", "replicated_job", REPLICATED_JOB)
           .since(41)
-          .field("GlobalJob", "global_job", JsonMapping.of(GlobalJob.getDefaultInstance()).build())
+          .field(
+              "GlobalJob",
+              "global_job",
+              ProtobufJsonMapping.of(GlobalJob.getDefaultInstance()).build())
           .since(41)
           .build();
 
-  private static final JsonMapping UPDATE_CONFIG =
-      JsonMapping.of(UpdateConfig.getDefaultInstance())
+  private static final ProtobufJsonMapping UPDATE_CONFIG =
+      ProtobufJsonMapping.of(UpdateConfig.getDefaultInstance())
           .always("Parallelism", "parallelism")
           .field("Delay", "delay")
           .always("FailureAction", "failure_action")
@@ -57,14 +63,14 @@ public final class ServiceJsonMappings {
           .always("Order", "order")
           .build();
 
-  private static final JsonMapping ENDPOINT_SPEC =
-      JsonMapping.of(EndpointSpec.getDefaultInstance())
+  private static final ProtobufJsonMapping ENDPOINT_SPEC =
+      ProtobufJsonMapping.of(EndpointSpec.getDefaultInstance())
           .always("Mode", "mode")
           .field("Ports", "ports", CommonJsonMappings.PORT)
           .build();
 
-  public static final JsonMapping SERVICE_SPEC =
-      JsonMapping.of(ServiceSpec.getDefaultInstance())
+  public static final ProtobufJsonMapping SERVICE_SPEC =
+      ProtobufJsonMapping.of(ServiceSpec.getDefaultInstance())
           .inline("annotations", CommonJsonMappings.ANNOTATIONS)
           .always("TaskTemplate", "task", TaskJsonMappings.TASK_SPEC)
           .check(
@@ -81,23 +87,23 @@ public final class ServiceJsonMappings {
           .field("EndpointSpec", "endpoint", ENDPOINT_SPEC)
           .build();
 
-  private static final JsonCache CACHED_SPEC = new JsonCache(SERVICE_SPEC);
+  private static final ProtobufJsonCache CACHED_SPEC = new ProtobufJsonCache(SERVICE_SPEC);
 
-  private static final JsonMapping ENDPOINT =
-      JsonMapping.of(Endpoint.getDefaultInstance())
+  private static final ProtobufJsonMapping ENDPOINT =
+      ProtobufJsonMapping.of(Endpoint.getDefaultInstance())
           .orEmpty("Spec", "spec", ENDPOINT_SPEC)
           .field("Ports", "ports", CommonJsonMappings.PORT)
           .field(
               "VirtualIPs",
               "virtual_ips",
-              JsonMapping.of(Endpoint.VirtualIP.getDefaultInstance())
+              ProtobufJsonMapping.of(Endpoint.VirtualIP.getDefaultInstance())
                   .field("NetworkID", "network_id")
                   .field("Addr", "addr")
                   .build())
           .build();
 
-  private static final JsonMapping UPDATE_STATUS =
-      JsonMapping.of(UpdateStatus.getDefaultInstance())
+  private static final ProtobufJsonMapping UPDATE_STATUS =
+      ProtobufJsonMapping.of(UpdateStatus.getDefaultInstance())
           .field(
               "State",
               "state",
@@ -107,14 +113,14 @@ public final class ServiceJsonMappings {
           .field("Message", "message")
           .build();
 
-  private static final JsonMapping JOB_STATUS =
-      JsonMapping.of(JobStatus.getDefaultInstance())
+  private static final ProtobufJsonMapping JOB_STATUS =
+      ProtobufJsonMapping.of(JobStatus.getDefaultInstance())
           .always("JobIteration", "job_iteration", CommonJsonMappings.VERSION)
           .always("LastExecution", "last_execution")
           .build();
 
-  public static final JsonMapping SERVICE =
-      JsonMapping.of(Service.getDefaultInstance())
+  public static final ProtobufJsonMapping SERVICE =
+      ProtobufJsonMapping.of(Service.getDefaultInstance())
           .always("ID", "id")
           .inline("meta", CommonJsonMappings.META)
           .always("Spec", "spec", CACHED_SPEC)
@@ -125,8 +131,8 @@ public final class ServiceJsonMappings {
           .build();
 
   /** Counts of tasks, for lists with {@code status=true}. */
-  public static final JsonMapping SERVICE_STATUS =
-      JsonMapping.of(ServiceStatus.getDefaultInstance())
+  public static final ProtobufJsonMapping SERVICE_STATUS =
+      ProtobufJsonMapping.of(ServiceStatus.getDefaultInstance())
           .always("RunningTasks", "running_tasks")
           .always("DesiredTasks", "desired_tasks")
           .always("CompletedTasks", "completed_tasks")
@@ -134,7 +140,7 @@ public final class ServiceJsonMappings {
 
   private ServiceJsonMappings() {}
 
-  private static void oneReplicaByDefault(JsonInput.Members in, Message.Builder into) {
+  private static void oneReplicaByDefault(JsonValueWithPath.Members in, Message.Builder into) {
     var spec = (ServiceSpec.Builder) into;
     if (spec.getModeCase() == ServiceSpec.ModeCase.MODE_NOT_SET) {
       spec.setReplicated(ReplicatedService.newBuilder().setReplicas(Defaults.REPLICAS));
@@ -142,9 +148,9 @@ public final class ServiceJsonMappings {
   }
 
   /** Maps a service's {@code Networks} field, deprecated in API 1.44, into the task template. */
-  private static final class LegacyNetworks implements JsonMapping.FieldRule {
+  private static final class LegacyNetworks implements ProtobufJsonMapping.FieldRule {
     @Override
-    public void read(JsonInput.Members in, Message.Builder into) {
+    public void read(JsonValueWithPath.Members in, Message.Builder into) {
       TaskSpec.Builder task = ((ServiceSpec.Builder) into).getTaskBuilder();
       var networks = in.get("Networks");
       if (in.parent().reading().apiMinor() < 44 && task.getNetworksCount() == 0) {

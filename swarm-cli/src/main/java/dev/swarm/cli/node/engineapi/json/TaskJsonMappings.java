@@ -19,15 +19,15 @@ import docker.swarmkit.v1.VolumeAttachment;
 
 /** JSON mappings for tasks and their specs in the Engine API. */
 public final class TaskJsonMappings {
-  private static final JsonMapping LIMITS =
-      JsonMapping.of(Resources.getDefaultInstance())
+  private static final ProtobufJsonMapping LIMITS =
+      ProtobufJsonMapping.of(Resources.getDefaultInstance())
           .field("NanoCPUs", "nano_cpus", ScalarJsonConverter.AMOUNT)
           .field("MemoryBytes", "memory_bytes", ScalarJsonConverter.AMOUNT)
           .ignored("Pids")
           .build();
 
-  private static final JsonMapping REQUIREMENTS =
-      JsonMapping.of(ResourceRequirements.getDefaultInstance())
+  private static final ProtobufJsonMapping REQUIREMENTS =
+      ProtobufJsonMapping.of(ResourceRequirements.getDefaultInstance())
           .field("Limits", "limits", LIMITS)
           .field("Reservations", "reservations", CommonJsonMappings.RESOURCES)
           .field("SwapBytes", "swap_bytes")
@@ -43,8 +43,8 @@ public final class TaskJsonMappings {
               })
           .build();
 
-  private static final JsonMapping RESTART_POLICY =
-      JsonMapping.of(RestartPolicy.getDefaultInstance())
+  private static final ProtobufJsonMapping RESTART_POLICY =
+      ProtobufJsonMapping.of(RestartPolicy.getDefaultInstance())
           // The protobuf default is "none", but Docker's default is "any".
           .check((in, into) -> ((RestartPolicy.Builder) into).setCondition(RestartCondition.ANY))
           .member(new RestartConditionMember())
@@ -53,18 +53,18 @@ public final class TaskJsonMappings {
           .field("Window", "window", ScalarJsonConverter.DURATION_OR_ABSENT)
           .build();
 
-  private static final JsonMapping PREFERENCE =
-      JsonMapping.of(PlacementPreference.getDefaultInstance())
+  private static final ProtobufJsonMapping PREFERENCE =
+      ProtobufJsonMapping.of(PlacementPreference.getDefaultInstance())
           .orNull(
               "Spread",
               "spread",
-              JsonMapping.of(SpreadOver.getDefaultInstance())
+              ProtobufJsonMapping.of(SpreadOver.getDefaultInstance())
                   .always("SpreadDescriptor", "spread_descriptor")
                   .build())
           .build();
 
-  private static final JsonMapping PLACEMENT =
-      JsonMapping.of(Placement.getDefaultInstance())
+  private static final ProtobufJsonMapping PLACEMENT =
+      ProtobufJsonMapping.of(Placement.getDefaultInstance())
           .field("Constraints", "constraints")
           .field("Preferences", "preferences", PREFERENCE)
           .field("MaxReplicas", "max_replicas")
@@ -72,28 +72,28 @@ public final class TaskJsonMappings {
           .field("Platforms", "platforms", CommonJsonMappings.PLATFORM)
           .build();
 
-  static final JsonMapping NETWORK_TARGET =
-      JsonMapping.of(NetworkAttachmentConfig.getDefaultInstance())
+  static final ProtobufJsonMapping NETWORK_TARGET =
+      ProtobufJsonMapping.of(NetworkAttachmentConfig.getDefaultInstance())
           .field("Target", "target")
           .field("Aliases", "aliases")
           .field("DriverOpts", "driver_attachment_opts")
           .build();
 
-  static final JsonMapping TASK_SPEC = taskSpec().build();
+  static final ProtobufJsonMapping TASK_SPEC = taskSpec().build();
 
   /** The spec as it appears in a task. All tasks of one service version share its JSON. */
-  private static final JsonCache SPEC_OF_TASK =
-      new JsonCache(taskSpec().written(TaskRuntimeMapping::adaptForDockerCli).build());
+  private static final ProtobufJsonCache SPEC_OF_TASK =
+      new ProtobufJsonCache(taskSpec().written(TaskRuntimeMapping::adaptForDockerCli).build());
 
-  private static final JsonMapping CONTAINER_STATUS =
-      JsonMapping.of(ContainerStatus.getDefaultInstance())
+  private static final ProtobufJsonMapping CONTAINER_STATUS =
+      ProtobufJsonMapping.of(ContainerStatus.getDefaultInstance())
           .always("ContainerID", "container_id")
           .always("PID", "pid")
           .always("ExitCode", "exit_code")
           .build();
 
-  private static final JsonMapping STATUS =
-      JsonMapping.of(TaskStatus.getDefaultInstance())
+  private static final ProtobufJsonMapping STATUS =
+      ProtobufJsonMapping.of(TaskStatus.getDefaultInstance())
           .always("Timestamp", "timestamp")
           .always("State", "state")
           .field("Message", "message")
@@ -102,13 +102,13 @@ public final class TaskJsonMappings {
           .always(
               "PortStatus",
               "port_status",
-              JsonMapping.of(PortStatus.getDefaultInstance())
+              ProtobufJsonMapping.of(PortStatus.getDefaultInstance())
                   .field("Ports", "ports", CommonJsonMappings.PORT)
                   .build())
           .build();
 
-  public static final JsonMapping TASK =
-      JsonMapping.of(Task.getDefaultInstance())
+  public static final ProtobufJsonMapping TASK =
+      ProtobufJsonMapping.of(Task.getDefaultInstance())
           .always("ID", "id")
           .inline("meta", CommonJsonMappings.META)
           .inline("annotations", CommonJsonMappings.ANNOTATIONS)
@@ -126,7 +126,7 @@ public final class TaskJsonMappings {
           .orNull(
               "Volumes",
               "volumes",
-              JsonMapping.of(VolumeAttachment.getDefaultInstance())
+              ProtobufJsonMapping.of(VolumeAttachment.getDefaultInstance())
                   .field("ID", "id")
                   .field("Source", "source")
                   .field("Target", "target")
@@ -135,8 +135,8 @@ public final class TaskJsonMappings {
 
   private TaskJsonMappings() {}
 
-  private static JsonMapping.Builder taskSpec() {
-    return JsonMapping.of(TaskSpec.getDefaultInstance())
+  private static ProtobufJsonMapping.Builder taskSpec() {
+    return ProtobufJsonMapping.of(TaskSpec.getDefaultInstance())
         .member(new TaskRuntimeMapping())
         .field("Resources", "resources", REQUIREMENTS)
         .member(new PidsLimit())
@@ -147,12 +147,12 @@ public final class TaskJsonMappings {
         .always("ForceUpdate", "force_update");
   }
 
-  private static final class RestartConditionMember implements JsonMapping.FieldRule {
+  private static final class RestartConditionMember implements ProtobufJsonMapping.FieldRule {
     private static final EnumJsonConverter NAMES =
         EnumJsonConverter.of(RestartCondition.getDescriptor());
 
     @Override
-    public void read(JsonInput.Members in, Message.Builder into) {
+    public void read(JsonValueWithPath.Members in, Message.Builder into) {
       in.get("Condition")
           .filter(value -> !value.node().isTextual() || !value.node().textValue().isEmpty())
           .ifPresent(
@@ -168,11 +168,11 @@ public final class TaskJsonMappings {
   }
 
   /** Maps {@code Resources.Limits.Pids} in JSON to the PID limit of the protobuf container spec. */
-  private static final class PidsLimit implements JsonMapping.FieldRule {
+  private static final class PidsLimit implements ProtobufJsonMapping.FieldRule {
     private static final int SINCE = 41;
 
     @Override
-    public void read(JsonInput.Members in, Message.Builder into) {
+    public void read(JsonValueWithPath.Members in, Message.Builder into) {
       if (in.parent().reading().apiMinor() >= SINCE) {
         in.get("Resources")
             .flatMap(resources -> resources.members().get("Limits"))
@@ -181,7 +181,7 @@ public final class TaskJsonMappings {
       }
     }
 
-    private static void read(JsonInput in, TaskSpec.Builder task) {
+    private static void read(JsonValueWithPath in, TaskSpec.Builder task) {
       long pids = (Long) ScalarJsonConverter.INT64.read(in);
       if (task.hasContainer()) {
         task.getContainerBuilder().setPidsLimit(pids);

@@ -15,11 +15,11 @@ import java.util.Optional;
  * The latter is an API extension ({@code "Runtime":"process"}), stored as a SwarmKit generic
  * runtime.
  */
-final class TaskRuntimeMapping implements JsonMapping.FieldRule {
+final class TaskRuntimeMapping implements ProtobufJsonMapping.FieldRule {
   static final String PROCESS_KIND = "process";
 
-  private static final JsonMapping PROCESS_SPEC =
-      JsonMapping.of(ProcessSpec.getDefaultInstance())
+  private static final ProtobufJsonMapping PROCESS_SPEC =
+      ProtobufJsonMapping.of(ProcessSpec.getDefaultInstance())
           .field("Command", "command")
           .field("Env", "env")
           .field("Dir", "dir")
@@ -34,18 +34,18 @@ final class TaskRuntimeMapping implements JsonMapping.FieldRule {
               })
           .build();
 
-  private static final JsonMapping ATTACHMENT_SPEC =
-      JsonMapping.of(NetworkAttachmentSpec.getDefaultInstance())
+  private static final ProtobufJsonMapping ATTACHMENT_SPEC =
+      ProtobufJsonMapping.of(NetworkAttachmentSpec.getDefaultInstance())
           .always("ContainerID", "container_id")
           .build();
 
   @Override
-  public void read(JsonInput.Members in, Message.Builder into) {
+  public void read(JsonValueWithPath.Members in, Message.Builder into) {
     var task = (TaskSpec.Builder) into;
     String runtime =
         in.get("Runtime").map(v -> (String) ScalarJsonConverter.STRING.read(v)).orElse("");
-    Optional<JsonInput> container = in.get("ContainerSpec");
-    Optional<JsonInput> process = in.get("ProcessSpec");
+    Optional<JsonValueWithPath> container = in.get("ContainerSpec");
+    Optional<JsonValueWithPath> process = in.get("ProcessSpec");
     switch (runtime) {
       case "", "container" ->
           ContainerJsonMappings.CONTAINER_SPEC.merge(
@@ -60,11 +60,11 @@ final class TaskRuntimeMapping implements JsonMapping.FieldRule {
     }
   }
 
-  private static InvalidJsonException mismatch(JsonInput.Members in, String missing) {
+  private static InvalidJsonException mismatch(JsonValueWithPath.Members in, String missing) {
     return in.bad(missing, "must be set: mismatched Runtime and *Spec fields");
   }
 
-  private static GenericRuntimeSpec generic(JsonInput in) {
+  private static GenericRuntimeSpec generic(JsonValueWithPath in) {
     return GenericRuntimeSpec.newBuilder()
         .setKind(PROCESS_KIND)
         .setPayload(Any.pack(PROCESS_SPEC.read(in)))

@@ -1,6 +1,6 @@
 /**
- * Two-way mappings ({@link JsonMapping}) between the Docker Engine API's JSON and SwarmKit's
- * protobuf messages.
+ * Two-way mappings ({@link ProtobufJsonMapping}) between the Docker Engine API's JSON and
+ * SwarmKit's protobuf messages.
  */
 @NullMarked
 package dev.swarm.cli.node.engineapi.json;

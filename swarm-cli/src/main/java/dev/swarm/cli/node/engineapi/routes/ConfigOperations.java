@@ -1,7 +1,7 @@
 package dev.swarm.cli.node.engineapi.routes;
 
 import dev.swarm.cli.node.engineapi.http.QueryFilters;
-import dev.swarm.cli.node.engineapi.json.JsonMapping;
+import dev.swarm.cli.node.engineapi.json.ProtobufJsonMapping;
 import dev.swarm.cli.node.engineapi.json.SecretAndConfigJsonMappings;
 import docker.swarmkit.v1.Config;
 import docker.swarmkit.v1.ConfigSpec;
@@ -15,7 +15,8 @@ import java.util.List;
 import java.util.Set;
 
 /** Lists, finds, creates, updates and removes swarm configs through the leader's control API. */
-record ConfigOperations(SwarmClient swarm) implements SecretOrConfigOperations<Config, ConfigSpec> {
+record ConfigOperations(LeaderGrpcClient swarm)
+    implements SecretOrConfigOperations<Config, ConfigSpec> {
   @Override
   public String noun() {
     return "config";
@@ -27,12 +28,12 @@ record ConfigOperations(SwarmClient swarm) implements SecretOrConfigOperations<C
   }
 
   @Override
-  public JsonMapping shape() {
+  public ProtobufJsonMapping shape() {
     return SecretAndConfigJsonMappings.CONFIG;
   }
 
   @Override
-  public JsonMapping specShape() {
+  public ProtobufJsonMapping specShape() {
     return SecretAndConfigJsonMappings.CONFIG_SPEC;
   }
 
@@ -60,7 +61,7 @@ record ConfigOperations(SwarmClient swarm) implements SecretOrConfigOperations<C
 
   @Override
   public Config find(String name) {
-    return SwarmClient.findOne(
+    return LeaderGrpcClient.findOne(
         "config",
         name,
         () -> get(name),

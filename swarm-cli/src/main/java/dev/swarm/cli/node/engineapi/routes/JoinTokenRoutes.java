@@ -12,9 +12,9 @@ import java.io.IOException;
 
 /** Routes under {@code /swarm/join-tokens}, for join tokens with an expiry time or a use limit. */
 final class JoinTokenRoutes {
-  private final SwarmClient swarm;
+  private final LeaderGrpcClient swarm;
 
-  JoinTokenRoutes(SwarmClient swarm) {
+  JoinTokenRoutes(LeaderGrpcClient swarm) {
     this.swarm = swarm;
   }
 

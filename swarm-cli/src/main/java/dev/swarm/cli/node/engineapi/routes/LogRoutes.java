@@ -20,10 +20,10 @@ import java.time.Instant;
 final class LogRoutes {
   private static final int MULTIPLEXED_TYPE_SINCE = 42;
 
-  private final SwarmClient swarm;
+  private final LeaderGrpcClient swarm;
   private final Context serving;
 
-  LogRoutes(SwarmClient swarm, Context serving) {
+  LogRoutes(LeaderGrpcClient swarm, Context serving) {
     this.swarm = swarm;
     this.serving = serving;
   }
@@ -56,16 +56,16 @@ final class LogRoutes {
     boolean multiplexed = !spec.getContainer().getTty();
     SubscribeLogsRequest request =
         SubscribeLogsRequest.newBuilder().setSelector(selector).setOptions(options).build();
-    LogEncoder.Style style =
-        new LogEncoder.Style(
+    ServiceLogEncoder.Style style =
+        new ServiceLogEncoder.Style(
             multiplexed, apiExchange.flag("timestamps"), apiExchange.flag("details"));
-    LogRelay relay = new LogRelay(swarm.logs(), request, serving);
+    ServiceLogStreamer relay = new ServiceLogStreamer(swarm.logs(), request, serving);
     String type =
         multiplexed && apiExchange.apiMinor() >= MULTIPLEXED_TYPE_SINCE
             ? "application/vnd.docker.multiplexed-stream"
             : "application/vnd.docker.raw-stream";
     try (OutputStream out = apiExchange.stream(type)) {
-      relay.copy(apiExchange.request(), new LogEncoder(style), out);
+      relay.copy(apiExchange.request(), new ServiceLogEncoder(style), out);
     }
   }
 

@@ -229,7 +229,7 @@ final class NetworkAttachmentRoutes {
     endpoint.remove("NetworkID");
     object(endpoint, "IPAMConfig").put("IPv4Address", place.address());
     if (place.resolver().isPresent()) {
-      NetworkAliasRewriter.hide(endpoint);
+      ContainerAliasRewriter.hide(endpoint);
     }
   }
 

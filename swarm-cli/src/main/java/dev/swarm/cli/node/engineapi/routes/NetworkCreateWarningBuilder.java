@@ -1,6 +1,6 @@
 package dev.swarm.cli.node.engineapi.routes;
 
-import dev.swarm.cli.node.engineapi.json.JsonInput;
+import dev.swarm.cli.node.engineapi.json.JsonValueWithPath;
 import dev.swarm.core.control.network.NetworkWarnings;
 import docker.swarmkit.v1.NetworkSpec;
 import java.util.ArrayList;
@@ -18,7 +18,7 @@ final class NetworkCreateWarningBuilder {
    * Returns warnings about network options that have no effect, one per line. Also logs them,
    * because the docker CLI does not print them.
    */
-  static String report(JsonInput.Members request, NetworkSpec spec) {
+  static String report(JsonValueWithPath.Members request, NetworkSpec spec) {
     List<String> warnings = new ArrayList<>(NetworkWarnings.of(spec));
     if (is(request, "EnableIPv4", false)) {
       warnings.add("--ipv4=false has no effect: a swarm-scoped network always has IPv4");
@@ -32,7 +32,7 @@ final class NetworkCreateWarningBuilder {
     return String.join("\n", warnings);
   }
 
-  private static boolean is(JsonInput.Members request, String field, boolean value) {
+  private static boolean is(JsonValueWithPath.Members request, String field, boolean value) {
     return request
         .get(field)
         .filter(json -> json.node().isBoolean() && json.node().asBoolean() == value)

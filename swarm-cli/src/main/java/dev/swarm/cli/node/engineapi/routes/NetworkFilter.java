@@ -25,7 +25,7 @@ record NetworkFilter(QueryFilters filters, Optional<Boolean> dangling, Set<Strin
       Set.of("dangling", "driver", "id", "label", "name", "scope", "type");
   private static final List<String> SWARM_FIELDS = List.of("driver", "id", "scope");
 
-  static NetworkFilter of(ApiExchange apiExchange, SwarmClient swarm, boolean isManager) {
+  static NetworkFilter of(ApiExchange apiExchange, LeaderGrpcClient swarm, boolean isManager) {
     QueryFilters filters = QueryFilters.of(apiExchange, FILTERS);
     Optional<Boolean> dangling = dangling(filters.get("dangling"));
     return new NetworkFilter(
@@ -48,7 +48,7 @@ record NetworkFilter(QueryFilters filters, Optional<Boolean> dangling, Set<Strin
     return wanted.size() == 1 ? wanted.stream().findFirst() : Optional.empty();
   }
 
-  private static Set<String> used(SwarmClient swarm) {
+  private static Set<String> used(LeaderGrpcClient swarm) {
     Set<String> ids = new HashSet<>();
     swarm
         .control()

@@ -34,7 +34,7 @@ final class NetworkIdTranslator {
   void translate(JsonNode container) {
     for (JsonNode endpoint : container.at("/NetworkSettings/Networks")) {
       if (endpoint instanceof ObjectNode object) {
-        NetworkAliasRewriter.show(object);
+        ContainerAliasRewriter.show(object);
       }
       String id = swarmIds.get(endpoint.path("NetworkID").asText());
       if (id != null && endpoint instanceof ObjectNode object) {

@@ -29,13 +29,13 @@ import java.util.Set;
 final class NetworkPruneRoute {
   private static final Set<String> FILTERS = Set.of("label", "label!", "until");
 
-  private final SwarmClient swarm;
+  private final LeaderGrpcClient swarm;
   private final LocalSwarmOperations node;
   private final Optional<LocalEngineClient> engine;
   private final Clock clock;
 
   NetworkPruneRoute(
-      SwarmClient swarm,
+      LeaderGrpcClient swarm,
       LocalSwarmOperations node,
       Optional<LocalEngineClient> engine,
       Clock clock) {

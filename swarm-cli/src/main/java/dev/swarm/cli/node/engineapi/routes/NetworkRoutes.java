@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.cli.node.engineapi.http.ApiErrorException;
 import dev.swarm.cli.node.engineapi.http.ApiExchange;
-import dev.swarm.cli.node.engineapi.json.JsonInput;
+import dev.swarm.cli.node.engineapi.json.JsonValueWithPath;
 import dev.swarm.cli.node.engineapi.json.NetworkJsonMappings;
 import dev.swarm.cli.node.engineapi.json.ScalarJsonConverter;
 import dev.swarm.cli.node.engineapi.json.VerboseNetworkInspectBuilder;
@@ -46,11 +46,12 @@ final class NetworkRoutes {
   private static final Set<String> PREDEFINED = Set.of("bridge", "host", "none", "default");
   private static final String PREDEFINED_LABEL = "com.docker.swarm.predefined";
 
-  private final SwarmClient swarm;
+  private final LeaderGrpcClient swarm;
   private final LocalSwarmOperations node;
   private final Optional<LocalEngineClient> engine;
 
-  NetworkRoutes(SwarmClient swarm, LocalSwarmOperations node, Optional<LocalEngineClient> engine) {
+  NetworkRoutes(
+      LeaderGrpcClient swarm, LocalSwarmOperations node, Optional<LocalEngineClient> engine) {
     this.swarm = swarm;
     this.node = node;
     this.engine = engine;
@@ -205,7 +206,7 @@ final class NetworkRoutes {
   }
 
   void create(ApiExchange apiExchange) throws IOException {
-    JsonInput body = apiExchange.body();
+    JsonValueWithPath body = apiExchange.body();
     boolean ours = isSwarmScoped(body.members());
     if (ours && text(body.members(), "Scope").equals("local")) {
       throw new ApiErrorException(
@@ -290,17 +291,17 @@ final class NetworkRoutes {
     }
   }
 
-  private static boolean isSwarmScoped(JsonInput.Members in) {
+  private static boolean isSwarmScoped(JsonValueWithPath.Members in) {
     return text(in, "Driver").equals("overlay")
         || text(in, "Scope").equals("swarm")
         || flag(in, "Ingress");
   }
 
-  private static boolean flag(JsonInput.Members in, String name) {
+  private static boolean flag(JsonValueWithPath.Members in, String name) {
     return in.get(name).map(v -> (Boolean) ScalarJsonConverter.BOOL.read(v)).orElse(false);
   }
 
-  private static String text(JsonInput.Members in, String name) {
+  private static String text(JsonValueWithPath.Members in, String name) {
     return in.get(name).map(value -> (String) ScalarJsonConverter.STRING.read(value)).orElse("");
   }
 

@@ -20,10 +20,10 @@ final class NodeRoutes {
   private static final Set<String> FILTERS =
       Set.of("name", "id", "label", "role", "membership", "node.label");
 
-  private final SwarmClient swarm;
+  private final LeaderGrpcClient swarm;
   private final RoleChangeWaiter roles;
 
-  NodeRoutes(SwarmClient swarm, RoleChangeWaiter roles) {
+  NodeRoutes(LeaderGrpcClient swarm, RoleChangeWaiter roles) {
     this.swarm = swarm;
     this.roles = roles;
   }

@@ -20,10 +20,10 @@ final class RoleChangeWaiter {
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
-  private final SwarmClient swarm;
+  private final LeaderGrpcClient swarm;
   private final Clock clock;
 
-  RoleChangeWaiter(SwarmClient swarm, Clock clock) {
+  RoleChangeWaiter(LeaderGrpcClient swarm, Clock clock) {
     this.swarm = swarm;
     this.clock = clock;
   }

@@ -34,12 +34,12 @@ public final class RouteTable {
       Clock clock,
       List<String> open,
       Context serving) {
-    SwarmClient client = new SwarmClient(node, leader);
+    LeaderGrpcClient client = new LeaderGrpcClient(node, leader);
     SystemRoutes system =
         new SystemRoutes(advertisedApiVersions, node, client, advertisedApiVersions.engine(), open);
     SwarmRoutes swarm = new SwarmRoutes(client, node);
     HealthRoutes health = new HealthRoutes(node);
-    RecoveryRoutes recovery = new RecoveryRoutes(node, client);
+    BackupRestoreRoutes recovery = new BackupRestoreRoutes(node, client);
     JoinTokenRoutes invitations = new JoinTokenRoutes(client);
     NodeRoutes nodes = new NodeRoutes(client, new RoleChangeWaiter(client, clock));
     ServiceRoutes services = new ServiceRoutes(client, ids, advertisedApiVersions.engine());

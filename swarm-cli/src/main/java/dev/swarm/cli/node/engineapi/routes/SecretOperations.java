@@ -1,7 +1,7 @@
 package dev.swarm.cli.node.engineapi.routes;
 
 import dev.swarm.cli.node.engineapi.http.QueryFilters;
-import dev.swarm.cli.node.engineapi.json.JsonMapping;
+import dev.swarm.cli.node.engineapi.json.ProtobufJsonMapping;
 import dev.swarm.cli.node.engineapi.json.SecretAndConfigJsonMappings;
 import docker.swarmkit.v1.CreateSecretRequest;
 import docker.swarmkit.v1.GetSecretRequest;
@@ -15,7 +15,8 @@ import java.util.List;
 import java.util.Set;
 
 /** Lists, finds, creates, updates and removes swarm secrets through the leader's control API. */
-record SecretOperations(SwarmClient swarm) implements SecretOrConfigOperations<Secret, SecretSpec> {
+record SecretOperations(LeaderGrpcClient swarm)
+    implements SecretOrConfigOperations<Secret, SecretSpec> {
   @Override
   public String noun() {
     return "secret";
@@ -27,12 +28,12 @@ record SecretOperations(SwarmClient swarm) implements SecretOrConfigOperations<S
   }
 
   @Override
-  public JsonMapping shape() {
+  public ProtobufJsonMapping shape() {
     return SecretAndConfigJsonMappings.SECRET;
   }
 
   @Override
-  public JsonMapping specShape() {
+  public ProtobufJsonMapping specShape() {
     return SecretAndConfigJsonMappings.SECRET_SPEC;
   }
 
@@ -63,7 +64,7 @@ record SecretOperations(SwarmClient swarm) implements SecretOrConfigOperations<S
 
   @Override
   public Secret find(String name) {
-    return SwarmClient.findOne(
+    return LeaderGrpcClient.findOne(
         "secret",
         name,
         () -> get(name),

@@ -2,7 +2,7 @@ package dev.swarm.cli.node.engineapi.routes;
 
 import com.google.protobuf.Message;
 import dev.swarm.cli.node.engineapi.http.QueryFilters;
-import dev.swarm.cli.node.engineapi.json.JsonMapping;
+import dev.swarm.cli.node.engineapi.json.ProtobufJsonMapping;
 import docker.swarmkit.v1.Version;
 import java.util.List;
 import java.util.Set;
@@ -19,9 +19,9 @@ interface SecretOrConfigOperations<T extends Message, S extends Message> {
 
   Set<String> filters();
 
-  JsonMapping shape();
+  ProtobufJsonMapping shape();
 
-  JsonMapping specShape();
+  ProtobufJsonMapping specShape();
 
   Class<S> specType();
 

@@ -48,11 +48,11 @@ final class ServiceRoutes {
   private static final String REGISTRY_AUTH = "X-Registry-Auth";
   private static final int STATUS_SINCE = 41;
 
-  private final SwarmClient swarm;
+  private final LeaderGrpcClient swarm;
   private final IdSource ids;
   private final Optional<LocalEngineClient> engine;
 
-  ServiceRoutes(SwarmClient swarm, IdSource ids, Optional<LocalEngineClient> engine) {
+  ServiceRoutes(LeaderGrpcClient swarm, IdSource ids, Optional<LocalEngineClient> engine) {
     this.swarm = swarm;
     this.ids = ids;
     this.engine = engine;

@@ -13,7 +13,7 @@ final class SubnetUsageReporter {
   private SubnetUsageReporter() {}
 
   /** Adds the {@code Status} field to a network's JSON, from API version 1.52. */
-  static void add(ObjectNode network, int apiMinor, SwarmClient swarm) {
+  static void add(ObjectNode network, int apiMinor, LeaderGrpcClient swarm) {
     if (apiMinor < SINCE_API_MINOR) {
       return;
     }

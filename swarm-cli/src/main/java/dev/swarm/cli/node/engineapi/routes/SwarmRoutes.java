@@ -8,7 +8,7 @@ import dev.swarm.cli.node.engineapi.http.ApiExchange;
 import dev.swarm.cli.node.engineapi.json.ApiTimeFormatter;
 import dev.swarm.cli.node.engineapi.json.ClusterJsonMappings;
 import dev.swarm.cli.node.engineapi.json.EnumJsonConverter;
-import dev.swarm.cli.node.engineapi.json.JsonInput;
+import dev.swarm.cli.node.engineapi.json.JsonValueWithPath;
 import dev.swarm.cli.node.engineapi.json.ScalarJsonConverter;
 import dev.swarm.core.spec.Defaults;
 import dev.swarm.node.InitRequest;
@@ -33,10 +33,10 @@ final class SwarmRoutes {
   private static final EnumJsonConverter AVAILABILITIES =
       EnumJsonConverter.of(NodeSpec.Availability.getDescriptor());
 
-  private final SwarmClient swarm;
+  private final LeaderGrpcClient swarm;
   private final LocalSwarmOperations node;
 
-  SwarmRoutes(SwarmClient swarm, LocalSwarmOperations node) {
+  SwarmRoutes(LeaderGrpcClient swarm, LocalSwarmOperations node) {
     this.swarm = swarm;
     this.node = node;
   }
@@ -46,8 +46,8 @@ final class SwarmRoutes {
   }
 
   void init(ApiExchange apiExchange) throws IOException {
-    JsonInput body = apiExchange.body();
-    JsonInput.Members in = body.members();
+    JsonValueWithPath body = apiExchange.body();
+    JsonValueWithPath.Members in = body.members();
     List<String> pool = strings(in, "DefaultAddrPool");
     int subnetSize = number(in, "SubnetSize", ScalarJsonConverter.COUNT);
     AddressRules.requirePool(pool, subnetSize);
@@ -73,7 +73,7 @@ final class SwarmRoutes {
     apiExchange.reply(200, TextNode.valueOf(id));
   }
 
-  private static ClusterSpec settings(JsonInput.Members in, ClusterSpec defaults) {
+  private static ClusterSpec settings(JsonValueWithPath.Members in, ClusterSpec defaults) {
     ClusterSpec.Builder spec = defaults.toBuilder();
     in.get("Spec").ifPresent(json -> ClusterJsonMappings.CLUSTER_SPEC.merge(json, spec));
     return normalized(spec, defaults.getRaft());
@@ -117,7 +117,7 @@ final class SwarmRoutes {
   }
 
   void join(ApiExchange apiExchange) throws IOException {
-    JsonInput.Members in = apiExchange.body().members();
+    JsonValueWithPath.Members in = apiExchange.body().members();
     List<String> remotes = remotes(in);
     String token = text(in, "JoinToken");
     node.join(
@@ -132,13 +132,13 @@ final class SwarmRoutes {
   }
 
   void rejoin(ApiExchange apiExchange) throws IOException {
-    JsonInput.Members in = apiExchange.body().members();
+    JsonValueWithPath.Members in = apiExchange.body().members();
     node.rejoin(remotes(in), text(in, "JoinToken"));
     apiExchange.reply(200);
   }
 
   void changeAddress(ApiExchange apiExchange) throws IOException {
-    JsonInput.Members in = apiExchange.body().members();
+    JsonValueWithPath.Members in = apiExchange.body().members();
     String advertise = AddressRules.require("AdvertiseAddr", text(in, "AdvertiseAddr"));
     node.changeAddress(
         AddressRules.specific("AdvertiseAddr", "advertise address", advertise),
@@ -146,7 +146,7 @@ final class SwarmRoutes {
     apiExchange.reply(200);
   }
 
-  private static List<String> remotes(JsonInput.Members in) {
+  private static List<String> remotes(JsonValueWithPath.Members in) {
     List<String> remotes = strings(in, "RemoteAddrs");
     if (remotes.isEmpty()) {
       throw ApiErrorException.badRequest("at least 1 RemoteAddr is required to join");
@@ -161,7 +161,7 @@ final class SwarmRoutes {
   }
 
   void update(ApiExchange apiExchange) throws IOException {
-    JsonInput body = apiExchange.body();
+    JsonValueWithPath body = apiExchange.body();
     long version = apiExchange.objectVersion("swarm");
     KeyRotation rotation =
         KeyRotation.newBuilder()
@@ -208,26 +208,26 @@ final class SwarmRoutes {
     apiExchange.reply(200);
   }
 
-  private static NodeSpec.Availability availability(JsonInput.Members in) {
+  private static NodeSpec.Availability availability(JsonValueWithPath.Members in) {
     return in.get("Availability")
         .map(value -> ((EnumValueDescriptor) AVAILABILITIES.read(value)).getNumber())
         .map(NodeSpec.Availability::forNumber)
         .orElse(NodeSpec.Availability.ACTIVE);
   }
 
-  private static String text(JsonInput.Members in, String name) {
+  private static String text(JsonValueWithPath.Members in, String name) {
     return in.get(name).map(value -> (String) ScalarJsonConverter.STRING.read(value)).orElse("");
   }
 
-  private static boolean flag(JsonInput.Members in, String name) {
+  private static boolean flag(JsonValueWithPath.Members in, String name) {
     return in.get(name).map(value -> (Boolean) ScalarJsonConverter.BOOL.read(value)).orElse(false);
   }
 
-  private static int number(JsonInput.Members in, String name, ScalarJsonConverter type) {
+  private static int number(JsonValueWithPath.Members in, String name, ScalarJsonConverter type) {
     return in.get(name).map(value -> (Integer) type.read(value)).orElse(0);
   }
 
-  private static List<String> strings(JsonInput.Members in, String name) {
+  private static List<String> strings(JsonValueWithPath.Members in, String name) {
     return in.get(name)
         .map(
             list ->

@@ -28,7 +28,7 @@ import java.util.Optional;
 final class SystemRoutes {
   private final AdvertisedApiVersions advertisedApiVersions;
   private final LocalSwarmOperations node;
-  private final SwarmClient swarm;
+  private final LeaderGrpcClient swarm;
   private final Optional<LocalEngineClient> engine;
   private final List<String> open;
 
@@ -39,7 +39,7 @@ final class SystemRoutes {
   SystemRoutes(
       AdvertisedApiVersions advertisedApiVersions,
       LocalSwarmOperations node,
-      SwarmClient swarm,
+      LeaderGrpcClient swarm,
       Optional<LocalEngineClient> engine,
       List<String> open) {
     this.advertisedApiVersions = advertisedApiVersions;
@@ -230,7 +230,7 @@ final class SystemRoutes {
 
   private void clusterInfo(ObjectNode out) {
     ListClustersResponse told = swarm.clusters();
-    out.set("Cluster", ClusterJsonMappings.CLUSTER_INFO.write(SwarmClient.cluster(told)));
+    out.set("Cluster", ClusterJsonMappings.CLUSTER_INFO.write(LeaderGrpcClient.cluster(told)));
     List<Node> nodes =
         swarm.control().listNodes(ListNodesRequest.getDefaultInstance()).getNodesList();
     long managers = nodes.stream().filter(Node::hasManagerStatus).count();

@@ -17,9 +17,9 @@ final class TaskRoutes {
   /** The task runtimes listed by default. Excludes standalone containers' network attachments. */
   private static final List<String> RUNTIMES = List.of("container", "process", "");
 
-  private final SwarmClient swarm;
+  private final LeaderGrpcClient swarm;
 
-  TaskRoutes(SwarmClient swarm) {
+  TaskRoutes(LeaderGrpcClient swarm) {
     this.swarm = swarm;
   }
 

@@ -17,7 +17,7 @@ import net.jqwik.api.Property;
 
 class ArbitraryJsonProperties {
   private static final ObjectMapper MAPPER = new ObjectMapper();
-  private static final List<JsonMapping> SHAPES =
+  private static final List<ProtobufJsonMapping> SHAPES =
       List.of(
           ServiceJsonMappings.SERVICE_SPEC,
           NodeJsonMappings.NODE_SPEC,
@@ -39,14 +39,14 @@ class ArbitraryJsonProperties {
   @Property(tries = 500)
   void randomJsonIsParsedOrRejectedAsAnInvalidRequest(@ForAll long seed) {
     JsonNode anything = anything(new Random(seed), 3);
-    SHAPES.forEach(jsonMapping -> readOrRefused(jsonMapping, anything));
+    SHAPES.forEach(protobufJsonMapping -> readOrRefused(protobufJsonMapping, anything));
   }
 
-  private static void readOrRefused(JsonMapping jsonMapping, JsonNode json) {
+  private static void readOrRefused(ProtobufJsonMapping protobufJsonMapping, JsonNode json) {
     try {
-      var message = jsonMapping.read(JsonInput.body(json, 99));
+      var message = protobufJsonMapping.read(JsonValueWithPath.body(json, 99));
       // Any accepted message must be writable as JSON.
-      var _ = MAPPER.writeValueAsString(jsonMapping.write(message));
+      var _ = MAPPER.writeValueAsString(protobufJsonMapping.write(message));
     } catch (InvalidJsonException e) {
       assertTrue(String.valueOf(e.getMessage()).startsWith("invalid request: "));
     } catch (JsonProcessingException e) {

@@ -35,7 +35,7 @@ class NullAndEmptyJsonFieldsTest {
   private static final Set<String> NOT_EMPTY =
       Set.of("TaskTemplate", "ProcessSpec", "CredentialSpec");
 
-  private record Body(JsonMapping shape, ObjectNode json) {
+  private record Body(ProtobufJsonMapping shape, ObjectNode json) {
     Body changed(FieldLocation fieldLocation, Consumer<ObjectNode> change) {
       ObjectNode copy = json.deepCopy();
       change.accept((ObjectNode) copy.at(fieldLocation.parent()));
@@ -44,7 +44,7 @@ class NullAndEmptyJsonFieldsTest {
 
     Object read() {
       try {
-        return shape.read(JsonInput.body(json, 99));
+        return shape.read(JsonValueWithPath.body(json, 99));
       } catch (InvalidJsonException e) {
         return String.valueOf(e.getMessage());
       }
@@ -90,8 +90,8 @@ class NullAndEmptyJsonFieldsTest {
     return bodies;
   }
 
-  private static Body body(JsonMapping jsonMapping, Message full) {
-    Body body = new Body(jsonMapping, jsonMapping.write(full));
+  private static Body body(ProtobufJsonMapping protobufJsonMapping, Message full) {
+    Body body = new Body(protobufJsonMapping, protobufJsonMapping.write(full));
     assertEquals("", body.refused());
     return body;
   }

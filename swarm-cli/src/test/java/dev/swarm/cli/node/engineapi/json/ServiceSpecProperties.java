@@ -23,7 +23,7 @@ class ServiceSpecProperties {
   @Property(tries = 300)
   void serviceSpecSurvivesJsonRoundTrip(@ForAll long seed) throws JsonProcessingException {
     ServiceSpec spec = new RandomProtobufGenerator(seed, 0.6).serviceSpec();
-    JsonInput json = throughText(ServiceJsonMappings.SERVICE_SPEC.write(spec));
+    JsonValueWithPath json = throughText(ServiceJsonMappings.SERVICE_SPEC.write(spec));
     assertEquals(spec, ServiceJsonMappings.SERVICE_SPEC.read(json));
     assertEquals(List.of(), json.unknownFields());
   }
@@ -33,7 +33,7 @@ class ServiceSpecProperties {
       throws JsonProcessingException {
     JsonNode first =
         ServiceJsonMappings.SERVICE_SPEC.write(new RandomProtobufGenerator(seed, 1).serviceSpec());
-    JsonInput again = throughText(first);
+    JsonValueWithPath again = throughText(first);
     assertEquals(
         MAPPER.writeValueAsString(first),
         MAPPER.writeValueAsString(
@@ -68,7 +68,7 @@ class ServiceSpecProperties {
     assertNotEquals("{}", json.toString());
   }
 
-  private static JsonInput throughText(JsonNode json) throws JsonProcessingException {
-    return JsonInput.body(MAPPER.readTree(MAPPER.writeValueAsString(json)), NEWEST);
+  private static JsonValueWithPath throughText(JsonNode json) throws JsonProcessingException {
+    return JsonValueWithPath.body(MAPPER.readTree(MAPPER.writeValueAsString(json)), NEWEST);
   }
 }

@@ -26,9 +26,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 class SpecJsonMappingTest {
   private static final ObjectMapper MAPPER = new ObjectMapper();
 
-  private static JsonInput body(String json, int minor) {
+  private static JsonValueWithPath body(String json, int minor) {
     try {
-      return JsonInput.body(MAPPER.readTree(json), minor);
+      return JsonValueWithPath.body(MAPPER.readTree(json), minor);
     } catch (JsonProcessingException e) {
       throw new AssertionError(e);
     }
@@ -161,7 +161,8 @@ class SpecJsonMappingTest {
 
   @Test
   void unknownJsonFieldsAreAcceptedAndReportedByPath() {
-    JsonInput in = body("{\"TaskTemplate\":{\"ContainerSpec\":{\"Colour\":1}},\"Extra\":{}}", 47);
+    JsonValueWithPath in =
+        body("{\"TaskTemplate\":{\"ContainerSpec\":{\"Colour\":1}},\"Extra\":{}}", 47);
     var _ = ServiceJsonMappings.SERVICE_SPEC.readAs(ServiceSpec.class, in);
     assertEquals(List.of("TaskTemplate.ContainerSpec.Colour", "Extra"), in.unknownFields());
   }

@@ -1,0 +1,133 @@
+package dev.swarm.cli.client.render;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+
+/**
+ * Formats the output of {@code service ps}, {@code node ps}, {@code stack ps} and {@code task ls}.
+ */
+public final class TaskTableFormatter {
+  private static final String DEFAULT_FORMAT =
+      "table {{.ID}}\t{{.Name}}\t{{.Image}}\t{{.Node}}\t{{.DesiredState}}\t{{.CurrentState}}"
+          + "\t{{.Error}}\t{{.Ports}}";
+
+  private static final int ERROR_WIDTH_MAX = 30;
+  private static final String HISTORY = " \\_ ";
+  private static final Set<String> SHUTDOWN_STATES = Set.of("shutdown", "remove");
+
+  /**
+   * Display options for a task list.
+   *
+   * @param format the {@code --format} value; empty for the default table
+   * @param full whether to show untruncated IDs, images and errors
+   * @param serviceName maps a service ID to the name to show
+   * @param nodeName maps a node ID to the name to show
+   */
+  public record Options(
+      String format,
+      boolean full,
+      Function<String, String> serviceName,
+      Function<String, String> nodeName,
+      Instant now) {}
+
+  private record NamedTask(JsonNode task, String name, Instant created) {}
+
+  private final Options options;
+
+  private TaskTableFormatter(Options options) {
+    this.options = options;
+  }
+
+  /**
+   * Formats tasks sorted by name. A slot's newest task comes first; tables indent the older ones.
+   */
+  public static String render(Iterable<JsonNode> tasks, Options options) {
+    Map<String, String> heads = new LinkedHashMap<>();
+    for (String field : List.of("ID", "Name", "Image", "Node", "Error", "Ports")) {
+      heads.put(field, field.toUpperCase(Locale.ROOT));
+    }
+    heads.put("DesiredState", "DESIRED STATE");
+    heads.put("CurrentState", "CURRENT STATE");
+    List<JsonNode> rows = new TaskTableFormatter(options).rows(tasks);
+    return new ListFormatter(DEFAULT_FORMAT, heads).render(options.format(), rows);
+  }
+
+  private List<JsonNode> rows(Iterable<JsonNode> tasks) {
+    List<NamedTask> named = new ArrayList<>();
+    tasks.forEach(
+        task ->
+            named.add(
+                new NamedTask(task, name(task), TableValueFormatter.time(task.path("CreatedAt")))));
+    named.sort(TaskTableFormatter::byNameThenNewest);
+    boolean table = options.format().isEmpty() || options.format().startsWith(ListFormatter.TABLE);
+    List<JsonNode> rows = new ArrayList<>(named.size());
+    String previous = "";
+    for (NamedTask entry : named) {
+      boolean history = table && entry.name().equals(previous);
+      rows.add(row(entry.task(), (history ? HISTORY : "") + entry.name()));
+      previous = entry.name();
+    }
+    return rows;
+  }
+
+  private static int byNameThenNewest(NamedTask a, NamedTask b) {
+    int names = NaturalOrderComparator.NATURAL.compare(a.name(), b.name());
+    return names != 0 ? names : b.created().compareTo(a.created());
+  }
+
+  private String name(JsonNode task) {
+    String service = options.serviceName().apply(task.path("ServiceID").asText());
+    long slot = task.path("Slot").asLong();
+    return service + "." + (slot != 0 ? Long.toString(slot) : task.path("NodeID").asText());
+  }
+
+  private JsonNode row(JsonNode task, String name) {
+    JsonNode status = task.path("Status");
+    String id = task.path("ID").asText();
+    String since =
+        TableValueFormatter.ago(TableValueFormatter.time(status.path("Timestamp")), options.now())
+            .toLowerCase(Locale.ROOT);
+    return ListFormatter.row(
+        Map.of(
+            "ID", options.full() ? id : TableValueFormatter.shortId(id),
+            "Name", name,
+            "Image", TableValueFormatter.image(task.path("Spec"), !options.full()),
+            "Node", options.nodeName().apply(task.path("NodeID").asText()),
+            "DesiredState", TableValueFormatter.capitalize(task.path("DesiredState").asText()),
+            "CurrentState",
+                TableValueFormatter.capitalize(status.path("State").asText()) + " " + since,
+            "Error", error(errorOf(task)),
+            "Ports", PortFormatter.ofTask(status.path("PortStatus").path("Ports"))));
+  }
+
+  /**
+   * Returns the text of the ERROR column. With {@code --no-trunc}, a task without an error may show
+   * why it was shut down or why it lacks its volume.
+   */
+  private String errorOf(JsonNode task) {
+    String error = task.path("Status").path("Err").asText();
+    String reason = task.path("Reason").asText();
+    boolean notable =
+        SHUTDOWN_STATES.contains(task.path("DesiredState").asText())
+            || reason.contains(" stayed behind ");
+    return error.isEmpty() && options.full() && options.format().isEmpty() && notable
+        ? reason
+        : error;
+  }
+
+  private String error(String error) {
+    if (error.isEmpty()) {
+      return "";
+    }
+    return "\""
+        + (options.full() ? error : TextWidthCalculator.truncate(error, ERROR_WIDTH_MAX))
+        + "\"";
+  }
+}

@@ -1,0 +1,298 @@
+package dev.swarm.cli.node.bootstrap;
+
+import dev.swarm.core.bootstrap.Ballot;
+import dev.swarm.core.bootstrap.Question;
+import dev.swarm.core.bootstrap.Try;
+import dev.swarm.core.net.HostPort;
+import dev.swarm.core.port.Reason;
+import dev.swarm.v1.BootstrapAnswer;
+import dev.swarm.v1.BootstrapQuestion;
+import dev.swarm.v1.BootstrapSwarm;
+import dev.swarm.worker.api.SwarmException;
+import dev.swarm.worker.identity.Pause;
+import java.io.Closeable;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.random.RandomGenerator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Forms a swarm from the machines in {@code --bootstrap-peers}, without a manual init or join. If
+ * one is already in a swarm, this machine joins it; otherwise they use Paxos to elect one to
+ * initialize a swarm. A machine that has left its swarm does not rejoin, but still answers its
+ * peers.
+ */
+public final class AutomaticSwarmBootstrapper implements Closeable {
+  private static final Logger LOG = LoggerFactory.getLogger(AutomaticSwarmBootstrapper.class);
+  private static final int PAUSE_MILLIS_MIN = 500;
+
+  /**
+   * The longest retry delay. Delays are random, so that competing Paxos proposers do not livelock.
+   */
+  private static final int PAUSE_MILLIS_MAX = 2000;
+
+  private final BootstrapOptions options;
+  private final BootstrapElectionStore memory;
+  private final BootstrapNodeOperations node;
+  private final ExecutorService blocking;
+  private final Pause pause;
+  private final RandomGenerator random;
+  private final BootstrapServer server;
+  private Ballot preemptingBallot = new Ballot(0, "");
+  private String lastLogged = "";
+
+  private AutomaticSwarmBootstrapper(
+      BootstrapOptions options,
+      BootstrapElectionStore memory,
+      BootstrapNodeOperations node,
+      ExecutorService blocking,
+      Pause pause,
+      RandomGenerator random,
+      BootstrapServer server) {
+    this.options = options;
+    this.memory = memory;
+    this.node = node;
+    this.blocking = blocking;
+    this.pause = pause;
+    this.random = random;
+    this.server = server;
+  }
+
+  /**
+   * Starts the bootstrap in the background.
+   *
+   * @param file stores the election state
+   * @param fresh the machine ID to use if the file does not exist yet
+   * @param blocking runs each call on its own thread; shut down by {@link #close}
+   * @param random must be cryptographically secure
+   */
+  public static AutomaticSwarmBootstrapper start(
+      BootstrapOptions options,
+      Path file,
+      String fresh,
+      BootstrapNodeOperations node,
+      ExecutorService blocking,
+      Pause pause,
+      RandomGenerator random)
+      throws IOException {
+    BootstrapElectionStore memory = BootstrapElectionStore.open(file, fresh);
+    if (memory.isSettled()
+        && node.membershipState() == BootstrapNodeOperations.MembershipState.OUTSIDE) {
+      LOG.info(
+          "skipping automatic swarm bootstrap because this node has left its swarm: run 'swarm"
+              + " join', or delete {} and restart the daemon",
+          file);
+    }
+    BootstrapServer server = BootstrapServer.start(options, memory, node, blocking, pause, random);
+    AutomaticSwarmBootstrapper automaticSwarmBootstrapper =
+        new AutomaticSwarmBootstrapper(options, memory, node, blocking, pause, random, server);
+    blocking.execute(automaticSwarmBootstrapper::run);
+    return automaticSwarmBootstrapper;
+  }
+
+  private void run() {
+    try {
+      while (!memory.isSettled() || memory.isCandidate()) {
+        try {
+          step();
+        } catch (IOException | SwarmException e) {
+          logOnce("bootstrap is not complete yet: " + Reason.of(e));
+        }
+        if (!memory.isSettled() || memory.isCandidate()) {
+          pause.pause(Duration.ofMillis(random.nextInt(PAUSE_MILLIS_MIN, PAUSE_MILLIS_MAX)));
+        }
+      }
+    } catch (InterruptedException | RejectedExecutionException e) {
+      LOG.debug(
+          "swarm bootstrap was interrupted before this node initialized or joined a swarm", e);
+    }
+  }
+
+  private void step() throws IOException {
+    switch (node.membershipState()) {
+      case INSIDE -> {
+        memory.settle();
+        becomeManager();
+      }
+      case JOINING -> {}
+      case REFUSED -> node.clearRejectedJoin();
+      case OUTSIDE -> {
+        if (memory.isSettled()) {
+          memory.setCandidate(false); // the node has left its swarm
+        } else {
+          discoverPeers();
+        }
+      }
+    }
+  }
+
+  /**
+   * Asks the bootstrap peers to promote this node to manager, if it is one of those peers and still
+   * a worker.
+   */
+  private void becomeManager() throws IOException {
+    Optional<String> worker = node.worker();
+    if (!memory.isCandidate() || worker.isEmpty()) {
+      memory.setCandidate(false);
+      return;
+    }
+    BootstrapQuestion promote = BootstrapQuestion.newBuilder().setPromote(worker.get()).build();
+    for (HostPort peer : options.peers()) {
+      try {
+        if (BootstrapClient.ask(peer, options.secret(), promote).getSettled().getManagersCount()
+            > 0) {
+          return;
+        }
+      } catch (IOException e) {
+        LOG.debug("bootstrap peer {} does not respond: {}", peer, Reason.of(e));
+      }
+    }
+  }
+
+  private void discoverPeers() throws IOException {
+    PeerResponses peerResponses = ask(Try.look(memory.machine(), options.expect()));
+    switch (peerResponses.result().state()) {
+      case Try.State.Settled() -> join(peerResponses);
+      case Try.State.Complete() -> {
+        if (peerResponses.result().isAsked()) {
+          runElection(peerResponses);
+        } else {
+          logOnce(
+              "this machine is not in --bootstrap-peers: waiting for the listed peers to initialize"
+                  + " a swarm, which this node will then join");
+        }
+      }
+      case Try.State.Asking(), Try.State.Overtaken _, Try.State.Chosen _ ->
+          logOnce("waiting for bootstrap peers: " + peerResponses.missing(options.peers()));
+    }
+  }
+
+  private void join(PeerResponses peerResponses) throws IOException {
+    Optional<BootstrapSwarm> swarm =
+        peerResponses.answers().values().stream()
+            .map(BootstrapAnswer::getSettled)
+            .filter(known -> known.getManagersCount() > 0)
+            .findFirst();
+    if (swarm.isEmpty()) {
+      logOnce("a swarm already exists, but none of its managers responds");
+      return;
+    }
+    logOnce(
+        "joining the existing swarm through " + String.join(", ", swarm.get().getManagersList()));
+    memory.setCandidate(peerResponses.result().isAsked());
+    node.join(swarm.get(), advertise(peerResponses));
+    memory.settle();
+  }
+
+  private void runElection(PeerResponses looked) throws IOException {
+    Try attempt = memory.begin(options.expect(), preemptingBallot);
+    Question asked;
+    do {
+      asked = attempt.question();
+      attempt = ask(attempt).result();
+    } while (!attempt.question().equals(asked));
+    switch (attempt.state()) {
+      case Try.State.Chosen(String founder) when founder.equals(memory.machine()) -> {
+        logOnce("initializing a new swarm: " + options.expect() + " peers agreed");
+        node.init(advertise(looked));
+        memory.settle();
+      }
+      case Try.State.Chosen(String founder) ->
+          logOnce("waiting for " + looked.hostOf(founder) + " to initialize the swarm");
+      case Try.State.Overtaken(Ballot by) -> preemptingBallot = by;
+      case Try.State.Asking(), Try.State.Complete(), Try.State.Settled() -> {}
+    }
+  }
+
+  /**
+   * The bootstrap peers' responses to one discovery or Paxos request, and the resulting election
+   * state.
+   */
+  private record PeerResponses(Try result, Map<HostPort, BootstrapAnswer> answers) {
+    String missing(List<HostPort> peers) {
+      return String.join(
+          ", ",
+          peers.stream().filter(peer -> !answers.containsKey(peer)).map(HostPort::host).toList());
+    }
+
+    /**
+     * Returns the host of the peer whose ID is {@code machine}, for a log message, or a generic
+     * phrase if it did not answer.
+     */
+    String hostOf(String machine) {
+      return answers.entrySet().stream()
+          .filter(each -> each.getValue().getMachine().equals(machine))
+          .map(each -> each.getKey().host())
+          .findFirst()
+          .orElse("the elected peer (which is unreachable or has lost its data)");
+    }
+  }
+
+  private PeerResponses ask(Try attempt) throws IOException {
+    Question question = attempt.question();
+    Map<HostPort, CompletableFuture<BootstrapAnswer>> calls = new LinkedHashMap<>();
+    for (HostPort peer : options.peers()) {
+      calls.put(peer, CompletableFuture.supplyAsync(() -> call(peer, question), blocking));
+    }
+    Map<HostPort, BootstrapAnswer> answers = new LinkedHashMap<>();
+    Try result = attempt;
+    for (Map.Entry<HostPort, CompletableFuture<BootstrapAnswer>> call : calls.entrySet()) {
+      try {
+        BootstrapAnswer answer = call.getValue().join();
+        answers.put(call.getKey(), answer);
+        Try.Heard heardNow = new Try.Heard(answer.getMachine(), BootstrapCodec.of(answer));
+        result = result.on(question, call.getKey().toString(), heardNow);
+      } catch (CompletionException e) {
+        LOG.debug("bootstrap peer {} does not respond: {}", call.getKey(), Reason.of(e));
+      }
+    }
+    return new PeerResponses(result, answers);
+  }
+
+  private BootstrapAnswer call(HostPort peer, Question question) {
+    try {
+      return BootstrapClient.ask(peer, options.secret(), BootstrapCodec.of(question));
+    } catch (IOException e) {
+      throw new CompletionException(e);
+    }
+  }
+
+  /**
+   * Returns the IP address to advertise: that of the peer that answered with this machine's own ID.
+   * Empty if none did, or for a loopback address.
+   */
+  private String advertise(PeerResponses peerResponses) throws UnknownHostException {
+    for (Map.Entry<HostPort, BootstrapAnswer> each : peerResponses.answers().entrySet()) {
+      if (each.getValue().getMachine().equals(memory.machine())) {
+        InetAddress address = InetAddress.getByName(each.getKey().host());
+        return address.isLoopbackAddress() ? "" : address.getHostAddress();
+      }
+    }
+    return "";
+  }
+
+  private void logOnce(String what) {
+    if (!what.equals(lastLogged)) {
+      LOG.info(what);
+      lastLogged = what;
+    }
+  }
+
+  @Override
+  public void close() {
+    server.close();
+    blocking.shutdownNow();
+  }
+}

@@ -1,0 +1,65 @@
+package dev.swarm.cli.node.daemon;
+
+import dev.swarm.cli.node.options.DaemonOptions;
+import dev.swarm.cli.node.options.ProcessRuntimeOptions;
+import dev.swarm.cli.node.tasksocket.DockerSocketMountRedirector;
+import dev.swarm.host.SystemClock;
+import dev.swarm.node.SwarmNode;
+import dev.swarm.worker.api.EngineFactory;
+import dev.swarm.worker.api.SwarmVersion;
+import dev.swarm.worker.engine.docker.DockerEngine;
+import dev.swarm.worker.engine.process.ProcessEngine;
+import dev.swarm.worker.engine.process.ProcessSettings;
+import dev.swarm.worker.runtime.DockerRuntime;
+import dev.swarm.worker.runtime.EnginePlugin;
+import java.util.Optional;
+
+/** Creates a {@link SwarmNode} builder from the daemon's options. */
+final class SwarmNodeBuilderFactory {
+  private SwarmNodeBuilderFactory() {}
+
+  static SwarmNode.Builder builder(DaemonOptions options, Optional<EnginePlugin> inherited) {
+    SwarmNode.Builder node =
+        SwarmNode.builder(options.dataDir())
+            .hostname(options.hostname())
+            .listen(options.listenAddr())
+            .advertise(options.defaultAdvertiseAddr())
+            .docker(docker(options, inherited));
+    options.processes().map(SwarmNodeBuilderFactory::processEngine).ifPresent(node::engineFactory);
+    options.metrics().ifPresent(served -> node.measures(served.nodeMetrics().manager()));
+    CertificateTestHooks.certificateValidity().ifPresent(node::certificateValidity);
+    return node;
+  }
+
+  private static DockerRuntime docker(DaemonOptions options, Optional<EnginePlugin> inherited) {
+    DockerRuntime.Builder docker =
+        options
+            .engine()
+            .map(DockerRuntime::builder)
+            .orElseGet(DockerRuntime::withoutEngine)
+            .gossip(options.gossips())
+            .publishIpv6(options.publishesIpv6())
+            .preferLocalImages("1".equals(System.getenv(DockerEngine.PREFER_OFFLINE_IMAGE)));
+    inherited.ifPresent(docker::inheritedPlugin);
+    options.enginePlugins().ifPresent(docker::overlayNetworks);
+    options.registryConfig().ifPresent(docker::registryConfig);
+    options.metrics().ifPresent(served -> docker.imagePulls(served.nodeMetrics().pulls()));
+    options
+        .taskSocket()
+        .ifPresent(
+            socket -> docker.decorator(engine -> new DockerSocketMountRedirector(engine, socket)));
+    return docker.build();
+  }
+
+  private static EngineFactory processEngine(ProcessRuntimeOptions setup) {
+    return (_, stateDirectory) ->
+        new ProcessEngine(
+            new ProcessSettings(
+                stateDirectory.resolve("processes"),
+                setup.users(),
+                setup.programs(),
+                SwarmVersion.CURRENT,
+                ProcessSettings.LOG_BYTES_DEFAULT),
+            new SystemClock());
+  }
+}

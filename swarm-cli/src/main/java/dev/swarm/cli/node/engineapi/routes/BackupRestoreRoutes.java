@@ -1,0 +1,102 @@
+package dev.swarm.cli.node.engineapi.routes;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import dev.swarm.cli.node.engineapi.http.ApiErrorException;
+import dev.swarm.cli.node.engineapi.http.ApiExchange;
+import dev.swarm.cli.node.engineapi.json.JsonValueWithPath;
+import dev.swarm.cli.node.engineapi.json.ScalarJsonConverter;
+import dev.swarm.node.Backup;
+import dev.swarm.node.RestoreRequest;
+import dev.swarm.v1.DescribeRestoreRequest;
+import dev.swarm.v1.DescribeRestoreResponse;
+import dev.swarm.v1.FinishRestoreRequest;
+import dev.swarm.v1.UnknownTask;
+import dev.swarm.worker.address.AddressRules;
+import dev.swarm.worker.api.SwarmException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+
+/**
+ * Serves {@code /swarm/backup} and {@code /swarm/restore}. The HTTP body is the backup file. Its
+ * key is in a header, so that it never appears in logged paths.
+ */
+final class BackupRestoreRoutes {
+  private static final String KEY = "Swarm-Backup-Key";
+
+  /** The size limit of an uploaded backup. */
+  private static final long BACKUP_BYTES_MAX = 4L << 30;
+
+  private final LocalSwarmOperations node;
+  private final LeaderGrpcClient swarm;
+
+  BackupRestoreRoutes(LocalSwarmOperations node, LeaderGrpcClient swarm) {
+    this.node = node;
+    this.swarm = swarm;
+  }
+
+  void backup(ApiExchange apiExchange) throws IOException {
+    JsonValueWithPath.Members in = apiExchange.body().members();
+    String given =
+        in.get("Key").map(value -> (String) ScalarJsonConverter.STRING.read(value)).orElse("");
+    Backup backup = node.backup(given);
+    if (given.isEmpty()) {
+      apiExchange.setHeader(KEY, backup.key());
+    }
+    try (OutputStream out = apiExchange.stream("application/octet-stream")) {
+      backup.writeTo(out);
+    }
+  }
+
+  void restore(ApiExchange apiExchange) throws IOException {
+    try (InputStream backup = apiExchange.bodyStream(BACKUP_BYTES_MAX)) {
+      try {
+        String id = node.restore(request(apiExchange, backup));
+        apiExchange.reply(200, TextNode.valueOf(id));
+      } catch (ApiErrorException | SwarmException e) {
+        // Drain the upload: a client that is still sending would not read the error.
+        backup.transferTo(OutputStream.nullOutputStream());
+        throw e;
+      }
+    }
+  }
+
+  private static RestoreRequest request(ApiExchange apiExchange, InputStream backup) {
+    String advertise = apiExchange.parameter("advertiseAddr").orElse("");
+    String dataPath = apiExchange.parameter("dataPathAddr").orElse("");
+    return new RestoreRequest(
+        AddressRules.require("listenAddr", apiExchange.parameter("listenAddr").orElse("")),
+        AddressRules.specific("advertiseAddr", "advertise address", advertise),
+        AddressRules.specific("dataPathAddr", "data path address", dataPath),
+        apiExchange.header(KEY).orElse(""),
+        backup);
+  }
+
+  /**
+   * Reports whether orchestration is still paused after a restore from backup, and which running
+   * tasks are missing from the backup and will be stopped.
+   */
+  void describe(ApiExchange apiExchange) throws IOException {
+    DescribeRestoreResponse said =
+        swarm.recovery().describeRestore(DescribeRestoreRequest.getDefaultInstance());
+    ObjectNode out = JsonNodeFactory.instance.objectNode().put("HoldsStill", said.getHoldsStill());
+    ArrayNode unknown = out.putArray("UnknownTasks");
+    for (UnknownTask task : said.getUnknownList()) {
+      unknown
+          .addObject()
+          .put("ID", task.getId())
+          .put("NodeID", task.getNodeId())
+          .put("Service", task.getServiceName())
+          .put("Reason", task.getReason());
+    }
+    apiExchange.reply(200, out);
+  }
+
+  void finish(ApiExchange apiExchange) throws IOException {
+    var _ = swarm.recovery().finishRestore(FinishRestoreRequest.getDefaultInstance());
+    apiExchange.reply(200);
+  }
+}

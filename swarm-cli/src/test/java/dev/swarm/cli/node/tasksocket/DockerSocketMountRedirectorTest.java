@@ -1,0 +1,142 @@
+package dev.swarm.cli.node.tasksocket;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.swarm.worker.assignment.AssignmentSet;
+import dev.swarm.worker.engine.Engine;
+import dev.swarm.worker.engine.EngineException;
+import dev.swarm.worker.engine.Unit;
+import docker.swarmkit.v1.Mount;
+import docker.swarmkit.v1.Task;
+import java.io.IOException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.Proxy;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+final class DockerSocketMountRedirectorTest {
+  private final List<Task> received = new ArrayList<>();
+  @TempDir Path directory;
+  private TaskApiSocketFile socket;
+  private Engine engine;
+
+  @BeforeEach
+  void open() throws IOException {
+    socket =
+        new TaskApiSocketFile(
+            directory.resolve("api/docker.sock"), directory.resolve("engine.sock"));
+    socket.prepare();
+    Files.createFile(socket.path());
+    Files.createFile(socket.engine());
+    Engine recording =
+        (Engine)
+            Proxy.newProxyInstance(
+                Engine.class.getClassLoader(),
+                new Class<?>[] {Engine.class},
+                (_, _, arguments) -> {
+                  received.add((Task) arguments[0]);
+                  return CompletableFuture.completedFuture(Unit.NONE);
+                });
+    engine = new DockerSocketMountRedirector(recording, socket);
+  }
+
+  private static Task mounting(String source) {
+    Task.Builder task = Task.newBuilder().setId("t");
+    task.getSpecBuilder()
+        .getContainerBuilder()
+        .addMounts(bind("/etc/localtime", "/etc/localtime"))
+        .addMounts(bind(source, "/var/run/docker.sock").setReadonly(true));
+    return task.build();
+  }
+
+  private static Mount.Builder bind(String source, String target) {
+    return Mount.newBuilder().setType(Mount.Type.BIND).setSource(source).setTarget(target);
+  }
+
+  private Task prepared(Task task) {
+    engine.prepare(task, AssignmentSet.EMPTY).toCompletableFuture().join();
+    return received.getLast();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"/var/run/docker.sock", "/run/docker.sock", "//var/run/./docker.sock"})
+  void mountOfTheDockerSocketIsRedirected(String source) {
+    assertEquals(mounting(socket.path().toString()), prepared(mounting(source)));
+  }
+
+  @Test
+  void taskThatMountsTheEngineSocketGetsTheSwarmApiSocket() {
+    assertEquals(
+        mounting(socket.path().toString()), prepared(mounting(socket.engine().toString())));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"/var/run", "/var/run/swarm.sock", "/srv/docker.sock", "", "/a\0b"})
+  void otherMountsAreUnchanged(String source) {
+    assertEquals(mounting(source), prepared(mounting(source)));
+  }
+
+  @Test
+  void optOutLabelKeepsTheEngineSocketMount() {
+    Task.Builder task = mounting("/var/run/docker.sock").toBuilder();
+    task.getSpecBuilder().getContainerBuilder().putLabels("dev.swarm.task-socket", "false");
+    assertEquals(task.build(), prepared(task.build()));
+  }
+
+  @Test
+  void socketGetsTheOwnerAndModeOfTheEngineSocketInAPrivateDirectory() throws IOException {
+    Files.setPosixFilePermissions(socket.engine(), PosixFilePermissions.fromString("rw-rw---x"));
+    if (TaskApiSocketFile.isSupported()) {
+      Files.setAttribute(socket.engine(), "unix:uid", 1234);
+      Files.setAttribute(socket.engine(), "unix:gid", 999);
+    }
+    prepared(mounting("/var/run/docker.sock"));
+    assertEquals(
+        Files.readAttributes(socket.engine(), "unix:uid,gid,mode"),
+        Files.readAttributes(socket.path(), "unix:uid,gid,mode"));
+    assertEquals(
+        PosixFilePermissions.fromString("rwx------"),
+        Files.getPosixFilePermissions(directory.resolve("api")));
+  }
+
+  @Test
+  void taskIsRetriedInsteadOfMountingThePreviousDaemonsSocket() throws IOException {
+    socket.prepare();
+    Task task = mounting("/var/run/docker.sock");
+    assertRetried(engine.prepare(task, AssignmentSet.EMPTY));
+    assertRetried(engine.start(task));
+    assertEquals(List.of(), received);
+    assertEquals(mounting("/srv"), prepared(mounting("/srv")));
+  }
+
+  private static void assertRetried(CompletionStage<Unit> call) {
+    Throwable error = assertThrows(CompletionException.class, call.toCompletableFuture()::join);
+    assertTrue(assertInstanceOf(EngineException.class, error.getCause()).isAway());
+  }
+
+  @Test
+  void decoratorOverridesEveryDefaultMethodOfEngine() {
+    assertEquals(
+        List.of(),
+        Arrays.stream(DockerSocketMountRedirector.class.getMethods())
+            .filter(method -> method.isDefault() && !Modifier.isStatic(method.getModifiers()))
+            .map(Method::getName)
+            .toList());
+  }
+}

@@ -1,0 +1,108 @@
+package dev.swarm.core.orchestrator;
+
+import dev.swarm.core.model.Cause;
+import dev.swarm.core.model.Node;
+import dev.swarm.core.model.Service;
+import dev.swarm.core.model.Slot;
+import dev.swarm.core.model.Task;
+import dev.swarm.core.model.TaskState;
+import dev.swarm.core.placement.Filters;
+import dev.swarm.core.spec.OnDisconnect;
+import dev.swarm.core.spec.RescheduleDelay;
+import dev.swarm.core.spec.TaskPolicy;
+import dev.swarm.core.store.Snapshot;
+import java.time.Instant;
+import java.util.Optional;
+
+/** The verdict on whether a task may stay on its node, must wait, or must be replaced. */
+sealed interface TaskReplacementVerdict {
+  TaskReplacementVerdict FIT = new Stays();
+
+  record Stays() implements TaskReplacementVerdict {}
+
+  /** The task's node is Down, and its reschedule delay or a mass-failure hold has not ended. */
+  record Held(Instant until) implements TaskReplacementVerdict {}
+
+  /**
+   * The task's node is Down and the reschedule delay has passed. The task is not shut down until a
+   * replacement is assigned to another node.
+   */
+  record StrandedOnDownNode(Cause why) implements TaskReplacementVerdict {}
+
+  /** The task reached a terminal state on its own. */
+  record Ended(Cause how) implements TaskReplacementVerdict {}
+
+  /** The task must be replaced because its node is lost, drained or no longer eligible. */
+  record Evicted(Cause why) implements TaskReplacementVerdict {}
+
+  static TaskReplacementVerdict of(Snapshot snapshot, Task task, Service service, Instant now) {
+    if (task.state() == TaskState.COMPLETE && task.desired() == TaskState.COMPLETE) {
+      return FIT; // a completed job task
+    }
+    if (task.state() == TaskState.ORPHANED) {
+      boolean removed = snapshot.nodes().get(task.node()) == null;
+      return new Evicted(removed ? new Cause.NodeRemoved(task.node()) : end(task));
+    }
+    if (task.state().isTerminal()) {
+      return new Ended(end(task));
+    }
+    if (task.node().isNone()) {
+      return FIT;
+    }
+    Node node = snapshot.nodes().get(task.node());
+    if (node == null) {
+      return new Evicted(new Cause.NodeRemoved(task.node()));
+    }
+    if (node.isDrained()) {
+      return new Evicted(new Cause.Drained(node.id()));
+    }
+    TaskPolicy current = service.template().policy();
+    if (!Filters.select(node, current)) {
+      Optional<String> unmet = Filters.unmet(node, current);
+      return new Evicted(new Cause.ConstraintUnmet(node.id(), unmet.orElse("")));
+    }
+    return node.isDown() ? down(snapshot, task, service, node, now) : FIT;
+  }
+
+  private static TaskReplacementVerdict down(
+      Snapshot snapshot, Task task, Service service, Node node, Instant now) {
+    Instant since = node.status().since();
+    Instant until = MassFailure.heldUntil(snapshot, node);
+    if (task.slot() instanceof Slot.Replica) { // a global task is never rescheduled elsewhere
+      Instant delayed =
+          RescheduleDelay.of(service.spec().getAnnotations(), task.template().spec()).endsAt(since);
+      until = delayed.isAfter(until) ? delayed : until;
+    }
+    // Without a delay the task is due even if this manager's clock is behind its predecessor's.
+    if (until.isAfter(since) && now.isBefore(until)) {
+      return new Held(until);
+    }
+    Cause why =
+        MassFailure.includes(snapshot, node)
+            ? new Cause.MassFailure(node.id(), since)
+            : new Cause.NodeDown(node.id(), since);
+    boolean fenced = OnDisconnect.of(task.template().service()).isPresent();
+    return fenced || !task.occupiesNode() ? new Evicted(why) : new StrandedOnDownNode(why);
+  }
+
+  static Cause end(Task task) {
+    return switch (task.state()) {
+      case COMPLETE -> Cause.Plain.COMPLETED;
+      case FAILED -> failure(task);
+      case REJECTED -> Cause.Plain.REJECTED;
+      case ORPHANED, REMOVE -> Cause.Plain.ORPHANED;
+      case SHUTDOWN -> Cause.Plain.STOPPED;
+      case NEW, PENDING, ASSIGNED, ACCEPTED, PREPARING, READY, STARTING, RUNNING ->
+          Cause.Plain.NONE;
+    };
+  }
+
+  private static Cause failure(Task task) {
+    // Both Docker Engine and native nodes use this text.
+    if (task.status().err().contains("unhealthy container")) {
+      return Cause.Plain.UNHEALTHY;
+    }
+    int code = task.status().run().exitCode();
+    return code > 0 ? new Cause.Exited(code) : Cause.Plain.REJECTED;
+  }
+}

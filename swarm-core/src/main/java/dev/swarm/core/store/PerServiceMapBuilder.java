@@ -1,0 +1,46 @@
+package dev.swarm.core.store;
+
+/**
+ * A mutable builder for a two-level immutable map, keyed first by service ID. Empty groups are
+ * dropped.
+ */
+final class PerServiceMapBuilder<G, K, V> {
+  private final Table.Builder<G, Table<K, V>> groups;
+
+  PerServiceMapBuilder(Table<G, Table<K, V>> base) {
+    groups = base.edit();
+  }
+
+  boolean contains(G id, K key) {
+    return group(id).contains(key);
+  }
+
+  void put(G id, K key, V value) {
+    if (!value.equals(group(id).get(key))) {
+      Table.Builder<K, V> group = group(id).edit();
+      group.put(key, value);
+      groups.put(id, group.build());
+    }
+  }
+
+  void remove(G id, K key) {
+    if (contains(id, key)) {
+      Table.Builder<K, V> group = group(id).edit();
+      group.remove(key);
+      groups.compute(id, _ -> group.isEmpty() ? null : group.build());
+    }
+  }
+
+  void removeAll(G id) {
+    groups.remove(id);
+  }
+
+  Table<G, Table<K, V>> build() {
+    return groups.build();
+  }
+
+  private Table<K, V> group(G id) {
+    Table<K, V> group = groups.get(id);
+    return group == null ? Table.empty() : group;
+  }
+}

@@ -1,0 +1,187 @@
+package dev.swarm.manager.raft;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.ratis.proto.RaftProtos.FollowerInfoProto;
+import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.DivisionInfo;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.util.Timestamp;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Starts a Raft election soon after the leader's heartbeats stop; Ratis alone can take two election
+ * timeouts to notice. Like Ratis, this class holds a pre-vote and proceeds only if a majority has
+ * lost the leader.
+ *
+ * <p>Followers try at staggered times to avoid split votes. If the leader was elected recently,
+ * only Ratis's own timeouts apply; otherwise, machines that often pause would cause constant
+ * elections.
+ *
+ * <p>Followers stay connected to each other, so that an election does not wait for connections.
+ */
+final class EarlyElectionTrigger {
+  private static final Logger LOG = LoggerFactory.getLogger(EarlyElectionTrigger.class);
+  private static final Duration CHECK_INTERVAL = Duration.ofMillis(50);
+  private static final Duration TURN = Duration.ofMillis(150);
+
+  /** Margin added to the minimum election timeout, because peers reject earlier pre-votes. */
+  private static final Duration BEYOND_TIMEOUT = Duration.ofMillis(100);
+
+  private static final int ESTABLISHED_AFTER_TIMEOUTS = 10;
+
+  private static final Duration CONNECT_EVERY = Duration.ofSeconds(5);
+
+  private final RaftServer server;
+  private final RaftServer.Division division;
+  private final RaftTransport transport;
+  private final Duration leaderTimeout;
+  private final Duration ledForMin;
+
+  // Accessed only by the timer's thread.
+  private String leader = "";
+  private long term;
+  private Timestamp leadsSince = Timestamp.currentTime();
+  private Timestamp askedAt = Timestamp.currentTime();
+  private Timestamp connectedAt = Timestamp.currentTime();
+
+  EarlyElectionTrigger(
+      RaftServer server,
+      RaftServer.Division division,
+      RaftTransport transport,
+      Duration timeoutMin) {
+    this.server = server;
+    this.division = division;
+    this.transport = transport;
+    leaderTimeout = timeoutMin.plus(BEYOND_TIMEOUT);
+    ledForMin = timeoutMin.multipliedBy(ESTABLISHED_AFTER_TIMEOUTS);
+  }
+
+  /**
+   * Checks every 50 ms whether the leader's heartbeats have stopped, until {@code timer} shuts
+   * down.
+   */
+  void watch(ScheduledExecutorService timer) {
+    var _ =
+        timer.scheduleWithFixedDelay(
+            this::checkLeader,
+            CHECK_INTERVAL.toMillis(),
+            CHECK_INTERVAL.toMillis(),
+            TimeUnit.MILLISECONDS);
+  }
+
+  private void checkLeader() {
+    try {
+      DivisionInfo info = division.getInfo();
+      RaftPeerId now = info.getLeaderId();
+      if (!info.isFollower() || now == null || now.equals(server.getId())) {
+        leader = "";
+        return;
+      }
+      if (!now.toString().equals(leader) || term != info.getCurrentTerm()) {
+        leader = now.toString();
+        term = info.getCurrentTerm();
+        leadsSince = Timestamp.currentTime();
+      }
+      if (connectedAt.elapsedTimeMs() >= CONNECT_EVERY.toMillis()) {
+        connectedAt = Timestamp.currentTime();
+        successors(now).forEach(peer -> transport.connect(peer.toString()));
+      }
+      FollowerInfoProto heard = info.getRoleInfoProto().getFollowerInfo();
+      long silentMillis = heard.getLeaderInfo().getLastRpcElapsedTimeMs();
+      boolean missed = heard.getOutstandingOp() == 0 && silentMillis >= leaderTimeout.toMillis();
+      if (missed
+          && leadsSince.elapsedTimeMs() >= ledForMin.toMillis()
+          && askedAt.elapsedTimeMs() >= TURN.toMillis()) {
+        holdPreVote(now, silentMillis);
+      }
+    } catch (RuntimeException e) {
+      LOG.debug("cannot check whether the leader is unresponsive", e);
+    }
+  }
+
+  private void holdPreVote(RaftPeerId lost, long silentMillis) {
+    List<RaftPeerId> successors = successors(lost);
+    int turn = successors.indexOf(server.getId());
+    TermIndex last = division.getRaftLog().getLastEntryTermIndex();
+    boolean isDue = silentMillis >= leaderTimeout.plus(TURN.multipliedBy(turn)).toMillis();
+    boolean changing = !division.getRaftConf().getPreviousPeers().isEmpty();
+    if (turn < 0 || last == null || last.getTerm() != term || !isDue || changing) {
+      return;
+    }
+    askedAt = Timestamp.currentTime();
+    int needed = (successors.size() + 1) / 2;
+    AtomicInteger agreed = new AtomicInteger();
+    AtomicBoolean begun = new AtomicBoolean();
+    for (RaftPeerId peer : successors) {
+      if (!peer.equals(server.getId())) {
+        var _ =
+            transport
+                .vote(preVoteRequest(peer, last))
+                .thenAccept(
+                    reply -> {
+                      if (reply.getServerReply().getSuccess()
+                          && agreed.incrementAndGet() >= needed
+                          && begun.compareAndSet(false, true)) {
+                        startElection(lost, last);
+                      }
+                    });
+      }
+    }
+  }
+
+  /** Returns the followers in the order in which they may start an election. */
+  private List<RaftPeerId> successors(RaftPeerId leader) {
+    return division.getRaftConf().getCurrentPeers().stream()
+        .map(RaftPeer::getId)
+        .filter(peer -> !peer.equals(leader))
+        .sorted(Comparator.comparing(RaftPeerId::toString))
+        .toList();
+  }
+
+  private RequestVoteRequestProto preVoteRequest(RaftPeerId peer, TermIndex last) {
+    return RequestVoteRequestProto.newBuilder()
+        .setServerRequest(from(server.getId(), peer))
+        .setCandidateTerm(term)
+        .setCandidateLastEntry(last.toProto())
+        .setPreVote(true)
+        .build();
+  }
+
+  /** Starts an election by simulating a leadership transfer from the failed leader. */
+  private void startElection(RaftPeerId lost, TermIndex last) {
+    try {
+      var _ =
+          server.startLeaderElection(
+              StartLeaderElectionRequestProto.newBuilder()
+                  .setServerRequest(from(lost, server.getId()))
+                  .setLeaderLastEntry(last.toProto())
+                  .build());
+    } catch (IOException e) {
+      LOG.debug("cannot start a Raft leader election yet", e);
+    }
+  }
+
+  private RaftRpcRequestProto from(RaftPeerId sender, RaftPeerId receiver) {
+    ByteString group = division.getGroup().getGroupId().toByteString();
+    return RaftRpcRequestProto.newBuilder()
+        .setRequestorId(sender.toByteString())
+        .setReplyId(receiver.toByteString())
+        .setRaftGroupId(RaftGroupIdProto.newBuilder().setId(group))
+        .build();
+  }
+}

@@ -1,0 +1,299 @@
+package dev.swarm.node;
+
+import dev.swarm.core.model.Node;
+import dev.swarm.core.model.NodeId;
+import dev.swarm.core.net.HostPort;
+import dev.swarm.core.pki.Validity;
+import dev.swarm.core.port.AgentLink;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.manager.Manager;
+import dev.swarm.manager.ManagerOptions;
+import dev.swarm.manager.metrics.Measures;
+import dev.swarm.manager.raft.storage.UnlockKey;
+import dev.swarm.worker.address.NodeAddresses;
+import dev.swarm.worker.identity.KeyPassphrase;
+import dev.swarm.worker.identity.NodeDirectory;
+import dev.swarm.worker.lifecycle.ManagerRole;
+import dev.swarm.worker.lifecycle.Membership;
+import dev.swarm.worker.lifecycle.Startup;
+import dev.swarm.worker.lifecycle.Waits;
+import docker.swarmkit.v1.NodeRole;
+import io.grpc.Channel;
+import io.grpc.ClientInterceptors;
+import io.grpc.Context;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.UnaryOperator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs a manager while the node's certificate has the manager role: starts it after a promotion and
+ * stops it after a demotion. If the manager is removed from the Raft group, the node renews its
+ * certificate to learn whether it was demoted.
+ */
+final class LocalManagerRunner implements ManagerRole {
+  private static final Logger LOG = LoggerFactory.getLogger(LocalManagerRunner.class);
+  private static final Duration READY_TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration FIRST_LEADER_TIMEOUT = Duration.ofSeconds(3);
+  private static final Duration KEYS_STORED_TIMEOUT = Duration.ofSeconds(15);
+
+  record Settings(Measures measures, Optional<Validity> certificateValidity) {
+    /**
+     * Returns a factory for this node's manager. {@code firstStart} adjusts the options of its
+     * first start only, for example to restore a backup.
+     */
+    ManagerRole.Factory factory(UnaryOperator<ManagerOptions> firstStart) {
+      return context -> new LocalManagerRunner(context, this, firstStart);
+    }
+  }
+
+  private final Context node;
+  private final Settings settings;
+  private final UnaryOperator<ManagerOptions> firstStart;
+  private final ComponentSupervisor<Manager> componentSupervisor;
+  private final DemotionInterceptor demotion;
+
+  private LocalManagerRunner(
+      Context node, Settings settings, UnaryOperator<ManagerOptions> firstStart) {
+    this.node = node;
+    this.settings = settings;
+    this.firstStart = firstStart;
+    componentSupervisor =
+        new ComponentSupervisor<>(new ManagerComponent(), node.loop(), node.blocking());
+    demotion = new DemotionInterceptor(node.renewCertificate());
+  }
+
+  static LocalManagerRunner of(Membership membership) {
+    return (LocalManagerRunner) membership.manager();
+  }
+
+  static Optional<KeyPassphrase> passphrase(Optional<UnlockKey> key) {
+    return key.map(present -> new KeyPassphrase(present.bytes()));
+  }
+
+  Optional<Manager> running() {
+    return componentSupervisor.get();
+  }
+
+  /** A gRPC channel to the leader through this node's manager; empty if no manager runs here. */
+  Optional<Channel> channel() {
+    return running().map(own -> ClientInterceptors.intercept(own.localChannel(), demotion));
+  }
+
+  private NodeId nodeId() {
+    return new NodeId(node.identity().current().nodeId());
+  }
+
+  @Override
+  public void start(Startup.Kind kind) throws IOException {
+    if (kind == Startup.Kind.RESUME) {
+      resume();
+    } else {
+      Waits.await(startFirst().ready(), READY_TIMEOUT, "this node's swarm manager did not start");
+    }
+  }
+
+  /**
+   * Starts the manager after a node restart, and retries a failure in the background. Waits for an
+   * election only if this is the sole manager, because other managers may still be down.
+   */
+  private void resume() {
+    try {
+      Manager started = startFirst();
+      if (node.state().get().managers().size() <= 1) {
+        Waits.await(started.ready(), READY_TIMEOUT, "the managers did not elect a leader");
+      }
+    } catch (IOException e) {
+      LOG.warn(
+          "the swarm manager on this node is not ready; the daemon continues to start without"
+              + " waiting for the manager: {}",
+          e.getMessage());
+      reconcile();
+    }
+  }
+
+  private Manager startFirst() throws IOException {
+    Manager started = Manager.start(firstStart.apply(options()), settings.measures());
+    componentSupervisor.adopt(started);
+    return started;
+  }
+
+  private ManagerOptions options() {
+    NodeDirectory.State state = node.state().get();
+    ManagerOptions options =
+        ManagerOptions.onDisk(
+                node.identity(),
+                node.directory().manager(),
+                NodeAddresses.listen(state.listen()),
+                HostPort.exact(state.advertise()))
+            .withManagers(() -> node.state().get().managerAddresses())
+            .withLock(
+                node.files().unlockKey().map(key -> new UnlockKey(key.bytes())),
+                key -> node.files().encryptWith(passphrase(key)));
+    return settings.certificateValidity().map(options::withCertificateValidity).orElse(options);
+  }
+
+  /** Waits up to 3 s for this node's newly started manager to learn who leads. */
+  void awaitFirstLeader() {
+    Optional<Manager> own = running();
+    if (own.isPresent() && !own.get().isReady()) {
+      try {
+        Waits.await(own.get().ready(), FIRST_LEADER_TIMEOUT, "the managers did not elect a leader");
+      } catch (IOException e) {
+        LOG.debug(
+            "the swarm manager on this node is not ready for API requests yet: {}", e.getMessage());
+      }
+    }
+  }
+
+  void awaitKeysStored(long clusterVersion) throws IOException {
+    Optional<Manager> own = running();
+    if (own.isPresent()) {
+      Waits.await(
+          own.get().keysStored(clusterVersion),
+          KEYS_STORED_TIMEOUT,
+          "this manager did not save its keys with the new autolock setting or unlock key");
+    }
+  }
+
+  @Override
+  public void reconcile() {
+    componentSupervisor.reconcile();
+  }
+
+  @Override
+  public boolean awaitsRole() {
+    return componentSupervisor.awaitsDecision();
+  }
+
+  @Override
+  public boolean isReady() {
+    return running().filter(Manager::isReady).isPresent();
+  }
+
+  @Override
+  public String problem() {
+    return componentSupervisor.problem();
+  }
+
+  @Override
+  public Optional<AgentLink> linkIfLeader() {
+    return running().filter(Manager::leads).map(own -> own.link(nodeId()));
+  }
+
+  /**
+   * Whether this node's manager can forward calls to a leader on another node. False while it is
+   * being demoted.
+   */
+  @Override
+  public boolean forwardsToLeader() {
+    return running()
+        .filter(own -> own.otherLeader().isPresent() && !isBeingDemoted(own))
+        .isPresent();
+  }
+
+  private boolean isBeingDemoted(Manager own) {
+    Node self = own.requests().snapshot().nodes().get(nodeId());
+    return self != null && self.spec().getDesiredRole() != NodeRole.MANAGER;
+  }
+
+  @Override
+  public CompletionStage<?> settled() {
+    Optional<Manager> own = running();
+    if (own.isEmpty()) {
+      return CompletableFuture.completedFuture(null);
+    }
+    NodeId id = nodeId();
+    return own.get().ready().thenCombine(own.get().when(now -> isReady(now, id)), (_, now) -> now);
+  }
+
+  private static boolean isReady(Snapshot now, NodeId id) {
+    Node self = now.nodes().get(id);
+    return self != null
+        && self.status().state() == Node.State.READY
+        && self.description().hasPlatform();
+  }
+
+  @Override
+  public void awaitRaftMembership(Duration timeout) throws IOException {
+    Waits.await(
+        running().orElseThrow(() -> new IOException(problem())).entered(),
+        timeout,
+        "the managers did not record this node's new advertise address");
+  }
+
+  @Override
+  public String leaveWarning() {
+    return ManagerLeaveWarning.of(channel().flatMap(ManagerCount::ask));
+  }
+
+  @Override
+  public void leaveRaftGroup() {
+    running().ifPresent(own -> ManagerSelfDemoter.demote(own, nodeId().value()));
+  }
+
+  @Override
+  public void close() {
+    componentSupervisor.close();
+  }
+
+  private final class ManagerComponent implements ComponentSupervisor.Component<Manager> {
+    @Override
+    public boolean isWanted() {
+      return node.hasManagerCertificate();
+    }
+
+    @Override
+    public Manager start(boolean again) throws IOException {
+      try {
+        Manager started =
+            Manager.start(again ? options().comingBack() : options(), settings.measures());
+        LOG.info("this node is now a manager");
+        return started;
+      } catch (IOException e) {
+        throw new IOException("cannot change this node's role: " + e.getMessage(), e);
+      }
+    }
+
+    @Override
+    public CompletionStage<Void> ended(Manager running) {
+      return running
+          .ended()
+          .exceptionally(
+              failure -> {
+                Throwable why = failure.getCause() == null ? failure : failure.getCause();
+                throw new IllegalStateException("the manager stopped: " + why.getMessage(), why);
+              });
+    }
+
+    @Override
+    public void stop(Manager running) {
+      running.close();
+    }
+
+    @Override
+    public void clear() throws IOException {
+      node.files().deleteManager();
+      LOG.info("this node is now a worker");
+    }
+
+    @Override
+    public void dismissed() {
+      node.renewCertificate().run();
+    }
+
+    @Override
+    public void changed() {
+      node.reconnectAgent().run();
+    }
+
+    @Override
+    public void failed(String why, Duration pause) {
+      LOG.error("{}; retrying in {} s", why, pause.toSeconds());
+    }
+  }
+}

@@ -1,0 +1,149 @@
+package dev.swarm.node.client;
+
+import dev.swarm.core.retry.Backoff;
+import dev.swarm.worker.api.ConflictException;
+import dev.swarm.worker.api.InvalidRequestException;
+import dev.swarm.worker.api.PermissionDeniedException;
+import dev.swarm.worker.api.SwarmException;
+import dev.swarm.worker.api.UnavailableException;
+import docker.swarmkit.v1.ControlGrpc;
+import docker.swarmkit.v1.ControlGrpc.ControlBlockingStub;
+import io.grpc.Channel;
+import io.grpc.Context;
+import io.grpc.Deadline;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * Sends the swarm client's gRPC requests to a manager. Retries transient failures, such as a
+ * missing leader, and converts other errors to {@link SwarmException}s.
+ */
+final class RetryingManagerConnection {
+  static final Backoff BACKOFF = new Backoff(Duration.ofMillis(20), Duration.ofMillis(500));
+
+  /**
+   * The first attempt's timeout, in case the leader is unreachable. Doubles each time it expires.
+   */
+  private static final Duration FIRST_ATTEMPT_TIMEOUT = Duration.ofSeconds(10);
+
+  private final Supplier<? extends Channel> manager;
+  private final Duration timeout;
+
+  RetryingManagerConnection(Supplier<? extends Channel> manager, Duration timeout) {
+    this.manager = manager;
+    this.timeout = timeout;
+  }
+
+  RetryingManagerConnection withTimeout(Duration timeout) {
+    return new RetryingManagerConnection(manager, timeout);
+  }
+
+  Channel channel() {
+    return manager.get();
+  }
+
+  Deadline deadline() {
+    return after(timeout);
+  }
+
+  /** Sends a request that is safe to repeat. */
+  <R> R call(Function<ControlBlockingStub, R> request) {
+    return call(request, () -> {});
+  }
+
+  /**
+   * Sends a request, retrying transient failures until the client's timeout.
+   *
+   * @param outcomeUnknown called after each failed attempt that may have taken effect
+   */
+  <R> R call(Function<ControlBlockingStub, R> request, Runnable outcomeUnknown) {
+    Deadline deadline = deadline();
+    Duration attemptTimeout = FIRST_ATTEMPT_TIMEOUT;
+    Status failure = Status.DEADLINE_EXCEEDED;
+    for (Duration pause = BACKOFF.first(); ; pause = BACKOFF.after(pause)) {
+      // A caller that is itself serving an RPC must not propagate that RPC's cancellation.
+      Context callers = Context.ROOT.attach();
+      try {
+        return request.apply(
+            ControlGrpc.newBlockingStub(channel())
+                .withDeadline(deadline.minimum(after(attemptTimeout))));
+      } catch (StatusRuntimeException e) {
+        if (!isTransient(e.getStatus())) {
+          throw translate(e.getStatus());
+        }
+        outcomeUnknown.run();
+        boolean timedOut = e.getStatus().getCode() == Status.Code.DEADLINE_EXCEEDED;
+        if (timedOut) {
+          attemptTimeout = attemptTimeout.multipliedBy(2);
+        }
+        if (!timedOut || failure.getDescription() == null) {
+          failure = e.getStatus();
+        }
+      } finally {
+        Context.ROOT.detach(callers);
+      }
+      sleep(pause, deadline);
+      if (deadline.isExpired()) {
+        throw unavailable(failure);
+      }
+    }
+  }
+
+  UnavailableException unavailable(Status last) {
+    return new UnavailableException(
+        "the swarm did not respond within %s: %s".formatted(format(timeout), describe(last)),
+        last.asRuntimeException());
+  }
+
+  static boolean isTransient(Status status) {
+    return switch (status.getCode()) {
+      case UNAVAILABLE, UNKNOWN, CANCELLED, DEADLINE_EXCEEDED -> true;
+      default -> false;
+    };
+  }
+
+  static SwarmException translate(Status status) {
+    String message = describe(status);
+    Throwable cause = status.asRuntimeException();
+    return switch (status.getCode()) {
+      case NOT_FOUND -> new NotFoundException(message, cause);
+      case ALREADY_EXISTS -> new AlreadyExistsException(message, cause);
+      case ABORTED -> new ConflictException(message, cause);
+      case INVALID_ARGUMENT, FAILED_PRECONDITION, OUT_OF_RANGE, UNIMPLEMENTED ->
+          new InvalidRequestException(message, cause);
+      case PERMISSION_DENIED, UNAUTHENTICATED -> new PermissionDeniedException(message, cause);
+      default -> new SwarmException(message, cause);
+    };
+  }
+
+  private static String describe(Status status) {
+    return Objects.requireNonNullElse(status.getDescription(), status.getCode().name());
+  }
+
+  static Deadline after(Duration duration) {
+    return Deadline.after(TimeUnit.NANOSECONDS.convert(duration), TimeUnit.NANOSECONDS);
+  }
+
+  static void sleep(Duration pause, Deadline deadline) {
+    long nanos = Math.clamp(deadline.timeRemaining(TimeUnit.NANOSECONDS), 0, pause.toNanos());
+    try {
+      Thread.sleep(Duration.ofNanos(nanos));
+    } catch (InterruptedException e) {
+      throw interrupted(e);
+    }
+  }
+
+  static SwarmException interrupted(InterruptedException cause) {
+    Thread.currentThread().interrupt();
+    return new SwarmException("interrupted while waiting for the swarm", cause);
+  }
+
+  static String format(Duration duration) {
+    return duration.toMillisPart() == 0 ? duration.toSeconds() + " s" : duration.toMillis() + " ms";
+  }
+}

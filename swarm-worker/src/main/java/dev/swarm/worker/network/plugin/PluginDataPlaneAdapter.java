@@ -1,0 +1,48 @@
+package dev.swarm.worker.network.plugin;
+
+import dev.swarm.core.network.Ipv4;
+import dev.swarm.core.network.PublishedPort;
+import dev.swarm.worker.network.Cables;
+import dev.swarm.worker.network.HostPorts;
+import dev.swarm.worker.network.KernelException;
+import java.util.List;
+
+/**
+ * Forwards the network plugin's veth and port operations to the data plane. Until {@link #connect}
+ * supplies the data plane, removals are ignored. This is safe because the data plane is initialized
+ * only with the endpoints that still exist.
+ */
+final class PluginDataPlaneAdapter implements Cables, HostPorts {
+  private final AwaitedStartupDependency<Networks> networks = new AwaitedStartupDependency<>();
+
+  private record Networks(Cables cables, HostPorts ports) {}
+
+  void connect(Cables cables, HostPorts ports) {
+    networks.set(new Networks(cables, ports));
+  }
+
+  void disconnect(String why) {
+    networks.fail(why);
+  }
+
+  @Override
+  public void plug(String network, Ipv4 address, String suffix) throws KernelException {
+    networks.await().cables().plug(network, address, suffix);
+  }
+
+  @Override
+  public void unplug(String network, Ipv4 address, String suffix) {
+    networks.getIfPresent().ifPresent(there -> there.cables().unplug(network, address, suffix));
+  }
+
+  @Override
+  public void publish(String network, Ipv4 address, List<PublishedPort> ports)
+      throws KernelException {
+    networks.await().ports().publish(network, address, ports);
+  }
+
+  @Override
+  public void revoke(String network, Ipv4 address) {
+    networks.getIfPresent().ifPresent(there -> there.ports().revoke(network, address));
+  }
+}
