@@ -45,8 +45,11 @@ final class LeadershipHandler implements CommitListener {
   private volatile boolean closed;
 
   /**
-   * Creates a handler. Calls that wait for a leader are retried on {@code events}. {@code fault}
-   * receives an unexpected failure to commit a new or forced cluster.
+   * Creates a handler.
+   *
+   * @param events retries calls that wait for a leader
+   * @param fault receives an unexpected failure to commit a cluster's initialization or {@code
+   *     --force-new-cluster}
    */
   LeadershipHandler(
       Requests requests,

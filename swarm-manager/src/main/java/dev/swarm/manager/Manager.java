@@ -370,9 +370,9 @@ public final class Manager implements AutoCloseable {
   }
 
   /**
-   * A sole manager accepts connections only when it can serve them. Earlier, the agents' handshakes
-   * would slow down the replay of the Raft log, and the rejected agents would back off. A manager
-   * with peers needs the port for the election.
+   * A sole manager accepts connections only when ready, because handshakes would slow the Raft log
+   * replay and rejected agents would back off. A manager with peers accepts them immediately, for
+   * the election.
    */
   private void acceptConnectionsWhenUseful(GrpcServers servers) {
     if (log.isOnlyVoter()) {

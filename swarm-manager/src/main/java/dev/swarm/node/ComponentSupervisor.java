@@ -247,8 +247,8 @@ final class ComponentSupervisor<T> implements AutoCloseable {
   }
 
   /**
-   * Ends a start or stop. Checks the desired state again if requested meanwhile, or else schedules
-   * a retry after a failure.
+   * Runs after starting or stopping the component. Performs any check of the desired state that was
+   * requested meanwhile; otherwise schedules a retry if the step failed.
    */
   private synchronized void finishStep(Optional<Exception> failure) {
     boolean interrupted = Thread.interrupted() || stepCancelled;

@@ -85,7 +85,7 @@ final class ForceNewClusterConfigurer {
     }
   }
 
-  /** Skips "active": clients send that by default, which would undo a drain. */
+  /** Ignores ACTIVE, the clients' default, because applying it would undo a drain. */
   private static void availability(
       Manager manager, NodeSpec.Availability availability, String nodeId) {
     if (availability != NodeSpec.Availability.ACTIVE) {

@@ -63,7 +63,7 @@ final class ManagerSelfDemoter {
     }
   }
 
-  /** Throws if the leader rejects the call, which ends the wait. */
+  /** Whether the node's demotion is complete. Throws if the leader rejects the query. */
   private static boolean isWorker(ControlGrpc.ControlBlockingStub control, String nodeId) {
     try {
       return get(control, nodeId).getRole() != NodeRole.MANAGER;

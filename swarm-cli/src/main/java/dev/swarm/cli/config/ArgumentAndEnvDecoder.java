@@ -39,7 +39,6 @@ public final class ArgumentAndEnvDecoder {
 
   private final Path process;
 
-  /** Reads from {@code process}, a directory such as {@code /proc/self}. */
   ArgumentAndEnvDecoder(Path process) {
     this.process = process;
   }

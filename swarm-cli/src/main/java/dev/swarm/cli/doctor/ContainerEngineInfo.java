@@ -11,7 +11,6 @@ import java.util.Optional;
 
 /** The container engine's version, mode and warnings, for {@code swarm doctor}. */
 record ContainerEngineInfo(EngineChecks.Engine engine, List<String> warnings) {
-  /** Queries the container engine. Returns empty if it does not answer. */
   static Optional<ContainerEngineInfo> read(Endpoint endpoint) {
     try (ApiClient api = new ApiClient(endpoint)) {
       JsonNode version = api.get(RequestTarget.of("version"));

@@ -21,7 +21,6 @@ public record DaemonSwarmStatus(
     List<Subnet> subnets,
     List<String> warnings) {
 
-  /** Queries the daemon for its swarm state. Returns empty if it does not answer. */
   public static Optional<DaemonSwarmStatus> read(ApiClient api) {
     try {
       JsonNode info = api.get(RequestTarget.of("info"));

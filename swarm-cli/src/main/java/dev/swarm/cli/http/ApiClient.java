@@ -82,7 +82,6 @@ public final class ApiClient implements Closeable {
     return RequestBody.json(Json.text(body).getBytes(StandardCharsets.UTF_8));
   }
 
-  /** Posts JSON and returns the response as a file download. */
   public FileDownloadResponse download(RequestTarget requestTarget, JsonNode body)
       throws IOException {
     HttpConnection connection = HttpConnection.open(endpoint, CONNECT_TIMEOUT);

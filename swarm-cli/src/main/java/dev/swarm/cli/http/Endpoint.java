@@ -64,7 +64,6 @@ public sealed interface Endpoint {
     }
   }
 
-  /** Opens an unconnected channel of this endpoint's protocol family. */
   SocketChannel channel() throws IOException;
 
   /** Returns the socket address, resolving the host name if there is one. */

@@ -41,8 +41,6 @@ final class HttpConnection implements Closeable {
   }
 
   /**
-   * Connects to a daemon.
-   *
    * @throws DaemonUnreachableException if the connection fails
    */
   static HttpConnection open(Endpoint endpoint, Duration timeout) throws IOException {

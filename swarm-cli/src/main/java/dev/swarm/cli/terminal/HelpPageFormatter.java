@@ -26,7 +26,6 @@ public final class HelpPageFormatter {
     return new String[] {letter + "--" + flag.name() + label, flag.help()};
   }
 
-  /** Appends the rows as two aligned columns. */
   public static void columns(StringBuilder page, List<String[]> rows) {
     int width = rows.stream().mapToInt(row -> row[0].length()).max().orElse(0);
     for (String[] row : rows) {

@@ -63,7 +63,8 @@ public final class AttachmentController implements Controller<AttachmentsKey> {
   }
 
   /**
-   * Whether the task's node lacks one of the task's networks that it uses, or has an unused one.
+   * Whether, on one of the task's networks, the task's node has tasks but no IP address of its own,
+   * or an IP address but no tasks.
    */
   private static boolean attachmentsDiffer(Snapshot now, Task task) {
     Node node = now.nodes().get(task.node());

@@ -13,8 +13,8 @@ public enum EncryptionSupport {
       "the task needs an encrypted network, but %d node%s cannot encrypt traffic: run"
           + " 'swarm doctor' on each for the reason"),
   /**
-   * Docker Engine nodes only. An older manager could still become the leader, and would send the
-   * network to Swarm daemons as unencrypted.
+   * Docker Engine nodes only. A manager of an older release could still become the leader, and
+   * would not tell Swarm daemons to encrypt the network.
    */
   DOCKER_ONLY(
       "the task needs an encrypted network, but %d 'swarm daemon' node%s cannot"

@@ -13,17 +13,19 @@ import java.util.List;
  * gossip turned off.
  */
 public enum NetworkReach {
-  /** Any node with overlay support: no attached node restricts the networks yet. */
+  /** Any node with overlay support may join the networks. */
   OPEN("the task's networks are not available on %d node%s"),
-  /** Only nodes that run the Swarm daemon, because an attached node does not gossip. */
+  /** Only Swarm daemons may join the networks, because an attached node has gossip disabled. */
   AS_TOLD(
       "%d Docker Engine node%s cannot join the task's networks, because 'swarm"
           + " daemon' nodes with gossip disabled use those networks"),
-  /** Only nodes that gossip, whether they run Docker Engine or the Swarm daemon. */
+  /** Only nodes that gossip may join, because a Docker Engine node is attached. */
   BY_GOSSIP(
       "%d 'swarm daemon' node%s with gossip disabled cannot join the task's networks,"
           + " because Docker Engine nodes use those networks"),
-  /** No node: both Docker Engine nodes and nodes without gossip are attached. */
+  /**
+   * No node may join the networks: both Docker Engine nodes and nodes without gossip are attached.
+   */
   TORN(
       "%d node%s cannot join the task's networks, because two incompatible kinds of"
           + " node use them: Docker Engine nodes and 'swarm daemon' nodes with gossip"
@@ -70,8 +72,8 @@ public enum NetworkReach {
   }
 
   /**
-   * Whether a node update leaves unchanged which other nodes may share its overlay networks. That
-   * depends on its kind, on whether it gossips, and on whether it is Down or drained.
+   * Whether a node update has no effect on which nodes may share the node's overlay networks. What
+   * matters is whether the node runs Docker Engine, gossips, or is Down or drained.
    */
   public static boolean bindAlike(Node before, Node after) {
     return isVacated(before) == isVacated(after)

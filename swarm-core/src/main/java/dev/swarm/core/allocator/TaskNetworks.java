@@ -100,8 +100,8 @@ public final class TaskNetworks {
   }
 
   /**
-   * Returns the nodes that still use a removed network which conflicts, according to {@code
-   * inTheWay}, with one of {@code networks}.
+   * Returns the nodes still using a removed network that conflicts with one of {@code networks}.
+   * {@code inTheWay} tests for a conflict.
    */
   private static Set<NodeId> holding(
       Snapshot snapshot, List<Network> networks, BiPredicate<Network, Network> inTheWay) {
@@ -178,8 +178,8 @@ public final class TaskNetworks {
    * uses.
    */
   public boolean canBeMadeOn(Node node) {
-    // Called for every node in every pass, mostly with an empty list: a stream would be measurably
-    // slower.
+    // May be called for every node in a pass, mostly with an empty list: a stream would be
+    // measurably slower.
     for (int i = 0; i < driversNeeded.size(); i++) {
       if (!node.hasNetworkPlugin(driversNeeded.get(i))) {
         return false;
@@ -201,7 +201,7 @@ public final class TaskNetworks {
     return reach;
   }
 
-  /** Returns the kinds of node that can encrypt the task's networks; empty if none is encrypted. */
+  /** Returns which nodes support the task's encrypted networks; empty if it has no such network. */
   public Optional<EncryptionSupport> encryption() {
     return encryption;
   }
@@ -220,17 +220,17 @@ public final class TaskNetworks {
   }
 
   /**
-   * Whether the task has overlay networks that any kind of node can still join: Docker Engine, or
-   * the Swarm daemon with or without gossip.
+   * Whether the task has overlay networks and they still accept every kind of node: Docker Engine
+   * nodes, and Swarm daemons with or without gossip.
    */
   public boolean isOpen() {
     return reach.equals(Optional.of(NetworkReach.OPEN));
   }
 
   /**
-   * Allocates one task's IP addresses, and those that {@code node} itself still needs on the task's
-   * networks. Returns empty, and allocates nothing, if a network has too few. Only nodes with
-   * overlay support use the ingress network; others bind published ports directly.
+   * Allocates IP addresses on the task's networks for one task and, if missing, for {@code node}.
+   * Returns empty, and allocates nothing, if a network has too few free addresses. Nodes without
+   * overlay support skip the ingress network and bind published ports directly.
    */
   public Optional<Places> attach(Node node) {
     if (book.isEmpty()) {

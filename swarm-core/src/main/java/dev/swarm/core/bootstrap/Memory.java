@@ -46,8 +46,8 @@ public record Memory(Ballot promised, Optional<Accepted> accepted, boolean settl
   }
 
   /**
-   * Returns the acceptor state of a machine in a swarm, which answers every request with {@link
-   * Answer.Settled}.
+   * Returns this election state for a machine that is already in a swarm and so answers every
+   * request with {@link Answer.Settled}.
    */
   public Memory inSwarm() {
     return new Memory(promised, accepted, true);

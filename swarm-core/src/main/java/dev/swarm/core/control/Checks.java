@@ -28,7 +28,9 @@ public final class Checks {
     return wrong ? Optional.of(Refuse.invalid(message)) : OK;
   }
 
-  /** Builds the message only for a rejection, because formatting costs more than most checks. */
+  /**
+   * Calls {@code message} only if the check fails, because formatting costs more than most checks.
+   */
   static Optional<Rejection> refuseIf(boolean wrong, Supplier<String> message) {
     return wrong ? refuseIf(true, message.get()) : OK;
   }

@@ -90,7 +90,7 @@ final class BroadcastQueue {
     return news;
   }
 
-  /** Returns how often to send each broadcast in a group of this size. */
+  /** Returns how many times to send each broadcast in a group of this size. */
   static int retransmitLimit(int members) {
     return 4 * (int) Math.ceil(Math.log10(members + 1.0));
   }

@@ -96,6 +96,8 @@ public final class GossipMember {
   /**
    * Sets the overlay networks that this node gossips about, and its own NetworkDB entries on each.
    * Returns the messages to send.
+   *
+   * @param later the current monotonic time in milliseconds
    */
   public List<Sending> have(SortedMap<String, ? extends Collection<TableRow>> rows, long later) {
     now = later;

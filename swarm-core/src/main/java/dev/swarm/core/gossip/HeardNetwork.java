@@ -56,10 +56,7 @@ public final class HeardNetwork {
             .collect(Collectors.groupingBy(NetworkEndpoint::address));
   }
 
-  /**
-   * Whether this object was built from the same list instance of gossip entries, and so can be
-   * reused.
-   */
+  /** Whether this object was built from exactly this list ({@code ==}), and so can be reused. */
   public boolean isOf(List<TableRow> others) {
     return rows == others;
   }

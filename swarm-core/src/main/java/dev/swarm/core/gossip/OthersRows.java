@@ -77,10 +77,8 @@ public final class OthersRows {
   }
 
   /**
-   * Returns {@code own} plus the last known remote endpoints. Used until the first gossip sync,
-   * such as after a restart.
-   *
-   * @param before the last known state of the network
+   * Returns the local network state {@code own} plus the remote endpoints from the last known
+   * state, {@code before}. Used until the first gossip sync, such as after a restart.
    */
   public static NetworkState as(NetworkState own, NetworkState before) {
     Table.Builder<TaskId, NetworkEndpoint> endpoints = own.endpoints().edit();

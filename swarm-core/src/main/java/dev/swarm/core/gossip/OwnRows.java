@@ -120,8 +120,7 @@ public final class OwnRows {
 
   /**
    * Adds a gossip entry that makes Docker Engine nodes send a service's routing mesh traffic to
-   * this node instead of to its tasks. The node forwards it, because its tasks do not listen on the
-   * published port.
+   * this node for forwarding, because the local tasks do not listen on the published port.
    *
    * @param serves whether a local task accepts new connections
    */
@@ -184,8 +183,8 @@ public final class OwnRows {
   }
 
   /**
-   * Hashes {@code about}, the network ID and this member's name into a NetworkDB key of 64 hex
-   * digits, the format that Docker Engine uses.
+   * Returns a NetworkDB key in Docker Engine's format, 64 hex digits: a hash of the network ID,
+   * this member's name and the given text.
    */
   private String key(String about) {
     String whole = state.shape().id() + " " + member + " " + about;

@@ -44,7 +44,7 @@ public record HealthFacts(
     waits = List.copyOf(waits);
   }
 
-  /** Creates the facts of a cluster without services. */
+  /** Creates the health check input for a cluster without services. */
   public HealthFacts(
       Instant at,
       List<ManagerHealth> managers,

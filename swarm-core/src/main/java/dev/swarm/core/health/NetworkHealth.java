@@ -37,7 +37,7 @@ public record NetworkHealth(
   /** The number of unallocatable addresses in a subnet: network, gateway and broadcast. */
   private static final BigInteger RESERVED = BigInteger.valueOf(3);
 
-  /** Creates the facts of a network that overlaps no host network. */
+  /** Describes a network that overlaps no host network. */
   public NetworkHealth(
       String name, int nodes, long addressesTaken, long addresses, boolean removed) {
     this(name, nodes, addressesTaken, addresses, removed, Optional.empty());

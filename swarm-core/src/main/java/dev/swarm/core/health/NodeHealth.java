@@ -43,7 +43,7 @@ public record NodeHealth(
     conditions = List.copyOf(conditions);
   }
 
-  /** Creates the facts of a node that reports no problems. */
+  /** Creates the health data of a node that reports no problems. */
   public NodeHealth(
       NodeId id,
       String name,

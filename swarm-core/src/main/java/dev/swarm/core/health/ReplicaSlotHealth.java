@@ -60,7 +60,7 @@ final class ReplicaSlotHealth {
 
   /**
    * Whether this replica should have a running task. False if its task completed and needs no
-   * restart, or a global service's node is removed, Down or drained.
+   * restart, or if the service is global and the node is removed, Down or drained.
    */
   boolean isDesired() {
     if (slot instanceof Slot.OnNode onNode) {

@@ -18,8 +18,8 @@ final class FragmentationRules {
   private FragmentationRules() {}
 
   /**
-   * Returns an nftables bridge table that has packets larger than {@code mtu}, up to {@code
-   * oldMtu}, routed and fragmented.
+   * Returns an nftables bridge table that makes the kernel route and fragment packets larger than
+   * {@code mtu}, up to {@code oldMtu}.
    *
    * @param oldMtu the MTU of containers that an earlier release started
    * @param router the MAC address of the bridge

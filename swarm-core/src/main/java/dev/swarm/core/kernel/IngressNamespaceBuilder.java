@@ -244,9 +244,9 @@ final class IngressNamespaceBuilder {
   }
 
   /**
-   * Adds an nftables load balancing chain for each published port. Traffic that a Docker Engine
-   * node forwarded here prefers a local task, which prevents forwarding loops under Docker Engine
-   * managers.
+   * Adds an nftables load balancing chain for each published port. Traffic forwarded by a Docker
+   * Engine node goes to a local task if there is one. This prevents forwarding loops when the
+   * managers run Docker Engine.
    */
   private void ports(NftTableBuilder table) {
     SortedMap<String, String> ports = new TreeMap<>();

@@ -37,8 +37,8 @@ public final class Ipsec {
   }
 
   /**
-   * Returns the commands that must all succeed on a node that encrypts. Must not load protobuf
-   * classes, because the CLI calls it.
+   * Returns commands that test whether the host supports encrypted overlays. Must not load protobuf
+   * classes, because the CLI calls this method.
    */
   public static List<Probe> probes() {
     return List.of(

@@ -150,7 +150,7 @@ public final class KernelDifference {
   }
 
   /**
-   * Records a newly created device in {@code have} as the kernel creates it: down and without a
+   * Adds a new device to the modelled kernel state, as the kernel creates it: down and not on a
    * bridge.
    */
   private void made(String namespace, String name, Link as) {

@@ -76,8 +76,8 @@ public record NodeFacts(
   }
 
   /**
-   * Describes a node with gossip on and no NAT, whose {@code localPorts} and {@code heldPorts} are
-   * empty.
+   * Describes a node with gossip on, no NAT, no node-local published ports and no ports that it
+   * failed to bind.
    */
   public NodeFacts(
       NodeId node,
@@ -145,8 +145,8 @@ public record NodeFacts(
   }
 
   /**
-   * Returns the addresses of containers that were attached, detached or reattached in {@code
-   * later}.
+   * Returns the addresses of containers attached, detached or reattached between this state and the
+   * {@code later} state.
    */
   Set<Ipv4> replugged(String network, NodeFacts later) {
     SortedMap<Ipv4, String> before = portsOn(network);
@@ -158,8 +158,8 @@ public record NodeFacts(
   }
 
   /**
-   * Returns the port numbers whose NAT rules may differ in {@code later}: all {@code localPorts}
-   * and {@code heldPorts} of both, or none if those sets are unchanged.
+   * Returns the ports whose NAT rules may differ in {@code later}: all that only this node
+   * publishes or that it could not bind, now or later. Empty if neither set changed.
    */
   Set<Integer> portsRetaken(NodeFacts later) {
     Set<Integer> changed = new HashSet<>();

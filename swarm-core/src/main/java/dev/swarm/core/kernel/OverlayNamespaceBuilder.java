@@ -49,8 +49,8 @@ final class OverlayNamespaceBuilder {
   }
 
   /**
-   * Returns the MTU for the bridge's end of a container's veth pair. It is the network's MTU
-   * option, if set, because containers from earlier releases send packets of that size.
+   * Returns the MTU for the bridge's end of a container's veth pair: the network's MTU option, if
+   * set. Containers that earlier releases started send packets of that size.
    */
   private int portMtu(NetworkShape shape) {
     return shape.mtu().orElse(mtu(shape));

@@ -87,9 +87,8 @@ final class VipLoadBalancingRules {
   }
 
   /**
-   * Returns the overlay addresses of tasks that have ended, and adds static ARP entries for them.
-   * Without an ARP reply, a client container could not send the TCP segment that gets its dead
-   * connection reset.
+   * Returns the overlay addresses of ended tasks, and adds static ARP entries for them. A client's
+   * packets to such an address can then be sent and answered with a TCP reset.
    */
   private static SortedMap<String, String> tombstones(
       SortedNetworkMembers members, Namespace.Builder into) {

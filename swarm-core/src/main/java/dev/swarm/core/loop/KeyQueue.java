@@ -39,8 +39,8 @@ public final class KeyQueue {
   }
 
   /**
-   * Queues every object for reconciliation. They alternate with changed objects, which therefore do
-   * not wait for all of them.
+   * Queues every object for reconciliation. Changed objects alternate with this backlog instead of
+   * waiting behind it.
    */
   public void wakeAll(Snapshot snapshot) {
     pending.sweep(rules.all(snapshot));

@@ -32,8 +32,8 @@ public interface Rules {
   }
 
   /**
-   * Applies changes to the cluster state that the uncommitted Raft entry {@code index} will
-   * produce.
+   * Applies changes to {@code draft}, the expected result of the uncommitted Raft entry {@code
+   * index}.
    */
   default Snapshot.Step apply(Snapshot draft, long index, Instant at, List<Change> changes) {
     return draft.apply(index, at, changes);

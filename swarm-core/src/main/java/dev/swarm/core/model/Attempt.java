@@ -27,7 +27,7 @@ public record Attempt(
   /** The empty restart history of a task that does not restart an earlier task. */
   public static final Attempt FIRST = first(Cause.Plain.NONE);
 
-  /** Creates a restart history with {@code volumeLeftOn} unset. */
+  /** Creates a restart history for a task that left no local volume on another node. */
   public Attempt(
       boolean restart, int failures, long runningAtMillis, long endedAtMillis, Cause cause) {
     this(restart, failures, runningAtMillis, endedAtMillis, cause, NodeId.NONE);

@@ -84,7 +84,9 @@ final class NetworkStateExtractor {
     return !node.isDown();
   }
 
-  /** Whether a task update leaves the task's endpoints, and its node's entries, unchanged. */
+  /**
+   * Whether a task update leaves the overlay network state of the task and of its node unchanged.
+   */
   static boolean isAlike(Task before, Task after) {
     return before.networks().equals(after.networks())
         && before.node().equals(after.node())

@@ -71,8 +71,8 @@ public final class Tombstones {
   }
 
   /**
-   * Marks a task as ended if its endpoint was already missing at the previous call and has not
-   * returned. Returns whether any task was marked.
+   * Marks as ended each task whose network endpoint has been missing since before the previous
+   * call. Returns whether any task was marked.
    */
   public boolean age() {
     boolean changed = false;

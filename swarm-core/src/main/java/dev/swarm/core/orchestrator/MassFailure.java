@@ -48,8 +48,8 @@ public final class MassFailure {
   }
 
   /**
-   * If the node went Down together with many others, returns a copy that stores until when its
-   * tasks are not rescheduled. Empty if nothing needs storing.
+   * If the node went Down together with many others, returns a copy that stores when its tasks may
+   * be rescheduled. Empty if nothing needs storing.
    */
   static Optional<Node> withStoredHold(Snapshot snapshot, Node node, Instant now) {
     Instant until = derivedHold(snapshot);
@@ -72,8 +72,8 @@ public final class MassFailure {
   }
 
   /**
-   * Whether the node's status records a rescheduling delay that outlasts the window in which node
-   * failures count as simultaneous, which indicates a mass failure.
+   * Whether the node's stored rescheduling delay indicates a mass failure, by exceeding {@link
+   * MassDown#WINDOW}.
    */
   private static boolean hasStoredHold(Node node) {
     return node.status().holdUntil().isAfter(node.status().since().plus(MassDown.WINDOW));

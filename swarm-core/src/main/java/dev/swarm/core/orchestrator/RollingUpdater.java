@@ -100,7 +100,10 @@ final class RollingUpdater {
     }
   }
 
-  /** Completes the update once {@code absent}, the old tasks on Down nodes, are shut down. */
+  /**
+   * Shuts down {@code absent}, the old tasks on Down nodes. If there are none, completes the
+   * update.
+   */
   void finish(List<TaskId> absent) {
     if (!absent.isEmpty()) {
       shutDownOnDownNodes(absent);
@@ -111,7 +114,9 @@ final class RollingUpdater {
     }
   }
 
-  /** Creates a replacement task in each slot, unless the slot backs off after a failure. */
+  /**
+   * Creates a replacement task for each replica, except those in a restart delay after a failure.
+   */
   void replaceAll(List<Slot> slots) {
     for (Slot slot : slots) {
       if (plan.isFull()) {

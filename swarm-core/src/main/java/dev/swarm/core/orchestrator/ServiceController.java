@@ -89,7 +89,7 @@ public final class ServiceController implements Controller<ServiceKey> {
     services.stream().filter(id -> isUpdating(now, id)).sorted().map(ServiceKey::new).forEach(wake);
   }
 
-  /** Whether the change left the task's slot vacant, so that the service may need to refill it. */
+  /** Whether the change left a replica without a runnable task, so that it may need a new one. */
   private static boolean leftItsSlotVacant(Snapshot now, Service service, Changed<Task> changed) {
     Task task = changed.latest();
     boolean deleted = changed.after().isEmpty();

@@ -38,7 +38,7 @@ public final class SlotController implements Controller<SlotKey> {
       return "slot " + slot + " of " + ServiceKey.describe(snapshot, service);
     }
 
-    // Written out because every status report queues a key, and the generated methods are slower.
+    // Written out because most task changes queue a key, and the generated methods are slower.
     @Override
     public int hashCode() {
       return 31 * service.hashCode() + slot.hashCode();

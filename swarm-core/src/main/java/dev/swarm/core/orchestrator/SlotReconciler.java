@@ -87,8 +87,8 @@ public final class SlotReconciler {
 
   /**
    * Whether a standalone container's network attachment task must be deleted because no detach
-   * request will come: its node is gone, it is orphaned, or it ended on a node other than a Docker
-   * Engine.
+   * request will come. True if the node is gone, the task is orphaned, or the task has ended and
+   * its node is not a Docker Engine node.
    */
   private boolean isLeftBehind(Task task) {
     Node node = snapshot.nodes().get(task.node());
@@ -145,8 +145,8 @@ public final class SlotReconciler {
   }
 
   /**
-   * Decides whether a task stays on its node. A task that awaits a replacement on a Down node is
-   * evicted if its replica already has a task on a live node.
+   * Decides whether a task stays on its node. A task on a Down node is evicted, instead of awaiting
+   * a replacement, if one of {@code runnable} is already on a live node.
    */
   private TaskReplacementVerdict fitness(Service service, Task task, List<Task> runnable) {
     TaskReplacementVerdict taskReplacementVerdict =
@@ -317,8 +317,8 @@ public final class SlotReconciler {
   }
 
   /**
-   * During an update, returns the slot's newest task that {@link UpdateRules#failed} counts as a
-   * failure. The update needs that task to count failures.
+   * During a rolling update, returns the replica's newest {@linkplain UpdateRules#failed failed}
+   * task, which must be kept for the update's failure count.
    */
   private static Optional<Task> newestUpdateFailure(Service service, List<Task> tasks) {
     boolean updating = service.isUpdating();
@@ -328,10 +328,7 @@ public final class SlotReconciler {
         .reduce((older, newer) -> newer);
   }
 
-  /**
-   * Returns the task whose outcome decides whether the slot needs a restart. This is the newest
-   * task if it has the current spec or, after a rollback, the old task that outlived the update.
-   */
+  /** Returns how many tasks each replica keeps in its history; a negative value means no limit. */
   static long historyLimit(Optional<Cluster> cluster) {
     return cluster
         .filter(found -> found.object().getSpec().hasOrchestration())
@@ -340,8 +337,8 @@ public final class SlotReconciler {
   }
 
   /**
-   * Returns the task whose exit decides whether a replica is restarted: the newest, if it has the
-   * current spec. After a rollback, it is the old task that outlived the update.
+   * Returns the task whose exit decides whether a replica is restarted: the newest task if it has
+   * the current spec or, after a rollback, the old task that outlived the update.
    */
   private static Optional<Task> decidingTask(Service service, List<Task> tasks) {
     for (Task task : tasks.reversed()) {

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Supplies cryptographic algorithms from the Amazon Corretto Crypto Provider if that library is on
- * the class path and works on this machine, and from the JVM's providers otherwise. Keys,
- * signatures and ciphertexts are the same with either.
+ * the class path and works on this machine, and from the JVM's providers otherwise. Each accepts
+ * the keys, signatures and ciphertexts that the other produces.
  *
  * <p>The first use loads the native library and runs its self-tests. This class never registers the
  * provider with the JVM.
@@ -29,12 +29,10 @@ public final class NativeCrypto {
 
   private NativeCrypto() {}
 
-  /** Returns the native provider, if it is usable. */
   public static Optional<Provider> provider() {
     return Optional.ofNullable(LOADED.provider());
   }
 
-  /** Returns the reason why the native provider is not usable. */
   public static Optional<Throwable> failure() {
     return Optional.ofNullable(LOADED.failure());
   }

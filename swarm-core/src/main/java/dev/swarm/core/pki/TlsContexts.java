@@ -8,7 +8,7 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
-/** TLS contexts for a machine that has no certificate yet. */
+/** Creates TLS contexts. The public methods are for a machine that has no certificate yet. */
 public final class TlsContexts {
   /**
    * The JDK issues no session tickets if sessions last more than 7 days. A ticket would be useless,

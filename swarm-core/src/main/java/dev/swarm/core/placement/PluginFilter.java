@@ -47,7 +47,7 @@ final class PluginFilter implements Filter.OfNode {
     return "missing plugin on %d node%s";
   }
 
-  /** Adds the names of missing plugins to the error message, except network drivers. */
+  /** Appends the names of missing plugins to the error message. Network drivers are not listed. */
   @Override
   public String explain(int nodes, Supplier<Stream<Node>> which, Needs needs) {
     String missing =

@@ -137,8 +137,8 @@ final class BatchScheduler {
   }
 
   /**
-   * Rotates {@code tasks} until the first has no predecessor still stopping on {@code node}; false
-   * if every task has one.
+   * Rotates {@code tasks} until the first may start on {@code node}; false if none may. A task must
+   * wait while the task it replaces is stopping there.
    */
   private boolean advanceToAllowed(Deque<Task> tasks, Node node) {
     for (int i = tasks.size(); i > 0; i--) {

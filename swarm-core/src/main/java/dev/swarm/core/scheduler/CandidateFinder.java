@@ -42,12 +42,13 @@ final class CandidateFinder {
     own = snapshot.tasksOf(service.id());
   }
 
-  /** Returns the candidates. The caller must check that a chosen candidate fits. */
+  /** Returns candidate nodes. The caller must check that the task fits on the node it chooses. */
   SpreadTree find(Needs needs, Filters filters) {
     List<String> labels = needs.policy().spreadLabels();
     boolean mayExcludeDocker = needs.networks().isOpen() && !snapshot.withoutGossip().isEmpty();
     if (mayExcludeDocker || !labels.isEmpty()) {
-      // These two decisions depend on the complete set of nodes that fit.
+      // Grouping by label and excluding Docker Engine nodes both need the complete set of nodes
+      // that fit.
       List<CandidateNode> fit = all().stream().filter(node -> node.fits(filters)).toList();
       return SpreadTree.of(mayExcludeDocker ? mutuallyReachable(fit) : fit, labels);
     }
@@ -65,7 +66,10 @@ final class CandidateFinder {
     return all;
   }
 
-  /** Excludes Docker Engine nodes if they could not reach one of the other nodes. */
+  /**
+   * Keeps only nodes that run the Swarm daemon if one of the candidates has gossip disabled,
+   * because Docker Engine cannot share an overlay network with that node.
+   */
   private static List<CandidateNode> mutuallyReachable(List<CandidateNode> fit) {
     return fit.stream().anyMatch(one -> NetworkReach.isAlone(one.node()))
         ? fit.stream().filter(one -> one.node().carriesOverlaysAsTold()).toList()
@@ -73,8 +77,8 @@ final class CandidateFinder {
   }
 
   /**
-   * Ranks the few nodes that run the service. The rank of any other node follows from its load, so
-   * those nodes are read from the load index on demand.
+   * Ranks only the few nodes that run the service. Other nodes rank by load alone, so they are read
+   * on demand from an index sorted by load.
    */
   private SpreadTree byLoad() {
     Set<NodeId> used = new HashSet<>();

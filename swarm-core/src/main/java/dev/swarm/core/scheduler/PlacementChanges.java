@@ -98,9 +98,10 @@ public final class PlacementChanges {
   }
 
   /**
-   * Whether a task of the service may fit now.
+   * Whether a task of the service may now fit on a node.
    *
-   * @param volumesMayMove whether a node changed, so that tasks may stop waiting for its volumes
+   * @param volumesMayMove whether a node changed; a task that waits for the node with its local
+   *     volume may then be placeable
    */
   private boolean mayFit(ServiceId id, boolean volumesMayMove) {
     Service service = now.services().get(id);

@@ -37,8 +37,8 @@ import org.jspecify.annotations.Nullable;
 /** Assigns the pending tasks of one service to nodes. */
 public final class Scheduler {
   /**
-   * The task limit per pass. It is high because assignments are small and every pass ranks all
-   * nodes.
+   * The task limit per pass. It is high because assignments are small and a pass may have to rank
+   * all nodes.
    */
   static final int TASKS_PER_PASS = 10_000;
 
@@ -64,7 +64,8 @@ public final class Scheduler {
       if (task == null) {
         continue;
       }
-      // Past the bound the order is that of the ids' hashes, which Java fixes for strings.
+      // With more tasks than the limit, the hash order of their IDs selects the tasks for this
+      // pass. That order is reproducible, because Java specifies string hash codes.
       if (++looked > TASKS_PER_PASS) {
         cut = true;
         break;
@@ -113,8 +114,8 @@ public final class Scheduler {
   }
 
   /**
-   * Gives the pending tasks beyond this pass's task limit the scheduling error of the first task in
-   * {@code told}, if they share its spec.
+   * Copies the scheduling error of the first task in {@code told}, the tasks just tried, to the
+   * untried pending tasks with the same spec.
    */
   private static void explainRest(
       Snapshot snapshot,
@@ -225,8 +226,8 @@ public final class Scheduler {
   }
 
   /**
-   * Places tasks that have no preset node. Each pass places tasks of one spec only, so that the
-   * next pass sees the used capacity.
+   * Chooses nodes for tasks that have none. Each scheduler run places tasks of one spec only, so
+   * that the next run sees the used capacity.
    */
   private static void placeAnywhere(
       Snapshot snapshot, Service service, List<Task> tasks, Instant now, Plan.Builder plan) {

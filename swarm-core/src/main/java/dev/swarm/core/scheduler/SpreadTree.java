@@ -60,7 +60,10 @@ final class SpreadTree {
     return new SpreadTree("", candidates, Collections.emptyIterator(), labels);
   }
 
-  /** Creates a tree without labels; see {@link CandidateQueue#CandidateQueue}. */
+  /**
+   * Creates a tree without spread preferences. For the parameters, see {@link
+   * CandidateQueue#CandidateQueue}.
+   */
   static SpreadTree flat(List<CandidateNode> unordered, Iterator<CandidateNode> ascending) {
     return new SpreadTree("", unordered, ascending, List.of());
   }

@@ -46,8 +46,9 @@ public record RestartPolicy(Condition condition, Duration delay, int maxAttempts
    * Whether an ended task gets a replacement.
    *
    * @param completed whether the task ended successfully
-   * @param restarts the slot's earlier restarts under this spec version
-   * @param endedAt the end of the window, so that the result does not depend on the current time
+   * @param restarts the replica's earlier restarts under this spec version
+   * @param endedAt when the task ended; the policy's restart window ends then, so the result does
+   *     not depend on the current time
    */
   public boolean shouldRestart(boolean completed, List<Instant> restarts, Instant endedAt) {
     return switch (condition) {

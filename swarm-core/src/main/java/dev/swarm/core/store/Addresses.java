@@ -32,8 +32,8 @@ public record Addresses(
   }
 
   /**
-   * Returns a copy that records {@code address} (no prefix length) as allocated once more, and as
-   * the most recent allocation.
+   * Returns a copy that increments the use count of {@code address} (no prefix length) and marks it
+   * as the last allocated.
    */
   public Addresses plus(String address) {
     return new Addresses(count(taken, address, 1), address, holders, present, removed);

@@ -26,7 +26,7 @@ final class Deadlines {
     this.sorted = sorted;
   }
 
-  /** Changes the slot's deadline; {@link Instant#MIN} stands for no deadline. */
+  /** Changes a replica's deadline; {@link Instant#MIN} stands for no deadline. */
   Deadlines move(Slot slot, Instant from, Instant to) {
     if (from.equals(to)) {
       return this;

@@ -1,8 +1,8 @@
 package dev.swarm.core.store;
 
 /**
- * A mutable builder for a two-level immutable map, keyed first by service ID. Empty groups are
- * dropped.
+ * A mutable builder for an immutable map of maps, whose entries are grouped by a key such as a
+ * service ID or a node's task count. Empty groups are dropped.
  */
 final class PerServiceMapBuilder<G, K, V> {
   private final Table.Builder<G, Table<K, V>> groups;

@@ -40,8 +40,8 @@ public record Rotation(String subnet, int vxlanId, int port) {
   }
 
   /**
-   * Returns a copy whose port cursor is the last published port newly auto-assigned to the service
-   * {@code made}, if there is one.
+   * Returns a copy whose {@code port} is the last one newly auto-assigned to the service {@code
+   * made}, if any.
    */
   Rotation after(Optional<Service> before, Service made) {
     Set<NodePort> known = new HashSet<>();

@@ -40,7 +40,10 @@ public record ServiceTasks(
           SlotNumbers.NONE,
           0);
 
-  /** Creates an index without running or leaving tasks, and without an update in progress. */
+  /**
+   * Creates an index with no running tasks, no tasks awaiting replacement and no update in
+   * progress.
+   */
   public ServiceTasks(
       Table<Slot, SlotTasks> slots,
       Table<Slot, Slot> runnable,

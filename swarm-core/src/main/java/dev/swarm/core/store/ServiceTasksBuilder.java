@@ -62,7 +62,6 @@ final class ServiceTasksBuilder {
     Tables.mark(resting, slot, !on && slots.contains(slot));
   }
 
-  /** Empties the indexes of tasks with an old spec. */
   void clearOutdated() {
     outdated = Table.<Slot, Slot>empty().edit();
     leaving = Table.<NodeId, Integer>empty().edit();
@@ -73,7 +72,7 @@ final class ServiceTasksBuilder {
     stale.clear();
   }
 
-  /** Derives the update progress of the {@link #stale} slots again. */
+  /** Recomputes the rolling update progress of the replicas in {@link #stale}. */
   void refreshUpdate(SlotProgressClassifier classifier) {
     UpdateProgress.Builder next = new UpdateProgress.Builder(update);
     for (Slot slot : stale) {

@@ -130,8 +130,8 @@ final class SlotProgressClassifier {
 
   /**
    * Whether the old task may stop. With start-first, the new task must be running. With stop-first,
-   * it must be prepared (image pulled), or be unschedulable, since the old task may hold its
-   * resources.
+   * the new task must be prepared (image pulled) or unschedulable: the old task may hold the
+   * resources it needs.
    */
   private boolean canTakeOver(Task replacement) {
     // A held task was created under stop-first, and starts only after the old task has stopped.

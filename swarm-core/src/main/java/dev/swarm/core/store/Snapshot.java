@@ -96,7 +96,10 @@ public record Snapshot(
           Rotation.START,
           Instant.MIN);
 
-  /** Creates a snapshot in which {@code onDownNodes} and the components after it are empty. */
+  /**
+   * Creates a snapshot whose last five tables, from {@link #onDownNodes} to {@link #nodesByLoad},
+   * are empty.
+   */
   public Snapshot(
       long index,
       Instant at,

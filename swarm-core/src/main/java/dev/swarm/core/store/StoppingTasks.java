@@ -39,8 +39,8 @@ public final class StoppingTasks {
 
   /**
    * Whether Docker Engine reported that it could not stop {@code task}, whose container may still
-   * run. No further report comes, so this is false once the replacement {@code next} has a spec
-   * newer than that report.
+   * run. The report is never updated, so it is ignored if the spec of the replacement {@code next}
+   * is newer.
    */
   public static boolean failedToStop(Task task, Task next) {
     return !task.isRunnable()

@@ -4,7 +4,6 @@ package dev.swarm.core.store;
 final class Tables {
   private Tables() {}
 
-  /** Adds {@code key} to the set if {@code member} is true, and otherwise removes it. */
   static <K> void mark(Table.Builder<K, K> set, K key, boolean member) {
     if (member) {
       set.put(key, key);

@@ -29,7 +29,9 @@ import java.util.stream.Stream;
  * in-memory cluster state is built.
  */
 final class TaskEditor {
-  /** The status messages that agents report for most tasks, which share one copy of each. */
+  /**
+   * The status messages that agents report most often. Tasks share these strings, to save memory.
+   */
   private static final Map<String, String> COMMON_MESSAGES =
       Stream.of("started", "shutdown", "finished", "prepared")
           .collect(Collectors.toUnmodifiableMap(message -> message, message -> message));

@@ -78,7 +78,7 @@ final class TaskIndex {
     return tasksOn.build();
   }
 
-  /** Must be called after {@link #byNode}. */
+  /** Returns the nodes grouped by load. Call {@link #byNode} first, which updates them. */
   Table<Integer, Table<NodeId, NodeId>> nodesByLoad() {
     return nodesByLoad.build();
   }
@@ -91,7 +91,6 @@ final class TaskIndex {
     return onDownNodes.build();
   }
 
-  /** Updates the indexes that depend on whether {@code node} is Down. */
   void downChanged(NodeId node) {
     for (TaskId id : tasksOn(node).tasks.build().keys()) {
       Task task = tasks.get(id);

@@ -65,8 +65,8 @@ public final class UpdateProgress {
   }
 
   /**
-   * Whether no slot is waiting, busy or monitored. A global service may still have {@link
-   * #oldTasksOnDownNodes}.
+   * Whether no replica is waiting, being replaced, in its update delay or monitor period, or held
+   * up by an old task on a Down node. A global service may still have {@link #oldTasksOnDownNodes}.
    */
   @PublicApi.Excluded
   public boolean isSettled(Instant now) {
@@ -85,21 +85,23 @@ public final class UpdateProgress {
     return delay.isBefore(monitor) ? delay : monitor;
   }
 
-  /** Returns the number of slots in which a new task failed. */
+  /** Returns the number of replicas for which a new task failed. */
   @PublicApi.Excluded
   public int failures() {
     return failed.size();
   }
 
-  /** Returns the failed new task of the last slot that has one. */
+  /**
+   * Returns the failed new task of the last replica, by number or node ID, that has such a task.
+   */
   @PublicApi.Excluded
   public Optional<TaskId> lastFailure() {
     return failed.isEmpty() ? Optional.empty() : Optional.of(of(failed.last()).failure());
   }
 
   /**
-   * Returns up to {@code count} slots to replace next. Slots that failed come last, so that an
-   * update can distinguish a widespread failure from a single one.
+   * Returns up to {@code count} replicas to update next. Replicas whose update failed come last, to
+   * distinguish a widespread failure from a single one.
    */
   @PublicApi.Excluded
   public List<Slot> next(int count, Instant now) {
@@ -117,9 +119,9 @@ public final class UpdateProgress {
   }
 
   /**
-   * Reports the old tasks that must stop now, in slot order.
+   * Reports the outdated tasks that the rolling update must stop now, in replica order.
    *
-   * @param surplus receives a task if another old task serves its slot
+   * @param surplus receives a task whose replica is served by another outdated task
    * @param replaced receives a task whose replacement is ready
    */
   @PublicApi.Excluded

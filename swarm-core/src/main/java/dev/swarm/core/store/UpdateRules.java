@@ -18,7 +18,6 @@ public final class UpdateRules {
     return service.updateStatus().orElse(UpdateStatus.getDefaultInstance()).getState();
   }
 
-  /** Whether the service's current or last update is a rollback. */
   public static boolean isRollback(Service service) {
     return switch (state(service)) {
       case ROLLBACK_STARTED, ROLLBACK_PAUSED, ROLLBACK_COMPLETED -> true;
@@ -50,9 +49,9 @@ public final class UpdateRules {
   }
 
   /**
-   * Returns the old task that serves a slot: the newest running one, or else the oldest.
+   * Picks a replica's active task during an update: the newest running one, or else the oldest.
    *
-   * @param old at least one task, oldest first
+   * @param old its outdated tasks, oldest first; not empty
    */
   public static Task serving(List<Task> old) {
     for (int i = old.size() - 1; i > 0; i--) {

@@ -11,7 +11,6 @@ interface GoTemplateExpression {
   /** Returns the zero-based offset in the template. */
   int offset();
 
-  /** Evaluates the expression with {@code dot} as the current value. */
   Object value(TemplateEvaluator templateEvaluator, Object dot);
 
   /** The current value, {@code .}. */

@@ -12,7 +12,6 @@ public final class StatusWarnings {
 
   private StatusWarnings() {}
 
-  /** Returns the warnings in a status message. */
   public static List<String> in(String message) {
     return Stream.of(message.split(SEPARATOR, -1)).skip(1).toList();
   }

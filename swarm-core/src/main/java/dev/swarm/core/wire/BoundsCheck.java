@@ -86,7 +86,7 @@ final class BoundsCheck {
     return WireFormat.getTagWireType(tag) == WireFormat.WIRETYPE_LENGTH_DELIMITED;
   }
 
-  /** A nested message is limited through its own fields. */
+  /** A nested message has no default size limit; its fields do. */
   private int usualBytesMax(FieldDescriptor field) {
     return isMessage(field) ? Integer.MAX_VALUE : bounds.textBytesMax();
   }
@@ -140,7 +140,8 @@ final class BoundsCheck {
       return Optional.of(
           "%s has %d bytes: at most %d are allowed".formatted(name(field), size, bytesMax));
     }
-    // The limit of a map field covers the keys and values of its entries.
+    // Map keys and values are not checked separately. An entry has a size limit only if its map
+    // field has an override in Bounds.
     if (!isMessage(field) || field.isMapField()) {
       in.skipRawBytes(size);
       return Optional.empty();

@@ -20,7 +20,6 @@ final class CredentialHelper {
 
   private CredentialHelper() {}
 
-  /** Returns the helper's credentials for {@code server}, or empty if it has none. */
   static Optional<Credentials> get(
       String name, String server, Map<String, String> environment, JsonParser parser)
       throws IOException {

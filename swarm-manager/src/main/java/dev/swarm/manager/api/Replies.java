@@ -57,7 +57,6 @@ public final class Replies {
     answer(requests.submit(decision), observer);
   }
 
-  /** Completes a call with the stage's result or failure. */
   public static <R> void answer(CompletionStage<R> stage, StreamObserver<R> observer) {
     stage.whenComplete(
         (response, failure) -> {

@@ -324,7 +324,6 @@ public final class CertificateIssuer {
         .build();
   }
 
-  /** Returns the certificate lifetime that the CA configuration specifies, or the default. */
   static Validity validityOf(CAConfig config) {
     return config.hasNodeCertExpiry()
         ? Validity.of(Durations.toJava(config.getNodeCertExpiry()))

@@ -31,7 +31,7 @@ final class AgentChangeBuffer {
    * @param snapshot the state after the changes
    */
   record Changes(boolean resync, List<Delta> deltas, Snapshot snapshot) {
-    /** Returns whether the cluster object changed, which affects every session. */
+    /** Returns whether the cluster object changed, which may affect every session. */
     boolean cluster() {
       return deltas.stream().anyMatch(delta -> !delta.clusters().isEmpty());
     }
@@ -83,7 +83,7 @@ final class AgentChangeBuffer {
     return wasEmpty && !deltas.isEmpty();
   }
 
-  /** Secrets and configs do not count, because they reach an agent only together with a task. */
+  /** Ignores changes to secrets and configs, which reach an agent only together with a task. */
   private static boolean mayAffectAgents(Delta delta) {
     return !delta.tasks().isEmpty()
         || !delta.nodes().isEmpty()

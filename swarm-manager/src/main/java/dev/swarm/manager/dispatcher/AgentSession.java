@@ -114,8 +114,8 @@ final class AgentSession {
   }
 
   /**
-   * Updates and returns the time since the last heartbeat: zero if one arrived, otherwise increased
-   * by {@code countedNanos}.
+   * Adds {@code countedNanos} to the time since the last heartbeat, or zeroes it if a heartbeat
+   * arrived since the previous check. Returns the result.
    */
   long advanceHeartbeatAge(long countedNanos) {
     long now = beats;

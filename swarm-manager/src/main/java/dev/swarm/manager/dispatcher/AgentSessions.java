@@ -16,7 +16,6 @@ final class AgentSessions {
     return open.get(node);
   }
 
-  /** Returns the node's session if it has the given ID, otherwise null. */
   @Nullable AgentSession get(NodeId node, String id) {
     AgentSession session = open.get(node);
     return session != null && session.id.equals(id) ? session : null;

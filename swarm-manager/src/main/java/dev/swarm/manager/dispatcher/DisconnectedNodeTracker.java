@@ -49,8 +49,9 @@ final class DisconnectedNodeTracker {
   }
 
   /**
-   * Starts the minute in which a gracefully stopped daemon must return; {@code since} is the part
-   * that has already passed.
+   * Gives a gracefully stopped daemon one minute to reconnect.
+   *
+   * @param since how much of that minute has already passed
    */
   void begin(Node node, Duration since) {
     Duration left = LENGTH_MAX.minus(since.isNegative() ? Duration.ZERO : since);
@@ -70,9 +71,9 @@ final class DisconnectedNodeTracker {
   }
 
   /**
-   * Subtracts {@code counted} from each stopped daemon's time to return, and pings the machines
-   * that are due. Removes and returns the nodes that ran out of time or missed three pings in a
-   * row.
+   * Subtracts the elapsed time {@code counted} from each stopped daemon's grace period, and pings
+   * its host if a ping is due. Removes and returns the nodes that ran out of time or missed three
+   * pings in a row.
    */
   List<NodeId> takeExpired(Duration counted) {
     List<NodeId> over = new ArrayList<>();

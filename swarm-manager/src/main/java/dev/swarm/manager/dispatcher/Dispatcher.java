@@ -80,7 +80,10 @@ public final class Dispatcher implements CommitListener {
   /** With fewer sessions, heartbeats are too rare to be worth grouping. */
   private static final int ALIGNED_SESSIONS_MIN = 50;
 
-  /** Well below the 5 s after which Docker Engine gives up a call. */
+  /**
+   * The delay of the reply in {@link #acknowledgeKnownStatuses}. Well below Docker Engine's call
+   * timeout of 5 s.
+   */
   static final Duration KNOWN_STATUS_DELAY = Duration.ofMillis(1500);
 
   private static final int STATUSES_MAX = 10_000;
@@ -106,8 +109,8 @@ public final class Dispatcher implements CommitListener {
   /**
    * Creates a dispatcher.
    *
-   * @param managers the addresses for agents; never empty on the leader
-   * @param probes runs blocking host probes
+   * @param managers the manager addresses to send to agents; never empty on the leader
+   * @param probes runs the blocking pings of nodes' hosts
    * @param ears signals when all received heartbeats are processed
    */
   public Dispatcher(
@@ -526,7 +529,10 @@ public final class Dispatcher implements CommitListener {
                 .withErr("the manager cannot send this invalid task to its node: " + why)));
   }
 
-  /** Records the task statuses that an agent reports. Completes after the commit. Thread-safe. */
+  /**
+   * Records the task statuses that an agent reports. Completes after the commit; a report that adds
+   * nothing to the committed state needs no commit. Thread-safe.
+   */
   public CompletionStage<UpdateTaskStatusResponse> updateTaskStatus(
       NodeId node, UpdateTaskStatusRequest request) {
     AgentSession session = sessions.get(node, request.getSessionId());
@@ -564,9 +570,9 @@ public final class Dispatcher implements CommitListener {
   }
 
   /**
-   * Answers a report that adds nothing to the committed state. Docker Engine repeats the status of
-   * each task in every new session, with one call at a time. After an election, delayed answers
-   * keep these calls from crowding out the registrations of other nodes.
+   * Answers a report of task statuses that are already committed. Docker Engine resends them in
+   * every new session, one call at a time. While many nodes register with a new leader, the answer
+   * is delayed so that these calls do not crowd out the registrations.
    */
   private CompletionStage<UpdateTaskStatusResponse> acknowledgeKnownStatuses() {
     UpdateTaskStatusResponse response = UpdateTaskStatusResponse.getDefaultInstance();
@@ -580,7 +586,7 @@ public final class Dispatcher implements CommitListener {
 
   // ---- updates to agents ----
 
-  /** Runs {@code action} on the event loop once {@link #seen} includes all commits so far. */
+  /** Runs {@code action} on the event loop after all commits so far have been sent to agents. */
   private void afterNextRound(Runnable action) {
     events.execute(() -> pacer.afterNextRound(action));
   }

@@ -29,14 +29,12 @@ final class GossipPeerSelector {
 
   private final Map<String, Integer> membersByAddress = new HashMap<>();
 
-  /** Replaces the gossip members with those in {@code snapshot}. */
   void reset(Snapshot snapshot) {
     members.clear();
     membersByAddress.clear();
     snapshot.nodes().keys().forEach(id -> update(snapshot, id));
   }
 
-  /** Adds, changes or removes one gossip member according to {@code snapshot}. */
   void update(Snapshot snapshot, NodeId id) {
     String former = members.remove(id);
     if (former != null) {

@@ -72,9 +72,9 @@ final class HeartbeatTimeoutChecker {
   }
 
   /**
-   * Returns each node's time since its last heartbeat, minus its extra timeout, so that the next
-   * leader can continue the timeouts. Omits nodes that need longer to register: those that run
-   * Docker Engine, lost the manager that forwards their calls, or still use a longer heartbeat
+   * Returns each node's time since its last heartbeat, minus its timeout extension, so that the
+   * next leader can continue the timeouts. Omits nodes that need longer to register: Docker Engine
+   * nodes, nodes whose forwarding manager is unreachable, and nodes still on a longer heartbeat
    * period.
    */
   static Map<NodeId, Duration> agesForNextLeader(
@@ -130,8 +130,8 @@ final class HeartbeatTimeoutChecker {
   }
 
   /**
-   * Returns the value to which an agent's time since its last heartbeat is reset after this
-   * manager's process was paused: zero, or negative after a long pause, to give the agent time to
+   * After this manager's process was paused, each agent's time since its last heartbeat is reset to
+   * this value. It is zero or, after a long pause, negative, which gives the agent extra time to
    * reconnect.
    */
   private static Duration ageAfterPause(Duration timeout, Duration pause) {

@@ -23,10 +23,15 @@ record HeartbeatTiming(Duration period, Duration timeout, Duration dockerEngineT
   /** The approximate time between two groups of heartbeats; see {@link #alignedPeriod}. */
   static final Duration TICK = Duration.ofMillis(100);
 
-  /** A heartbeat that arrives this long before a tick belongs to it. Within {@link #SLACK}. */
+  /**
+   * A heartbeat that arrives up to this long before a tick belongs to that tick. The agent then
+   * waits longer than one period, so this must not exceed {@link #SLACK}.
+   */
   static final Duration EARLY_ARRIVAL = Duration.ofMillis(10);
 
-  /** Agents limit the period to this value. */
+  /**
+   * Longer periods are not aligned, because {@code swarm daemon} clamps the period to this value.
+   */
   private static final Duration ALIGNED_PERIOD_MAX = Duration.ofMinutes(5);
 
   /** The timeout multiplier for a Docker Engine node whose host still answers probes. */
@@ -47,9 +52,9 @@ record HeartbeatTiming(Duration period, Duration timeout, Duration dockerEngineT
   }
 
   /**
-   * Returns the wait until an agent's next heartbeat: about one period, adjusted to end on a tick
-   * that all agents share. Their heartbeats then arrive in groups, which costs much less CPU time
-   * than waking up for each one. An agent that is on a tick stays on it.
+   * Returns the wait until an agent's next heartbeat: about one period, adjusted so that agents
+   * send at the same instants. Handling heartbeats in groups costs much less CPU time than waking
+   * up for each one. An agent that is already aligned stays aligned.
    */
   Duration alignedPeriod(long nowNanos) {
     if (period.compareTo(PERIOD_MIN) < 0 || period.compareTo(ALIGNED_PERIOD_MAX) > 0) {

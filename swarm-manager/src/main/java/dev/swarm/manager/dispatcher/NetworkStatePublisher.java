@@ -20,8 +20,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Streams overlay network state (endpoints, services and nodes) to nodes, except those that run
- * Docker Engine. After each commit, a diff goes to every node on a changed network. A node whose
- * stream is not writable later gets one combined diff. Confined to the dispatcher's event loop.
+ * Docker Engine. In each round of the {@link UpdatePacer}, a diff goes to every node on a changed
+ * network, unless the {@link NewNodeAnnouncer} defers it. A node whose stream is not writable later
+ * gets one combined diff. Confined to the dispatcher's event loop.
  */
 final class NetworkStatePublisher {
   private final Map<NodeId, NodeUpdateStream> open = new HashMap<>();
@@ -34,7 +35,8 @@ final class NetworkStatePublisher {
   private final NewNodeAnnouncer newNodes;
 
   /**
-   * @param requestRound causes a call of {@link #committed}, even without a commit
+   * @param requestRound schedules a call of {@link #committed}, even if the cluster state is
+   *     unchanged
    */
   NetworkStatePublisher(EventLoop events, Runnable requestRound) {
     newNodes =
@@ -50,12 +52,10 @@ final class NetworkStatePublisher {
     return open.get(node);
   }
 
-  /** Returns the number of open streams. */
   int size() {
     return open.size();
   }
 
-  /** Unsubscribes a closed stream. */
   void stopped(NodeUpdateStream feed) {
     open.remove(feed.node, feed);
     behind.remove(feed);
@@ -78,7 +78,6 @@ final class NetworkStatePublisher {
     sendOutdated(feed, now);
   }
 
-  /** Drops all streams and stops tracking network state. */
   void clear() {
     open.clear();
     behind.clear();

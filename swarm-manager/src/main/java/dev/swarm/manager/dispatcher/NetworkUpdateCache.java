@@ -74,10 +74,11 @@ final class NetworkUpdateCache {
   }
 
   /**
-   * Returns the messages that take a node from the overlay network states last sent to it, {@code
-   * told}, to {@code now}. If nothing differs, returns one empty update that carries {@code index}.
+   * Returns the messages that update a node's overlay networks. If nothing changed, returns one
+   * empty update that carries {@code index}.
    *
-   * @param now omits networks that the node is not attached to
+   * @param told the states last sent to the node
+   * @param now the current states of only the networks that the node is attached to
    */
   List<NodeUpdate> of(
       long index,

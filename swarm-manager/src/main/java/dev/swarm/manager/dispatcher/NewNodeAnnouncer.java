@@ -57,7 +57,10 @@ final class NewNodeAnnouncer {
     return true;
   }
 
-  /** A node counts as new until its data path address is known, which its first session sets. */
+  /**
+   * Whether the change affects only new nodes: those whose data path address was unknown. A node's
+   * first session sets that address.
+   */
   private static boolean onlyAddsNodes(NetworkState before, NetworkChange change) {
     return change.shape().isEmpty()
         && change.endpoints().isEmpty()

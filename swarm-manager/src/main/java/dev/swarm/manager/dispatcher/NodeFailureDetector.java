@@ -32,13 +32,19 @@ import org.slf4j.LoggerFactory;
 final class NodeFailureDetector {
   private static final Logger LOG = LoggerFactory.getLogger(NodeFailureDetector.class);
 
-  /** A new leader waits this long for nodes to register. */
+  /**
+   * The normal time that a new leader waits for nodes to register; see {@link
+   * PendingRegistrations}.
+   */
   static final Duration REGISTER_WITHIN = HeartbeatTimeoutChecker.REGISTER_WITHIN;
 
   /** The longest wait for the receive backlog to drain before nodes are marked Down anyway. */
   static final Duration CATCH_UP_WITHIN = Duration.ofSeconds(5);
 
-  /** The time allowed for a heartbeat to pass from the I/O thread to the handler thread. */
+  /**
+   * The time allowed for a received request to be handled. Heartbeats normally run on the I/O
+   * thread, but registrations are handed to the dispatcher's event loop.
+   */
   private static final Duration HANDED_ON_WITHIN = Duration.ofMillis(20);
 
   private static final Duration DOWN_RETRY = Duration.ofMillis(500);
@@ -272,8 +278,8 @@ final class NodeFailureDetector {
 
   /**
    * Returns the time since each node's last heartbeat, so that the next leader can continue the
-   * timeouts. Empty if the heartbeat timeout is so long that a new leader's 12 s registration
-   * deadline would come first.
+   * timeouts. Empty if the heartbeat timeout plus 2 s exceeds the 12 s that a new leader gives
+   * nodes to register.
    */
   Map<NodeId, Duration> silences() {
     Duration patience = plan.get().timeout().plus(PendingRegistrations.RECONNECT_WITHIN);
@@ -373,8 +379,8 @@ final class NodeFailureDetector {
   }
 
   /**
-   * Returns the extra time that nodes get to register with this new leader, because it is
-   * overloaded or they may still use an earlier heartbeat period.
+   * Returns the extra time that nodes get to register with this new leader. It allows for leader
+   * overload and for nodes that still use an earlier heartbeat period.
    */
   private Duration awaitedExtension() {
     return timeouts.extension().plus(formerPeriod);

@@ -53,7 +53,6 @@ final class NodeUpdateStream implements StreamReceiver<AssignmentsMessage> {
     return open;
   }
 
-  /** Closes the stream and discards the queued messages. */
   void stop() {
     open = false;
     waiting.clear();
@@ -109,8 +108,9 @@ final class NodeUpdateStream implements StreamReceiver<AssignmentsMessage> {
   }
 
   /**
-   * Queues the overlay network messages {@code news} for sending, and records {@code now} as the
-   * state of the changed networks that the node will then have.
+   * Queues overlay network messages for the node.
+   *
+   * @param now the state of the changed networks after the node applies these messages
    */
   void sendNetworks(long index, SortedMap<String, NetworkState> now, Collection<NodeUpdate> news) {
     sentNetworks.keySet().removeAll(stale);

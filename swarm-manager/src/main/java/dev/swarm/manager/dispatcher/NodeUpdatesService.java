@@ -24,7 +24,10 @@ import io.grpc.stub.StreamObserver;
  * that run the Swarm daemon.
  */
 public final class NodeUpdatesService implements BindableService {
-  /** Has serialized responses, so that a follower also forwards them without parsing. */
+  /**
+   * The Follow method with responses as bytes, so that the leader can reuse a serialized update and
+   * a follower forwards it without parsing.
+   */
   private static final MethodDescriptor<FollowRequest, byte[]> FOLLOW =
       NodeUpdatesGrpc.getFollowMethod().toBuilder(
               NodeUpdatesGrpc.getFollowMethod().getRequestMarshaller(), new BytesMarshaller())

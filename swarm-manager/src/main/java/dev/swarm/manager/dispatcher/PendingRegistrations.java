@@ -9,7 +9,8 @@ import java.util.Map;
 /**
  * Tracks the deadlines for nodes to register with a newly elected leader, normally 12 s after the
  * election. If the previous leader reported how long ago a node sent its last heartbeat, that node
- * has less time: the remainder of its heartbeat timeout, plus 2 s to reconnect.
+ * has less time: the remainder of its heartbeat timeout, plus 2 s to reconnect. Both deadlines are
+ * postponed while many nodes are still registering (a mass return).
  */
 final class PendingRegistrations {
   /** A node that runs the Swarm daemon finds a new leader within this time. */
@@ -21,7 +22,10 @@ final class PendingRegistrations {
   /** With fewer sessions, the returning nodes cannot overload the leader. */
   static final int MASS_RETURN_SESSIONS_MIN = 50;
 
-  /** The registration period ends only after no further node has returned for this long. */
+  /**
+   * After a mass return, the registration period ends only when the number of sessions has not
+   * grown for this long.
+   */
   static final Duration QUIET_BEFORE_END = Duration.ofSeconds(4);
 
   /** A mass return postpones deadlines until at most this time after the election. */
@@ -36,8 +40,8 @@ final class PendingRegistrations {
   private Duration lastReturn = Duration.ZERO;
 
   /**
-   * Stores the leader's report of each node's time since its last heartbeat. Time without a leader
-   * is not added, as no manager could receive heartbeats.
+   * Stores each node's heartbeat age, as the leader reported it, for use if this manager is
+   * elected. The ages do not grow without a leader, as no manager receives heartbeats then.
    */
   void storeLeaderReport(Map<NodeId, Duration> silences, long nowNanos) {
     leaderReport = silences;
@@ -55,7 +59,7 @@ final class PendingRegistrations {
     leaderReport = Map.of();
   }
 
-  /** Gives all nodes the full time to register again, such as after a process pause. */
+  /** Resets every node's deadline to register with this leader, such as after a process pause. */
   void restart() {
     heartbeatAges.clear();
     time = Duration.ZERO;
@@ -79,7 +83,10 @@ final class PendingRegistrations {
     heartbeatAges.remove(node);
   }
 
-  /** Records the number of open sessions. A node that only registers again does not raise it. */
+  /**
+   * Records the peak number of open sessions and when it was reached, so that repeated
+   * registrations do not count.
+   */
   void countSessions(int sessions) {
     if (sessions > mostSessions) {
       mostSessions = sessions;
@@ -88,8 +95,8 @@ final class PendingRegistrations {
   }
 
   /**
-   * Returns whether many nodes have returned, the latest within the given time. The missing nodes
-   * may then be waiting for an overloaded leader, so their deadlines are postponed.
+   * Whether many nodes have reconnected to this new leader, the last one less than {@code within}
+   * ago. The leader may then be overloaded, so the other nodes get more time to register.
    */
   boolean isMassReturnUnderWay(Duration within) {
     return !over
@@ -98,7 +105,10 @@ final class PendingRegistrations {
         && time.compareTo(MASS_RETURN_MAX) < 0;
   }
 
-  /** Removes and returns the unregistered nodes whose heartbeat timeout has expired. */
+  /**
+   * Removes and returns the unregistered nodes whose heartbeat timeout has expired. Returns none
+   * during a mass return.
+   */
   List<NodeId> takeTimedOut(Duration timeout) {
     if (over || isMassReturnUnderWay(RECONNECT_WITHIN)) {
       return List.of();
@@ -116,7 +126,7 @@ final class PendingRegistrations {
 
   /**
    * Ends the period in which nodes must register with this new leader, if {@code registerWithin}
-   * has passed. Returns true only for the call that ends it.
+   * has passed and no mass return is under way. Returns true only for the call that ends it.
    */
   boolean ends(Duration registerWithin) {
     if (over || time.compareTo(registerWithin) <= 0 || isMassReturnUnderWay(QUIET_BEFORE_END)) {
@@ -136,7 +146,7 @@ final class PendingRegistrations {
 
   /**
    * Returns each unregistered node's time since its last heartbeat, if known, minus {@code
-   * extension}.
+   * extension}, the extra time allowed for registering.
    */
   Map<NodeId, Duration> silences(Duration extension) {
     Map<NodeId, Duration> silences = new HashMap<>(heartbeatAges);

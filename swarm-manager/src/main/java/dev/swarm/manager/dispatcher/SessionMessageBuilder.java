@@ -47,7 +47,6 @@ final class SessionMessageBuilder {
     return message.build();
   }
 
-  /** Returns whether {@code message} has the field values of {@link #common}. */
   static boolean hasCommonFields(SessionMessage message, SessionMessage common) {
     return message.getNode().getVXLANUDPPort() == common.getNode().getVXLANUDPPort()
         && message.toBuilder()

@@ -70,8 +70,8 @@ final class TaskDrainTracker {
   }
 
   /**
-   * Tracks the tasks marked for shutdown on a node that has just connected, so that it is notified,
-   * possibly again, when each no longer gets new connections.
+   * Tracks a newly connected node's tasks that are marked for shutdown. When a task no longer gets
+   * new connections, the node is notified, even if it was before.
    */
   void opened(Snapshot snapshot, NodeId node) {
     List<DrainingTask> all = new ArrayList<>();
@@ -111,8 +111,8 @@ final class TaskDrainTracker {
   }
 
   /**
-   * Schedules a check for tasks to which no node routes new connections any more, so that their
-   * nodes can be notified.
+   * Schedules a check for drained tasks, to which no node routes new connections. The check
+   * notifies each such task's node.
    */
   void scheduleCheck() {
     if (!checkScheduled && !leaving.isEmpty()) {

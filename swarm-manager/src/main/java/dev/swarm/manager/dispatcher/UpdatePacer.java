@@ -8,9 +8,9 @@ import java.util.function.Supplier;
 
 /**
  * Decides when committed changes are sent to agents. After a round that reached many nodes, the
- * next round waits in proportion to their number, so that one message covers several commits. The
- * first change after a quiet period is never delayed, and neither are rounds that reach few nodes.
- * Confined to the dispatcher's event loop.
+ * next round waits in proportion to their number, so that one message covers several commits. A
+ * round that reached few nodes causes no pause, and the first change after a quiet period is sent
+ * immediately. Confined to the dispatcher's event loop.
  */
 final class UpdatePacer {
   private static final Duration PER_ASSIGNMENT = Duration.ofNanos(100_000);
@@ -48,7 +48,7 @@ final class UpdatePacer {
     this.send = send;
   }
 
-  /** Sends a round now, or at the end of the current pause. */
+  /** Sends pending changes now, or when the pause after the last send ends. */
   void request() {
     due = paused;
     if (paused) {

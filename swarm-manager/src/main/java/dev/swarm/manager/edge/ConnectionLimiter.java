@@ -135,7 +135,10 @@ final class ConnectionLimiter {
     }
   }
 
-  /** The limits for members grow with the cluster, so that all nodes can reconnect together. */
+  /**
+   * Admits or rejects a connection. The limits for addresses of known nodes grow with the cluster,
+   * so that all nodes can reconnect together.
+   */
   Admission admit(InetAddress address) {
     String source = Source.of(address);
     int nodes = nodeAddresses.nodesAt(source);
@@ -160,7 +163,10 @@ final class ConnectionLimiter {
         : new Admission.Refused("too many open connections without a client certificate");
   }
 
-  /** Returns the lowest multiple of the member rate whose burst covers {@code nodes}. */
+  /**
+   * Returns the TLS handshakes per second allowed from an address with {@code nodes} nodes: the
+   * lowest multiple of the base rate that lets all connect in one burst.
+   */
   private int memberRate(int nodes) {
     int rate = connectionLimits.handshakesOfMember();
     return rate * Math.max(1, Math.ceilDiv(nodes, rate * BURST_SECONDS));

@@ -85,14 +85,17 @@ public final class Edge {
   }
 
   /**
-   * Makes a guarded server leave new connections in the kernel's listen queue until {@link
-   * #acceptConnections} is called.
+   * Makes {@code server} leave new connections in the kernel's listen queue until {@link
+   * #acceptConnections} is called. Also pass the server to {@code guard}.
    */
   public void holdConnections(NettyServerBuilder server) {
     server.withOption(ChannelOption.AUTO_READ, false);
   }
 
-  /** Accepts the held connections and all later ones. Call after the server has started. */
+  /**
+   * Starts accepting connections, including those in the listen backlog. Call after the server has
+   * started.
+   */
   public void acceptConnections() {
     ports.forEach(port -> port.config().setAutoRead(true));
   }

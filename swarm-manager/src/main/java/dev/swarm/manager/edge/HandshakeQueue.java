@@ -46,7 +46,9 @@ final class HandshakeQueue implements Executor {
     this.threadsMax = threadsMax;
   }
 
-  /** Runs {@code start} on its event loop as soon as the backlog permits. */
+  /**
+   * Starts a TLS handshake on its event loop when few enough handshake computations are pending.
+   */
   void add(Start start) {
     synchronized (this) {
       waiting.add(start);
@@ -54,7 +56,6 @@ final class HandshakeQueue implements Executor {
     startWaiting();
   }
 
-  /** Drops the waiting handshake of a closed connection. */
   synchronized void remove(Start start) {
     waiting.remove(start);
   }

@@ -44,7 +44,10 @@ final class InboundMemoryLimiter extends ServerStreamTracer.Factory {
     }
   }
 
-  /** Stores the result in the TLS session, so that the certificate is not parsed for each call. */
+  /**
+   * Returns the peer's memory budget, cached in the TLS session to avoid parsing the certificate
+   * for each call.
+   */
   private Budget budgetOf(SSLSession session) {
     if (session.getValue(SESSION_BUDGET) instanceof Budget known) {
       return known;

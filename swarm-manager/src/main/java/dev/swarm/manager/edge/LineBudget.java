@@ -18,12 +18,12 @@ public final class LineBudget {
   /** Per source and minute. */
   static final int LINES_MAX = 5;
 
-  /** Per minute. */
+  /** Maximum log lines per minute from all sources. */
   static final int LINES_IN_ALL_MAX = 100;
 
   static final Duration WINDOW = Duration.ofMinutes(1);
 
-  /** Per minute. */
+  /** Maximum summaries of suppressed lines per minute. */
   static final int SUMMARIES_MAX = 20;
 
   private static final int SOURCES_MAX = 1000;
@@ -49,7 +49,7 @@ public final class LineBudget {
   }
 
   /**
-   * Creates a log rate limiter. {@code scheduler} triggers each minute's summary even if no further
+   * {@code scheduler} triggers each minute's report of suppressed log lines, even if no further
    * line arrives.
    */
   public LineBudget(Ticker ticker, Scheduler scheduler, Summary summary) {
@@ -70,7 +70,7 @@ public final class LineBudget {
         .build();
   }
 
-  /** Counts a line and returns whether it may be logged. */
+  /** Counts a log line about {@code address}, and returns whether the rate limits allow it. */
   public boolean admits(String address) {
     return count(counts, Source.of(address)) <= LINES_MAX && count(inAll, ALL) <= LINES_IN_ALL_MAX;
   }

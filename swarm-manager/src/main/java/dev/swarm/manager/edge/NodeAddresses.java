@@ -15,7 +15,6 @@ public final class NodeAddresses implements CommitListener {
   private final Map<String, Integer> nodesBySource = new HashMap<>();
   private int nodes;
 
-  /** Returns the number of nodes at {@code source}. */
   synchronized int nodesAt(String source) {
     return nodesBySource.getOrDefault(source, 0);
   }

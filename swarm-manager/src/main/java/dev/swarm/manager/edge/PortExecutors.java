@@ -37,9 +37,9 @@ final class PortExecutors {
   }
 
   /**
-   * Runs a task of the server's default executor. gRPC submits three kinds. A new call's callback
-   * queue, which is itself an executor, only looks up the method here and then moves to {@link
-   * #executorOf}. The other kinds are TLS handshake computations and brief cancellation notices.
+   * Runs a task of the gRPC server's default executor. A task that is itself an executor is a new
+   * call's callback queue: it runs inline, as it only looks up the method before moving to {@link
+   * #executorOf}. TLS handshake computations and brief cancellation notices run on a pool.
    */
   private void executeServerTask(Runnable task) {
     if (task instanceof Executor) {

@@ -33,7 +33,6 @@ final class TokenBucket {
     return OptionalLong.of(wait);
   }
 
-  /** Returns a reserved token to the bucket. */
   synchronized void refund() {
     next -= intervalNanos;
   }

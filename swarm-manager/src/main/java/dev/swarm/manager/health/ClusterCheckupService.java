@@ -43,7 +43,8 @@ public final class ClusterCheckupService extends ClusterCheckupGrpc.ClusterCheck
   /**
    * Creates the service.
    *
-   * @param silences each node's time since its last heartbeat, for the next leader
+   * @param silences each node's time since its last heartbeat, which other managers fetch in case
+   *     they become the leader
    * @param setAside describes the objects that cannot be reconciled because of an internal error
    */
   public ClusterCheckupService(

@@ -63,8 +63,8 @@ final class ClusterStateMachine implements StateMachine {
   }
 
   /**
-   * Creates an empty state. {@code unexpected} is notified of committed entries other than the one
-   * passed to {@link #expect}.
+   * Creates an empty state. {@code unexpected} is notified of each committed entry except this
+   * manager's pending proposal (see {@link #expect}).
    */
   ClusterStateMachine(Faults faults, CommitListener unexpected) {
     this.faults = faults;

@@ -18,7 +18,6 @@ final class StatusReportProcessor {
   private final Faults faults;
   private final BiConsumer<Snapshot, Delta> effects;
 
-  /** Creates a processor that passes each report's changes to {@code effects}. */
   StatusReportProcessor(
       StatusReportQueue statusReportQueue, Faults faults, BiConsumer<Snapshot, Delta> effects) {
     this.statusReportQueue = statusReportQueue;

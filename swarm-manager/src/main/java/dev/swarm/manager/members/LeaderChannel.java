@@ -24,8 +24,8 @@ public final class LeaderChannel implements AutoCloseable {
   private @Nullable ManagedChannel channel;
 
   /**
-   * Creates the channel of manager {@code self}. It shuts down the connections that {@code dial}
-   * opens.
+   * Creates manager {@code self}'s channel to the leader. The channel owns the connections that
+   * {@code dial} opens.
    */
   public LeaderChannel(ReplicatedLog log, String self, Function<Peer, ManagedChannel> dial) {
     this.log = log;

@@ -45,10 +45,8 @@ public final class LeaderGate implements ServerInterceptor {
   private final Set<PendingCall<?, ?>> heldRegistrations = ConcurrentHashMap.newKeySet();
 
   /**
-   * Creates the interceptor.
-   *
-   * @param leader supplies, per call, a channel if another manager leads
-   * @param events times out calls that wait for a leader
+   * @param leader supplies a channel to the leader for each call, if another manager leads
+   * @param events runs the timeouts of calls that wait for a leader
    */
   public LeaderGate(BooleanSupplier leads, Supplier<Optional<Channel>> leader, EventLoop events) {
     this.leads = leads;

@@ -48,7 +48,7 @@ public final class ManagerJoin {
   private final Clock clock;
 
   /**
-   * Creates a joiner. {@code managers} supplies the addresses to ask, and is reread on each retry.
+   * @param managers supplies the managers' addresses; called again on each retry
    */
   public ManagerJoin(
       Peer self,
@@ -107,7 +107,7 @@ public final class ManagerJoin {
   /**
    * Blocks until {@code log} lists this manager as a voter at its current address.
    *
-   * @param alone updates the membership locally if this is the only voter
+   * @param alone records that address locally if this manager is the only voter
    */
   public void enter(ReplicatedLog log, Function<Peer, CompletionStage<Void>> alone)
       throws IOException {

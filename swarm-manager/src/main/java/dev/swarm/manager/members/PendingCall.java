@@ -71,7 +71,7 @@ final class PendingCall<Q, R> {
     over();
   }
 
-  /** Registers the timeout {@code end}, which is cancelled when the call is no longer held. */
+  /** Cancels the timer {@code end} when this call stops waiting for a leader. */
   void endsWith(Cancellable end) {
     var _ = released.thenRun(end::cancel);
   }

@@ -138,7 +138,7 @@ public final class RoleKeeper implements CommitListener {
     leading(leading);
   }
 
-  /** Raft allows one membership change at a time. */
+  /** Starts the next Raft membership change. Raft allows only one at a time. */
   private void startNext() {
     if (!leading) {
       refuseEntering();

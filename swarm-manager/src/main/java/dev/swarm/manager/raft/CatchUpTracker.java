@@ -34,7 +34,6 @@ final class CatchUpTracker {
     checkReached();
   }
 
-  /** Records that all entries up to this one are applied. */
   void applied(long term, long index) {
     if (isReached()) {
       return;

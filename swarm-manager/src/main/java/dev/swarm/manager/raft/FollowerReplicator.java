@@ -254,7 +254,8 @@ final class FollowerReplicator extends LogAppenderBase {
   }
 
   /**
-   * Delays the next poll of a follower that is downloading a Raft snapshot, 10% longer each time.
+   * Delays asking the follower again whether it has installed the Raft snapshot, 10% longer each
+   * time.
    */
   private void pauseForSnapshot() {
     pause(snapshotPauseMillis);
@@ -272,8 +273,8 @@ final class FollowerReplicator extends LogAppenderBase {
   }
 
   /**
-   * Records a follower's reply time immediately, and queues the reply for the replication thread.
-   * {@code first} runs before either handler.
+   * When {@code future} completes, has the replication thread run {@code first}, then {@code
+   * handle} or {@code fail}. Records a reply's arrival time immediately.
    */
   private <R> void onReply(
       CompletableFuture<R> future, Runnable first, Consumer<R> handle, Consumer<Throwable> fail) {

@@ -46,7 +46,6 @@ final class RaftExecutors implements AutoCloseable {
     return bulk;
   }
 
-  /** Returns the pool for writing and fetching snapshots. */
   ExecutorService snapshots() {
     return snapshots;
   }

@@ -38,7 +38,10 @@ final class RaftLogDirectory implements AutoCloseable {
   private static final FileAttribute<Set<PosixFilePermission>> OWNER_ONLY =
       PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
 
-  /** A log that was just stopped still holds the lock; see {@link RatisLog#stop}. */
+  /**
+   * How long to wait for the directory's lock, which a log that was just stopped may still hold;
+   * see {@link RatisLog#stop}.
+   */
   private static final Duration LOCK_TIMEOUT = Duration.ofSeconds(10);
 
   private static final Duration LOCK_POLL = Duration.ofMillis(20);

@@ -209,8 +209,8 @@ final class RaftLogFileInspector {
   }
 
   /**
-   * Rewrites Ratis's voter file to list only {@code self}. It is indexed after {@code last}, the
-   * log's last entry, so it overrides every membership change in the log.
+   * Rewrites Ratis's voter file to list only {@code self}. The file gets the Raft index after
+   * {@code last}, the log's last entry, and so overrides every membership change in the log.
    */
   void makeOnlyVoter(Peer self, LastEntry last) throws IOException {
     var voters =

@@ -50,7 +50,9 @@ final class RaftMembershipAdmin {
     return raftPeer(peer, 0);
   }
 
-  /** All managers must have the same priority. */
+  /**
+   * @param priority the Ratis election priority; must be equal for all managers
+   */
   private static RaftPeer raftPeer(Peer peer, int priority) {
     return RaftPeer.newBuilder()
         .setId(peer.id())

@@ -71,7 +71,6 @@ public record RaftOptions(
     require(entriesKept >= 0, "the number of Raft entries to keep must not be negative");
   }
 
-  /** Returns a manager's default options. */
   public static RaftOptions of(Path directory, String clusterId, Peer self, Start start) {
     return new RaftOptions(
         directory,

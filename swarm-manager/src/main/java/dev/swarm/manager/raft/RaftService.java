@@ -42,8 +42,8 @@ final class RaftService extends RaftGrpc.RaftImplBase {
   private final Semaphore snapshotNotice = new Semaphore(1);
 
   /**
-   * Creates the service. {@code server} is empty unless the log runs; {@code catchUpTracker} gets
-   * the leader's commit index.
+   * {@code server} is empty while Ratis is not running. {@code catchUpTracker} receives the
+   * leader's commit index.
    */
   RaftService(
       String clusterId,
@@ -118,10 +118,10 @@ final class RaftService extends RaftGrpc.RaftImplBase {
   }
 
   /**
-   * Passes one snapshot notice at a time to Ratis, which rewrites its voter file for each notice
-   * without a lock and always through the same temporary file. Notices overlap if a slow disk makes
-   * the leader time out. An overlapping notice is rejected, because waiting would occupy the
-   * threads for heartbeats; the leader sends it again.
+   * Passes one InstallSnapshot request at a time to Ratis, which rewrites its voter file for each,
+   * without a lock and through one shared temporary file. Requests overlap if a slow disk makes the
+   * leader time out. An overlapping request is rejected, because waiting would block the heartbeat
+   * threads; the leader resends it.
    */
   private InstallSnapshotReplyProto install(RaftServer raft, InstallSnapshotRequestProto notice)
       throws IOException {

@@ -65,8 +65,9 @@ final class RatisConfigBuilder {
 
   /**
    * Sets how long a leader that lost its majority waits before running for election again. Call
-   * after the server is built, before its log is created. Ratis's pause monitor reads this setting
-   * earlier and must see "forever", or a JVM pause would depose even a sole voter.
+   * between building the server and creating its log. While the server is built, Ratis's JVM pause
+   * monitor reads the same setting as its pause limit. It must still be infinite then, or a pause
+   * would depose even a sole voter.
    */
   static void forLog(RaftProperties properties, RaftOptions options) {
     RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(

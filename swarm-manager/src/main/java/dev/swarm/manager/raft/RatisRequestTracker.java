@@ -46,7 +46,11 @@ final class RatisRequestTracker {
   private final AtomicLong keys = new AtomicLong();
   private volatile @Nullable Throwable stopped;
 
-  /** Results complete on {@code outcomes}, so callbacks on them may block. */
+  /**
+   * Creates a tracker. Ratis's replies complete their results on {@code outcomes}, except for a
+   * committed proposal. That result completes on a thread that applies entries, so its callbacks
+   * must not block.
+   */
   RatisRequestTracker(
       RaftServer server,
       RaftServer.Division division,

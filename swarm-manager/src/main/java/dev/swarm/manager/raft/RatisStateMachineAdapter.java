@@ -94,7 +94,7 @@ final class RatisStateMachineAdapter extends BaseStateMachine implements Snapsho
   private Leadership known = RaftLogStatusTracker.NO_LEADER;
 
   /**
-   * Creates an adapter. {@code learn} gets a leader's address, which known voter lists may lack.
+   * @param learn receives the leader's address, as a joining manager knows no voters yet
    */
   RatisStateMachineAdapter(
       String self,

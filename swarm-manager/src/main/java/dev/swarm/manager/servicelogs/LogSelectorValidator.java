@@ -47,7 +47,7 @@ final class LogSelectorValidator {
                     id -> snapshot.nodes().contains(new NodeId(id))));
   }
 
-  /** A removed service counts while it has tasks. */
+  /** Whether the service exists, or was removed but still has tasks. */
   private static boolean isKnown(ServiceId id, Snapshot snapshot) {
     return snapshot.services().contains(id) || !snapshot.tasksOf(id).slots().isEmpty();
   }

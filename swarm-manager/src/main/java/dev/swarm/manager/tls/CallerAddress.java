@@ -31,7 +31,6 @@ public final class CallerAddress implements ServerInterceptor {
     this.own = own;
   }
 
-  /** Returns the caller's IP address for the current call. */
   public static String current() {
     return KEY.get();
   }

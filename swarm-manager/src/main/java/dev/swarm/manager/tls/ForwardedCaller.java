@@ -33,7 +33,6 @@ public final class ForwardedCaller implements ClientInterceptor {
   private static final String ANONYMOUS = "anonymous";
   private static final String SEPARATOR = "/";
 
-  /** Returns whether the headers mark the call as forwarded by another manager. */
   public static boolean isForwarded(Metadata headers) {
     return headers.containsKey(HEADER);
   }

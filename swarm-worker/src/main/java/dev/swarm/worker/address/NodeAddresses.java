@@ -132,7 +132,7 @@ public final class NodeAddresses {
     return found.getFirst();
   }
 
-  /** Without IPv4 addresses, returns the routable IPv6 addresses. */
+  /** Returns the IPv4 addresses or, if there are none, the routable IPv6 addresses. */
   static List<InetAddress> preferIpv4(List<InetAddress> addresses) {
     List<InetAddress> ipv4 = addresses.stream().filter(Inet4Address.class::isInstance).toList();
     // The conversion drops the zone that the JDK adds to an interface's addresses.

@@ -81,7 +81,7 @@ public final class ForeignTree {
             + " removes them");
   }
 
-  /** Returns whether the top directory had entries. */
+  /** Makes one deletion pass over the tree. Returns false if the tree was already empty. */
   private boolean clearOnePass() throws IOException {
     boolean any = false;
     try (SecureDirectoryStream<Path> entries = open(top, HERE)) {
@@ -114,8 +114,8 @@ public final class ForeignTree {
   }
 
   /**
-   * Deletes {@code name} from {@code below} (at {@code path}), or moves a non-empty directory to
-   * the top level.
+   * Deletes an entry of the directory {@code below}, whose path is {@code path}. A non-empty
+   * subdirectory is moved to the tree's root instead.
    */
   private void deleteOrMoveUp(SecureDirectoryStream<Path> below, Path name, Path path)
       throws IOException {
@@ -140,8 +140,8 @@ public final class ForeignTree {
   }
 
   /**
-   * Gives the owner full access to a directory that a task made inaccessible. Skipped as root;
-   * otherwise tasks run as the daemon's user, so following a symlink is harmless.
+   * Gives the owner full access to a directory that a task made inaccessible. Does nothing as root.
+   * A non-root daemon shares its user with the tasks, so following a symlink is harmless.
    */
   private static void restorePermissions(Path directory) throws IOException {
     if (!Integer.valueOf(0).equals(Files.getAttribute(Path.of("/proc/self"), "unix:uid"))) {

@@ -32,9 +32,9 @@ public final class PrivateDirectory {
   private PrivateDirectory() {}
 
   /**
-   * Creates {@code directory}, or verifies an existing one. Other users cannot rename it later.
+   * Creates {@code directory} for this user only, or verifies an existing one.
    *
-   * @throws IOException if another user owns or can access the directory
+   * @throws IOException if another user owns, can access or could rename the directory
    */
   public static void make(Path directory) throws IOException {
     requireSafeParent(above(directory));

@@ -8,7 +8,10 @@ import java.util.Optional;
 /** The secrets and configs that were assigned to this node. An immutable view. */
 @PublicApi
 public interface Dependencies {
-  /** Returns the secret {@code id}, or the task's own copy of it if the manager sent one. */
+  /**
+   * Returns the secret {@code id}, preferring a value that the manager sent only for task {@code
+   * taskId}.
+   */
   Optional<Secret> secret(String id, String taskId);
 
   Optional<Config> config(String id);

@@ -33,7 +33,7 @@ public interface Engine extends AutoCloseable {
 
   /**
    * Registers a callback to run, on any thread, when the result of {@link #describe} may have
-   * changed. The worker also polls periodically, so calling it is optional.
+   * changed. An engine need not run the callback, because the worker also polls {@code describe}.
    */
   default void whenOfferChanges(Runnable changed) {}
 

@@ -29,7 +29,7 @@ public record EngineOffer(Platform platform, Resources resources, EngineDescript
 
   /**
    * Returns a copy that reports node problems, such as low disk space, to {@code swarm health}.
-   * They are sorted, so equal problems give an equal description.
+   * Their order does not affect the result.
    */
   public EngineOffer withConditions(Collection<NodeCondition> conditions) {
     EngineDescription.Builder extended = engine.toBuilder();

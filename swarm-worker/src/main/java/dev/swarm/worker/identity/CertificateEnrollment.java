@@ -179,7 +179,7 @@ final class CertificateEnrollment {
     };
   }
 
-  /** The outer messages are generic I/O errors. */
+  /** The wrapping exceptions have only generic I/O messages. */
   private static String rootCauseMessage(Throwable thrown) {
     Throwable at = thrown;
     for (int depth = 0; at.getCause() != null && depth < 16; depth++) {

@@ -149,7 +149,9 @@ public final class IdentityFiles {
     }
   }
 
-  /** Installs the key of an interrupted {@link #store}, if it matches the certificate. */
+  /**
+   * Installs the private key left by an interrupted {@link #store}, if it matches the certificate.
+   */
   private Optional<NodeIdentity> finish(RootCertificate root, byte[] chain, byte[] pendingKey)
       throws IOException {
     NodeIdentity identity;

@@ -61,8 +61,8 @@ public final class MembershipFiles implements AutoCloseable {
   }
 
   /**
-   * Whether the unlock key must be fetched to store this manager certificate. False if this node's
-   * Raft log is already locked, as only its running manager may change that key.
+   * Whether storing a manager certificate requires fetching the unlock key. False if an unlock key
+   * already protects this node's Raft log: only the running manager may change that key.
    */
   private synchronized boolean needsClusterKey(NodeIdentity renewed) {
     return renewed.role() == NodeRole.MANAGER

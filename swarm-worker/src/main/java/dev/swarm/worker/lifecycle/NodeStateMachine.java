@@ -50,7 +50,7 @@ final class NodeStateMachine {
     return before;
   }
 
-  /** The lock held during an init, join or leave. Unlike {@link #call}, callers can wait for it. */
+  /** The lock held during an init, join or leave, for callers that want to wait for it. */
   Lock operationLock() {
     return operation;
   }

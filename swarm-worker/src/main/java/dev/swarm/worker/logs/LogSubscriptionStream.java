@@ -78,7 +78,10 @@ final class LogSubscriptionStream {
     engine.logs(task, options(message.getOptions()), source);
   }
 
-  /** Signals that all existing tasks were added, so a request without {@code --follow} can end. */
+  /**
+   * Signals that all existing tasks were added to this stream, so a request without {@code
+   * --follow} can end.
+   */
   void offered() {
     offered = true;
     wake();

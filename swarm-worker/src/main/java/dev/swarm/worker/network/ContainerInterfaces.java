@@ -42,8 +42,8 @@ public final class ContainerInterfaces {
   }
 
   /**
-   * Finds the device's namespace through /proc, because the engine's namespace mounts may be
-   * private.
+   * Finds the device's network namespace through /proc, because Docker Engine's namespace mounts
+   * may be invisible to this process.
    */
   private static Path namespaceOf(String device) throws KernelException {
     try (DirectoryStream<Path> processes = Files.newDirectoryStream(Path.of("/proc"), "[0-9]*")) {

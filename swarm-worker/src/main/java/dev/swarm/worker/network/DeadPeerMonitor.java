@@ -63,7 +63,10 @@ final class DeadPeerMonitor {
     ageing = loop.schedule(MISSING_PERIOD, this::age);
   }
 
-  /** Returns the network state with ended tasks marked and unreachable backends excluded. */
+  /**
+   * Returns the network state with a placeholder endpoint for each ended task, and without
+   * unreachable backends.
+   */
   NetworkView adjust(NetworkView latest) {
     view = latest;
     NetworkView adjusted = unreachable.exclude(tombstones.addTo(latest));

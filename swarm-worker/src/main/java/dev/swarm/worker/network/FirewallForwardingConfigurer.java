@@ -29,8 +29,8 @@ final class FirewallForwardingConfigurer {
   }
 
   /**
-   * Notes whether {@code batches} enable IP forwarding. Docker Engine sets the FORWARD policy to
-   * DROP only if it enables forwarding itself, so {@link #allow} must then set it.
+   * Notes whether {@code batches} enable IP forwarding. If so, {@link #allow} must set the FORWARD
+   * policy to DROP, which Docker Engine does only if it enables forwarding itself.
    */
   void beforeApply(List<Batch> batches) throws KernelException {
     for (Batch batch : batches) {

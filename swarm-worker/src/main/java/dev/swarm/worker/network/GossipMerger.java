@@ -57,8 +57,8 @@ final class GossipMerger {
   }
 
   /**
-   * Makes the managers the source of endpoints again, and gossips with the Docker Engine nodes in
-   * {@code view}.
+   * Takes endpoint changes from the managers again instead of from gossip. Gossips with the Docker
+   * Engine nodes in {@code view}.
    */
   void onManagerUpdate(NetworkView view) {
     silence.ifPresent(Cancellable::cancel);

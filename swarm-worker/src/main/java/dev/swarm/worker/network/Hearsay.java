@@ -22,8 +22,8 @@ public interface Hearsay {
    * no endpoint locations.
    *
    * @param hosts the managers' addresses, used as seed peers
-   * @param heard receives the remote entries of each synced network, oldest first, after each
-   *     change and on any thread
+   * @param heard receives other nodes' NetworkDB entries, oldest first, for each network whose
+   *     initial sync is done; called after each change, on any thread
    * @return whether gossip is available; if not, this node has no overlay networks
    */
   boolean listen(Collection<String> hosts, Consumer<SortedMap<String, List<TableRow>>> heard);

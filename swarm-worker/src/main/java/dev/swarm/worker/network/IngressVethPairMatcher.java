@@ -15,8 +15,8 @@ final class IngressVethPairMatcher {
   private IngressVethPairMatcher() {}
 
   /**
-   * Finds the veth pair between the host and the ingress namespace, and labels both ends in {@code
-   * read}.
+   * Finds the veth pair between the host and the ingress namespace, and marks both ends as uplinks
+   * in the {@code read} builders.
    */
   static void match(
       SortedMap<String, NamespaceDevices> devices, SortedMap<String, Namespace.Builder> read) {

@@ -20,7 +20,7 @@ final class Ipv6InputRules {
 
   /**
    * The ip6tables commands that send traffic for exactly {@code ports} through DOCKER-USER; empty
-   * if it already is.
+   * if no rule must change.
    *
    * @param listing the lines that {@code ip6tables -S} prints
    */

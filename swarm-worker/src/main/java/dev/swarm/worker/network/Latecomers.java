@@ -19,6 +19,10 @@ public interface Latecomers {
    */
   void runs(String attachment, long pid, String network, Ipv4 address);
 
-  /** Stops serving DNS for a network attachment that was passed to {@link #runs}. */
+  /**
+   * Stops serving DNS to a container on one network.
+   *
+   * @param attachment the task ID passed to {@link #runs}
+   */
   void isGone(String attachment);
 }

@@ -101,7 +101,6 @@ public final class NetworkFollower {
     peers.ifPresent(DeadPeerMonitor::disconnected);
   }
 
-  /** Records that the manager's stream of network updates has ended. */
   public void end() {
     acknowledge = index -> {};
     overheard.ifPresent(GossipMerger::onManagerLost);
@@ -140,7 +139,7 @@ public final class NetworkFollower {
   }
 
   /**
-   * Returns {@code whole} with unchanged objects taken from the previous state, which speeds up
+   * Returns a copy of the view that reuses unchanged objects from the previous view, to speed up
    * comparisons.
    */
   private NetworkView likeBefore(NetworkView whole) {

@@ -42,7 +42,10 @@ final class NftRulesetGenerationReader {
 
   private NftRulesetGenerationReader() {}
 
-  /** The generation in this thread's network namespace; empty if the kernel rejects the request. */
+  /**
+   * The nftables ruleset's change counter in this thread's network namespace; empty if the kernel
+   * rejects the request.
+   */
   static OptionalInt current() {
     try (Arena arena = Arena.ofConfined()) {
       int socket =

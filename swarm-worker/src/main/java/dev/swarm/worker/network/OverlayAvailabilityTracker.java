@@ -80,7 +80,8 @@ final class OverlayAvailabilityTracker {
   }
 
   /**
-   * Refuses overlay tasks. Keeps the first reason, as each new one makes the agent register again.
+   * Stops accepting tasks on overlay networks. Keeps the first reason, because changing it makes
+   * the agent register with the managers again.
    */
   private void unavailable(String why) {
     if (reason.isEmpty()) {

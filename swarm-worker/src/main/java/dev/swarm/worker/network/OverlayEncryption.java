@@ -107,8 +107,8 @@ public final class OverlayEncryption {
   }
 
   /**
-   * Updates the kernel's IPsec (xfrm) state. A failure is only reported; traffic is dropped until a
-   * retry succeeds.
+   * Updates the kernel's IPsec (xfrm) state, rereading it first if {@code audit}. A failure is
+   * reported, not thrown; traffic is dropped until a retry succeeds.
    */
   private void updateXfrm(DesiredIpsec desired, boolean audit) {
     if (!audit && desired.equals(applied)) {

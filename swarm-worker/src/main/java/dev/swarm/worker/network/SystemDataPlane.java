@@ -131,8 +131,8 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
   }
 
   /**
-   * Reconfigures the kernel if a blocked published port became free or gossip's availability
-   * changed.
+   * Reconfigures the kernel if another process has released a published port, or gossip's
+   * availability changed.
    */
   private void lookAtPorts() {
     synchronized (this) {
@@ -272,10 +272,6 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
     file.write();
   }
 
-  /**
-   * Returns this node's data path address, MTU, VXLAN port, attached containers and published
-   * ports.
-   */
   public synchronized NodeFacts facts() {
     IpAddress dataPath = dataPath();
     Underlay underlay = findUnderlay(dataPath);

@@ -36,7 +36,7 @@ public record Underlay(IpAddress localAddress, int mtu) {
     }
   }
 
-  /** Finds the local address without sending a packet. */
+  /** Finds the source address for traffic to {@code peer}, without sending a packet. */
   private static Optional<IpAddress> sourceTowards(IpAddress peer) {
     if (!peer.isHost()) {
       return Optional.empty();

@@ -46,7 +46,7 @@ public final class EnginePlugin implements AutoCloseable {
 
   /**
    * Serves the network plugin on a socket inherited as standard input (socket activation), if any.
-   * Keeps its state in memory if its directory is unusable, because Docker Engine would hang
+   * Keeps endpoints in memory if their directory is unusable, because Docker Engine would hang
    * without answers.
    */
   public static Optional<EnginePlugin> handedIn() throws IOException {
@@ -88,8 +88,8 @@ public final class EnginePlugin implements AutoCloseable {
   }
 
   /**
-   * Stops serving, unless the socket was inherited. That socket is served until the process exits,
-   * and later calls wait for the next daemon.
+   * Stops serving. An inherited socket is instead served until the process exits; requests after
+   * that wait for the next daemon.
    */
   @Override
   public void close() throws IOException {

@@ -72,8 +72,8 @@ public final class FormerIdentities implements AutoCloseable {
   }
 
   /**
-   * Registers the current node ID, then removes former IDs' resources in the background, with
-   * retries.
+   * Records this node's ID on the host, then removes the containers and networks of the host's
+   * earlier node IDs in the background, with retries.
    */
   public void start() {
     try {
@@ -93,8 +93,8 @@ public final class FormerIdentities implements AutoCloseable {
   }
 
   /**
-   * Waits for one attempt to remove earlier node IDs' containers, so that new tasks do not run
-   * beside them.
+   * Waits for the first attempt to remove containers created under earlier node IDs, so that new
+   * tasks do not run beside them.
    */
   public void awaitFirstAttempt() throws IOException {
     try {
@@ -146,8 +146,8 @@ public final class FormerIdentities implements AutoCloseable {
   }
 
   /**
-   * Records unknown node IDs that own overlay networks, for cleanup. Does so only if the engine
-   * calls this daemon's plugin, as they may otherwise be another daemon's.
+   * Records unknown node IDs that own overlay networks, for cleanup. Skipped unless the engine uses
+   * this daemon's network plugin, as the IDs could belong to another daemon.
    */
   private void registerOverlayOwners() throws IOException {
     if (overlays.isEmpty()) {

@@ -82,7 +82,10 @@ final class HeartbeatSender {
     timer.cancel();
   }
 
-  /** Closes the extra connections, so that a busy manager can skip their TLS handshakes. */
+  /**
+   * Closes the connections opened for heartbeat retries, so that a busy manager can skip their TLS
+   * handshakes.
+   */
   private void cancelHedges() {
     hedgeTimer.cancel();
     hedgeReplies.forEach(reply -> reply.toCompletableFuture().cancel(false));

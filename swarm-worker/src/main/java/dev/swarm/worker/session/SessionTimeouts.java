@@ -63,7 +63,7 @@ final class SessionTimeouts {
     return first.compareTo(HEDGE_AGAIN_MIN) < 0 ? HEDGE_AGAIN_MIN : first;
   }
 
-  /** How often an unanswered heartbeat is resent at most. */
+  /** The maximum number of times to resend an unanswered heartbeat. */
   static int hedges(Duration period) {
     return period.compareTo(FEW_NODES_PERIOD_MAX) <= 0 ? HEDGES_MAX : 1;
   }

@@ -72,8 +72,8 @@ final class ManagerContactTracker {
   }
 
   /**
-   * Returns the time until this node has been without a manager for 10 s and may restart tasks
-   * itself; negative afterwards.
+   * A node may restart tasks itself after 10 s without a manager. Returns the time left until then;
+   * negative if past.
    */
   Duration untilLocalRestart() {
     return ALONE_AFTER.minus(lasted());

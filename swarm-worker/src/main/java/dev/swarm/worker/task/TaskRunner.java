@@ -312,8 +312,8 @@ final class TaskRunner {
   }
 
   /**
-   * Stops the task before its container is removed. From the third try a failure is ignored, and
-   * the removal kills it.
+   * Stops the task before its container is removed. After two retries, a failure is ignored:
+   * removing the container kills the task.
    */
   private CompletionStage<Unit> stopped() {
     CompletionStage<Unit> stopped = begin(() -> engine.stop(task));

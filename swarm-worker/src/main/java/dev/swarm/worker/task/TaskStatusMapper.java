@@ -66,7 +66,7 @@ final class TaskStatusMapper {
     return cause(error) instanceof EngineException known && known.isAway();
   }
 
-  /** Returns {@code status} with an unreachable engine's error, and the same state. */
+  /** Copies {@code status} and sets its error text, for a task whose engine is unreachable. */
   static TaskStatus.Builder waiting(TaskStatus status, Throwable error) {
     return status.toBuilder().setErr(bounded(text(error)));
   }

@@ -31,7 +31,6 @@ public final class Manual {
     }
   }
 
-  /** Returns each man page's text by file name. */
   static Map<String, String> pages() {
     Map<String, String> pages = new TreeMap<>();
     List<Command> commands = commands();

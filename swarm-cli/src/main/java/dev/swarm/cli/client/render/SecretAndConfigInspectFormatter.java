@@ -24,7 +24,6 @@ public final class SecretAndConfigInspectFormatter {
         .toString();
   }
 
-  /** Formats a config, including its decoded data. */
   public static String config(JsonNode config) {
     JsonNode spec = config.path("Spec");
     return new TerminalTextBuilder()

@@ -22,7 +22,6 @@ public final class SecretAndConfigTableFormatter {
     return new ListFormatter(SECRETS, heads).render(format, rows(secrets, now, true));
   }
 
-  /** Formats one row per config, without a driver column. */
   public static String configs(Iterable<JsonNode> configs, String format, Instant now) {
     return new ListFormatter(CONFIGS, heads()).render(format, rows(configs, now, false));
   }

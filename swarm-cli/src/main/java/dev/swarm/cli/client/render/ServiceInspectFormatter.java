@@ -22,11 +22,6 @@ public final class ServiceInspectFormatter {
     this.container = template.path("ContainerSpec");
   }
 
-  /**
-   * Formats one service.
-   *
-   * @param networkName maps a network ID to the name to show
-   */
   public static String render(JsonNode service, UnaryOperator<String> networkName, Instant now) {
     ServiceInspectFormatter page = new ServiceInspectFormatter(service);
     page.head(now);

@@ -270,8 +270,8 @@ public final class AutomaticSwarmBootstrapper implements Closeable {
   }
 
   /**
-   * Returns the IP address to advertise: that of the peer that answered with this machine's own ID.
-   * Empty if none did, or for a loopback address.
+   * Returns the IP address to advertise: the peer address at which this machine reached itself.
+   * Empty if there is none or it is a loopback address.
    */
   private String advertise(PeerResponses peerResponses) throws UnknownHostException {
     for (Map.Entry<HostPort, BootstrapAnswer> each : peerResponses.answers().entrySet()) {

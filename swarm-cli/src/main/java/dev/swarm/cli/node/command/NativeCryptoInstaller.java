@@ -15,7 +15,6 @@ final class NativeCryptoInstaller {
 
   private NativeCryptoInstaller() {}
 
-  /** Loads the provider while the daemon starts. */
   static void installInBackground() {
     // Keeps the kernel as the source of tokens, IDs and encryption keys.
     System.setProperty("com.amazon.corretto.crypto.provider.registerSecureRandom", "false");
@@ -38,7 +37,9 @@ final class NativeCryptoInstaller {
     LOG.debug("cryptography provider: {}", provider.getInfo());
   }
 
-  /** The provider reports the dynamic linker's error as a suppressed exception. */
+  /**
+   * Describes a native library load failure. Any dynamic linker error is in a suppressed exception.
+   */
   private static String describe(Throwable failure) {
     Throwable[] suppressed = failure.getSuppressed();
     return (suppressed.length == 0 ? failure : suppressed[0]).toString();

@@ -61,7 +61,9 @@ final class ApiServers implements AutoCloseable {
   }
 
   /**
-   * @param loaded opens when the node has resumed its membership
+   * Starts the Engine API server and the optional dashboard.
+   *
+   * @param loaded opens when {@link SwarmNode#resume} has ended, even if it failed
    */
   static ApiServers open(DaemonOptions options, SwarmNode node, CountDownLatch loaded)
       throws IOException {

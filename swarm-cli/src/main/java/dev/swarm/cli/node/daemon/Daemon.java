@@ -101,7 +101,10 @@ public final class Daemon implements AutoCloseable {
     return daemon;
   }
 
-  /** Resumes the node on another thread, and opens {@code loaded} when that has ended. */
+  /**
+   * Loads the node's saved state on another thread, then counts down {@code loaded}, even on
+   * failure.
+   */
   private static CompletableFuture<Optional<AutomaticSwarmBootstrapper>> resume(
       DaemonOptions options, SwarmNode node, CountDownLatch loaded) {
     return CompletableFuture.supplyAsync(
@@ -118,7 +121,6 @@ public final class Daemon implements AutoCloseable {
         Thread.ofPlatform().name("swarm-resume")::start);
   }
 
-  /** Waits for {@code result}, and rethrows the original exception if it failed. */
   private static <T> T await(CompletableFuture<T> result) throws IOException {
     try {
       return result.join();

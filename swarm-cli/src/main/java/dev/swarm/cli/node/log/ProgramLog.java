@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 public final class ProgramLog extends ContextAwareBase implements Configurator {
   private static final String SWARM_LOGGER = "dev.swarm";
 
-  /** Installs the configuration, unless Logback has a configuration file, as in tests. */
+  /** Calls {@link #install}, unless Logback has a configuration file (tests have one). */
   @Override
   public ExecutionStatus configure(LoggerContext context) {
     if (System.getProperty(ClassicConstants.CONFIG_FILE_PROPERTY) != null

@@ -106,7 +106,6 @@ public final class NodeMetrics implements AutoCloseable {
     return manager;
   }
 
-  /** Returns a listener that records the duration and outcome of image pulls. */
   public ImagePulls pulls() {
     return (there, nanos) ->
         Timer.builder("swarm.image.pulls")

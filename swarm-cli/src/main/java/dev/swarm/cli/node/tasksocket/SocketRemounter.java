@@ -51,9 +51,9 @@ public final class SocketRemounter implements AutoCloseable {
   }
 
   /**
-   * Remounts this daemon's API sockets in containers that predate its start. Also copies the Docker
-   * socket's permissions to the socket that tasks get instead. Call it periodically once the daemon
-   * listens, to retry failures.
+   * Remounts this daemon's API sockets in containers older than the daemon process. Also gives the
+   * API socket for tasks the permissions of Docker's socket. Call periodically after the daemon
+   * starts listening, to retry failures.
    */
   public void reconcile() {
     try {

@@ -127,8 +127,8 @@ public final class RootRotations {
   }
 
   /**
-   * During a root CA rotation, marks a reconnecting node for another certificate renewal if it was
-   * issued a certificate from the new root but does not use it.
+   * During a root CA rotation, asks a reconnecting node to renew its certificate again if the node
+   * does not use the certificate that the new root issued.
    */
   public static Node reminded(Node node, Snapshot draft) {
     return draft

@@ -85,8 +85,8 @@ public final class Restoration {
 
   /**
    * Finishes a restore from backup and resumes orchestration. Tasks that their nodes no longer have
-   * are marked ORPHANED, and running tasks that the backup lacks are recorded if possible. A Raft
-   * entry has limited space, so repeat the decision until it replies true.
+   * are marked ORPHANED, and running tasks that the backup lacks are recorded if possible. The
+   * changes may not fit in one Raft entry, so submit this again until the result is true.
    *
    * @param nodes the reconnected nodes and their tasks
    */

@@ -54,8 +54,8 @@ public record Returned(NodeId node, List<Told> tasks) {
   }
 
   /**
-   * Returns changes that mark tasks ORPHANED if the node no longer has them, so that they are
-   * replaced immediately.
+   * Returns changes that mark as ORPHANED the assigned tasks that the node no longer has, so that
+   * those tasks are replaced immediately.
    */
   List<Change> gone(Snapshot snapshot, Instant now) {
     Set<TaskId> there = new HashSet<>();
@@ -126,8 +126,8 @@ public record Returned(NodeId node, List<Told> tasks) {
   }
 
   /**
-   * Returns the changes that add a running task to the restored state, and shut down the backup's
-   * tasks for the same replica.
+   * Returns the changes that add a running task to the state restored from a backup. They also shut
+   * down the backup's tasks for the same replica.
    */
   List<Change> takeOver(Snapshot snapshot, Told task) {
     Slot slot = task.slot() == 0 ? new Slot.OnNode(node) : new Slot.Replica(task.slot());

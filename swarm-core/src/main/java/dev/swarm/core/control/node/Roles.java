@@ -11,8 +11,8 @@ public final class Roles {
   private Roles() {}
 
   /**
-   * Returns the node with a new role. A demotion invalidates a manager certificate, so a node that
-   * is promoted again while it still has one is asked to renew it.
+   * Returns the node with a new role. A promoted node that still has a manager certificate is asked
+   * to renew it, because the earlier demotion invalidated it.
    */
   public static Node with(Node node, NodeRole role) {
     boolean again = role == NodeRole.MANAGER && node.certificate().getRole() == NodeRole.MANAGER;

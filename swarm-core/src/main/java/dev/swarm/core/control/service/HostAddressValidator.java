@@ -150,8 +150,8 @@ final class HostAddressValidator {
   }
 
   /**
-   * Copies the host IPs to which a service's published ports are bound into an update that omits
-   * them, as Docker clients do. Ports are matched by published number, or else by target.
+   * Fills in published ports' host IPs from the stored spec, because Docker clients omit them in
+   * updates. Ports are matched by published port, or else by target port.
    *
    * @param stored the ports of the stored spec; none for a new service
    */

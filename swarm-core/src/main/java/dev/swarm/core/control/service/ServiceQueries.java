@@ -106,7 +106,10 @@ public final class ServiceQueries {
     };
   }
 
-  /** Returns the runnable tasks, except those that wait for a Down node and so may not run. */
+  /**
+   * Returns the tasks that should run, except those that wait for a Down node. Tasks marked for
+   * shutdown are excluded, even if their last reported state is running.
+   */
   private static List<Task> wanted(Snapshot snapshot, ServiceId id) {
     return TaskViews.of(snapshot, id)
         .filter(Task::isRunnable)
@@ -114,7 +117,6 @@ public final class ServiceQueries {
         .toList();
   }
 
-  // Tasks marked for shutdown do not count, even if they still run or seem to on a lost node.
   private static ServiceStatus status(ServiceId id, long desired, long running) {
     return ServiceStatus.newBuilder()
         .setServiceId(id.value())

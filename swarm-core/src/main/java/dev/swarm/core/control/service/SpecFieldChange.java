@@ -21,16 +21,16 @@ import java.util.function.Predicate;
  */
 record SpecFieldChange<T>(T requested, Optional<T> stored) {
   /**
-   * Narrows the requested and the stored value to one field, or to several that are validated
-   * together.
+   * Selects one field, or several that are validated together, from both the requested and the
+   * stored value.
    */
   <F> SpecFieldChange<F> at(Function<T, F> field) {
     return new SpecFieldChange<>(field.apply(requested), stored.map(field));
   }
 
   /**
-   * Returns a copy whose requested value is validated even if unchanged, unless the stored value
-   * meets {@code condition}.
+   * Returns a copy that skips validation of an unchanged value only if that value meets {@code
+   * condition}.
    */
   SpecFieldChange<T> comparedOnlyIf(Predicate<T> condition) {
     return new SpecFieldChange<>(requested, stored.filter(condition));

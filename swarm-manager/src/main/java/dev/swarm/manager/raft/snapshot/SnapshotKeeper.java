@@ -86,9 +86,8 @@ public final class SnapshotKeeper {
   }
 
   /**
-   * Returns the total entry size that triggers a snapshot. It follows the size of the newest
-   * snapshot, so that both the replay after a restart and the cost of snapshots per logged byte
-   * stay proportionate.
+   * Returns how many bytes of Raft entries trigger a snapshot: the newest snapshot's size, within
+   * limits. This balances replay time after a restart against the cost of writing snapshots.
    */
   public long bytesBetweenSnapshots() {
     long stateBytes = snapshots.latest().map(Snapshots.Stored::sizeBytes).orElse(0L);

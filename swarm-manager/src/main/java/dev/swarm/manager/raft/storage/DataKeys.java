@@ -66,7 +66,7 @@ public final class DataKeys {
     return new DataKeys(all);
   }
 
-  /** Returns only the newest key. Use once no entry or snapshot needs an older one. */
+  /** Returns only the newest key. Use when no entry or snapshot needs an older key. */
   public DataKeys newestOnly() {
     return new DataKeys(List.of(newest()));
   }

@@ -88,8 +88,8 @@ public final class AttachmentEngine implements Engine {
   }
 
   /**
-   * Reports no resources, only a warning for each bridge network in use that an old release created
-   * instead of an overlay.
+   * Reports no resources. Warns of each overlay network that an old release created as a bridge and
+   * that is still in use.
    */
   @Override
   public CompletionStage<EngineOffer> describe() {

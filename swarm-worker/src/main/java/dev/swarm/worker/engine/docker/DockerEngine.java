@@ -164,8 +164,8 @@ public final class DockerEngine implements Engine {
   }
 
   /**
-   * Returns Docker Engine's fresh description. After 10 s without a response, returns the last
-   * known one, marked unreachable; throws on other failures.
+   * Returns {@code offer}, or rethrows {@code error}. If Docker Engine has not responded for 10 s,
+   * returns its last known description, marked unreachable.
    */
   private EngineOffer described(@Nullable EngineOffer offer, @Nullable Throwable error) {
     if (offer != null) {

@@ -204,7 +204,7 @@ final class EngineNetworkManager {
         .orElseThrow();
   }
 
-  /** Returns the network's name in the engine. */
+  /** Creates the network in the engine if it is missing, and returns its engine name. */
   private String ensure(Network network, boolean sortsFirst) {
     String name = (sortsFirst ? SORTS_FIRST : "") + network.getSpec().getAnnotations().getName();
     making.lock();
@@ -366,7 +366,10 @@ final class EngineNetworkManager {
     return swarmDriver.equals(Node.OVERLAY) && network.path("Driver").asText().equals("bridge");
   }
 
-  /** A reservation counts as use; an exited task container does not. */
+  /**
+   * Whether the network is reserved for a starting task or has a container. Exited task containers
+   * do not count.
+   */
   private boolean isUsed(JsonNode bridge) {
     if (reserved.values().stream().anyMatch(names -> names.contains(name(bridge)))) {
       return true;

@@ -164,7 +164,7 @@ final class ImagePuller {
   }
 
   /**
-   * Retries a failed pull with this node's registry login. Only network errors are not retried,
+   * Retries a pull with this node's registry login after any failure except a network error,
    * because registries may report denied access as "not found" or a rate limit.
    */
   private Optional<PullFailure> retryWithNodeCredentials(Request request, PullFailure first) {

@@ -34,8 +34,8 @@ final class LocalNetworkRequestBuilder {
   }
 
   /**
-   * Copies a config-only network's settings into a create request. With {@code ConfigFrom}, Docker
-   * Engine would reject the labels that identify swarm networks.
+   * Copies a config-only network's settings into a create request. A {@code ConfigFrom} reference
+   * would make Docker Engine reject the labels that identify swarm networks.
    */
   static ObjectNode copyOf(JsonNode configOnly) {
     return configOnly

@@ -51,8 +51,9 @@ public final class NodeLeftovers implements AutoCloseable {
   }
 
   /**
-   * Returns whether Docker Engine uses {@code plugin}, not another daemon's, as its swarm network
-   * driver. Sends an invalid create request marked with {@code nonce}.
+   * Whether Docker Engine's swarm network driver is {@code plugin} and not another daemon's plugin.
+   * Sends the engine an invalid network create request with {@code nonce}, and checks that {@code
+   * plugin} receives it.
    */
   public boolean isServedBy(NetworkPlugin plugin, String nonce) {
     ObjectNode request = EngineApi.JSON.createObjectNode();

@@ -46,7 +46,7 @@ final class TaskContainerClient {
   }
 
   /**
-   * Connects a container to all its networks but the first, the only one that older engines accept
+   * Connects a container to all its networks but the first. Older engines accept only one network
    * at creation.
    */
   void connect(Task task, String containerId, List<ContainerNetwork> places) {

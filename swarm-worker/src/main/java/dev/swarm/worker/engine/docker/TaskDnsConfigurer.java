@@ -44,8 +44,8 @@ final class TaskDnsConfigurer {
   }
 
   /**
-   * Sorts the ingress and built-in networks last. Ingress must be connected after creation, because
-   * keeping its address out of /etc/hosts needs the container's ID.
+   * Sorts the ingress and built-in networks last. Ingress is connected after the container is
+   * created: keeping the ingress address out of /etc/hosts needs the container's ID.
    */
   static List<ContainerNetwork> ingressLast(Task task, List<ContainerNetwork> networks) {
     return networks.stream()
@@ -55,7 +55,8 @@ final class TaskDnsConfigurer {
 
   /**
    * Returns the endpoint settings for connecting a container to {@code network}. For ingress, they
-   * name its /etc/hosts file, to keep that address out.
+   * include the path of the container's hosts file, so that the network plugin can keep the ingress
+   * address out of that file.
    */
   ObjectNode endpoint(Task task, String containerId, ContainerNetwork network) {
     ObjectNode endpoint = network.endpoint();

@@ -266,7 +266,7 @@ public final class ProcessEngine implements Engine {
     T on(TaskProcessController process) throws IOException, InterruptedException;
   }
 
-  /** Prevents further starts of the task, then runs the operation under its lock. */
+  /** Prevents further starts of the task, then runs the operation under the task's lock. */
   private <T> CompletionStage<T> cancelled(String taskId, ProcessOperation<T> processOperation) {
     try {
       process(taskId).cancel();

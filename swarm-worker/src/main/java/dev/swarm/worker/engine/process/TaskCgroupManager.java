@@ -93,7 +93,7 @@ record TaskCgroupManager(Optional<Path> supervisors) {
             + " in the task's cgroup are still running after being killed");
   }
 
-  /** Freezes the cgroup meanwhile, so that no process can fork. */
+  /** Kills the processes while the cgroup is frozen, so that none can fork. */
   private static void killEach(Path group, List<String> members) throws IOException {
     freeze(group, true);
     for (String member : members) {
@@ -123,7 +123,7 @@ record TaskCgroupManager(Optional<Path> supervisors) {
     return all;
   }
 
-  /** Lists the cgroup and its descendants, parents first. Some may have been removed since. */
+  /** Lists the cgroup and its descendants, parents first. Tolerates their concurrent removal. */
   static List<Path> withGroupsBelow(Path group) throws IOException {
     List<Path> all = new ArrayList<>();
     if (Files.isDirectory(group, LinkOption.NOFOLLOW_LINKS)) {

@@ -73,7 +73,7 @@ public final class DnsDefaults {
     return engine.filter(known -> known.process().isRunning()).or(this::search);
   }
 
-  /** Finds dockerd, or keeps its last settings while it restarts. */
+  /** Reads dockerd's DNS settings; returns the previous ones while dockerd restarts. */
   private synchronized Optional<Engine> search() {
     if (clock.nanoTime() - nextSearchNanos >= 0) {
       nextSearchNanos = clock.nanoTime() + SEARCH_INTERVAL.toNanos();

@@ -35,7 +35,7 @@ record DockerdProcess(Path directory, long startTime) {
    */
   private static final List<String> NAMESPACES = List.of("ns/net", "ns/pid", "ns/user");
 
-  /** Returns the oldest dockerd with the daemon's user and namespaces. */
+  /** Returns the oldest dockerd that has the same user and namespaces as this process. */
   static Optional<DockerdProcess> find(Path proc) {
     Path self = proc.resolve("self");
     try (Stream<Path> entries = Files.list(proc)) {

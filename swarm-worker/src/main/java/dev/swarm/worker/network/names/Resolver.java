@@ -80,7 +80,7 @@ public final class Resolver implements AutoCloseable {
    * @param workers runs each blocking task on its own virtual thread
    * @param namespaces the directory of named namespaces, {@code /run/netns}
    * @param resolvConf the host's resolv.conf
-   * @param configured called from the threads of {@code workers}
+   * @param configured looks up a container's {@code --dns} servers; called on {@code workers}
    * @param random must be unpredictable and thread-safe
    */
   public Resolver(

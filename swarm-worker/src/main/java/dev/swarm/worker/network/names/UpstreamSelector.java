@@ -74,8 +74,8 @@ final class UpstreamSelector {
   }
 
   /**
-   * Drops the swarm's and Docker's own resolvers, which would loop. A recreated container may list
-   * them.
+   * Drops the swarm's and Docker's own resolvers, to avoid forwarding loops. A recreated container
+   * may list them as DNS servers.
    */
   private List<InetSocketAddress> withoutLoops(List<InetSocketAddress> servers) {
     return servers.stream().filter(address -> !isLoop(address)).limit(SERVERS_MAX).toList();
@@ -100,9 +100,7 @@ final class UpstreamSelector {
     return servers.map(address -> new Server(address, Optional.empty(), namespace)).toList();
   }
 
-  /**
-   * Selects servers to query from the host or an overlay, if the container's namespace is unknown.
-   */
+  /** Selects the DNS servers that can be queried without entering the container's namespace. */
   private static List<Server> fromOutside(List<InetSocketAddress> servers, Elsewhere query) {
     return servers.stream()
         .map(address -> new Server(address, ipv4(address).flatMap(query::networkOf)))

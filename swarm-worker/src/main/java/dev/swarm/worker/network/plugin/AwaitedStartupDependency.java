@@ -22,7 +22,6 @@ final class AwaitedStartupDependency<T> {
     become(CompletableFuture.completedFuture(there));
   }
 
-  /** Makes {@link #await} throw, with {@code why} as the error message. */
   void fail(String why) {
     become(CompletableFuture.failedFuture(new KernelException(why)));
   }

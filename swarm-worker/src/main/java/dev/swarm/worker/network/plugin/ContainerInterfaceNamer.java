@@ -23,8 +23,8 @@ final class ContainerInterfaceNamer {
   /**
    * Returns the interface name prefix for the reply to the engine's Join call.
    *
-   * @param sandbox the container's namespace file. Engines before 28 create it too late for a
-   *     rename.
+   * @param sandbox the container's network namespace file. If it does not exist yet, as before
+   *     Docker Engine 28, the interface cannot be renamed.
    */
   String prefix(EngineEndpoint endpoint, String sandbox) {
     Optional<String> exact = InterfaceName.prefix(endpoint.interfaceName());

@@ -50,7 +50,7 @@ public record EngineEndpoint(
     this(network, address, suffix, ports, nameservers, "", Sandbox.NONE);
   }
 
-  /** Creates an endpoint whose veth suffix comes from the engine's endpoint {@code id}. */
+  /** Creates an endpoint whose veth names end with a prefix of {@code id}, Docker's endpoint ID. */
   static EngineEndpoint of(String id, String network, Ipv4 address, List<String> nameservers) {
     return new EngineEndpoint(
         network, address, id.substring(0, SUFFIX_LENGTH), List.of(), nameservers);

@@ -59,7 +59,8 @@ final class NetworkDriver {
   }
 
   /**
-   * Forgets a network. Early in the daemon's startup this does nothing, and leaves an unused file.
+   * Deletes a network's record. If the daemon has not loaded the records yet, the record's file
+   * stays on disk, unused.
    */
   void deleteNetwork(PluginRequest call) {
     String id = call.id("NetworkID");
@@ -140,8 +141,8 @@ final class NetworkDriver {
   }
 
   /**
-   * Publishes a container's ports. Docker Engine calls this only if the container's gateway is this
-   * node.
+   * Publishes a container's ports. Docker Engine calls this only for the endpoint that provides the
+   * container's default gateway.
    */
   void publish(PluginRequest call) throws KernelException {
     String id = call.id("EndpointID");

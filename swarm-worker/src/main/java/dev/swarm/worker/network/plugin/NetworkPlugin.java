@@ -37,8 +37,8 @@ public final class NetworkPlugin {
   private volatile String lastProbe = "";
 
   /**
-   * Creates a plugin that answers calls immediately. Only calls that create networks or attach
-   * containers wait for {@link #keepNetworks} and {@link #connect}, and fail after a few seconds.
+   * Creates a plugin that can answer immediately. Calls that create networks or attach containers
+   * wait for {@link #keepNetworks} and {@link #connect}, with a timeout of a few seconds.
    *
    * @param endpoints the endpoint storage, which must last until the host reboots
    * @throws IOException if the storage cannot be read

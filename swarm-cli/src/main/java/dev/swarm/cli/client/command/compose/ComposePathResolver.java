@@ -65,10 +65,6 @@ record ComposePathResolver(Path folder, Map<String, String> variables) {
         .orElse(object);
   }
 
-  /**
-   * Returns the Compose file with {@code change} applied to each entry of a section such as {@code
-   * services}.
-   */
   static Mapping each(Mapping file, String section, UnaryOperator<Mapping> change) {
     if (!(file.entries().get(section) instanceof Mapping all)) {
       return file;

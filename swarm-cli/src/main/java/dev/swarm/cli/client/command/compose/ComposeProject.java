@@ -111,7 +111,6 @@ public final class ComposeProject {
     return warnings;
   }
 
-  /** Returns the merged files as one YAML document. */
   public String yaml() {
     return YamlWriter.write(tree);
   }

@@ -9,7 +9,6 @@ import java.util.Optional;
 sealed interface YamlValue {
   SourcePosition place();
 
-  /** Returns the value's type for error messages, such as "a list". */
   String typeName();
 
   enum ScalarType {

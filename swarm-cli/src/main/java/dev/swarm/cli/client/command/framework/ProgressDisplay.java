@@ -83,8 +83,8 @@ public final class ProgressDisplay {
   }
 
   /**
-   * Resets the {@link #countdown} labelled {@code id}, so that it prints again even without a
-   * terminal.
+   * Resets the {@link #countdown} {@code id}. Without a terminal, each countdown is printed only
+   * once until reset.
    */
   public void restart(String id) {
     countdowns.remove(id);

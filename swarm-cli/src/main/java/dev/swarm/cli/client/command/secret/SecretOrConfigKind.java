@@ -20,7 +20,6 @@ public enum SecretOrConfigKind {
     return word.toLowerCase(Locale.ROOT);
   }
 
-  /** Returns the capitalized name, such as {@code Secret}. */
   String capital() {
     return word;
   }

@@ -258,8 +258,8 @@ public final class ConvergenceWaiter {
   }
 
   /**
-   * Fetches the service's tasks and shows progress. Returns the exit code if all have exited
-   * permanently or the job is complete; empty to keep waiting.
+   * Fetches the service's tasks and shows progress. Returns the command's exit code if all tasks
+   * have ended permanently or the job is complete; empty to keep waiting.
    */
   private OptionalInt pollTasks(JsonNode now, ActiveNodeCache nodes) throws IOException {
     List<JsonNode> tasks = tasks(now);

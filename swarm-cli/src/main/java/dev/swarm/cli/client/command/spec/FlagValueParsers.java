@@ -102,7 +102,6 @@ public final class FlagValueParsers {
     return resource;
   }
 
-  /** Parses a placement preference such as {@code spread=node.labels.zone}. */
   static ObjectNode placementPreference(String text) {
     TextSplitter.Pair pair = TextSplitter.pair(text);
     if (!pair.hasValue() || !pair.key().equals("spread")) {

@@ -41,7 +41,6 @@ public final class StackConfigCommand {
     return 0;
   }
 
-  /** Loads the Compose files that {@code -c} names. */
   static ComposeProject load(
       CommandContext commandContext, ParsedFlags parsedFlags, boolean interpolate)
       throws IOException {

@@ -71,7 +71,6 @@ public final class ApiExchange {
     read.ifPresent(body -> request.setAttribute(ProxiedRequestEncoder.BODY, body));
   }
 
-  /** Marks the request to be proxied to the engine with a different path, query and body. */
   public void proxyToEngine(String target, JsonNode body) throws IOException {
     proxied = true;
     request.setAttribute(ProxiedRequestEncoder.TARGET, target);

@@ -40,7 +40,6 @@ final class ChunkedResponseStream extends OutputStream {
     size += length;
   }
 
-  /** Sends the rest of the body and completes the response. */
   void finish() throws IOException {
     send(true);
   }

@@ -29,10 +29,11 @@ public record RequestPath(Optional<String> version, List<String> parts) {
   }
 
   /**
-   * Returns the minor API version in the path (41 for {@code /v1.41}), or the newest version of
-   * {@code served} if the path has none.
+   * Returns the minor API version in the path (41 for {@code /v1.41}).
    *
-   * @throws ApiErrorException 400 if the version is outside the range of {@code identity}
+   * @param served its newest version is used if the path has none
+   * @param identity the versions that this daemon implements
+   * @throws ApiErrorException 400 for any other version
    */
   int apiMinor(DaemonVersionAndHostInfo served, DaemonVersionAndHostInfo identity) {
     if (version.isEmpty()) {

@@ -53,8 +53,8 @@ public final class ApiTimeFormatter {
   }
 
   /**
-   * Formats without {@code DateTimeFormatter}, which takes longer for a task's three times than the
-   * rest of the task's JSON does.
+   * Avoids {@code DateTimeFormatter}: with it, timestamps take over half the time of writing a
+   * task's JSON.
    */
   private static String format(Instant instant, boolean padded) {
     LocalDateTime time = LocalDateTime.ofEpochSecond(instant.getEpochSecond(), 0, ZoneOffset.UTC);

@@ -73,7 +73,6 @@ public record JsonValueWithPath(JsonNode node, String path, ParseContext reading
     return all;
   }
 
-  /** Returns the entries of an object with arbitrary keys, such as labels. */
   Map<String, JsonValueWithPath> entries() {
     if (!node.isObject()) {
       throw expected("an object");

@@ -46,8 +46,8 @@ final class ConnectionHandoff {
   /**
    * Creates the state for one proxied request.
    *
-   * @param inputMayComeFirst whether client data that follows the request before any response is a
-   *     raw stream, which gives the connection to the container engine
+   * @param inputMayComeFirst if true, client data sent between the request and the response is a
+   *     raw stream, and the container engine takes over the connection
    */
   ConnectionHandoff(boolean inputMayComeFirst, Listener listener) {
     this.inputMayComeFirst = inputMayComeFirst;

@@ -290,8 +290,8 @@ final class EngineTunnel extends AbstractConnection
   }
 
   /**
-   * Parses more of the container engine's response and returns whether it is complete. If it has no
-   * defined end, or data follows it, the connection stays tunnelled until it closes.
+   * Parses more of the container engine's response and returns the parse state. If the response has
+   * no defined end, or data follows its end, the connection stays tunnelled until closed.
    */
   private State next(HttpMessageEndDetector reply, State before, ByteBuffer bytes)
       throws IOException {

@@ -35,8 +35,8 @@ final class ContainerAliasRewriter {
   }
 
   /**
-   * Reverses {@link #hide} in a container's endpoint settings, so that clients see the original
-   * {@code Aliases}.
+   * Restores a container endpoint's {@code Aliases}, which {@link #hide} moved to {@code
+   * DriverOpts}.
    */
   static void show(ObjectNode endpoint) {
     if (!(endpoint.get("DriverOpts") instanceof ObjectNode options) || !options.has(OPTION + 0)) {

@@ -96,8 +96,8 @@ final class NetworkAttachmentRoutes {
   }
 
   /**
-   * Runs {@code use}, and releases the addresses allocated for a container if it fails. After a 503
-   * the container may be using them, so they are left to expire.
+   * Runs {@code use}, and releases the container's addresses if {@code use} fails. After a 503
+   * error they may be in use, so they are left to expire.
    */
   private JsonNode releasingOnFailure(List<ContainerAttachment> taken, Supplier<JsonNode> use) {
     try {

@@ -173,8 +173,9 @@ final class NetworkRoutes {
   }
 
   /**
-   * Finds a swarm network by name. Unless {@code oneScope} is set, fails if a local network has
-   * that name too.
+   * Finds a swarm network by name.
+   *
+   * @param oneScope if false, fails when a local network has that name too
    */
   private Optional<Network> byName(List<Network> all, String name, boolean oneScope) {
     Optional<Network> found = all.stream().filter(network -> isNamed(network, name)).findFirst();

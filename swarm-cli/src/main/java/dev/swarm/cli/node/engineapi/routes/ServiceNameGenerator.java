@@ -16,7 +16,6 @@ final class ServiceNameGenerator {
 
   private ServiceNameGenerator() {}
 
-  /** Derives a service name from a new random ID. */
   static String generate(String id) {
     int choice = Math.floorMod(id.hashCode(), MOODS.size() * CREATURES.size());
     return MOODS.get(choice % MOODS.size())

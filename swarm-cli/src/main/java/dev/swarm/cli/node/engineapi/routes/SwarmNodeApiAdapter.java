@@ -36,8 +36,8 @@ public final class SwarmNodeApiAdapter implements LocalSwarmOperations {
   private final long holdUntilNanos;
 
   /**
-   * @param loaded opens when {@link SwarmNode#resume} has ended
-   * @param hold how long from now operations wait for {@code loaded}
+   * @param loaded reaches zero when {@link SwarmNode#resume} has ended
+   * @param hold the time from construction until operations stop waiting for {@code loaded}
    */
   public SwarmNodeApiAdapter(SwarmNode node, CountDownLatch loaded, Duration hold, Clock clock) {
     this.node = node;
