@@ -320,7 +320,7 @@ class ArchitectureTest {
   }
 
   @Test
-  void cliAvoidsWorkerLifecycleAndEngineApiAvoidsDaemonPackage() {
+  void cliDoesNotImportWorkerLifecycleAndEngineApiDoesNotImportDaemonPackage() {
     noClasses()
         .that()
         .resideInAPackage("dev.swarm.cli..")

@@ -36,7 +36,7 @@ class ManagerFuturesTest {
   private static final String CLOSED = "the manager has been shut down";
 
   @Test
-  void managerAndAgentLinkHaveNoUnlistedAsyncMethods() {
+  void onlyTheExpectedManagerAndAgentLinkMethodsReturnFutures() {
     assertEquals(
         Set.of(
             "ready", "entered", "ended", "when", "admitWorker", "health", "upToDate", "keysStored"),

@@ -120,7 +120,7 @@ class StaleManagerRestartTest {
 
   /** The unlock key that encrypts its disk is newer than its snapshot. */
   @Test
-  void snapshotOlderThanAutolockDoesNotDecryptTheDisk() throws Exception {
+  void restartFromASnapshotTakenBeforeAutolockWasEnabledKeepsTheUnlockKey() throws Exception {
     takeSnapshot();
     swarm.promote(second);
     swarm.promote(third);
@@ -161,7 +161,7 @@ class StaleManagerRestartTest {
 
   /** The others were managers, workers at the time of the snapshot, and are managers again. */
   @Test
-  void managerCatchesUpFromSnapshotTakenWhilePeersWereDemoted() throws Exception {
+  void restartedManagerCatchesUpEvenIfItsSnapshotListsOtherManagersAsWorkers() throws Exception {
     swarm.promote(second);
     swarm.promote(third);
     IdentityHolder old = new IdentityHolder(second.identity.current(), new SystemClock());

@@ -261,7 +261,7 @@ final class DockerEngineManagersTest {
   }
 
   @Test
-  void firstGossipStartsTaskAndLaterGossipUpdatesOverlayEndpoints() {
+  void taskWaitsForFirstGossipAndOverlayEndpointsFollowLaterGossip() {
     register();
     manager.assign(task());
     loop.passMillis(500);

@@ -247,7 +247,7 @@ final class WorkerTest {
   }
 
   @Test
-  void lateHeartbeatReplyCancelsTheRepeatsOnNewConnections() {
+  void lateHeartbeatReplyCancelsHeartbeatRetriesSentOnNewConnections() {
     loop.passMillis(2000);
     manager.freshSilent = true;
     manager.heartbeatReplyMillis = 700;

@@ -44,7 +44,7 @@ class DaemonSettingsProperties {
   }
 
   @Property
-  void lastLayerThatSetsAnOptionWins(
+  void lastConfigSourceThatSetsAnOptionWins(
       @ForAll("layers") List<Map<DaemonOption, DaemonOptionValue>> layers) {
     DaemonSettings daemonSettings = DaemonSettings.of(layers);
     for (DaemonOption option : DaemonOption.values()) {

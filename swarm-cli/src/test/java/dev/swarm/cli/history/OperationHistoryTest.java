@@ -68,7 +68,7 @@ class OperationHistoryTest {
   }
 
   @Test
-  void rejectedUpdateOfCurrentVersionIsDetected() {
+  void rejectingAnUpdateBasedOnTheCurrentVersionIsAConsistencyViolation() {
     operationHistory.created("a", "1", 0, 10, DONE);
     operationHistory.read("a", 11, 12, seen(5, "1"));
     operationHistory.updated("a", 5, "2", 13, 20, REFUSED);

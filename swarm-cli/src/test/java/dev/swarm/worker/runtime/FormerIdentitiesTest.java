@@ -167,7 +167,7 @@ class FormerIdentitiesTest {
   }
 
   @Test
-  void daemonWithoutOverlaysRemovesOnlyIdentitiesOfItsOwnDataDirectory() throws IOException {
+  void daemonWithoutOverlaysCleansUpOnlyAfterNodesThatUsedItsDataDirectory() throws IOException {
     started(other.nodeId(), "theirs", true).close();
 
     started("second", "data", false).close();
@@ -178,7 +178,7 @@ class FormerIdentitiesTest {
   }
 
   @Test
-  void unknownNodesNetworksAreRemovedOnlyIfDockerUsesThisDaemonsPlugin() throws IOException {
+  void networksOfAnUnknownNodeAreRemovedOnlyIfThisDaemonIsTheNetworkPlugin() throws IOException {
     engineCallsPlugin = false;
     started("next", "data", true).close();
     assertNothingRemoved();

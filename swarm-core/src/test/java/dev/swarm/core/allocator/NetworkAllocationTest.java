@@ -128,7 +128,7 @@ class NetworkAllocationTest {
   }
 
   @Test
-  void dockerEngineNodeGetsTasksOnceTheSwarmDaemonEnablesGossip() {
+  void dockerEngineNodeGetsOverlayTaskOnlyAfterJavaPeerEnablesGossip() {
     NodeId ours = clusterFixture.makeNativeNode(clusterFixture.node("ours"));
     ServiceId web = clusterFixture.service(on(network("back", ""), 1));
     clusterFixture.run();
@@ -149,7 +149,7 @@ class NetworkAllocationTest {
   }
 
   @Test
-  void swarmDaemonSharesNetworksWithDockerEngineOnlyIfItGossips() {
+  void onlyNodesWithGossipEnabledShareAnOverlayWithDockerEngineNodes() {
     NodeId stock = clusterFixture.makeDockerEngineNode(clusterFixture.node("a-stock"));
     NodeId ours =
         clusterFixture.withNetworkPlugin(
@@ -168,7 +168,7 @@ class NetworkAllocationTest {
   }
 
   @Test
-  void withoutGossipTasksPreferSwarmDaemonsAndNeverMixWithDockerEngine() {
+  void nodesWithoutGossipArePreferredAndShareNoOverlayWithDockerEngineNodes() {
     NodeId stock = clusterFixture.makeDockerEngineNode(clusterFixture.node("a-stock"));
     NodeId ours = clusterFixture.makeNativeNode(clusterFixture.node("ours"));
     Network net = network("back", "");
@@ -254,7 +254,7 @@ class NetworkAllocationTest {
   }
 
   @Test
-  void swarmDaemonEncryptsNetworksOnlyAfterAllManagersAreUpgraded() {
+  void encryptedNetworkReachesNonDockerNodesOnlyAfterAllManagersUpgrade() {
     clusterFixture.cluster(FeatureLevel.INVITATIONS, 5);
     NodeId capable = encrypting("capable");
     NodeId idle = encrypting("idle");
@@ -307,7 +307,7 @@ class NetworkAllocationTest {
   }
 
   @Test
-  void drainingTheOnlySwarmDaemonMovesOverlayTasksToDockerEngine() {
+  void overlayTasksMoveToDockerEngineNodeWhenTheOnlyOtherNodeIsDrained() {
     NodeId ours = clusterFixture.makeNativeNode(clusterFixture.node("ours"));
     NodeId stock = clusterFixture.makeDockerEngineNode(clusterFixture.node("stock"));
     Network net = network("back", "");
@@ -342,7 +342,7 @@ class NetworkAllocationTest {
   }
 
   @Test
-  void nodeWithoutOverlaysRunsOneTaskPerPublishedPort() {
+  void nodeWithoutOverlaySupportRunsOnlyOneReplicaOfAServiceWithAnIngressPort() {
     Network ingress = clusterFixture.network(NetworkPlan.ingress()).orElseThrow();
     NodeId stock = clusterFixture.makeDockerEngineNode(clusterFixture.node("stock"));
     NodeId ours = clusterFixture.node("ours");
@@ -539,7 +539,7 @@ class NetworkAllocationTest {
    * Docker Engine identifies networks by name, and would attach the new tasks to the old network.
    */
   @Test
-  void taskAvoidsDockerEngineWithARemovedNetworkOfTheSameName() {
+  void taskOnRecreatedNetworkAvoidsDockerNodeThatStillHasTheOldNetwork() {
     clusterFixture.makeDockerEngineNode(clusterFixture.node("n"));
     Network first = network("stack_default", "");
     ServiceId web = clusterFixture.service(on(first, 1));
@@ -577,7 +577,7 @@ class NetworkAllocationTest {
   }
 
   @Test
-  void taskOnRecreatedNetworkIsAssignedToASwarmDaemonImmediately() {
+  void taskOnRecreatedNetworkIsAssignedToASwarmDaemonNodeImmediately() {
     clusterFixture.makeNativeNode(clusterFixture.node("n"));
     Network first = network("stack_default", "");
     ServiceId web = clusterFixture.service(on(first, 1));

@@ -146,7 +146,8 @@ class PublishedGossipEntriesTest {
   }
 
   @Test
-  void ingressPortsArePublishedOnceUnderTheNodeAddress() throws InvalidProtocolBufferException {
+  void twoTasksOnOneNodeGossipOneIngressEntryWithTheNodeAddress()
+      throws InvalidProtocolBufferException {
     ingress = true;
     task("one", 5, false, true);
     task("two", 6, true, true);

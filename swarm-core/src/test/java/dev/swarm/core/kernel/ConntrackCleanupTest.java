@@ -79,7 +79,7 @@ class ConntrackCleanupTest {
   }
 
   @Test
-  void tcpConntrackEntriesAreDeletedOnlyOnceTheTaskIsKnownToHaveEnded() {
+  void tcpConntrackEntriesAreDeletedForEndedTaskButNotForMissingTask() {
     NetworkEndpoint remote = endpoint(1, THERE, 1, 6);
     NetworkView running = view(network(1, remote));
     NetworkView missing = view(network(1));

@@ -59,7 +59,7 @@ class DesiredIpsecTest {
   }
 
   @Test
-  void allKeysDecryptAndTheMiddleKeyEncryptsWithDockersSpis() {
+  void allThreeKeysDecryptOnlyTheSecondEncryptsAndSpisMatchDocker() {
     DesiredIpsec.Change change = desired(SELF, keys(OLDEST)).from(XfrmState.EMPTY);
 
     Association outgoing = new Association(SELF, PEER, 0xa5b8ee8e);
@@ -77,14 +77,14 @@ class DesiredIpsecTest {
   }
 
   @Test
-  void rotationAddsAssociationsBeforeItSwitchesThePolicyAndDeletesThemAfterwards() {
+  void keyRotationAddsNewAssociationsThenSwitchesPolicyThenDeletesOldOnes() {
     assertEquals(
         List.of("state add", "state add", "policy update", "state delete", "state delete"),
         verbs(desired(SELF, keys(OLDEST + 1)).from(installed())));
   }
 
   @Test
-  void behindNatSpisUseTheAdvertisedAddressAndAssociationsTheLocalAddress() {
+  void nodeBehindNatDerivesSpiFromAdvertisedAddressButUsesLocalOneForIpsec() {
     Ipv4 local = Ipv4.of("192.168.0.2");
     DesiredIpsec.Change change = desired(local, keys(OLDEST)).from(installed());
 
@@ -94,7 +94,7 @@ class DesiredIpsecTest {
   }
 
   @Test
-  void withoutKeysInstalledIpsecStateIsKeptAndUncoveredPeersAreBlocked() {
+  void nodeWithoutKeysKeepsExistingIpsecStateAndBlocksPeersThatHaveNone() {
     DesiredIpsec keyless = desired(SELF, Optional.empty());
     assertEquals("", keyless.from(installed()).commands());
     assertEquals(0, keyless.unreachablePeers(installed()));
@@ -112,7 +112,7 @@ class DesiredIpsecTest {
   }
 
   @Test
-  void leftoverDockerAssociationIsDeletedOnlyIfItsSpiIsNeeded() {
+  void securityAssociationLeftByDockerIsDeletedOnlyIfItsSpiConflicts() {
     String state =
         "src 10.74.0.1 dst 10.74.0.2\\\tproto esp spi 0x%s reqid %d mode transport\\\treplay-window"
             + " 0 \\\taead rfc4106(gcm(aes)) <<Keys hidden>> 64\\\tsel src 0.0.0.0/0 dst"

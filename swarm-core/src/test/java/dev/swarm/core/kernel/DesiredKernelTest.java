@@ -217,7 +217,7 @@ class DesiredKernelTest {
   }
 
   @Test
-  void theStateOfAnUnchangedNetworkIsReused() {
+  void desiredKernelStateOfAnUnchangedNetworkIsNotRecomputed() {
     DesiredKernel desired = new DesiredKernel();
     NetworkState back = network(1, LOCAL);
     KernelState first = desired.of(view(back, network(2)), facts());

@@ -117,7 +117,7 @@ class IncrementalKernelDiffProperties {
   }
 
   @Example
-  void removingOneOfManyContainersComparesOnlyThatEndpoint() {
+  void diffAfterRemovingOneOfManyContainersSkipsTheUnchangedContainers() {
     SortedMap<TaskId, Optional<NetworkEndpoint>> many = new TreeMap<>();
     for (int i = 0; i < 200; i++) {
       TaskId task = new TaskId("task" + i);

@@ -93,7 +93,7 @@ class KernelDifferenceProperties {
   }
 
   @Property(tries = 200)
-  void diffAgainstThePreviousDesiredStateReachesTheNewOne(@ForAll long seed) {
+  void applyingTheDiffOfTwoDesiredStatesPutsTheKernelInTheSecondState(@ForAll long seed) {
     RandomNetworkGenerator views = new RandomNetworkGenerator(seed);
     Random random = new Random(seed);
     NetworkView first = views.view(1);

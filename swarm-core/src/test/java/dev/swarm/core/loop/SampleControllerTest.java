@@ -25,7 +25,7 @@ class SampleControllerTest {
   }
 
   @Test
-  void addedControllerIsWokenAndItsPlanIsApplied() {
+  void customControllerRunsAndRemovesADrainedNode() {
     ClusterFixture clusterFixture = new ClusterFixture(withSample());
     NodeId first = clusterFixture.node("a");
     NodeId second = clusterFixture.node("b");
@@ -42,7 +42,7 @@ class SampleControllerTest {
   }
 
   @Test
-  void addedControllerRunsAfterLeaderChange() {
+  void customControllerStillRemovesDrainedNodeAfterLeaderChange() {
     ClusterFixture clusterFixture = new ClusterFixture(withSample());
     NodeId node = clusterFixture.node("a");
     clusterFixture.availability(node, Availability.DRAIN);
@@ -53,7 +53,7 @@ class SampleControllerTest {
   }
 
   @Test
-  void controllersWithSameKeyTypeAreRejected() {
+  void twoControllersForTheSameKindOfWorkItemAreRejected() {
     assertThrows(
         IllegalArgumentException.class,
         () -> new Controllers(List.of(new DrainedNodeRemover(), new DrainedNodeRemover())));

@@ -104,7 +104,7 @@ class TaskStateTest {
   }
 
   @Test
-  void nonTerminalStatesAndCompleteAreRunnable() {
+  void taskShouldRunIfItsDesiredStateIsNonTerminalOrComplete() {
     Set<TaskState> terminal =
         EnumSet.of(
             TaskState.COMPLETE,

@@ -95,7 +95,7 @@ class AssignedNetworksTest {
   }
 
   @Test
-  void endpointServesOnlyWhileRunningAndIsRemovedAfterShutdown() {
+  void endpointGetsTrafficOnlyWhileItsTaskRunsAndIsRemovedAfterShutdown() {
     task.getStatusBuilder().setState(TaskState.STARTING);
     assertEquals(0, back().endpoints().stream().filter(NetworkEndpoint::serves).count());
     task.getStatusBuilder().setState(TaskState.RUNNING);

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 class HostAddressPortEncodingTest {
   @Test
-  void portBoundToOneAddressRoundTripsButIsNotEncodedAsAnOpenPort() {
+  void portBoundToOneAddressRoundTripsWithoutUsingTheRegularPortsField() {
     PublishedPort port =
         new PublishedPort(PublishedPort.Transport.TCP, 5432, 5432, Ipv4.parse("127.0.0.1"));
     NetworkService service =

@@ -40,7 +40,7 @@ class IpAddressTest {
   }
 
   @Test
-  void onlyRoutableUnicastAddressesAreHosts() {
+  void onlyRoutableUnicastAddressesAreValidHostAddresses() {
     assertTrue(parse("fd00::1").isHost());
     assertTrue(parse("2001:db8::1").isHost());
     for (String text : List.of("::", "::1", "fe80::1", "ff02::1", "::ffff:127.0.0.1")) {

@@ -125,7 +125,7 @@ class MassFailureTest {
   }
 
   @Test
-  void massFailureHoldIsNotStoredAtOlderFeatureLevel() {
+  void massFailureStoresNoReschedulingDeadlineUntilTheClusterIsUpgraded() {
     clusterFixture.cluster(FeatureLevel.INVITATIONS, 5);
     clusterFixture.accept(NodeDecisions.down(List.of(a), "heartbeat failure", Map.of(b, APART)));
     down(b, Map.of());

@@ -186,7 +186,7 @@ class NodeStateChangeTest {
   }
 
   @Test
-  void gracePeriodCountsFromLastNodeThatIsStillDown() {
+  void nodeThatRecoversDoesNotExtendReschedulingDelayAfterMassFailure() {
     List<NodeId> nodes = Stream.of("a", "b", "c", "d").map(clusterFixture::node).toList();
     ServiceId id = running(ServiceSpecFixtures.replicated("web", 4));
     nodes.subList(0, 2).forEach(node -> clusterFixture.state(node, Node.State.DOWN));

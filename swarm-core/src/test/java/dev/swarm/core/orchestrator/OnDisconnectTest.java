@@ -77,7 +77,7 @@ class OnDisconnectTest {
   }
 
   @Test
-  void updatingUnscheduledReplacementDoesNotEndItsWait() {
+  void replacementStillWaitsForTaskOnDownNodeAfterAServiceUpdate() {
     ServiceId id = atMostOneService();
     Task lost = clusterFixture.only(clusterFixture.liveTasks(id));
     NodeId other = new NodeId(lost.node().value().equals("a") ? "b" : "a");

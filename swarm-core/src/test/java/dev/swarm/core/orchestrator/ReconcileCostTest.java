@@ -29,31 +29,31 @@ import org.junit.jupiter.api.Test;
 /** Checks, by counting table reads, that the work of a pass does not grow with the service. */
 class ReconcileCostTest {
   @Test
-  void updatePassesReadEquallyMuchInSmallAndLargeReplicatedService() {
+  void rollingUpdateStepCostsTheSameStoreReadsWith20And400Replicas() {
     assertEquals(
         readsOfUpdate(cluster(4), ServiceSpecFixtures.replicated("web", 20)),
         readsOfUpdate(cluster(4), ServiceSpecFixtures.replicated("web", 400)));
   }
 
   @Test
-  void updatePassesOfGlobalServiceReadEquallyMuchInSmallAndLargeCluster() {
+  void readsPerStepOfAGlobalServiceUpdateDoNotGrowWithClusterSize() {
     assertEquals(
         readsOfUpdate(cluster(20), ServiceSpecFixtures.global("agent")),
         readsOfUpdate(cluster(200), ServiceSpecFixtures.global("agent")));
   }
 
   @Test
-  void schedulingGlobalServiceOnUsedOverlayReadsConstantAmountPerNode() {
+  void storeReadsToScheduleGlobalServiceOnOverlayAreAtMostLinearInNodeCount() {
     assertTrue(readsOfGlobalOnOverlay(200) <= 10 * readsOfGlobalOnOverlay(20));
   }
 
   @Test
-  void schedulingSmallServiceReadsEquallyMuchInMediumAndLargeCluster() {
+  void schedulingThreeReplicasCostsTheSameStoreReadsWith60And400Nodes() {
     assertEquals(readsOfSmallService(60), readsOfSmallService(400));
   }
 
   @Test
-  void progressReportOnOverlayReconcilesNothing() {
+  void overlayTaskThatReportsRunningTriggersNoReconciliation() {
     ClusterFixture cluster = cluster(2);
     ServiceSpec spec = ServiceSpecFixtures.replicated("web", 1);
     ServiceId id = cluster.service(ServiceSpecFixtures.network(spec, overlay(cluster)));
@@ -69,7 +69,7 @@ class ReconcileCostTest {
   }
 
   @Test
-  void statusOfReplicatedServiceReadsEquallyMuchInSmallAndLargeService() {
+  void serviceStatusQueryNeedsTheSameNumberOfReadsFor10And200Replicas() {
     assertEquals(readsOfStatus(10), readsOfStatus(200));
   }
 
@@ -90,7 +90,7 @@ class ReconcileCostTest {
   }
 
   @Test
-  void manyTasksThatEndInOneEntryWakeEachWaitingServiceOnce() {
+  void manyTaskFailuresInOneCommitTriggerOneSchedulingAttemptPerPendingService() {
     ClusterFixture cluster = cluster(4);
     ServiceId large = cluster.running(ServiceSpecFixtures.replicated("large", 50));
     ServiceId waiting = cluster.service(ServiceSpecFixtures.replicated("waiting", 1));

@@ -127,7 +127,7 @@ class ReconcileProperties {
   }
 
   @Property(tries = 300)
-  void reconcilingServiceTwicePlansNothingButRollingUpdateSteps(@ForAll int seed) {
+  void reconcilingAServiceAgainChangesNothingExceptToAdvanceARollingUpdate(@ForAll int seed) {
     ClusterFixture clusterFixture = randomCluster(new Random(seed));
     for (Service service : List.copyOf(clusterFixture.snapshot().services().values())) {
       Key key = new ServiceKey(service.id());
@@ -176,7 +176,7 @@ class ReconcileProperties {
   }
 
   @Property(tries = 300)
-  void slotHasAtMostTwoTasksWithDesiredStateRunning(@ForAll int seed) {
+  void eachReplicaHasAtMostTwoLiveTasksWithDesiredStateRunning(@ForAll int seed) {
     ClusterFixture clusterFixture = randomCluster(new Random(seed));
     clusterFixture.settle();
     Map<List<Object>, Long> wanted =

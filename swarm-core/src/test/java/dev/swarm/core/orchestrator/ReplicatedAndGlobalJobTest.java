@@ -86,7 +86,7 @@ class ReplicatedAndGlobalJobTest {
   }
 
   @Test
-  void slotIsNotRetriedAfterMaxAttempts() {
+  void failingJobReplicaIsNotRetriedAfterMaxAttempts() {
     clusterFixture.node("n");
     ServiceSpec spec =
         ServiceSpecFixtures.attempts(

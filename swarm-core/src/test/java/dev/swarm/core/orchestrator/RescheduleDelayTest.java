@@ -99,7 +99,7 @@ class RescheduleDelayTest {
   }
 
   @Test
-  void waitingTaskLeavesLoadBalancingUntilItsNodeReturns() {
+  void taskOnDownNodeIsExcludedFromLoadBalancingUntilTheNodeReturns() {
     NetworkSpec.Builder overlay = NetworkSpec.newBuilder();
     overlay.getAnnotationsBuilder().setName("back");
     String network = clusterFixture.network(overlay.build()).orElseThrow().id();
@@ -144,7 +144,7 @@ class RescheduleDelayTest {
   }
 
   @Test
-  void rescheduleAfterNeverWaitsUntilNodeIsRemoved() {
+  void withReschedulingDisabledTaskIsReplacedOnlyWhenItsDownNodeIsRemoved() {
     Task task = lose(after(DB, "never"));
     clusterFixture.advanceTime(Duration.ofDays(30));
     assertWaits(task);

@@ -428,7 +428,7 @@ class RollingUpdateTest {
   }
 
   @Test
-  void untriedSlotsAreUpdatedBeforeFailedSlotIsRetried() {
+  void updateMovesToTheNextReplicaBeforeRetryingAFailedReplica() {
     ServiceId id =
         running(
             5,

@@ -138,7 +138,7 @@ class TaskOverlapPreventionTest {
   }
 
   @Test
-  void failedStopOnDockerEngineBlocksTheNodeUntilTheNextUpdate() {
+  void replacementWaitsForNextUpdateIfDockerCannotStopTheOldTask() {
     clusterFixture.historyLimit(1);
     ServiceId id = clusterFixture.running(WEB);
     Task old = clusterFixture.only(clusterFixture.liveTasks(id));
@@ -182,7 +182,7 @@ class TaskOverlapPreventionTest {
   }
 
   @Test
-  void bindMountReplacementStartsAfterDelayIfDrainingNodeGoesDown() {
+  void taskWithBindMountIsReplacedAfterADelayIfItsNodeFailsWhileDraining() {
     ServiceId id = clusterFixture.running(ServiceSpecFixtures.bind(WEB, "/nfs"));
     clusterFixture.node("b");
     clusterFixture.availability(a, Availability.DRAIN);

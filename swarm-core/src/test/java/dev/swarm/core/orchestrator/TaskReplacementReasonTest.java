@@ -50,7 +50,7 @@ class TaskReplacementReasonTest {
   }
 
   @Test
-  void firstTaskHasCauseRequiredByService() {
+  void firstTaskRecordsThatItWasCreatedBecauseTheServiceRequiresIt() {
     ServiceId id = running(ServiceSpecFixtures.replicated("web", 1));
     assertEquals(
         Cause.Plain.ASKED_FOR, clusterFixture.only(clusterFixture.liveTasks(id)).attempt().cause());

@@ -129,7 +129,7 @@ class TaskRestartPolicyTest {
   }
 
   @Test
-  void exhaustedSlotIsNotRestartedAfterWindowPasses() {
+  void replicaThatReachedMaxAttemptsStaysDownAfterTheRestartWindowEnds() {
     ServiceSpec spec =
         ServiceSpecFixtures.attempts(
             spec(RestartCondition.ON_FAILURE, Duration.ZERO), 1, Duration.ofSeconds(20));

@@ -50,7 +50,7 @@ class UnreplaceableTaskOnDownNodeTest {
   }
 
   @Test
-  void taskOnLongDownNodeIsReplacedAndOrphanedOnceAnotherNodeFits() {
+  void afterLongNodeOutageTaskIsReplacedAndOrphanedWhenAnotherNodeFits() {
     Task task = stranded(PINNED);
     clusterFixture.advanceTime(NodeReconciler.ORPHANED_AFTER);
     clusterFixture.label(new NodeId("b"), "zone", "x");
@@ -78,7 +78,7 @@ class UnreplaceableTaskOnDownNodeTest {
   }
 
   @Test
-  void onDisconnectPolicyStopsTaskEvenIfNoOtherNodeFits() {
+  void taskSetToStopOnDisconnectIsShutDownEvenIfNoOtherNodeFits() {
     Task task = stranded(ServiceSpecFixtures.label(PINNED, OnDisconnect.LABEL, "stop=30s"));
     assertEquals(TaskState.SHUTDOWN, clusterFixture.task(task.id()).desired());
   }

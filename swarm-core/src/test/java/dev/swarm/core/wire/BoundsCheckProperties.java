@@ -43,7 +43,8 @@ class BoundsCheckProperties {
           SourceCodeInfo.getDefaultInstance());
 
   @Property(tries = 2000)
-  void scanAcceptsTheSameMessagesAsReflection(@ForAll long seed) throws IOException {
+  void limitCheckOnSerializedMessagesAgreesWithAReflectionBasedCheck(@ForAll long seed)
+      throws IOException {
     Message message = message(seed);
     assertEquals(isWithinLimits(message), BOUNDS.problem(message).isEmpty(), message::toString);
   }

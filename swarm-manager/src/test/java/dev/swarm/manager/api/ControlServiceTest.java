@@ -152,7 +152,7 @@ class ControlServiceTest {
   }
 
   @Test
-  void listClustersReportsQuarantinedObjects() {
+  void listClustersReportsObjectsSkippedAfterInternalErrors() {
     setAside = List.of("slot 3 of service web");
     assertEquals(
         setAside, control.listClusters(ListClustersRequest.getDefaultInstance()).getSetAsideList());
@@ -203,7 +203,7 @@ class ControlServiceTest {
   }
 
   @Test
-  void healthCheckReturnsConfiguredStatusOrNotFound() {
+  void grpcHealthCheckReturnsServingStatusOrNotFoundForUnknownService() {
     health.setServing("Raft", true);
     health.setServing("Other", false);
     HealthGrpc.HealthBlockingStub stub = HealthGrpc.newBlockingStub(channel);

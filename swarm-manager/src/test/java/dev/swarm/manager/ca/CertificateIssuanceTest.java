@@ -310,7 +310,7 @@ class CertificateIssuanceTest {
   }
 
   @Test
-  void swarmDaemonNodeWithManagerTokenBecomesManager() throws Exception {
+  void nonDockerNodeWithManagerTokenBecomesManager() throws Exception {
     var request = asking(csr, tokens(OURS).getManager()).setRole(NodeRole.WORKER).build();
     var response = issuer.issue(NodeId.NONE, true, request).toCompletableFuture().get();
     NodeId id = new NodeId(response.getNodeId());
@@ -321,7 +321,7 @@ class CertificateIssuanceTest {
   }
 
   @Test
-  void nodeWithOlderFeatureLevelCanJoinOnlyAsWorker() {
+  void nodeThatCannotReadTheClustersDataFormatCanJoinOnlyAsWorker() {
     var raised = OURS.cluster().object().toBuilder().setFeatureLevel(9).build();
     requests.commit(List.of(new Change.PutCluster(OURS.cluster().withObject(raised))));
     var request = asking(csr, tokens(OURS).getManager()).setFeatureLevel(8);
@@ -338,7 +338,7 @@ class CertificateIssuanceTest {
   }
 
   @Test
-  void swarmDaemonNodeWithWorkerTokenBecomesWorker() throws Exception {
+  void nonDockerNodeWithWorkerTokenBecomesWorker() throws Exception {
     var request = asking(csr, tokens(OURS).getWorker()).build();
     var response = issuer.issue(NodeId.NONE, true, request).toCompletableFuture().get();
     NodeId id = new NodeId(response.getNodeId());

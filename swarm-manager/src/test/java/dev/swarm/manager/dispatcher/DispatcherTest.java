@@ -352,7 +352,7 @@ class DispatcherTest {
   }
 
   @Test
-  void heartbeatInReceiveBacklogKeepsNodeReady() {
+  void nodeStaysReadyIfItsHeartbeatIsStillUnreadAtTheTimeout() {
     String session = sessionId(register(NODE));
     CompletableFuture<Void> reading = new CompletableFuture<>();
     caughtUp = reading;
@@ -388,7 +388,7 @@ class DispatcherTest {
   }
 
   @Test
-  void pauseOfNewLeaderRestartsRegistrationPeriod() {
+  void nodesGetTheFullTimeToRegisterAgainAfterNewLeaderWasPaused() {
     commit(List.of(hostname(OTHER)));
     time.pass(NodeFailureDetector.REGISTER_WITHIN.minusSeconds(2));
     assertFalse(isDown(OTHER));
@@ -412,7 +412,7 @@ class DispatcherTest {
   }
 
   @Test
-  void newLeaderMarksNodeDownUsingPreviousLeadersHeartbeatAge() {
+  void heartbeatTimeoutOfANodeKeepsCountingAcrossALeaderChange() {
     commit(List.of(hostname(NODE)));
     commit(List.of(hostname(OTHER)));
     Duration beat = Duration.ofMillis(300);
@@ -434,7 +434,7 @@ class DispatcherTest {
   }
 
   @Test
-  void knownStatusIsAcknowledgedLaterOnlyWhileManyNodesAreReturning() {
+  void replyToDuplicateTaskStatusIsDelayedOnlyWhileManyNodesReconnect() {
     String session = register(NODE).messages.getFirst().getSessionId();
     UpdateTaskStatusRequest.Builder running =
         UpdateTaskStatusRequest.newBuilder().setSessionId(session);
@@ -592,7 +592,7 @@ class DispatcherTest {
   }
 
   @Test
-  void newLeaderAddsFormerLongHeartbeatPeriodToRegistrationDeadline() {
+  void newLeaderWaitsLongerForANodeThatStillUsesAnOldLongHeartbeatPeriod() {
     setPeriod(LONG_PERIOD);
     result(beat(NODE, registerNative(NODE)));
     setPeriod(Duration.ofSeconds(2));
@@ -602,7 +602,7 @@ class DispatcherTest {
   }
 
   @Test
-  void newLeaderUsesNormalDeadlineOnceFormerHeartbeatPeriodHasElapsed() {
+  void heartbeatPeriodNoLongerInUseDoesNotExtendTimeToRegisterWithNewLeader() {
     setPeriod(LONG_PERIOD);
     setPeriod(Defaults.HEARTBEAT_PERIOD);
     sendHeartbeats(NODE, registerNative(NODE), LONG_PERIOD);

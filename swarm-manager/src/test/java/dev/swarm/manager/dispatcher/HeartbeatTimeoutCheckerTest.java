@@ -102,7 +102,7 @@ class HeartbeatTimeoutCheckerTest {
   }
 
   @Example
-  void losingForwardingManagerAddsTimeToReconnect() {
+  void nodeTimeoutIsExtendedIfTheManagerForwardingItsHeartbeatsIsUnresponsive() {
     relayIsHeard = false;
     assertEquals(REGISTER_MILLIS + TIMEOUT_MILLIS + LOOK_MILLIS, lives(ours));
     assertEquals(REGISTER_MILLIS + STOCK_MILLIS + LOOK_MILLIS, lives(stock));
@@ -115,7 +115,7 @@ class HeartbeatTimeoutCheckerTest {
   }
 
   @Example
-  void reportForNextLeaderOmitsNodeWhoseForwardingManagerIsLost() {
+  void nextLeaderGetsNoHeartbeatAgeOfNodeConnectedViaUnresponsiveManager() {
     relayIsHeard = false;
     for (long silent = 0; silent < 2 * TIMEOUT_MILLIS; silent += LOOK_MILLIS) {
       assertEquals(false, downAfter(ours, LOOK_MILLIS));
@@ -131,7 +131,7 @@ class HeartbeatTimeoutCheckerTest {
   }
 
   @Example
-  void timeoutExtensionAppliesAndIsDeductedFromReportedHeartbeatAge() {
+  void timeoutExtensionDelaysMarkingNodeDownAndCarriesOverToNextLeader() {
     extension = Duration.ofSeconds(5);
     assertEquals(TIMEOUT_MILLIS + 5000 + LOOK_MILLIS, lives(ours));
     assertEquals(
@@ -185,7 +185,7 @@ class HeartbeatTimeoutCheckerTest {
 
   /** Every check is late, but not late enough to be a pause. */
   @Example
-  void delayedCheckCountsAsAtMostTwoIntervals() {
+  void lateCheckCountsAtMostTwoCheckIntervalsTowardHeartbeatTimeout() {
     long looks = 0;
     while (!downAfter(ours, IN_TIME_MILLIS)) {
       looks++;
@@ -236,7 +236,7 @@ class HeartbeatTimeoutCheckerTest {
   }
 
   @Example
-  void dockerEngineNodeIsSuspectedOnceEachTimeHalfItsTimeoutPasses() {
+  void dockerEngineNodeIsSuspectedOncePerOutageAfterHalfTheHeartbeatTimeout() {
     for (int silences = 1; silences <= 3; silences++) {
       heard(stock);
       assertEquals(false, downAfter(stock, LOOK_MILLIS));
@@ -250,7 +250,7 @@ class HeartbeatTimeoutCheckerTest {
   }
 
   @Example
-  void reachableHostDoublesDockerEngineTimeout() {
+  void heartbeatTimeoutOfDockerEngineNodeDoublesIfItsHostIsReachable() {
     stock.hostAnswered();
     assertEquals(2 * STOCK_MILLIS + LOOK_MILLIS, lives(stock));
     heard(stock);
@@ -258,7 +258,7 @@ class HeartbeatTimeoutCheckerTest {
   }
 
   @Example
-  void reachableHostDoesNotExtendSwarmDaemonTimeout() {
+  void heartbeatTimeoutOfSwarmDaemonNodeIsNotExtendedIfItsHostIsReachable() {
     ours.hostAnswered();
     assertEquals(TIMEOUT_MILLIS + LOOK_MILLIS, lives(ours));
   }

@@ -32,7 +32,7 @@ class HeartbeatTimingProperties {
   }
 
   @Property
-  void alignedPeriodStaysCloseToThePeriod(
+  void synchronizingHeartbeatsAcrossAgentsChangesThePeriodOnlySlightly(
       @ForAll @IntRange(max = NODES_MAX) int nodes, @ForAll long nowNanos) {
     HeartbeatTiming plan = adapted(nodes);
     Duration shortenedBy = plan.period().minus(plan.alignedPeriod(nowNanos));
@@ -41,7 +41,7 @@ class HeartbeatTimingProperties {
   }
 
   @Example
-  void alignedHeartbeatsArriveInGroupsAndThenKeepThePeriod() {
+  void oneAdjustedIntervalMakesHeartbeatsOfManyAgentsArriveInBatches() {
     HeartbeatTiming plan = adapted(1000);
     Set<Long> arrivals = new HashSet<>();
     for (int agent = 0; agent < 1000; agent++) {
@@ -54,7 +54,7 @@ class HeartbeatTimingProperties {
   }
 
   @Property
-  void periodIsShortestWithin300MsFloorAndTotalHeartbeatRateCap(
+  void periodIs300MsOrJustLongEnoughToRespectTheClusterHeartbeatRateLimit(
       @ForAll @IntRange(max = NODES_MAX) int nodes) {
     Duration period = adapted(nodes).period();
     assertTrue(period.toMillis() >= 300, period::toString);

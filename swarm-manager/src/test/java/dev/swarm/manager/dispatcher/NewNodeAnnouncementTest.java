@@ -45,7 +45,7 @@ class NewNodeAnnouncementTest {
   }
 
   @Test
-  void joinsOfALargeClusterShareUpdatesAndAllArrive() {
+  void largeClusterLearnsOfAllNewNodesInBatchedUpdates() {
     sendHeartbeats();
     join(LARGE);
     cluster.time.pass(QUIET);
@@ -60,7 +60,7 @@ class NewNodeAnnouncementTest {
   }
 
   @Test
-  void newServiceIsSentWithoutWaitingForUnannouncedNodes() {
+  void newServiceIsSentPromptlyEvenRightAfterANodeJoinsALargeCluster() {
     sendHeartbeats();
     join(LARGE);
     cluster.time.pass(QUIET);

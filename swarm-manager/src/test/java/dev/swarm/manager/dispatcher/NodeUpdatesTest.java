@@ -103,7 +103,7 @@ class NodeUpdatesTest {
   }
 
   @Test
-  void nodeWithoutStreamDoesNotDelayTaskShutdown() {
+  void nodeNotSubscribedToNetworkUpdatesDoesNotDelayTaskShutdown() {
     ServiceId web = runningWeb();
     Task leaving = world.tasks(web).getFirst();
     FakeNodeUpdateReceiver its = leaving.node().equals(a.node) ? a : b;

@@ -27,7 +27,7 @@ class PendingRegistrationsProperties {
   }
 
   @Property
-  void missingNodeIsAwaitedWhileManyOthersAreStillReturning(
+  void registrationDeadlineIsExtendedWhileManyNodesAreStillReconnecting(
       @ForAll @LongRange(min = 15, max = 200) long returnSeconds, @ForAll boolean ageIsKnown) {
     PendingRegistrations pending = new PendingRegistrations();
     pending.storeLeaderReport(ageIsKnown ? Map.of(NODE, Duration.ZERO) : Map.of(), 0);
@@ -49,7 +49,7 @@ class PendingRegistrationsProperties {
   }
 
   @Property
-  void nodeWithKnownHeartbeatAgeTimesOutWithinReconnectTimePlusTimeout(
+  void newLeaderThatKnowsLastHeartbeatWaitsAtMostTimeoutPlusReconnectTime(
       @ForAll @LongRange(max = 2700) long silentMillis,
       @ForAll @LongRange(max = 8000) long withoutLeaderMillis) {
     PendingRegistrations pendingRegistrations = new PendingRegistrations();
@@ -62,7 +62,7 @@ class PendingRegistrationsProperties {
   }
 
   @Property
-  void nodeWithoutRecentLeaderReportGetsFullRegistrationTime(
+  void nodeGetsFullTimeToRegisterIfOldLeaderSentNoRecentHeartbeatData(
       @ForAll @LongRange(min = 8001, max = 1 << 20) long age) {
     PendingRegistrations unheard = new PendingRegistrations();
     unheard.begin(0);

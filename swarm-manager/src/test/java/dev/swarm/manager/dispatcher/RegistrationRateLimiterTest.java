@@ -49,7 +49,7 @@ class RegistrationRateLimiterTest {
 
   /** Rejected attempts do not count, so a node that keeps retrying eventually succeeds. */
   @Property
-  void registrationIsPermittedIfWindowHasFewerThanThree(
+  void nodeMayRegisterAtMostThreeTimesInEightSeconds(
       @ForAll @Size(max = 50) List<@IntRange(max = 5000) Integer> gapsMillis) {
     nowMillis += 10 * WINDOW_MILLIS; // expire the registrations of earlier tries
     Deque<Long> granted = new ArrayDeque<>();

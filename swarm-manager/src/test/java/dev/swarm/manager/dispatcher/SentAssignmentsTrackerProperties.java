@@ -163,7 +163,7 @@ class SentAssignmentsTrackerProperties {
   }
 
   @Example
-  void unsentStatusChangeLeavesNoGapInAssignmentMessageSequence() {
+  void assignmentMessagesStayConsecutiveIfATaskStatusChangeNeedsNoMessage() {
     cluster.assigned("t", "plain", 1);
     FakeAgent agent = FakeAgent.of(set.complete(cluster.snapshot));
     cluster.report("t", TaskState.RUNNING);

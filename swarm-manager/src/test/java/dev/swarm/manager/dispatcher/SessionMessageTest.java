@@ -49,7 +49,7 @@ class SessionMessageTest {
   }
 
   @Test
-  void noPeersAreListedIfManagerHostTakesPartInGossip() {
+  void noGossipPeersAreSentIfAGossipingNodeHasTheManagersAddress() {
     node("a", "10.0.0.2", true);
     node("b", "10.0.0.3", true);
     node("m2", "10.0.0.1", true);
@@ -57,7 +57,7 @@ class SessionMessageTest {
   }
 
   @Test
-  void nodesRunningSwarmDaemonWithGossipAreListedAsPeers() {
+  void dockerEngineNodeIsSentOnlyPeersThatHaveGossipEnabled() {
     node("a", "10.0.0.2", "overlay");
     node("b", "10.0.0.3", Node.GOSSIP);
     node("c", "10.0.0.4", Node.OVERLAY_AS_TOLD);

@@ -39,7 +39,7 @@ class UpdatePacingTest {
   }
 
   @Test
-  void roundsForFewNodesAreNeverDelayed() {
+  void updatesToFewNodesAreNeverDelayed() {
     UpdatePacer pacer = pacer(new UpdatePacer.Round(15, 15));
     pacer.request();
     pacer.request();
@@ -48,7 +48,7 @@ class UpdatePacingTest {
   }
 
   @Test
-  void requestsDuringAPauseShareOneRoundWithinTheLongestPause() {
+  void rapidUpdatesToManyNodesAreBatchedAndSentWithinTheMaximumDelay() {
     UpdatePacer pacer = pacer(new UpdatePacer.Round(100_000, 100_000));
     pacer.request();
     pacer.request();

@@ -98,7 +98,7 @@ class ConnectionLimiterTest {
   }
 
   @Test
-  void nodeAddressesFollowCommitsAndRestoredSnapshots() {
+  void nodeCountPerAddressIsUpdatedOnCommitAndOnSnapshotRestore() {
     register("a", "10.0.0.1");
     register("b", "10.0.0.1");
     Snapshot earlier = snapshot;
@@ -113,7 +113,7 @@ class ConnectionLimiterTest {
   }
 
   @Test
-  void membersAtUnknownAddressesDoNotUseUpTheRateOfUnknownClients() {
+  void authenticatedNodesAtNewAddressesDoNotUseUpTheHandshakeRateLimit() {
     for (int i = 1; i <= 5 * LIMITS.handshakeBurst(); i++) {
       var admitted = arrive("10.1.0." + i, 1).getFirst();
       assertEquals(0, admitted.waitNanos());
@@ -186,7 +186,7 @@ class ConnectionLimiterTest {
   }
 
   @Test
-  void authenticatingFreesASlotInTheMemberAddressQuota() {
+  void authenticatedConnectionNoLongerCountsTowardsTheLimitOfItsNodeAddress() {
     register("node", "10.0.0.9");
     var all = arrive("10.0.0.9", 1000);
     assertEquals(LIMITS.returningOfSource(), all.size());
@@ -196,7 +196,7 @@ class ConnectionLimiterTest {
   }
 
   @Test
-  void authenticatedConnectionMarksItsAddressAsMember() {
+  void addressThatAuthenticatedBeforeConnectsWithoutDelayDuringAFlood() {
     var first = arrive("10.0.0.7", 1).getFirst();
     assertTrue(first.permit().assignToNode("node"));
     for (int i = 1; i <= 250; i++) {

@@ -75,7 +75,7 @@ class HandshakeQueueTest {
   }
 
   @Test
-  void failingComputationsDoNotUseUpTheThreads() {
+  void exceptionsInTlsHandshakeTasksDoNotExhaustTheThreads() {
     for (int i = 0; i < 2 * BACKLOG; i++) {
       handshakes.execute(
           () -> {
@@ -90,7 +90,7 @@ class HandshakeQueueTest {
   }
 
   @Test
-  void waitingConnectionStopsReadingAndLaterPassesOnItsBytesInOrder() {
+  void connectionQueuedForHandshakePausesReadsAndKeepsItsBytesInOrder() {
     fillBacklog();
     EmbeddedChannel connection = new EmbeddedChannel(new HandshakeStartHandler(handshakes));
     for (int i = 0; i < HandshakeStartHandler.READS_MAX; i++) {

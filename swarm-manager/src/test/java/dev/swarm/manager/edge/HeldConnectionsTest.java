@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 class HeldConnectionsTest {
   @Test
-  void heldConnectionIsAdmittedOnlyAfterThePortStartsAccepting() throws Exception {
+  void connectionOpenedEarlyWaitsUntilTheServerStartsAccepting() throws Exception {
     var admission = new CompletableFuture<Void>();
     var started = new AtomicBoolean();
     // The rate limiter reads the clock for each connection that it admits.

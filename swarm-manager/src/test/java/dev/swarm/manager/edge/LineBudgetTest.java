@@ -31,7 +31,7 @@ class LineBudgetTest {
   }
 
   @Test
-  void excessLinesOfOneSourceAreSuppressedAndSummarized() {
+  void excessLogLinesCausedByOneClientAreSuppressedAndSummarized() {
     assertEquals(LineBudget.LINES_MAX, admitted("10.0.0.1", 10_000));
     assertEquals(1, admitted("10.0.0.2", 1), "another is heard all the same");
     aWindowLater();
@@ -40,7 +40,7 @@ class LineBudgetTest {
   }
 
   @Test
-  void ipv6SubnetSharesOneLimit() {
+  void clientsInOneIpv6SubnetShareOneLogRateLimit() {
     long lines = 0;
     for (int i = 0; i < 1000; i++) {
       lines += admitted("2001:db8:0:1::" + Integer.toHexString(i), 1);
@@ -50,7 +50,7 @@ class LineBudgetTest {
   }
 
   @Test
-  void totalLinesFromManySourcesAreLimited() {
+  void totalLogLinesCausedByManyClientsAreLimited() {
     long lines = 0;
     for (int i = 0; i < 50_000; i++) {
       lines += admitted("source-" + i, 10);

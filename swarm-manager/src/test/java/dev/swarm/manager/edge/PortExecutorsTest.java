@@ -114,7 +114,7 @@ class PortExecutorsTest {
   }
 
   @Test
-  void handshakeUsesThePoolButHeartbeatsDoNot() {
+  void handshakeUsesTheThreadPoolButHeartbeatsStayOnTheEventLoop() {
     var _ = dispatcher().heartbeat(HeartbeatRequest.getDefaultInstance());
     int forHandshake = poolTasks.get();
     assertTrue(forHandshake > 0);
@@ -125,20 +125,20 @@ class PortExecutorsTest {
   }
 
   @Test
-  void largeRequestOfAnAgentRunsOnThePool() {
+  void largeAgentRequestRunsOnTheThreadPoolNotTheEventLoop() {
     String large = "x".repeat(PortExecutors.INLINE_BYTES_MAX);
     var _ = dispatcher().heartbeat(HeartbeatRequest.newBuilder().setSessionId(large).build());
     assertEquals(POOL, handledBy);
   }
 
   @Test
-  void compressedRequestOfAnAgentRunsOnThePool() {
+  void compressedHeartbeatIsHandledOnThreadPoolInsteadOfEventLoop() {
     var _ = dispatcher().withCompression("gzip").heartbeat(HeartbeatRequest.getDefaultInstance());
     assertEquals(POOL, handledBy);
   }
 
   @Test
-  void callOfAnotherServiceRunsOnThePool() {
+  void grpcHealthCheckRunsOnTheThreadPoolNotTheEventLoop() {
     var _ = HealthGrpc.newBlockingStub(channel).check(HealthCheckRequest.getDefaultInstance());
     assertEquals(POOL, handledBy);
   }

@@ -165,7 +165,7 @@ class ReceivedMessagesTest {
   }
 
   @Test
-  void handlerExceptionReturnsInternal() {
+  void exceptionInHandlerEndsCallWithGrpcStatusInternal() {
     byte[] trap = PublishLogsMessage.newBuilder().setSubscriptionId("fault").build().toByteArray();
     assertEquals(Status.Code.INTERNAL, publish(trap).getCode());
   }

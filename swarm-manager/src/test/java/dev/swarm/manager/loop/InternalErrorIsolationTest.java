@@ -234,7 +234,7 @@ class InternalErrorIsolationTest {
   }
 
   @Test
-  void objectIsQuarantinedAndRetriedWhileItsControllerThrows() {
+  void reconciliationThatThrowsIsRetriedWithBackoffWhileRequestsSucceed() {
     List<Instant> looks = new ArrayList<>();
     boolean[] broken = {true};
     reconcileStep =
@@ -291,7 +291,7 @@ class InternalErrorIsolationTest {
   }
 
   @Test
-  void planWithOversizedChangeQuarantinesItsObject() {
+  void oversizedChangeSuspendsReconciliationOfOneObjectButRequestsSucceed() {
     reconcileStep =
         (snapshot, now) ->
             Plan.builder()

@@ -50,7 +50,7 @@ class FeatureLevelUpgradeTest {
   }
 
   @Test
-  void featureLevelRisesOnlyToLowestLevelThatAllManagersReport() {
+  void clusterEnablesNewFeaturesOnlyIfAllManagersSupportThem() {
     assertEquals(4, after(A_WHILE), "only a leader raises it");
     keeper.leading(true);
     assertEquals(4, after(A_WHILE));
@@ -66,7 +66,7 @@ class FeatureLevelUpgradeTest {
   }
 
   @Test
-  void featureLevelStaysAtTheCapUntilTheCapIsRemoved() {
+  void clusterEnablesNoFeaturesAboveTheConfiguredCapUntilItIsRemoved() {
     put(5);
     known.put("c", 6);
     keeper.leading(true);
@@ -76,7 +76,7 @@ class FeatureLevelUpgradeTest {
   }
 
   @Test
-  void olderManagerJoiningDuringVersionCheckBlocksFeatureLevelUpgrade() {
+  void raftLogFormatIsNotUpgradedIfAnOlderManagerJoinsDuringTheVersionCheck() {
     known.put("c", 6);
     CompletableFuture<Integer> slow = new CompletableFuture<>();
     LevelKeeper patient =

@@ -47,7 +47,7 @@ class ForceNewClusterTest {
   }
 
   @Test
-  void demotedManagersKeepTheRestOfTheirSpec() {
+  void forceNewClusterChangesOnlyTheRoleInTheSpecOfOtherManagers() {
     Node before = FakeCluster.node("b", MANAGER, MANAGER);
     NodeSpec drained =
         before.spec().toBuilder().setAvailability(NodeSpec.Availability.DRAIN).build();

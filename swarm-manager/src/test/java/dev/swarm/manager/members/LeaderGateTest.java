@@ -195,7 +195,7 @@ class LeaderGateTest {
 
   /** A client with no messages half-closes immediately, while the call is still held. */
   @Test
-  void halfCloseOfAHeldStreamIsNotLost() {
+  void halfCloseSentWhileThereIsNoLeaderReachesTheNextLeader() {
     for (boolean leads : new boolean[] {false, true}) {
       managers.leads = false;
       managers.log.leaderless();
@@ -235,7 +235,7 @@ class LeaderGateTest {
   }
 
   @Test
-  void heldCallsAreRejectedOnClose() {
+  void callsWaitingForALeaderAreRejectedOnClose() {
     ResponseRecorder responseRecorder = say("hello");
     managers.arrived(1);
     managers.gate.close();
@@ -276,7 +276,7 @@ class LeaderGateTest {
   }
 
   @Test
-  void registrationsWaitForALeaderBeyondTheLimitOfOtherCalls() {
+  void overAThousandAgentRegistrationsCanWaitForALeaderConcurrently() {
     MethodDescriptor<String, String> register =
         EchoService.SAY.toBuilder()
             .setFullMethodName(DispatcherGrpc.getSessionMethod().getFullMethodName())

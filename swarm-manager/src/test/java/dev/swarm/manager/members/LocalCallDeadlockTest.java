@@ -59,7 +59,7 @@ class LocalCallDeadlockTest {
   }
 
   @Test
-  void callThatStartsWhileTheLeaderIsDroppedDoesNotDeadlock() throws Exception {
+  void newCallDoesNotDeadlockWithClosingTheConnectionToTheFormerLeader() throws Exception {
     Peer oldLeader = new Peer("old", InProcessServerBuilder.generateName());
     Peer follower = new Peer("follower", InProcessServerBuilder.generateName());
     LeaderGate gate = new LeaderGate(() -> false, this::lookUpLeader, new FakeClockEventLoop());

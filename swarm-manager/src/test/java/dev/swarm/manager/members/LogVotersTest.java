@@ -41,7 +41,7 @@ class LogVotersTest {
   }
 
   @Test
-  void onlyManagersAndSwarmDaemonNodesCanBecomeVoters() {
+  void dockerEngineWorkersAndWorkersOfUnknownTypeCannotBecomeVoters() {
     Node worker = FakeCluster.node("w", NodeRole.WORKER, NodeRole.WORKER);
     NodeDescription.Builder stock = NodeDescription.newBuilder();
     stock.getEngineBuilder().addPluginsBuilder().setType("Volume").setName("local");

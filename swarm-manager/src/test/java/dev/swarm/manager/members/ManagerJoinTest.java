@@ -78,7 +78,7 @@ class ManagerJoinTest {
   }
 
   @Test
-  void prepareReportsWhetherTheManagerIsStillAVoter() throws IOException {
+  void joiningManagerLearnsWhetherItIsStillARaftVoter() throws IOException {
     assertTrue(join.prepare().outside());
     outside = false;
     assertFalse(join.prepare().outside());

@@ -173,7 +173,7 @@ class ManagersServiceTest {
   }
 
   @Test
-  void prepareReportsNonVoterStatusOnlyAfterACommit() {
+  void joiningManagerLearnsItIsNotAVoterOnlyAfterLeaderCommitsAnEntry() {
     var recordingObserver = prepare(caller("coming"));
     assertEquals(List.of(), recordingObserver.ends);
     log.open("propose").complete(null);
@@ -184,7 +184,7 @@ class ManagersServiceTest {
 
   /** The node could otherwise delete entries that a majority still depends on. */
   @Test
-  void prepareFailsIfTheLeaderCannotCommit() {
+  void voterCheckBeforeAJoinFailsIfTheLeaderCannotCommit() {
     var recordingObserver = prepare(caller("coming"));
     log.open("propose").completeExceptionally(new IOException("no majority"));
     assertEquals(
@@ -266,7 +266,7 @@ class ManagersServiceTest {
 
   /** The peer may not know this manager yet, but it is reachable. */
   @Test
-  void managerThatDeniesTheProbeCountsAsReachable() throws IOException {
+  void joiningManagerIsAddedEvenIfItsHealthCheckReturnsPermissionDenied() throws IOException {
     listen(Status.PERMISSION_DENIED);
     enter(caller("coming"), ADDRESS);
     log.assertOpen("add coming at " + ADDRESS);

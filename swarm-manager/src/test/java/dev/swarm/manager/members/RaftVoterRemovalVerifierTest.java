@@ -76,7 +76,7 @@ class RaftVoterRemovalVerifierTest {
   }
 
   @Test
-  void noOpEntryHasSequenceZeroAndNoChanges() {
+  void noOpRaftEntryDecodesToSequenceNumberZeroAndNoChanges() {
     EntryCodec.Decoded entry = EntryCodec.decode(RaftVoterRemovalVerifier.NO_OP_ENTRY);
     assertEquals(0, entry.sequence()); // valid sequence numbers start at 1
     assertEquals(List.of(), entry.changes());

@@ -97,7 +97,7 @@ class RoleChangeTest {
   }
 
   @Test
-  void managerDemotedWhileJoiningRaftKeepsRoleUntilRemovedAgain() {
+  void managerDemotedWhileJoiningRaftBecomesWorkerOnlyAfterLeavingRaft() {
     lead();
     cluster.put("m", MANAGER, MANAGER);
     CompletableFuture<Void> entered = keeper.enter(new Peer("m", "m:2377")).toCompletableFuture();

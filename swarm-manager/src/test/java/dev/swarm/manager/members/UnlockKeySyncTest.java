@@ -67,7 +67,7 @@ class UnlockKeySyncTest {
 
   /** Simulates a restart from a snapshot that is older than the key on disk. */
   @Test
-  void staleStateDoesNotTriggerReencryption() {
+  void oldUnlockKeysSeenWhileCatchingUpDoNotTriggerReencryption() {
     UnlockKeySync sync = syncBehind(Optional.of(key(3)));
     setUnlockKey(0);
     time.run();

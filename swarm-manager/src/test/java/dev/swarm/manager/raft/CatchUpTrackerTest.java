@@ -29,7 +29,7 @@ class CatchUpTrackerTest {
 
   /** A new leader may not yet know that the previous term's last entries are committed. */
   @Test
-  void catchingUpRequiresAnEntryFromTheNewLeadersTerm() {
+  void followerIsNotCaughtUpUntilItAppliesAnEntryOfTheCurrentTerm() {
     catchUpTracker.applied(2, 10);
     catchUpTracker.onLeaderMessage(3, 10);
     assertFalse(reached());
@@ -47,7 +47,7 @@ class CatchUpTrackerTest {
   }
 
   @Test
-  void leaderCommitIndexIsNotCappedAtTheFollowersPosition() {
+  void leaderCommitIndexIsTheHighestCommitIndexInTheAppendEntriesRequest() {
     var append =
         AppendEntriesRequestProto.newBuilder()
             .setLeaderCommit(3)

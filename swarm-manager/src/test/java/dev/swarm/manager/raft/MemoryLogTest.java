@@ -53,7 +53,7 @@ class MemoryLogTest {
   }
 
   @Test
-  void membershipChangesAndLeadershipTransferFail() {
+  void inMemoryLogRejectsMembershipChangesAndLeadershipTransfer() {
     try (var log = new MemoryLog(SELF, Runnable::run)) {
       log.start(recordingStateMachine);
       failure(log.addPeer(new Peer("two", "two:2377")));

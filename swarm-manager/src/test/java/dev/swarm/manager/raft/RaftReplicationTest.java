@@ -87,7 +87,7 @@ class RaftReplicationTest {
 
   /** Ratis's own election timeout would expire long after the test's timeout. */
   @Test
-  void establishedLeaderIsReplacedBeforeTheRatisTimeout() throws IOException {
+  void stableLeaderThatStopsIsReplacedBeforeTheMaximumElectionTimeout() throws IOException {
     UnaryOperator<RaftOptions> patient =
         options -> options.withElectionTimeouts(Duration.ofMillis(300), Duration.ofMinutes(10));
     try (RaftTestCluster others = new RaftTestCluster(directory.resolve("patient"), patient)) {

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 class RaftServiceTest {
   @Test
-  void snapshotNoticeIsRejectedWhileThePreviousOneIsHandled() throws Exception {
+  void installSnapshotRequestIsRejectedWhileAnotherIsInProgress() throws Exception {
     var entered = new Semaphore(0);
     var diskWrite = new CompletableFuture<InstallSnapshotReplyProto>();
     var slowServer =

@@ -68,7 +68,7 @@ class RaftSnapshotTest {
   }
 
   @Test
-  void snapshotAtTheByteLimitKeepsTheLogSmall() throws IOException {
+  void raftLogStaysSmallIfItsSizeInBytesTriggersSnapshots() throws IOException {
     try (var raftTestCluster =
         new RaftTestCluster(directory, o -> o.withSnapshots(1 << 30, 1 << 20, 1, 0))) {
       Manager one = raftTestCluster.bootstrap("one");
@@ -88,7 +88,7 @@ class RaftSnapshotTest {
 
   /** The test state machine's snapshot holds all entries, so the state grows with the log. */
   @Test
-  void snapshotIsTakenAfter8MibAndThenAfterTheSizeOfTheState() throws IOException {
+  void snapshotIsTakenAt8MibOfLogAndAgainWhenNewEntriesExceedTheSnapshotSize() throws IOException {
     try (var raftTestCluster = new RaftTestCluster(directory, UnaryOperator.identity())) {
       Manager one = raftTestCluster.bootstrap("one");
       String entry = "x".repeat(1 << 20);

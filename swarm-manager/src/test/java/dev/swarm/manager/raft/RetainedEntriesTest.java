@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 
 class RetainedEntriesTest {
   @Test
-  void smallEntriesAreLimitedByTheirNumber() {
+  void smallRaftEntriesAreRetainedUpToTheMaximumCount() {
     var retained = new RetainedEntries(5);
     for (int index = 0; index < 20; index++) {
       retained.applied(index, 10, 1000);
@@ -24,7 +24,7 @@ class RetainedEntriesTest {
   }
 
   @Test
-  void entriesBeforeAnIndexGapDoNotCountTowardTheSizeLimit() {
+  void entriesBeforeAJumpInTheAppliedIndexDoNotCountTowardTheRetainedLogSize() {
     var retained = new RetainedEntries(5);
     retained.applied(1, 900, 1000);
     retained.applied(100, 900, 1000);

@@ -184,7 +184,7 @@ class RpcAuthorizationTest {
 
   /** A follower forwards the calls that it cannot decide to the leader. */
   @Test
-  void staleManagerAdmitsUnknownNodesButRejectsRemovedOrForeignOnes() {
+  void laggingManagerAdmitsNewNodesButNotRemovedNodesOrThoseOfOtherSwarms() {
     for (PeerCertificate newer : List.of(UNHEARD_OF, AHEAD)) {
       assertTrue(admitted(CONTROL, newer));
       assertTrue(admitted(SESSION, newer));

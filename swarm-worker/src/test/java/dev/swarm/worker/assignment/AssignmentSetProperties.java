@@ -90,7 +90,7 @@ final class AssignmentSetProperties {
   }
 
   @Property
-  void completeMessageReplacesPreviousAssignments(
+  void fullAssignmentListReplacesPreviousAssignments(
       @ForAll("changes") List<AssignmentChange> before,
       @ForAll("changes") List<AssignmentChange> after) {
     AssignmentSet base = applied(AssignmentSet.EMPTY, complete(before, "1")).next();

@@ -46,7 +46,7 @@ class SimpleEngineTest {
   }
 
   @Test
-  void acceptsOnlyItsOwnRuntime() {
+  void customEngineAcceptsOnlyTasksThatRequestItsRuntime() {
     try (Engine engine = SimpleEngine.of("DEMO", _ -> {})) {
       assertTrue(engine.runs(TASK.getSpec()));
       assertFalse(

@@ -102,7 +102,7 @@ class RenewalScheduleTest {
 
   /** The manager repeats the node's role with every change of the node. */
   @Test
-  void repeatedRoleChangeCausesOneRenewal() {
+  void repeatedRequestsForTheSameRoleRenewTheCertificateOnlyOnce() {
     RenewalSchedule schedule = started();
     duringAttempt = () -> schedule.renewFor(NodeRole.MANAGER);
     issued = NodeRole.MANAGER;

@@ -142,7 +142,7 @@ class DeadPeerMonitorTest {
   }
 
   @Test
-  void nothingIsProbedWhileAManagerIsConnected() {
+  void otherNodesAreNotProbedWhileAManagerIsConnected() {
     managersReport(LOCAL, REMOTE);
     dead.add("b");
     time.pass(SEVERAL_ROUNDS);
@@ -205,7 +205,7 @@ class DeadPeerMonitorTest {
   }
 
   @Test
-  void aTaskThatReturnsAfterAPartitionNeverBecomesATombstone() {
+  void taskThatReturnsAfterAPartitionIsNotRecordedAsEnded() {
     managersReport(LOCAL, REMOTE);
     managersReport(LOCAL);
     time.pass(DeadPeerMonitor.MISSING_PERIOD);
@@ -218,7 +218,7 @@ class DeadPeerMonitorTest {
   }
 
   @Test
-  void replacedTaskHasATombstoneUntilItsAddressIsReused() {
+  void addressOfAReplacedTaskIsMarkedForTcpResetsUntilItIsReused() {
     NetworkEndpoint replacement = task("web.2.new", "a", 7);
     managersReport(LOCAL, REMOTE);
     managersReport(LOCAL);
@@ -230,7 +230,7 @@ class DeadPeerMonitorTest {
   }
 
   @Test
-  void stoppedTaskGetsATombstoneThatSurvivesARestart() {
+  void stoppedTaskStaysRecordedAsEndedAfterTheMonitorRestarts() {
     managersReport(LOCAL, task("web.2.remote", "b", 6, true));
     managersReport(LOCAL);
     assertEquals(Set.of("remote"), tombstones());

@@ -156,7 +156,7 @@ final class GossipMergerTest {
   }
 
   @Test
-  void withoutManagersGossipUpdatesEndpointsButRevivesNoDeadOnes() {
+  void gossipDuringManagerOutageUpdatesEndpointsButRestoresNoRemovedOnes() {
     managersSay(web(11, 21, 22, 31, 32));
     gossipSays(web(21, 22, 31, 32, 33), OURS, STOCK);
     managersAreLost();
@@ -167,7 +167,7 @@ final class GossipMergerTest {
   }
 
   @Test
-  void swarmDaemonNodeKeepsItsEndpointsWhenItStopsGossiping() {
+  void endpointsOfANonDockerNodeAreKeptWhenItStopsGossiping() {
     managersSay(web(11, 21, 31));
     gossipSays(web(21, 31), OURS, STOCK);
     managersAreLost();

@@ -124,7 +124,7 @@ class OverlayEncryptionTest {
   }
 
   @Test
-  void aFailedProbeNamesTheMissingKernelModules() throws IOException {
+  void failedIpsecSupportCheckNamesTheRequiredKernelModules() throws IOException {
     fail("unshare --net ip -batch -");
     assertTrue(encryption.unsupported().contains("esp4"), encryption.unsupported());
   }

@@ -119,7 +119,7 @@ final class GrpcAgentLinkTest {
   }
 
   @Test
-  void eachHedgedHeartbeatOpensNewChannel() throws Exception {
+  void eachHeartbeatOnAFreshConnectionOpensItsOwnGrpcChannel() throws Exception {
     HeartbeatRequest beat = HeartbeatRequest.getDefaultInstance();
     assertEquals(
         1,

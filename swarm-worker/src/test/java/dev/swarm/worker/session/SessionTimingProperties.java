@@ -42,7 +42,7 @@ final class SessionTimingProperties {
   }
 
   @Property
-  void hedgeDelayIsShorterThanHeartbeatPeriod(
+  void delayBeforeResendingAHeartbeatIsShorterThanTheHeartbeatPeriod(
       @ForAll @LongRange(min = 50, max = 300_000) long millis) {
     Duration period = Duration.ofMillis(millis);
     assertTrue(SessionTimeouts.hedgeAfter(period).compareTo(period) < 0);

@@ -155,7 +155,7 @@ final class VolumeConflictWaitTest implements TaskSet.Listener {
   }
 
   @Test
-  void afterAgentRestartNewTaskStartsOnlyOnceRemovedTaskStops() throws IOException {
+  void newTaskWaitsForRemovedTaskToStopEvenAfterAgentRestart() throws IOException {
     assign(OLD);
     engine.stopFails = true;
     engine.removeFails = true;
@@ -179,7 +179,7 @@ final class VolumeConflictWaitTest implements TaskSet.Listener {
   }
 
   @Test
-  void newTaskWaitsUntilFailedTasksContainerHasStopped() throws IOException {
+  void newTaskWaitsUntilContainerOfFailedTaskOnSameVolumeHasStopped() throws IOException {
     Task.Builder limited = OLD.toBuilder();
     limited.getServiceAnnotationsBuilder().putLabels(OnDisconnect.LABEL, "stop=10s");
     assign(limited.build());

@@ -126,7 +126,7 @@ class ObjectFormattingTest {
   }
 
   @Test
-  void taskTableIndentsOlderTasksOfASlot() {
+  void taskTableIndentsOlderTasksOfTheSameReplica() {
     assertEquals(
         """
         ID        NAME        IMAGE            NODE      DESIRED STATE   CURRENT STATE                  ERROR                              PORTS
@@ -313,7 +313,7 @@ class ObjectFormattingTest {
   }
 
   @Test
-  void globalServiceConvergesWhenRunningButUnfinishedJobDoesNot() {
+  void progressIsDoneForRunningGlobalServiceButNotForUnfinishedJob() {
     JsonNode global = json("{'Spec':{'Mode':{'Global':{}}}}");
     assertEquals(
         "waiting for new tasks",

@@ -295,7 +295,7 @@ final class BackendChangeKernelIT {
   }
 
   @Test
-  void aProbeIsAnsweredByTheKernelOfAReachableNodeOnly() throws Exception {
+  void tcpProbeOverOverlayIsAnsweredUntilTheTargetNodeIsPartitioned() throws Exception {
     applyOnBoth(view(true, LOCAL, REMOTE));
     try (ThreadEventLoop loop = new ThreadEventLoop("probe", Throwable::printStackTrace)) {
       PathProbe probe =

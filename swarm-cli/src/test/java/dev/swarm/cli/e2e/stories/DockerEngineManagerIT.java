@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 @NeedsHosts
 final class DockerEngineManagerIT {
   @Test
-  void nativeWorkerRunsTasksFromDockerManager() {
+  void swarmDaemonWorkerRunsTasksFromDockerEngineManager() {
     try (TestEnvironment testEnvironment = TestEnvironment.open("stock-manager")) {
       Host manager = testEnvironment.host("stock0");
       Host worker = testEnvironment.host("worker0");

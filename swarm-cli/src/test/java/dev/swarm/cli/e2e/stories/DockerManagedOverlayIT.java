@@ -30,7 +30,7 @@ final class DockerManagedOverlayIT {
       "mkdir -p /tmp/www && echo $HOST > /tmp/www/index.html && exec httpd -f -p 80 -h /tmp/www";
 
   @Test
-  void nativeWorkersShareOverlayAndIngressNetworksWithDockerSwarm() {
+  void swarmDaemonWorkersShareOverlayAndIngressNetworksWithDockerEngineNodes() {
     try (TestEnvironment testEnvironment = TestEnvironment.open("stock-network")) {
       Host manager = testEnvironment.host("stock0");
       Host newer = testEnvironment.host("stock1");

@@ -319,7 +319,7 @@ final class EncryptedOverlayIT {
 
   @Test
   @Order(11)
-  void leavingRemovesEverythingExceptTheObjectsOfOtherPrograms() {
+  void leavingAllNetworksRemovesIpsecAndNftRulesExceptThoseOfOtherPrograms() {
     alpha.run("ip xfrm policy add src 192.0.2.1 dst 192.0.2.2 dir out").ok();
     alpha.restartDaemon();
     alpha.apply(NetworkView.EMPTY);

@@ -83,7 +83,7 @@ final class MigrateIT {
   }
 
   @Test
-  void dockerWorkerCanBeReplacedByNativeWorkerUnderDockerManager() throws IOException {
+  void workerCanMigrateFromDockerToThisDaemonWhileTheManagerRunsDocker() throws IOException {
     try (TestEnvironment testEnvironment = TestEnvironment.open("migrate-workers")) {
       Host manager = testEnvironment.host("old0");
       Host worker = testEnvironment.host("old1");

@@ -39,7 +39,7 @@ final class MixedNetworkIT {
   private static final Duration KEY_ROTATES = Duration.ofSeconds(30);
 
   @Test
-  void dockerAndNativeNodesResolveAndReachEachOtherOnOneOverlay()
+  void overlayDnsAndTrafficWorkBetweenDockerNodesAndNodesRunningThisDaemon()
       throws IOException, MalformedException {
     try (TestEnvironment testEnvironment = TestEnvironment.open("mixed-network")) {
       Host manager = testEnvironment.host("manager0");

@@ -539,7 +539,7 @@ final class NetworksIT {
   }
 
   @Test
-  void portUsedByAnotherProcessIsPublishedOnlyOnceFree() {
+  void nodePublishesAPortOnlyAfterAnotherProcessReleasesIt() {
     Path files = testEnvironment.directory().resolve("image/www");
     Process other =
         worker.start(

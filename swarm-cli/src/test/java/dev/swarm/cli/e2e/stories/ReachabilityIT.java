@@ -169,13 +169,13 @@ final class ReachabilityIT {
 
   @Test
   @Order(1)
-  void onlyTheIntendedPathsAreOpenOnTheOlderEngine() {
+  void onlyAllowedConnectionsSucceedWithTheOlderDockerVersion() {
     assertMatrix(older);
   }
 
   @Test
   @Order(1)
-  void onlyTheIntendedPathsAreOpenOnTheNewerEngine() {
+  void onlyAllowedConnectionsSucceedWithTheNewerDockerVersion() {
     assertMatrix(newer);
   }
 

@@ -100,7 +100,7 @@ class DaemonFlagsTest {
   }
 
   @Test
-  void failedStartLeavesNoTaskSocketDirectory() throws Exception {
+  void failedStartLeavesNoDirectoryForTheApiSocketThatContainersMount() throws Exception {
     Files.createFile(directory.resolve("s"));
     Path data = directory.resolve("data");
     Path engine = directory.resolve("engine.sock");
@@ -139,7 +139,7 @@ class DaemonFlagsTest {
 
   /** A minority of the peers could initialize a second swarm. */
   @Test
-  void bootstrapExpectBelowMajorityOrShortSecretIsRejected() throws Exception {
+  void bootstrapFlagsMustExpectAMajorityOfPeersAndGiveALongEnoughSecret() throws Exception {
     Path secret = Files.writeString(directory.resolve("secret"), "too short");
     Files.setPosixFilePermissions(secret, PosixFilePermissions.fromString("rw-------"));
     String lines =

@@ -25,7 +25,7 @@ class SwarmApiWhileLoadingTest {
   private final CountDownLatch loaded = new CountDownLatch(1);
 
   @Test
-  void swarmRequestsAreRejectedIfLoadingOutlastsTheHold() throws IOException {
+  void swarmRequestsGet503IfTheNodeIsStillLoadingAfterTheWaitTimeout() throws IOException {
     try (InProcessNodes nodes = new InProcessNodes(disk)) {
       TestNode node = nodes.node("loading");
       var adapter = new SwarmNodeApiAdapter(node.node(), loaded, Duration.ZERO, new SystemClock());
@@ -47,7 +47,7 @@ class SwarmApiWhileLoadingTest {
   }
 
   @Test
-  void statusWaitsForLoadingButTheStatusForPingsDoesNot() throws Exception {
+  void whileNodeLoadsStatusCallBlocksButCurrentStatusReturnsPending() throws Exception {
     try (InProcessNodes nodes = new InProcessNodes(disk)) {
       var adapter =
           new SwarmNodeApiAdapter(

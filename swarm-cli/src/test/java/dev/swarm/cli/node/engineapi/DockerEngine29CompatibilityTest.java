@@ -48,7 +48,7 @@ class DockerEngine29CompatibilityTest {
   }
 
   @Test
-  void cleartextHttp2IsProxiedToTheEngineOnClientAndTaskSockets() throws Exception {
+  void cleartextHttp2FromHostClientsAndContainersIsProxiedToTheEngine() throws Exception {
     for (RawHttpClient socket : List.of(apiServerFixture.client, apiServerFixture.task)) {
       try (SocketChannel client = socket.open()) {
         ApiServerFixture.write(client, PREFACE_HEAD + PREFACE_TAIL + SETTINGS);

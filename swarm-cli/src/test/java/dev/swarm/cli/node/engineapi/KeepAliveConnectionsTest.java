@@ -347,7 +347,7 @@ class KeepAliveConnectionsTest {
   }
 
   @Test
-  void allLaterInputIsProxiedIfTheEngineSendsDataAfterItsResponse() throws Exception {
+  void connectionBecomesARawTunnelIfTheEngineSendsBytesAfterItsResponse() throws Exception {
     try (SocketChannel client = apiServerFixture.client.open()) {
       ApiServerFixture.write(client, VOLUMES);
       try (FakeEngine.Call call = apiServerFixture.engine.next()) {

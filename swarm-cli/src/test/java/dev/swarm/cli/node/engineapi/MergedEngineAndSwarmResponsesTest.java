@@ -63,7 +63,7 @@ class MergedEngineAndSwarmResponsesTest {
   }
 
   @Test
-  void infoWarnsAboutQuarantinedObjects() throws IOException {
+  void infoWarnsAboutObjectsThatTheLeaderHasStoppedReconciling() throws IOException {
     assertTrue(apiServerFixture.client.get("/info").json().path("Warnings").isMissingNode());
     apiServerFixture.leader.quarantined = List.of("slot 3 of service web");
     JsonNode info = apiServerFixture.client.get("/info").json();

@@ -29,7 +29,7 @@ final class TaskSocketRoutesTest {
   }
 
   @Test
-  void taskSocketServesDockerSwarmRoutes() throws IOException {
+  void apiSocketForContainersListsServicesTasksAndNodes() throws IOException {
     try (ApiServerFixture apiServerFixture = new ApiServerFixture(directory)) {
       for (String path : List.of("/services", "/tasks", "/nodes")) {
         RawHttpClient.Reply reply = apiServerFixture.task.get("/v1.41" + path);
@@ -40,7 +40,7 @@ final class TaskSocketRoutesTest {
   }
 
   @Test
-  void taskSocketSendsNonDockerApiRequestsToTheEngineInsteadOfServingThem() throws Exception {
+  void apiSocketForContainersProxiesNonDockerRoutesInsteadOfServingThem() throws Exception {
     Set<String> extensions = documentedExtensions();
     assertTrue(extensions.contains("POST /swarm/backup"), extensions::toString);
     try (ApiServerFixture apiServerFixture = new ApiServerFixture(directory);

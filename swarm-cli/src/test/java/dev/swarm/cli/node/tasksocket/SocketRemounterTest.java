@@ -156,7 +156,7 @@ final class SocketRemounterTest {
   }
 
   @Test
-  void disablingTheTaskSocketRemountsTheEngineSocket() throws Exception {
+  void containerGetsTheEngineSocketWhenItsSwarmApiSocketIsDisabled() throws Exception {
     FakeEngine engine = opened(new FakeEngine(socket.engine()));
     listen(socket.path());
     Process container = container(socket.path());

@@ -78,7 +78,7 @@ class ClusterControlTest {
   }
 
   @Test
-  void featureLevelCanBeCappedButNotLowered() {
+  void clusterFeaturesCanBeCappedButNotBelowThoseAlreadyEnabled() {
     int level = FeatureLevel.known();
     assertEquals(level, accept(held(level)).getFeatureLevelMax());
     assertEquals(level, accept(request(spec -> {})).getFeatureLevelMax());

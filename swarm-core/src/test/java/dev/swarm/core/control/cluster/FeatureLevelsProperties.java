@@ -59,7 +59,7 @@ class FeatureLevelsProperties {
   }
 
   @Property
-  void featureLevelRisesToWhatAllManagersSupportUpToCapAndNeverFalls(
+  void raftLogFormatOnlyRisesToHighestAllowedVersionThatAllManagersSupport(
       @ForAll @IntRange(min = 4, max = 9) int level,
       @ForAll @IntRange(max = 9) int max,
       @ForAll @Size(min = 1, max = 7) List<@IntRange(max = 9) Integer> known) {
@@ -74,7 +74,7 @@ class FeatureLevelsProperties {
   }
 
   @Property
-  void nodeBelowClusterFeatureLevelCannotBeManager(
+  void nodeTooOldForTheRaftLogFormatCannotBeAManager(
       @ForAll @IntRange(min = 4, max = 9) int level, @ForAll @IntRange(max = 9) int known) {
     assertEquals(
         Math.max(known, FIRST) < level,
@@ -82,7 +82,7 @@ class FeatureLevelsProperties {
   }
 
   @Example
-  void dataFromNewerFeatureLevelIsRejectedWithExplanation() throws IOException {
+  void snapshotOrEntryInNewerDataFormatIsRejectedWithExplanation() throws IOException {
     int newer = FeatureLevel.known() + 1;
     ByteArrayOutputStream image = new ByteArrayOutputStream();
     ImageWriter.write(cluster(newer, 0), image);
@@ -98,7 +98,7 @@ class FeatureLevelsProperties {
   }
 
   @Example
-  void encodingChangeBelowItsFeatureLevelFails() {
+  void raftEntryCannotBeEncodedInAFormatTooOldForItsContent() {
     assertThrows(
         IllegalArgumentException.class,
         () -> EntryCodec.encode(FIRST - 1, List.of(new Change.RemoveSecret("s"))));

@@ -101,7 +101,7 @@ class AttachmentControlTest {
   }
 
   @Test
-  void swarmDaemonWithoutGossipCannotShareNetworkWithDockerEngine() {
+  void nodeWithGossipDisabledCannotShareANetworkWithADockerEngineNode() {
     controlApiFixture.node("n2", Node.State.READY, NodeRole.WORKER, Node.OVERLAY_AS_TOLD);
     network("open", true);
     TaskId id = attach(request("open"));

@@ -97,7 +97,7 @@ class IgnoredNetworkOptionWarningTest {
   }
 
   @Test
-  void aliasOnBridgeNetworkWarnsUnlessAddedByStackDeploy() {
+  void bridgeNetworkAliasCausesAWarningExceptForTheDefaultAliasOfAStackService() {
     service
         .getAnnotationsBuilder()
         .setName("app_web")

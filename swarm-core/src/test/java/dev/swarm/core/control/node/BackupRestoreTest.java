@@ -103,7 +103,7 @@ class BackupRestoreTest {
   }
 
   @Test
-  void tasksCreatedAfterBackupAreAdopted() {
+  void restoreKeepsRunningTasksThatWereCreatedAfterTheBackup() {
     Task failed = clusterFixture.liveTasks(web).getFirst();
     clusterFixture.report(failed.id(), TaskState.FAILED);
     clusterFixture.settle();

@@ -132,7 +132,7 @@ class CertificateStatusTest {
 
   /** Treating such a certificate as demoted could cost the cluster its quorum. */
   @Test
-  void managerCertificateIsNotAcceptedBySnapshotFromBeforePromotion() {
+  void managerCertificateIsNotAcceptedUntilClusterStateShowsThePromotion() {
     PeerCertificate worker = joins(NodeRole.WORKER);
     Snapshot before = controlApiFixture.snapshot;
     becomes(NodeRole.MANAGER);
@@ -161,7 +161,7 @@ class CertificateStatusTest {
   }
 
   @Test
-  void staleStateTreatsOldManagerCertificateAsDemotedButNotNewOne() {
+  void staleStoreSeesOnlyCertificateIssuedBeforeDemotionAsDemoted() {
     PeerCertificate old = joins(NodeRole.MANAGER);
     Snapshot before = controlApiFixture.snapshot;
     becomes(NodeRole.WORKER);
@@ -193,7 +193,7 @@ class CertificateStatusTest {
 
   /** The certificate is signed before the demotion but recorded after it. */
   @Test
-  void managerCertificateRecordedAfterDemotionCountsAsDemoted() {
+  void managerCertificateStoredAfterDemotionGrantsNoManagerRole() {
     joins(NodeRole.MANAGER);
     byte[] late = signed(NodeRole.MANAGER);
     becomes(NodeRole.WORKER);
@@ -216,7 +216,7 @@ class CertificateStatusTest {
   }
 
   @Test
-  void everyCertificateOfRemovedNodeCountsAsRemoved() {
+  void removedNodeIsRecognizedAsRemovedWhicheverCertificateItPresents() {
     PeerCertificate manager = joins(NodeRole.MANAGER);
     becomes(NodeRole.WORKER);
     PeerCertificate worker = renews();

@@ -153,7 +153,7 @@ class BadServiceSpecTest {
   }
 
   @Test
-  void processWithMatchingHostAndTargetPortIsAccepted() {
+  void serviceRunAsHostProcessIsAcceptedIfPublishedPortEqualsTargetPort() {
     ControlApiFixture controlApiFixture = new ControlApiFixture();
     controlApiFixture.create(
         ControlApiFixture.spec(

@@ -93,7 +93,7 @@ class StoredSpecValidationTest {
   }
 
   @Test
-  void aContainerServiceThatBecomesAProcessIsValidatedInFull() {
+  void switchingServiceFromContainerToHostProcessRevalidatesUnchangedPorts() {
     store(s -> publish(s, 80));
 
     reject("the process runtime does not forward ports", StoredSpecValidationTest::process);

@@ -48,7 +48,7 @@ class EngineDiskMonitorTest {
   }
 
   @Test
-  void missingDirectoryIsNotReported(@TempDir Path directory) {
+  void missingDockerRootDirectoryCausesNoDiskWarning(@TempDir Path directory) {
     info.put("DockerRootDir", directory.resolve("missing").toString());
     assertEquals(List.of(), new EngineDiskMonitor().conditions(info));
   }

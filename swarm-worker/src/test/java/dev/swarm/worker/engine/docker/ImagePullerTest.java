@@ -340,8 +340,7 @@ class ImagePullerTest {
   }
 
   @Test
-  void theNodesCredentialsAreNotUsedAfterSuccessOrANetworkErrorOrForOtherRegistries()
-      throws IOException {
+  void pullFallsBackToNodeCredentialsOnlyIfTheirRegistryDeniesAccess() throws IOException {
     nodeConfig("{'auths':{'r.example':{'username':'node','password':'node-secret'}}}");
     registry = _ -> DENIED;
     rejection("other.example/app:1");

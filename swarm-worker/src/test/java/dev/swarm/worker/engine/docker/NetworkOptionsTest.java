@@ -151,7 +151,7 @@ class NetworkOptionsTest {
   }
 
   @Test
-  void onOldEngineIngressNameIsPrefixedToSortFirst() {
+  void onDocker20IngressNetworkNameGetsALeadingDotSoThatItSortsFirst() {
     version = "20.10.24";
     attach("ingress", "overlay");
     attach("back", "bridge");

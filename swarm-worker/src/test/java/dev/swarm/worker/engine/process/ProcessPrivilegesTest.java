@@ -84,7 +84,7 @@ final class ProcessPrivilegesTest {
   }
 
   @Test
-  void rootProcessesIgnoreServicePathVariable() throws Exception {
+  void launcherRunningAsRootIgnoresThePathVariableSetByTheService() throws Exception {
     for (String name :
         List.of("mv", "setpriv", "setsid", "sh", "dd", "rm", "mkfifo", "sleep", "env")) {
       Path program = open.resolve(name);

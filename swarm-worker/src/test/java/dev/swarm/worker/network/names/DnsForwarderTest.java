@@ -149,7 +149,8 @@ class DnsForwarderTest {
 
   @ParameterizedTest
   @EnumSource(Transport.class)
-  void slowFirstServerWinsOverFastSecondServer(Transport transport) throws Exception {
+  void answerOfFirstServerIsPreferredEvenIfSecondServerIsFaster(Transport transport)
+      throws Exception {
     CompletableFuture<Void> secondWasQueried = new CompletableFuture<>();
     try (FakeDnsServer slow =
             new FakeDnsServer(

@@ -391,7 +391,7 @@ class StackConversionTest {
   }
 
   @Test
-  void wrongTypeOrSizeValuesConvertOrFailWithAFilePosition() {
+  void valueOfWrongTypeOrSizeIsEitherAcceptedOrRejectedWithItsFilePosition() {
     List<String> values =
         List.of(
             "1e999999999",

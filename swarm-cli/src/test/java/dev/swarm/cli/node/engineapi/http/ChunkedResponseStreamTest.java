@@ -55,7 +55,7 @@ class ChunkedResponseStreamTest {
   }
 
   @Test
-  void aListThatFailsPartwayIsNotCompleted() {
+  void responseStaysIncompleteIfAListElementCannotBeConverted() {
     assertThrows(
         IllegalStateException.class,
         () ->

@@ -91,7 +91,7 @@ class ConnectionHandoffTest {
   }
 
   @Test
-  void engineEofClosesClientConnectionOnlyIfEngineTookItOver() {
+  void engineEofClosesClientConnectionOnlyIfEngineKeepsServingThatClient() {
     ConnectionHandoff ours = successor(false);
     ours.requestEnds();
     assertFalse(ours.onResponseDelivered());
