@@ -42,7 +42,7 @@ final class SnapshotEditor {
   private final Table.Builder<ServiceId, ServiceId> globals;
   private final AddressIndex addresses;
   private final Table.Builder<String, Invitation> invitations;
-  private final PerServiceMapBuilder<ServiceId, Slot, NodeId> volumeNodes;
+  private final GroupedTableBuilder<ServiceId, Slot, NodeId> volumeNodes;
   private final TaskIndex tasks;
   private final TaskEditor edit;
   private final Instant massDownBefore;
@@ -68,7 +68,7 @@ final class SnapshotEditor {
     withoutGossip = base.withoutGossip().edit();
     globals = base.globals().edit();
     invitations = base.invitations().edit();
-    volumeNodes = new PerServiceMapBuilder<>(base.volumeNodes());
+    volumeNodes = new GroupedTableBuilder<>(base.volumeNodes());
     rotation = base.rotation();
     massDownBefore = base.massDownAt();
     addresses = new AddressIndex(base.addresses(), id -> networks.get(id) != null);

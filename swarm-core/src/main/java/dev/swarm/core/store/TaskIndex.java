@@ -30,8 +30,8 @@ final class TaskIndex {
   private final Map<NodeId, NodeTasksBuilder> openNodes = new LinkedHashMap<>();
   private final Table.Builder<ServiceId, ServiceId> waiting;
   private final Table.Builder<NodeId, NodeId> down;
-  private final PerServiceMapBuilder<ServiceId, TaskId, TaskId> onDownNodes;
-  private final PerServiceMapBuilder<Integer, NodeId, NodeId> nodesByLoad;
+  private final GroupedTableBuilder<ServiceId, TaskId, TaskId> onDownNodes;
+  private final GroupedTableBuilder<Integer, NodeId, NodeId> nodesByLoad;
   private final List<Changed<Task>> changed = new ArrayList<>();
 
   /**
@@ -52,8 +52,8 @@ final class TaskIndex {
     tasksOf = base.tasksOf().edit();
     tasksOn = base.tasksOn().edit();
     waiting = base.waiting().edit();
-    onDownNodes = new PerServiceMapBuilder<>(base.onDownNodes());
-    nodesByLoad = new PerServiceMapBuilder<>(base.nodesByLoad());
+    onDownNodes = new GroupedTableBuilder<>(base.onDownNodes());
+    nodesByLoad = new GroupedTableBuilder<>(base.nodesByLoad());
   }
 
   @Nullable Task get(TaskId id) {

@@ -4,10 +4,10 @@ package dev.swarm.core.store;
  * A mutable builder for an immutable map of maps, whose entries are grouped by a key such as a
  * service ID or a node's task count. Empty groups are dropped.
  */
-final class PerServiceMapBuilder<G, K, V> {
+final class GroupedTableBuilder<G, K, V> {
   private final Table.Builder<G, Table<K, V>> groups;
 
-  PerServiceMapBuilder(Table<G, Table<K, V>> base) {
+  GroupedTableBuilder(Table<G, Table<K, V>> base) {
     groups = base.edit();
   }
 
