@@ -7,7 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.swarm.cli.node.daemon.InProcessNodes.TestNode;
 import dev.swarm.cli.node.engineapi.routes.SwarmNodeApiAdapter;
 import dev.swarm.host.SystemClock;
+import dev.swarm.node.SwarmNode;
 import dev.swarm.worker.api.LocalNodeStatus;
+import dev.swarm.worker.engine.SimpleEngine;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -61,6 +63,18 @@ class SwarmApiWhileLoadingTest {
 
       loaded.countDown();
       assertEquals(LocalNodeStatus.State.INACTIVE, status.get(1, TimeUnit.MINUTES).state());
+    }
+  }
+
+  @Test
+  void nodeWhoseLoadingEndedWithoutSuccessIsNotReportedAsInactive() throws IOException {
+    try (var engine = SimpleEngine.of("echo", _ -> {});
+        SwarmNode node = SwarmNode.builder(disk).engine(engine).open()) {
+      var adapter = new SwarmNodeApiAdapter(node, loaded, Duration.ZERO, new SystemClock());
+
+      loaded.countDown();
+
+      assertEquals(LocalNodeStatus.State.PENDING, adapter.status().state());
     }
   }
 }

@@ -12,6 +12,7 @@ import dev.swarm.worker.api.AttachmentRequest;
 import dev.swarm.worker.api.ContainerAttachment;
 import dev.swarm.worker.api.JoinRequest;
 import dev.swarm.worker.api.LocalNodeStatus;
+import dev.swarm.worker.api.NodePhase;
 import dev.swarm.worker.api.SwarmException;
 import io.grpc.Channel;
 import java.time.Duration;
@@ -61,8 +62,9 @@ public final class SwarmNodeApiAdapter implements LocalSwarmOperations {
     return isLoading() ? LocalNodeStatus.pending(LOADING) : node.status();
   }
 
+  /** Stays true if loading failed, so that a daemon that is about to exit does not look ready. */
   private boolean isLoading() {
-    return loaded.getCount() > 0;
+    return loaded.getCount() > 0 || node.phase() == NodePhase.OPENED;
   }
 
   @Override
