@@ -63,7 +63,7 @@ final class GrpcServers implements AutoCloseable {
    * Starts the in-process server and, if configured, the TCP server. TCP connections wait until
    * {@link #acceptConnections} is called.
    *
-   * @param services leader-only services, served by both
+   * @param services served by both; all but the health checks run only on the leader
    * @param log the Raft service, served over TCP only
    * @param calls authorizes calls, and ends those that lose permission
    * @param edge limits incoming connections and messages

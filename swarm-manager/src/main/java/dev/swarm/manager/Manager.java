@@ -120,7 +120,8 @@ import org.slf4j.LoggerFactory;
  * }</pre>
  *
  * <p>All methods are thread-safe. Once the manager is closed or has stopped by itself, pending and
- * new stages fail with an {@link IllegalStateException}, and its agent links are closed.
+ * new operations fail with an {@link IllegalStateException}, and its agent links are closed. After
+ * a fatal error, {@link #ended} and a pending {@link #ready} fail with that error instead.
  */
 @PublicApi
 public final class Manager implements AutoCloseable {
@@ -275,8 +276,8 @@ public final class Manager implements AutoCloseable {
 
   /**
    * Starts a manager that initializes a cluster, restarts from its own Raft log, or joins {@link
-   * ManagerOptions#managers}. It serves once there is a leader; see {@link #ready}. Blocks only
-   * when joining, for up to about 30 s.
+   * ManagerOptions#managers}. It serves once there is a leader; see {@link #ready}. Blocks while
+   * opening the Raft log and, when joining or rejoining, for up to about 30 s more.
    *
    * @throws IOException with a user-facing message if the port is in use, the Raft log is
    *     unreadable, or no other manager admits this one
@@ -460,7 +461,7 @@ public final class Manager implements AutoCloseable {
     return open == null ? List.of() : open.portMethods();
   }
 
-  /** Returns the number of open gRPC streams whose caller is authenticated as {@code node}. */
+  /** Returns the number of open gRPC streams that {@code node} started or forwarded. */
   int streamsOf(NodeId node) {
     return calls.of(node.value());
   }
@@ -560,8 +561,8 @@ public final class Manager implements AutoCloseable {
   }
 
   /**
-   * Returns a description of each object, such as a service or node, that this leader has stopped
-   * reconciling after an internal error.
+   * Returns a description of each object, such as a service or node, whose reconciliation keeps
+   * failing with an internal error. This leader retries each with exponential backoff.
    */
   public List<String> setAside() {
     return control.setAside();

@@ -25,7 +25,8 @@ final class ComponentSupervisor<T> implements AutoCloseable {
   private static final Backoff RETRIES = new Backoff(Duration.ofSeconds(1), Duration.ofSeconds(30));
 
   /**
-   * The service that a supervisor starts and stops. Only {@link #isWanted} is called concurrently.
+   * The service that a supervisor starts and stops. Calls to {@link #start}, {@link #stop} and
+   * {@link #clear} never overlap; the other methods may run concurrently with them.
    */
   interface Component<T> {
     boolean isWanted();

@@ -7,11 +7,12 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 
 /**
- * The options of {@code swarm init}. An address is a host or an interface name, with an optional
- * port.
+ * The options of {@code swarm init}. An address is a host or an interface name. The listen and
+ * advertise addresses may include a port.
  *
  * @param listenAddr empty or {@code 0.0.0.0:2377} for the node's default
- * @param advertiseAddr empty for the node's default, or else the machine's only address
+ * @param advertiseAddr empty for the node's default, or else a non-wildcard listen address, or else
+ *     the machine's only address
  * @param dataPathAddr the address for overlay traffic; empty for the advertised address
  * @param dataPathPort the VXLAN port; 0 for the default
  * @param forceNewCluster makes a manager the only one of its cluster, after a loss of quorum

@@ -59,9 +59,11 @@ import java.util.function.UnaryOperator;
  * }
  * }</pre>
  *
- * <p>All methods are thread-safe, and report failures as {@link SwarmException}s. Only one
- * operation that changes the membership runs at a time; a concurrent one fails with an {@link
- * UnavailableException}. Several nodes can run in one JVM, each with its own directory and port.
+ * <p>All methods are thread-safe, and report failures as {@link SwarmException}s unless they
+ * declare {@link IOException}. Only one operation that changes the membership runs at a time; a
+ * concurrent one fails with an {@link UnavailableException} or a {@link NodeStateException}, except
+ * that {@link #leave} cancels a pending join. Several nodes can run in one JVM, each with its own
+ * directory and port.
  */
 @PublicApi
 public final class SwarmNode implements AutoCloseable {
@@ -108,7 +110,8 @@ public final class SwarmNode implements AutoCloseable {
    *
    * @return the node's ID
    * @throws InvalidRequestException if an address or a setting is invalid
-   * @throws NodeStateException if the node is already in a swarm
+   * @throws NodeStateException if the node is already in a swarm, unless it is a manager and the
+   *     request forces a new cluster
    */
   public String init(InitRequest request) {
     return initializer.init(request);
@@ -201,7 +204,9 @@ public final class SwarmNode implements AutoCloseable {
   }
 
   /**
-   * Changes the node's advertise address, and returns when the managers have recorded it.
+   * Changes the node's advertise address, and waits for the managers to record it. After 20 seconds
+   * without confirmation, a manager throws {@link UnavailableException} and a worker returns; both
+   * keep trying.
    *
    * @param listen the manager's new listen address; empty to keep the current one
    */

@@ -543,7 +543,10 @@ public final class Worker implements AutoCloseable {
     }
   }
 
-  /** Builds a {@link Worker}. Options without a stated default are required. */
+  /**
+   * Builds a {@link Worker}. The node ID, hostname, engine and either {@link #links} or {@link
+   * #manager} are required.
+   */
   public static final class Builder {
     private @Nullable Supplier<String> nodeId;
     private @Nullable Supplier<String> hostname;

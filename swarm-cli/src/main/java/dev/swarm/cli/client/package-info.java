@@ -1,6 +1,6 @@
 /**
  * The command-line client, which sends requests to a daemon and prints the responses. To start
- * quickly, it has no daemon code on its class path.
+ * quickly, its class path omits {@code dev.swarm.cli.node} and the manager and worker modules.
  */
 @NullMarked
 package dev.swarm.cli.client;

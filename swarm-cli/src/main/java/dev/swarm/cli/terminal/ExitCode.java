@@ -1,6 +1,6 @@
 package dev.swarm.cli.terminal;
 
-/** The exit codes of the {@code swarm} executable other than 0 and 1. */
+/** The exit codes for a malformed flag and for an unknown health status. */
 public final class ExitCode {
   /** A flag is malformed. Docker uses the same code. */
   public static final int FLAGS = 125;

@@ -78,7 +78,10 @@ final class AddressPool {
     parts.add(new SubnetRange(subnet, usableFirst(subnet, range), usableLast(subnet, range), kept));
   }
 
-  /** Returns the lowest address of {@code range}, excluding the subnet's network address. */
+  /**
+   * Returns the lowest address of {@code range}. Skips the subnet's network address unless the
+   * subnet has only one or two addresses.
+   */
   static BigInteger usableFirst(Subnet subnet, Subnet range) {
     BigInteger first = range.first();
     return first.equals(subnet.first()) && subnet.bits() < subnet.width() - 1

@@ -55,7 +55,7 @@ public final class EntryCodec {
     }
 
     /**
-     * Returns the changes that store input from users or nodes, such as a service spec. Only these
+     * Returns the changes that store a whole object or spec, such as a service or node. Only these
      * can fail to decode, so only these need {@link EntryCodec#verify}.
      */
     public Encoded objects() {

@@ -24,7 +24,7 @@ public record Constraint(String key, boolean equal, String value) {
   private static final String NODE_LABELS = "node.labels.";
   private static final String ENGINE_LABELS = "engine.labels.";
 
-  /** Reports an invalid placement constraint. The message gives the correct syntax. */
+  /** Reports an invalid placement constraint. The message says which part is wrong. */
   public static final class MalformedConstraintException extends Exception {
     private static final long serialVersionUID = 1L;
 

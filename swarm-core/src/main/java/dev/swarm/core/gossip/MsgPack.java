@@ -11,7 +11,7 @@ import java.util.Map;
  * and bytes. The MessagePack library is avoided: only a dozen types are needed, and it uses unsafe
  * memory access, which newer JVMs will forbid.
  *
- * @param fields the values by name, each a Long, a Boolean or a byte[]
+ * @param fields the values by name, each a Long, a Boolean, a byte[] or a nested Map
  */
 record MsgPack(Map<String, Object> fields) {
   private static final int FIELDS_MAX = 64;

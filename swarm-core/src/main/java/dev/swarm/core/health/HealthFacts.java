@@ -15,8 +15,8 @@ import java.util.List;
  * @param managers the voting managers, sorted by name
  * @param setAside descriptions of the objects that the leader skips after an internal error
  * @param holdsStill whether orchestration is paused after a restore from a backup
- * @param tasksStayUntil until when rescheduling is delayed because many nodes failed together;
- *     {@link Instant#MIN} if it is not
+ * @param tasksStayUntil until when rescheduling is delayed because many nodes failed together; a
+ *     past time, such as {@link Instant#MIN}, if it is not delayed
  * @param leaderHeard whether the leader answered the request for facts that only it has
  * @param services all services, sorted by name
  * @param waits tasks that stay on a Down node instead of being rescheduled

@@ -6,7 +6,8 @@ import java.util.List;
 /**
  * A cluster's health status and problems.
  *
- * @param problems one message for each problem, with its remedy, the most severe first
+ * @param problems one message for each problem, with its remedy. Cluster-wide problems, such as a
+ *     lost quorum, come first, then those of managers, nodes, services and networks
  */
 @PublicApi
 public record HealthReport(Status status, Quorum quorum, List<String> problems, HealthFacts facts) {

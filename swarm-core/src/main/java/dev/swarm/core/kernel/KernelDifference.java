@@ -9,9 +9,10 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * Computes the commands that turn one kernel network configuration into another without
- * interrupting traffic. It adds devices and forwarding entries first, then changes the nftables
- * rules, and removes unused objects last.
+ * Computes the commands that turn one kernel network configuration into another. It first deletes
+ * unwanted namespaces and the devices that must be recreated. To keep traffic flowing, it then adds
+ * devices and forwarding entries, changes the nftables rules, and removes other unused objects
+ * last.
  */
 public final class KernelDifference {
   private final SortedMap<String, Namespace> have;

@@ -8,8 +8,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Adds nftables rules to the host that block forged VXLAN packets. A node accepts VXLAN only from
- * other nodes' addresses, and stops its own processes and containers from sending VXLAN.
+ * Adds nftables rules to the host that block forged VXLAN packets. A node accepts VXLAN for its
+ * overlay networks only from other nodes' addresses, and stops its own processes and containers
+ * from sending VXLAN.
  */
 final class VxlanFilter {
   private static final Hook INPUT = new Hook("filter", "input", -10);

@@ -20,7 +20,9 @@ public sealed interface Cause {
    */
   String words(Function<NodeId, String> nodeName);
 
-  /** Whether the cause is a failure rather than a requested change. */
+  /**
+   * Whether the task's node went Down or was removed. Users see such a cause as the task's error.
+   */
   default boolean isTrouble() {
     return false;
   }

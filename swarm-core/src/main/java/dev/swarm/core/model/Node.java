@@ -17,7 +17,8 @@ import java.util.List;
  * @param spec the desired labels, role and availability
  * @param description reported by the node; empty until it first registers
  * @param certificate the most recently issued certificate, with its signing request
- * @param role the role in the node's certificate
+ * @param role the node's current role; its certificate may have the previous role until it is
+ *     renewed
  * @param networks the network attachments of the node's load balancer
  * @param issued the node's certificate history; only the store updates it
  */

@@ -8,7 +8,8 @@ import docker.swarmkit.v1.SecretSpec;
 import java.util.Map;
 
 /**
- * A Docker secret: confidential data that is sent only to nodes whose tasks use it.
+ * A Docker secret: confidential data that the managers store. A worker receives it only if one of
+ * its tasks uses it.
  *
  * @param object the SwarmKit message; its own ID and meta fields are ignored
  */

@@ -13,12 +13,14 @@ import java.util.OptionalLong;
 /**
  * A service: the spec that the user submitted, and the state that the cluster derived from it.
  *
- * @param spec exactly as submitted
+ * @param spec as submitted, except that ports with no host IP keep the one stored earlier
  * @param mode parsed from the spec
- * @param specVersion the log sequence at which the spec last changed
+ * @param specVersion the log sequence of the last change to the task spec or endpoint, automatic
+ *     rollback or new job run
  * @param previous the spec before the last update, for a rollback
  * @param endpoint published ports as allocated
- * @param updateStatus of the last rolling update; absent if there was none
+ * @param updateStatus of the last rolling update; absent if none has started since the spec was
+ *     last submitted
  * @param template the template for new tasks
  * @param job the job's iteration and start time; present only in job modes
  */

@@ -5,7 +5,8 @@ import java.util.List;
 
 /**
  * The lifecycle states of a task. A task's state only advances. Managers advance it up to {@link
- * #ASSIGNED}, and the agent from there on.
+ * #ASSIGNED}, and the agent from there on. Managers can also end a task, for example as {@link
+ * #ORPHANED}.
  */
 @PublicApi
 public enum TaskState {

@@ -171,7 +171,7 @@ final class NetworkDnsZone {
         .map(of -> of.values().stream().flatMap(SortedSet::stream).sorted().distinct().toList());
   }
 
-  /** Returns {@code name.network} for an address, or empty if the address is unused. */
+  /** Returns {@code name.network} for an address, or empty if the address has no name. */
   Optional<String> nameOf(Ipv4 address) {
     return pointers.find(address).map(name -> name + "." + shape().name());
   }

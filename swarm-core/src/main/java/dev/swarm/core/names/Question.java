@@ -23,7 +23,10 @@ public record Question(String name, Kind kind) {
     POINTER,
     /** AAAA and MX: a name in the swarm has none, so that clients fall back to its A records. */
     EMPTY,
-    /** Any other type, such as TXT or SRV. As in Docker, these queries are always forwarded. */
+    /**
+     * Any other type, such as TXT or SRV. As in Docker, these queries are left to the container's
+     * DNS servers, even for a name in the swarm.
+     */
     OTHER
   }
 

@@ -27,7 +27,8 @@ import java.util.function.Function;
 
 /**
  * The state of all overlay networks, derived from the cluster state. Updates are incremental: their
- * cost is proportional to the change.
+ * cost is proportional to the change, except that a new network needs a scan of all services and
+ * nodes.
  *
  * @param index the last Raft log index that is included
  * @param networks the states by network ID

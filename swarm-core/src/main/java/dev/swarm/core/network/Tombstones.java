@@ -21,7 +21,8 @@ import java.util.TreeMap;
  * <p>The endpoint of a running task also disappears while its node is Down, and may return after a
  * partition. A missing task therefore counts as ended only if it was shutting down, has been
  * replaced, or stays missing for two consecutive periodic checks ({@link #age}). A tombstone lasts
- * until its address is used again. Not thread-safe.
+ * until its address is used again or newer tombstones exceed the per-network limit. Not
+ * thread-safe.
  */
 public final class Tombstones {
   /** The maximum number of tombstones per network; the oldest are dropped. */

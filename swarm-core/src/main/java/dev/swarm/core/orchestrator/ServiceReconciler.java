@@ -30,7 +30,8 @@ public final class ServiceReconciler {
   private ServiceReconciler() {}
 
   /**
-   * Plans the service's next changes. Idempotent: reconciling the result again yields no commands.
+   * Plans the service's next changes. Several passes may be needed; a service that matches its spec
+   * yields no commands.
    */
   public static Plan reconcile(Snapshot snapshot, ServiceId id, Instant now) {
     if (id.isNone()) {

@@ -249,8 +249,8 @@ public final class SlotReconciler {
   }
 
   /**
-   * Starts replacement tasks that wait in READY, once the old tasks have stopped and the restart
-   * delay is over.
+   * Starts replacement tasks that wait in READY, once the restart delay is over and the old tasks
+   * have stopped or the wait for them has ended.
    */
   private void startHeld(Service service, List<Task> tasks) {
     for (int i = 0; i < tasks.size(); i++) {

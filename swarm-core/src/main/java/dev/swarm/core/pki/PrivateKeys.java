@@ -37,7 +37,7 @@ import org.bouncycastle.util.io.pem.PemGenerationException;
  */
 @PublicApi
 public final class PrivateKeys {
-  /** The largest key file accepted, in bytes: an 8192-bit RSA key needs half of it. */
+  /** The largest key file accepted, in bytes: an 8192-bit RSA key needs less than half of it. */
   public static final int BYTES_MAX = 16 * 1024;
 
   /** The PBKDF2 iteration count. It can be low, as passphrases are 256 random bits. */

@@ -12,7 +12,7 @@ import java.util.List;
 
 /**
  * The cluster's trusted root CA certificates, as a PEM bundle. Its exact bytes are kept because
- * join tokens contain their digest. During a rotation it holds two root CAs.
+ * join tokens contain their digest.
  */
 @PublicApi
 public final class RootCertificate {

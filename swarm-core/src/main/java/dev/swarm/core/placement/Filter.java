@@ -12,7 +12,8 @@ import java.util.stream.Stream;
  */
 public sealed interface Filter {
   /**
-   * Whether the filter applies to tasks with these requirements. Called once per scheduling pass.
+   * Whether the filter applies to tasks with these requirements. Called once per {@link Filters}
+   * instance, not for each node.
    */
   boolean concerns(Needs needs);
 

@@ -35,8 +35,8 @@ public interface Controller<K extends Key> {
   void wake(Snapshot now, Delta delta, Consumer<? super K> wake);
 
   /**
-   * Plans the commands that bring the object identified by {@code key} to its desired state.
-   * Reconciling the resulting state again yields no commands.
+   * Plans the next commands that bring the object identified by {@code key} to its desired state.
+   * Several passes may be needed; an object in that state yields no commands.
    */
   Plan reconcile(Snapshot snapshot, K key, Instant now);
 }

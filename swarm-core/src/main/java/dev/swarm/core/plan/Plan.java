@@ -9,13 +9,14 @@ import java.util.List;
  *
  * @param commands to carry out, in order
  * @param wakeAt when to reconcile again even if nothing changes; {@link Instant#MAX} for never
- * @param more whether the plan was truncated, so that the object must be requeued immediately
+ * @param more whether work may remain, so that the object must be requeued immediately
  */
 public record Plan(List<Command> commands, Instant wakeAt, boolean more) {
   public static final Plan NOTHING = new Plan(List.of(), Instant.MAX, false);
 
   /**
-   * The most commands per plan, which limits the size of a control loop iteration and a Raft entry.
+   * A soft limit on the commands per plan, which keeps control loop iterations and Raft entries
+   * small. The scheduler's assignments have their own, higher limit.
    */
   public static final int COMMANDS_MAX = 5_000;
 

@@ -15,9 +15,10 @@ public interface ReplicatedLog extends AutoCloseable {
   int ENTRY_BYTES_MAX = 2 << 20;
 
   /**
-   * Replays the stored state into {@code machine} (at most one {@link StateMachine#restore}, then
-   * {@link StateMachine#committed} in order), then joins the Raft group. Returns once the local
-   * replica is serving; leadership is announced through the machine.
+   * Joins the Raft group and replays the stored state into {@code machine}: at most one {@link
+   * StateMachine#restore}, then {@link StateMachine#committed} in order. Returns once the local
+   * replica is serving, which may be before the replay ends; leadership is announced through the
+   * machine.
    */
   void start(StateMachine machine) throws IOException;
 

@@ -42,8 +42,9 @@ public interface StateMachine {
   record SnapshotRule(long entries, int older) {}
 
   /**
-   * Reports a change of the known Raft leader or of the voters. A candidate knows no leader. Called
-   * after all entries of earlier terms are applied, and before any entry of the new leader.
+   * Reports a change of the known Raft leader or, unless this replica leads, of the voters. A
+   * candidate knows no leader. This replica's own leadership is reported after all entries of
+   * earlier terms are applied, and before any entry that it proposes.
    */
   void leadership(ReplicatedLog.Leadership leadership);
 

@@ -57,7 +57,10 @@ final class BatchScheduler {
     needs = new Needs(service.id(), policy, networks);
   }
 
-  /** Plans an assignment or an error for each task; returns whether any task was placed. */
+  /**
+   * Plans assignments or errors for the tasks, and may leave some for the next pass. Returns
+   * whether any task was placed.
+   */
   static boolean place(
       Snapshot snapshot, Service service, List<Task> tasks, Instant now, Plan.Builder plan) {
     BatchScheduler batch = new BatchScheduler(snapshot, service, tasks.getFirst(), now, plan);

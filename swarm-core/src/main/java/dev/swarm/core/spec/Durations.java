@@ -5,8 +5,8 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * Converts timestamps and durations between protobuf and {@code java.time}. Values outside
- * protobuf's range are clamped, so that adding two of them cannot overflow.
+ * Converts timestamps and durations between protobuf and {@code java.time}. Values read from
+ * protobuf are clamped to its range, so that adding two of them cannot overflow.
  */
 public final class Durations {
   private static final Instant FIRST = Instant.parse("0001-01-01T00:00:00Z");

@@ -18,7 +18,8 @@ import org.pcollections.TreePSet;
 /**
  * An immutable index of a service's slots by their progress in the current rolling update. It is
  * derived from the tasks and never stored. A query costs the size of its result plus the logarithm
- * of the number of slots. Only the orchestrator uses the queries.
+ * of the number of slots; {@link #next} also scans failed slots that are still in the update delay.
+ * Only the orchestrator uses the queries.
  */
 @PublicApi
 public final class UpdateProgress {

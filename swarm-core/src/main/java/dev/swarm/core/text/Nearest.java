@@ -24,7 +24,7 @@ public final class Nearest {
                     "cannot suggest a spelling: the list of known words is empty"));
   }
 
-  /** Whether {@code written} differs from {@code meant} by a letter or two. */
+  /** Whether {@code written} differs from {@code meant} by at most two letters. */
   public static boolean isTypo(String written, String meant) {
     return typos(written, meant) <= TYPO_LETTERS_MAX;
   }

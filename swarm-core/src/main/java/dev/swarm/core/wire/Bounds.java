@@ -5,9 +5,10 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Size limits for received protobuf messages: the bytes and element count of every field, including
- * unknown fields. Timestamps and durations must also be valid. These checks run before a message is
- * used; semantic validation follows later.
+ * Size limits for received protobuf messages: the bytes and element count of each field, and the
+ * total size of unknown fields. Map entries have a size limit only if {@code special} sets one.
+ * Timestamps and durations must also be valid. These checks run before a message is used; semantic
+ * validation follows later.
  *
  * @param textBytesMax the default limit for a string or bytes field
  * @param elementsMax the default limit for a list or map
@@ -49,7 +50,10 @@ public record Bounds(int textBytesMax, int elementsMax, Map<String, Limit> speci
               text("LogAttr.value", 128 << 10),
               list("PublishLogsMessage.messages", 4 << 20, 10_000)));
 
-  /** The limits for authenticated API clients. Each object's own validation also applies. */
+  /**
+   * The limits for the Control, Watch and Logs services, which authenticated API clients call. Each
+   * object's own validation also applies.
+   */
   public static final Bounds OF_PEOPLE = new Bounds(2 << 20, 20_000, Map.of());
 
   private static Map.Entry<String, Limit> text(String field, int bytesMax) {

@@ -12,7 +12,7 @@ public final class Excerpt {
    */
   public static String of(String text, int bytesMax) {
     if (text.length() <= bytesMax / 3) {
-      return text; // no character of UTF-16 takes more than three bytes
+      return text; // a Java char takes at most three bytes in UTF-8
     }
     long bytes = bytes(text);
     if (bytes <= bytesMax) {

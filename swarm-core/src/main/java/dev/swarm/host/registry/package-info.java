@@ -1,6 +1,6 @@
 /**
  * Reads the registry credentials that {@code docker login} stores. The client and the worker share
- * this package, so it needs only the JDK and {@code core.docker}.
+ * this package, so it needs only the JDK, {@code host.exec} and a few {@code core} utilities.
  */
 @NullMarked
 package dev.swarm.host.registry;

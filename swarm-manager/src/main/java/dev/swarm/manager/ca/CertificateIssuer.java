@@ -213,7 +213,10 @@ public final class CertificateIssuer {
         .thenApply(CertificateIssuer::response);
   }
 
-  /** Issues a certificate in the node's current role to a member whose certificate has expired. */
+  /**
+   * Issues a certificate in the node's current role to a member that presents a readmission token,
+   * usually because its certificate has expired.
+   */
   private CompletionStage<IssueNodeCertificateResponse> readmit(
       Cluster cluster, CertificateRequest csr, IssueNodeCertificateRequest request)
       throws CredentialException {

@@ -18,8 +18,8 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * A deprecated alias of {@link ClusterBootstrap}, the initial state of a new cluster. Every method
- * delegates to the method of the same name there.
+ * A deprecated alias of {@link ClusterBootstrap}, the initial state of a new cluster. Methods
+ * delegate to that class's methods of the same name.
  *
  * @deprecated use {@link ClusterBootstrap}
  */

@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
  * Docker Engine, which waits on the stalled connection.
  */
 record HeartbeatTiming(Duration period, Duration timeout, Duration dockerEngineTimeout) {
-  /** The maximum heartbeat rate of all agents together. */
+  /** The maximum heartbeat rate of all agents together, unless a configured period overrides it. */
   static final int BEATS_A_SECOND_MAX = 400;
 
   private static final Duration PERIOD_MIN = Duration.ofMillis(300);

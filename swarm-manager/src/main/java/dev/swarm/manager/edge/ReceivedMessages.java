@@ -227,7 +227,7 @@ public final class ReceivedMessages {
       }
     }
 
-    @SuppressWarnings("unchecked") // the marshaller produces only Q or Malformed
+    @SuppressWarnings("unchecked") // the marshaller produces only Q or MalformedMessage
     private void take(Object message) {
       Optional<String> problem =
           message instanceof Message known

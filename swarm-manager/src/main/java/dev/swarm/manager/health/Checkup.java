@@ -44,7 +44,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Builds the report of {@code swarm health}. It asks every manager for a self-check, and the leader
- * for the nodes' last heartbeats. Completes within about 5 s even without a leader. Thread-safe.
+ * for the nodes' last heartbeats. Completes even without a leader: these calls time out after 5 s,
+ * and this manager's own check after about 8 s. Thread-safe.
  */
 public final class Checkup {
   private static final long ANSWER_MILLIS_MAX = 5000;

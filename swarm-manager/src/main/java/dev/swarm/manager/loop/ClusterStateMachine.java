@@ -63,7 +63,7 @@ final class ClusterStateMachine implements StateMachine {
   }
 
   /**
-   * Creates an empty state. {@code unexpected} is notified of each committed entry except this
+   * Creates an empty state. {@code unexpected} is notified of each applied entry except this
    * manager's pending proposal (see {@link #expect}).
    */
   ClusterStateMachine(Faults faults, CommitListener unexpected) {

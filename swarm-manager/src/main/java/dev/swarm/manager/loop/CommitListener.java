@@ -27,7 +27,7 @@ public interface CommitListener {
    */
   default void current() {}
 
-  /** Called when the known leader or the set of voters changes. */
+  /** Called when the known leader changes and, on a follower, when the set of voters changes. */
   default void leadership(Leadership now) {}
 
   /** Called after {@link #leadership} when this manager gains or loses leadership. */

@@ -167,8 +167,8 @@ public final class ControlLoop implements Requests {
 
   /**
    * Queues an agent's task status reports. Reports on the same task are merged into the most
-   * advanced status. Reports on unknown tasks or other nodes' tasks are dropped; the dispatcher has
-   * already rejected them.
+   * advanced status. Reports on unknown tasks or other nodes' tasks are dropped without an error;
+   * the dispatcher has already checked for both.
    *
    * @return completes when the statuses are committed or superseded
    */

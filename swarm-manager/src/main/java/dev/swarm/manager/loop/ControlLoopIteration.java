@@ -66,8 +66,8 @@ final class ControlLoopIteration {
   }
 
   /**
-   * Fails this iteration's API requests and task status reports, because its commit was not
-   * confirmed.
+   * Fails this iteration's API requests and task status reports, after an internal error or if the
+   * commit or this manager's leadership was not confirmed.
    */
   void failed(Throwable why) {
     asked.forEach(reply -> reply.completeExceptionally(why));

@@ -22,8 +22,8 @@ import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
 
 /**
- * Registers Micrometer gauges for cluster objects and health, computed on each scrape. As in Docker
- * Engine, the object counts are zero while no manager runs.
+ * Registers Micrometer gauges for cluster objects, counted on each scrape, and for the latest
+ * health report. As in Docker Engine, the object counts are zero while no manager runs.
  */
 @PublicApi
 public final class ClusterGauges implements MeterBinder {

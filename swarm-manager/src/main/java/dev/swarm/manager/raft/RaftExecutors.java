@@ -12,8 +12,9 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Thread pools of one Raft log, in addition to Ratis's own. Votes and heartbeats, entries, and
- * snapshots use separate pools so that they cannot delay each other. Idle threads exit.
+ * Thread pools of one Raft log, in addition to Ratis's own. Incoming votes and heartbeats, incoming
+ * entries, and snapshot writes and downloads use three separate pools so that they cannot delay
+ * each other. Idle threads exit, except the timer's.
  */
 final class RaftExecutors implements AutoCloseable {
   private static final Duration IDLE = Duration.ofSeconds(10);

@@ -67,7 +67,7 @@ final class RaftTransport implements RaftServerRpc {
   /**
    * Creates a transport.
    *
-   * @param candidate runs whenever this manager requests a vote, which means that it knows no
+   * @param candidate runs whenever Ratis requests a vote, which means that this manager knows no
    *     leader
    * @param removed runs when a peer reports that this manager is no longer a voter
    */

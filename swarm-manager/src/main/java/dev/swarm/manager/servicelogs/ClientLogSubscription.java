@@ -31,8 +31,8 @@ final class ClientLogSubscription {
   static final int BUFFERED_BYTES_HIGH = 256 << 10;
 
   /**
-   * Buffer size at which the client's stream is closed. Only agents that ignore backpressure reach
-   * it.
+   * Buffer size at which the client's stream is closed. It is reached if an agent ignores
+   * backpressure, or if many agents each send a large message before they are paused.
    */
   static final int BUFFERED_BYTES_MAX = 4 << 20;
 
@@ -127,7 +127,7 @@ final class ClientLogSubscription {
     }
   }
 
-  /** Returns false if the buffer limit would be exceeded. */
+  /** Returns false if the buffer limit would be exceeded. An empty buffer accepts any message. */
   boolean offer(SubscribeLogsMessage message) {
     int bytes = message.getSerializedSize();
     if (!queue.isEmpty() && queuedBytes + bytes > BUFFERED_BYTES_MAX) {

@@ -2,7 +2,10 @@ package dev.swarm.manager.tls;
 
 /** The access level that a gRPC method requires of its caller. */
 public enum Access {
-  /** Anyone who reaches the port; these methods protect themselves by tokens. */
+  /**
+   * Anyone who reaches the port. The methods return public data or check a token or certificate
+   * themselves.
+   */
   ANYONE,
   /** Every member of the cluster, worker or manager. */
   NODE,

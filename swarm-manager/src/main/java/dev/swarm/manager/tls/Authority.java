@@ -167,7 +167,8 @@ public final class Authority {
 
   /**
    * Requires the manager role in both the certificate and the cluster state, so a demotion applies
-   * before certificate renewal.
+   * before certificate renewal. If the state may be stale, the certificate suffices unless the node
+   * is known to be demoted or removed.
    */
   private boolean isManager(PeerCertificate peer, StateFreshness stateFreshness) {
     return peer.holder().clusterId().equals(clusterId)

@@ -42,8 +42,8 @@ public sealed interface Caller {
    * A member of the cluster.
    *
    * @param certificate the certificate that the node presented
-   * @param role the effective role: manager only if both the certificate and the stored node have
-   *     it
+   * @param role the effective role: manager only if the certificate has that role and the node is
+   *     not known to be demoted
    */
   record Node(PeerCertificate certificate, NodeRole role) implements Caller {
     public PeerIdentity identity() {

@@ -36,7 +36,7 @@ public final class Configs extends SwarmObjects<Config> {
   }
 
   /**
-   * Creates a config of at most 1000 KiB.
+   * Creates a config. The data must be non-empty and smaller than 1000 KiB.
    *
    * @throws AlreadyExistsException if the name is in use
    */

@@ -22,8 +22,8 @@ import java.util.function.Consumer;
 
 /**
  * The operations on nodes. A node's name is its hostname, which need not be unique, and its labels
- * are those of its spec. Methods that take a node throw {@link NotFoundException} if the node does
- * not exist.
+ * are those of its spec. Methods that take a node, except {@link #find} and {@link #awaitReady},
+ * throw {@link NotFoundException} if the node does not exist.
  */
 @PublicApi
 public final class Nodes extends SwarmObjects<Node> {
@@ -150,8 +150,8 @@ public final class Nodes extends SwarmObjects<Node> {
   }
 
   /**
-   * Waits until all tasks on a node have stopped. To wait for their replacements, use {@link
-   * Services#rollout}.
+   * Waits until all service tasks on a node have stopped. To wait for their replacements, use
+   * {@link Services#rollout}.
    *
    * @throws WaitTimeoutException if the timeout expires; the message lists the remaining tasks
    */

@@ -35,7 +35,7 @@ public final class Secrets extends SwarmObjects<Secret> {
   }
 
   /**
-   * Creates a secret of at most 500 KiB.
+   * Creates a secret. Its data must be at least 1 byte and less than 500 KiB.
    *
    * @throws AlreadyExistsException if the name is in use
    */

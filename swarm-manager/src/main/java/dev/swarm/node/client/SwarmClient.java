@@ -36,13 +36,14 @@ import java.util.function.Supplier;
  *
  * <p>Any manager forwards requests to the leader. While there is no leader, the client retries
  * until its {@linkplain #withTimeout timeout}. If the response to a write is lost, the client reads
- * the object to learn whether the write took effect, so a retry neither fails nor applies the write
- * twice. Identical concurrent writes cannot be told apart in that case, and both succeed.
+ * the object to learn whether the write took effect, so a retry does not apply the write twice.
+ * Identical concurrent writes cannot be told apart in that case, and both succeed. If another
+ * client's change hides the outcome of an update, the update throws {@link ConflictException}.
  *
  * <h2>Errors</h2>
  *
- * <p>All failures are unchecked subclasses of {@link SwarmException}. Any method that sends a
- * request can throw {@link UnavailableException}, and any write can throw {@link
+ * <p>A failed request throws the unchecked {@link SwarmException} or a subclass. Any method that
+ * sends a request can throw {@link UnavailableException}, and any write can throw {@link
  * InvalidRequestException}. An interrupted call throws a plain {@code SwarmException} and leaves
  * the thread's interrupt status set.
  */

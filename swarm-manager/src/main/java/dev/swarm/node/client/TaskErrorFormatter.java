@@ -14,7 +14,10 @@ final class TaskErrorFormatter {
 
   private TaskErrorFormatter() {}
 
-  /** Returns one indented line per task, each preceded by a line break. */
+  /**
+   * Returns one indented line for each of the first 10 tasks, and one that counts the rest. A line
+   * break precedes each line.
+   */
   static String lines(List<Task> tasks) {
     String shown =
         tasks.stream()

@@ -17,7 +17,7 @@ public final class LocalAddress {
       socket.connect(new InetSocketAddress(InetAddress.getByName(manager.host()), manager.port()));
       return new HostPort(socket.getLocalAddress().getHostAddress(), port).toString();
     } catch (IOException e) {
-      return "127.0.0.1:" + port; // the node is a worker, so no node connects to it
+      return "127.0.0.1:" + port; // the manager's name did not resolve, or there is no route
     }
   }
 }

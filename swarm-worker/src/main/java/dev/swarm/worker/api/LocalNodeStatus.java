@@ -9,7 +9,8 @@ import java.util.List;
  * @param nodeId empty outside a swarm
  * @param nodeAddr the advertised host, empty outside a swarm
  * @param manager the node has the manager's role
- * @param controlAvailable the manager runs and can reach a leader
+ * @param controlAvailable the manager runs without an error and has seen a leader, which may have
+ *     been lost since
  * @param error why the node is not active, or empty
  * @param remoteManagers the managers this node knows
  */

@@ -23,7 +23,10 @@ public enum NodePhase {
   MEMBER,
   /** The node is a manager whose keys are encrypted with the unlock key. */
   LOCKED,
-  /** The node's certificate expired while the node was stopped. It must rejoin or leave. */
+  /**
+   * The node's certificate was expired or not yet valid when the node started. The node must rejoin
+   * or leave, or restart after a wrong clock is corrected.
+   */
   EXPIRED,
   /** The node cannot use its state files. It must leave, or be repaired and restarted. */
   FAILED,

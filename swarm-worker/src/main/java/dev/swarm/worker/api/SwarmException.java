@@ -5,7 +5,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An operation on a node or a cluster failed. A subclass gives the kind of failure; this class
- * itself means a local failure, such as an I/O error. The message is suitable for users.
+ * itself means any other failure, such as a local I/O error or a manager's internal error. The
+ * message is suitable for users.
  */
 @PublicApi
 public class SwarmException extends RuntimeException {

@@ -17,9 +17,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/**
- * Exchanges a join token for a node certificate. Stores nothing, so a failed join leaves no state.
- */
+/** Exchanges a join token for a node certificate. Writes nothing to disk. */
 public final class JoinClient {
   private static final Duration PATIENCE = Duration.ofSeconds(20);
 

@@ -9,7 +9,7 @@ public final class JoinException extends Exception {
     UNREACHABLE,
     /** The manager's root CA does not match the token. */
     FINGERPRINT,
-    /** The manager does not know the token's secret. */
+    /** The manager rejected the request as invalid, usually because of a wrong token secret. */
     TOKEN,
     TIMEOUT,
     /** The manager refused the request, or this node rejected the manager's reply. */

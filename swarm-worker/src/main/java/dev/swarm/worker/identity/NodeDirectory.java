@@ -177,7 +177,10 @@ public final class NodeDirectory {
     DurableFiles.replace(root.resolve(name), bytes);
   }
 
-  /** Deletes all files. The certificate goes first, so that a crash leaves the node in no swarm. */
+  /**
+   * Deletes all files. The key and certificate go first, so that the node cannot resume its
+   * membership after a crash.
+   */
   public void delete() throws IOException {
     identity().delete();
     ForeignTree.delete(root);

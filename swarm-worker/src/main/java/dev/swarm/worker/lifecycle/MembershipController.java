@@ -36,8 +36,8 @@ final class MembershipController {
   }
 
   /**
-   * Starts the node with the certificate and addresses in its data directory. On failure, the node
-   * enters an error state.
+   * Starts the node with the certificate and addresses in its data directory. If the certificate is
+   * unusable or the start fails, the node enters an error state.
    *
    * @return false if either is missing; the node's state is then unchanged
    */
@@ -77,7 +77,7 @@ final class MembershipController {
 
   /**
    * Saves the node's certificate and addresses, and starts its agent and any manager. On failure,
-   * deletes the files.
+   * deletes the files unless the node was closed.
    */
   Membership create(NodeIdentity identity, NodeDirectory.State state, Startup startup) {
     try {

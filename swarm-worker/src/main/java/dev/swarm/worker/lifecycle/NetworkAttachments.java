@@ -48,7 +48,8 @@ public final class NetworkAttachments {
   /**
    * Asks a manager for a standalone container's address on a swarm network.
    *
-   * @return empty if the cluster has no such network, or if the node has no Docker Engine
+   * @return empty if the cluster has no such network, or if the node has no Docker Engine or knows
+   *     no manager
    * @throws PermissionDeniedException if the network is not attachable
    */
   public Optional<ContainerAttachment> attach(AttachmentRequest request) {

@@ -34,9 +34,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Moves a node between the {@link NodePhase} states on init, join, leave and restart, for {@code
- * WorkerNode}, {@code SwarmNode} and the daemon. A failed operation leaves the node unchanged:
- * files are written only after the cluster accepts the node, and are deleted if the start then
- * fails. Thread-safe.
+ * WorkerNode}, {@code SwarmNode} and the daemon. A join request is saved first, so the join
+ * continues after a timeout or restart. The certificate and addresses are saved only after the
+ * cluster accepts the node, and are deleted if the start then fails. Thread-safe.
  */
 public final class NodeLifecycle implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(NodeLifecycle.class);

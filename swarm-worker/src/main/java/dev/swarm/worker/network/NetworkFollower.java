@@ -30,8 +30,9 @@ import java.util.function.Supplier;
 
 /**
  * Configures this node's overlay networks from the managers' updates. It lets callers wait until a
- * starting task has its endpoints, or until a stopping task is removed from load balancing. The
- * networks stay as they are while no manager is reachable. Used only from the worker's event loop.
+ * starting task has its endpoints, or until a stopping task is removed from load balancing. While
+ * no manager is reachable, the networks remain, but gossip, probes and local task exits can change
+ * their endpoints. Used only from the worker's event loop.
  */
 public final class NetworkFollower {
   /** The maximum time that a task's stop waits for its removal from load balancing. */

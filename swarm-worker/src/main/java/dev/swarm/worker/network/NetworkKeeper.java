@@ -63,8 +63,8 @@ public final class NetworkKeeper implements AutoCloseable {
     KernelState read(String prefix) throws KernelException;
 
     /**
-     * Returns the swarm's nftables tables on the host, or empty if the host's ruleset is unchanged
-     * since the last call. Must be cheap in that case.
+     * Returns the swarm's nftables tables on the host, or empty if no change to the host's ruleset
+     * was detected since the last call. Must be cheap in that case.
      */
     default Optional<Namespace> hostRulesIfChanged() throws KernelException {
       return Optional.empty();

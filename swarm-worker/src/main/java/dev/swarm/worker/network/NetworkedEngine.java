@@ -22,8 +22,8 @@ import java.util.concurrent.Flow;
 import java.util.function.BooleanSupplier;
 
 /**
- * Wraps an engine so that a task starts only once its network endpoints exist, and stops only after
- * its removal from load balancing. Called on the worker's event loop.
+ * Wraps an engine so that a task starts only once its network endpoints exist, and a shutdown waits
+ * up to 2 s for the task's removal from load balancing. Called on the worker's event loop.
  */
 public final class NetworkedEngine implements Engine {
   private final Engine engine;

@@ -67,7 +67,7 @@ final class PortOwnerLookup {
         }
       }
     } catch (IOException e) {
-      return false; // the process has exited
+      return false; // the process exited, closed a file, or denies access
     }
     return false;
   }

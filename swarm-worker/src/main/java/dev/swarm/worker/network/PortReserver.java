@@ -24,8 +24,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Binds the node's published ports, so that no other program takes one, and detects the ports that
- * other programs already use. IPv4 clients never reach these sockets, because NAT redirects their
- * packets first. Not thread-safe.
+ * other programs already use. While the NAT rules exist, they redirect IPv4 clients before those
+ * reach these sockets. Not thread-safe.
  */
 final class PortReserver implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PortReserver.class);
@@ -60,7 +60,7 @@ final class PortReserver implements AutoCloseable {
   /**
    * Binds these ports and releases all others.
    *
-   * @return the ports that could not be bound
+   * @return the ports whose bind was refused; other I/O errors are only logged
    */
   Set<PublishedPort> hold(Collection<PublishedPort> ports) {
     if (closed) {
@@ -88,7 +88,10 @@ final class PortReserver implements AutoCloseable {
     return taken;
   }
 
-  /** Why the last {@link #hold} could not bind this port; empty if it could. */
+  /**
+   * Why this port's bind was refused in {@link #hold}; empty if it succeeded or failed with another
+   * I/O error.
+   */
   Optional<String> refusal(PublishedPort port) {
     Key key = Key.of(port);
     if (!foreign.contains(key)) {

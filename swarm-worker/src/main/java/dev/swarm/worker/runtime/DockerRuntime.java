@@ -150,7 +150,10 @@ public final class DockerRuntime {
       return this;
     }
 
-    /** Whether to skip the pull of an image that the engine already has. Off by default. */
+    /**
+     * Whether to skip all image pulls and use only images that the engine already has. Off by
+     * default.
+     */
     public Builder preferLocalImages(boolean enabled) {
       preferLocalImages = enabled;
       return this;

@@ -6,8 +6,8 @@ import java.time.Duration;
 /** The timeouts and intervals of the agent's registration and heartbeats. */
 final class SessionTimeouts {
   static final Duration FIRST_MESSAGE = Duration.ofSeconds(5);
-  // After a lost session, the first manager tried may be the failed leader, and the new leader
-  // waits only about 5 s.
+  // After a lost session, the first manager tried may be the failed leader, and the new leader may
+  // wait only about 5 s.
   static final Duration FIRST_MESSAGE_AMONG_OTHERS = Duration.ofMillis(2500);
   // An attempt that fails after this long counts as a timeout; other managers are then preferred.
   static final Duration SILENT_TRY = Duration.ofMillis(1500);
@@ -45,7 +45,8 @@ final class SessionTimeouts {
 
   /**
    * How long a heartbeat may go unanswered before it is repeated on a new connection. Each repeat
-   * costs a TLS handshake, so a manager that answers slowly is given twice its last round trip.
+   * costs a TLS handshake, so a manager that answers slowly is given twice its last round trip, up
+   * to 1 s.
    */
   static Duration hedgeAfter(Duration period, Duration roundTrip) {
     long slow = Math.min(2 * roundTrip.toNanos(), HEDGE_OF_SLOW_MAX.toNanos());

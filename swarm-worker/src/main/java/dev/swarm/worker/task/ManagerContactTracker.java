@@ -24,7 +24,7 @@ final class ManagerContactTracker {
   private boolean silent = true;
   private long sinceNanos;
 
-  /** Whether any heartbeat has been acknowledged. */
+  /** Whether any heartbeat or registration has been acknowledged. */
   private boolean known;
 
   private long sentNanos;
@@ -56,7 +56,8 @@ final class ManagerContactTracker {
   /**
    * Returns whether the last acknowledged heartbeat was sent more than {@code limit} ago. Checks
    * both clocks, because the monotonic clock stops during suspend and the wall clock can be
-   * changed.
+   * changed. Before the first contact, the limit is {@link OnDisconnect#UNKNOWN_FOR} since the
+   * start.
    */
   boolean isLongerThan(Duration limit) {
     if (!known) {

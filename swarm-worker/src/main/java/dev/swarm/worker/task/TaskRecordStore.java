@@ -68,7 +68,10 @@ final class TaskRecordStore {
     return Optional.empty();
   }
 
-  /** Queues a write. {@code then} runs after the write, even if the write fails. */
+  /**
+   * Queues a write. {@code then} runs after the write, even a failed one, unless a later save of
+   * the task or {@link #close} comes first.
+   */
   void save(String taskId, Supplier<Optional<TaskRecord>> record, Runnable then) {
     pending.put(taskId, new Pending(record, then));
     wake(Duration.ZERO);

@@ -27,8 +27,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Drives one task through its lifecycle, one engine operation at a time. Neither the observed nor
- * the desired state ever moves backwards. Confined to the event loop.
+ * Drives one task through its lifecycle, one step at a time. A stop or removal does not wait for
+ * the engine operation in progress. Neither the observed nor the desired state ever moves
+ * backwards. Confined to the event loop.
  */
 final class TaskRunner {
   /**

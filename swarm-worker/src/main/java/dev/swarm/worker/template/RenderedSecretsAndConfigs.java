@@ -19,8 +19,8 @@ import java.util.Optional;
 
 /**
  * Provides one task's secrets and configs with their templates rendered. A template can read only
- * that task's metadata, environment, secrets and configs. It refers to a secret or config by file
- * name, and gets the unrendered content.
+ * that task's environment, secrets and configs, and metadata of the task, its service and its node.
+ * It refers to a secret or config by file name, and gets the unrendered content.
  */
 final class RenderedSecretsAndConfigs implements Dependencies {
   private static final String GO_TEMPLATES = "golang";

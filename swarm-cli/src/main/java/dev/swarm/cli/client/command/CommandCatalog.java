@@ -62,7 +62,7 @@ import java.util.Optional;
  * instantiated.
  */
 final class CommandCatalog {
-  /** All command names, in the order of the help pages. */
+  /** The client's command names, without aliases. Help pages list subcommands in this order. */
   static final List<String> PATHS =
       List.of(
           "init",

@@ -17,7 +17,8 @@ import java.util.TreeMap;
  * @param converged whether every desired task is running or has ended permanently, or every task of
  *     a job is complete
  * @param failures the most failed tasks of any one replica that is being restarted
- * @param ending present if any replica has exited and will not be restarted
+ * @param ending present if any replica has exited and will not be restarted; for a job, only if
+ *     such a replica failed
  */
 public record ServiceConvergenceProgress(
     List<Line> lines, boolean converged, int failures, Optional<FinalOutcome> ending) {
@@ -234,7 +235,8 @@ public record ServiceConvergenceProgress(
         lines,
         complete == total,
         failures(places.values()),
-        // After a permanent failure the job starts no further tasks, so only existing slots count.
+        // After a permanent failure the job cannot complete, so the wait ends once all existing
+        // slots have ended.
         stuck ? ending(places.values(), places.size()) : Optional.empty());
   }
 

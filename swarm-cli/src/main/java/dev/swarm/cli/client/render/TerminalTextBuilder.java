@@ -36,7 +36,8 @@ final class TerminalTextBuilder {
 
   /**
    * Appends the line {@code head}, then {@code before + key + between + value} for each entry,
-   * sorted by key. Appends nothing if there are no entries.
+   * sorted by key. Omits {@code between} if the value is empty. Appends nothing if there are no
+   * entries.
    */
   TerminalTextBuilder map(String head, JsonNode entries, String before, String between) {
     if (entries.isEmpty()) {

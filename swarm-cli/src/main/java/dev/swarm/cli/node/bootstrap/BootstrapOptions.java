@@ -8,7 +8,8 @@ import java.util.List;
  * The settings with which several machines form a swarm automatically.
  *
  * @param expect how many peers are required to initialize a swarm; must be a majority
- * @param peers the addresses of all peers, including this machine; identical on every peer
+ * @param peers the addresses of all peers; identical on every peer. A machine that is not listed
+ *     joins as a worker
  * @param listen the address of this machine's bootstrap server
  */
 public record BootstrapOptions(

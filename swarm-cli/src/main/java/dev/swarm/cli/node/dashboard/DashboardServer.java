@@ -75,7 +75,7 @@ public final class DashboardServer implements AutoCloseable {
     server.addBean(new NetworkConnectionLimit(CONNECTIONS_MAX, connector));
     StaticFileHandler files = new StaticFileHandler();
     Predicate<String> ownNames = tls.isPresent() ? tls.get().names() : LOOPBACK::contains;
-    // Only signed-in users may keep an idle connection open.
+    // A signed-in request, or one for a public asset, disables its connection's idle timeout.
     Handler inside =
         new IdleTimeoutDisabler(new DashboardContentHandler(files, new DashboardApiProxy(daemon)));
     LoginHandler loginHandler =

@@ -28,7 +28,7 @@ final class DemoNode {
    * Creates a node without starting it.
    *
    * @param directory the demo's directory; this node's file names start with {@code name}
-   * @param listen the manager's host:port
+   * @param listen this node's {@code --listen-addr}, as host:port
    * @param engine the daemon flags that select the task runtime
    * @param place wraps a command line to run on the node's machine
    */

@@ -1,4 +1,6 @@
-/** The daemon log: one line per event, escaped for terminals and rate-limited. */
+/**
+ * The daemon log: one line per message, escaped for terminals. Library messages are rate-limited.
+ */
 @NullMarked
 package dev.swarm.cli.node.log;
 

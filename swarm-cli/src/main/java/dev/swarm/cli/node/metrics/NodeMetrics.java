@@ -153,7 +153,7 @@ public final class NodeMetrics implements AutoCloseable {
                     .flatMap(Manager::lastHealth)
                     .map(report -> report.facts().services())
                     .orElse(List.of())));
-    // Each scrape starts a health check, whose result the next scrape shows.
+    // A scrape starts a health check unless one is running. Scrapes show the last finished check.
     now.manager().ifPresent(Manager::health);
     return registry.scrape();
   }

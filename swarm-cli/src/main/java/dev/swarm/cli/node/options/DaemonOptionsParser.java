@@ -42,7 +42,8 @@ import java.util.regex.Pattern;
 
 /**
  * Validates a daemon's settings and converts them to {@link DaemonOptions}, without side effects.
- * An invalid setting causes an {@link IllegalArgumentException} whose message names its flag first.
+ * An invalid setting causes an {@link IllegalArgumentException} whose message usually starts with
+ * its flag.
  */
 public final class DaemonOptionsParser {
   private static final Pattern HOSTNAME_FORM = Pattern.compile("[A-Za-z0-9_.-]{1,253}");

@@ -53,7 +53,7 @@ public final class SocketRemounter implements AutoCloseable {
   /**
    * Remounts this daemon's API sockets in containers older than the daemon process. Also gives the
    * API socket for tasks the permissions of Docker's socket. Call periodically after the daemon
-   * starts listening, to retry failures.
+   * starts listening, to retry if the engine does not respond. A failed mount is only logged.
    */
   public void reconcile() {
     try {

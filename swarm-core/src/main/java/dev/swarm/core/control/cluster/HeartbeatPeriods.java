@@ -25,7 +25,8 @@ public final class HeartbeatPeriods {
 
   /**
    * Returns {@code updated} with the previous heartbeat period recorded, if the update changes the
-   * period and nodes may still use the previous one.
+   * period. Records nothing if the previous period was the default, or if nodes may use an even
+   * earlier period for at least as long.
    */
   static Cluster withFormer(Cluster old, Cluster updated, Instant now) {
     Duration former = configured(old.getSpec());

@@ -89,7 +89,8 @@ public final class ServiceControl {
                     Checks.refuseIf(
                         request.getRollback() == Rollback.UNRECOGNIZED,
                         "the rollback option of a service update must be none or previous"));
-    // Validation runs here, off the control loop. Only a spec that fails needs the stored one.
+    // Validation runs here, off the control loop. It is repeated against the stored spec only if it
+    // fails, or if filling in host IPs changes the requested spec.
     boolean valid =
         rollback || ServiceSpecValidator.check(request.hasSpec(), request.getSpec()).isEmpty();
     return Refuse.unless(wrong, () -> update(request, valid));

@@ -28,7 +28,10 @@ final class ServiceSpecValidator {
     return check(present, spec, Optional.empty());
   }
 
-  /** Validates the parts of {@code requested} that differ from {@code stored}. */
+  /**
+   * Validates {@code requested}. Most rules skip the parts that equal {@code stored}; some, such as
+   * those for size and mode, always apply.
+   */
   static Optional<Rejection> check(
       boolean present, ServiceSpec requested, Optional<ServiceSpec> stored) {
     SpecFieldChange<ServiceSpec> spec = new SpecFieldChange<>(requested, stored);

@@ -52,7 +52,10 @@ public final class SnapshotKeeper {
 
   /** Receives the result of writing or fetching a Raft snapshot. */
   public interface Outcome {
-    /** Called when a snapshot is on disk, so the log may drop the entries that it covers. */
+    /**
+     * Called when this replica has written a snapshot, so the log may drop the entries that it
+     * covers. Not called for a fetched snapshot.
+     */
     void covered(Snapshots.Stored stored);
 
     /**

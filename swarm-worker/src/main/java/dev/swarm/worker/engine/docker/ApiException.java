@@ -31,7 +31,7 @@ public final class ApiException extends RuntimeException {
     return status == UNANSWERED;
   }
 
-  /** The HTTP status; 0 if the engine was not reached. */
+  /** The HTTP status; 0 if the engine sent no usable response. */
   public int status() {
     return status;
   }

@@ -72,7 +72,7 @@ public final class AttachmentEngine implements Engine {
 
   /**
    * Completes with the local network and the IP address that attachment task {@code id} reserves.
-   * Fails if preparing the task fails.
+   * Fails if preparing the task fails, but keeps waiting while Docker Engine is unreachable.
    */
   public CompletionStage<ContainerNetwork> place(String id) {
     return held(id).ready;
@@ -197,7 +197,7 @@ public final class AttachmentEngine implements Engine {
         check(mine, task); // another check saw the container; list again to resolve the race
       }
     } catch (ApiException e) {
-      // The engine is unreachable. Reconnecting the event stream triggers another check.
+      // The engine is unreachable or returned an error. A later event or reconnect checks again.
     }
   }
 

@@ -44,8 +44,9 @@ final class TaskDnsConfigurer {
   }
 
   /**
-   * Sorts the ingress and built-in networks last. Ingress is connected after the container is
-   * created: keeping the ingress address out of /etc/hosts needs the container's ID.
+   * Sorts the ingress and built-in networks last. If another network comes first, ingress is
+   * connected after the container is created: keeping the ingress address out of /etc/hosts needs
+   * the container's ID.
    */
   static List<ContainerNetwork> ingressLast(Task task, List<ContainerNetwork> networks) {
     return networks.stream()

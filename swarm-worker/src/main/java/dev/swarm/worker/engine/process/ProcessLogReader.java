@@ -102,7 +102,7 @@ final class ProcessLogReader {
     }
   }
 
-  /** Delivers the log's lines up to the end of the file, which never ends in a partial line. */
+  /** Delivers the log's lines up to the end of the file. Drops a partly written last line. */
   private void drain(InputStream in, boolean tailing) throws IOException, InterruptedException {
     ByteArrayOutputStream line = new ByteArrayOutputStream();
     for (int next = in.read(); next >= 0 && !permits.isCancelled(); next = in.read()) {

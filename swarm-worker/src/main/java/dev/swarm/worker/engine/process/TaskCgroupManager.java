@@ -93,7 +93,10 @@ record TaskCgroupManager(Optional<Path> supervisors) {
             + " in the task's cgroup are still running after being killed");
   }
 
-  /** Kills the processes while the cgroup is frozen, so that none can fork. */
+  /**
+   * Kills the processes one by one. Freezes the cgroup meanwhile, if it has a freezer, so that none
+   * can fork.
+   */
   private static void killEach(Path group, List<String> members) throws IOException {
     freeze(group, true);
     for (String member : members) {
@@ -154,7 +157,10 @@ record TaskCgroupManager(Optional<Path> supervisors) {
     }
   }
 
-  /** Removes a task's cgroup, retrying until its last process has exited. */
+  /**
+   * Removes a task's cgroup, retrying for about 5 s while its processes exit. Logs a warning on
+   * failure.
+   */
   static void remove(Path group) throws InterruptedException {
     for (int round = 0; round < ROUNDS_MAX; round++) {
       if (isRemovedWithAllBelow(group)) {

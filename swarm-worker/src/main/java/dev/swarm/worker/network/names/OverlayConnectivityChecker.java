@@ -26,8 +26,8 @@ import org.xbill.DNS.Type;
 
 /**
  * Detects blocked overlay traffic and MTU problems between this node and other nodes, except Docker
- * Engine nodes. It sends a small and an MTU-sized DNS query to each node's resolver. Any response,
- * even a refusal, proves that the path works.
+ * Engine nodes. It sends a small and an MTU-sized DNS query to each node's resolver. Any response
+ * except SERVFAIL, even a refusal, counts as a working path.
  */
 final class OverlayConnectivityChecker {
   static final int NODES_AT_ONCE = 16;

@@ -181,7 +181,7 @@ public final class Resolver implements AutoCloseable {
                           next.put(id, new DesiredListener(namespace, own));
                         }));
     wanted = Map.copyOf(next);
-    // All nodes are on the ingress network.
+    // Normally, all nodes are on the ingress network.
     around =
         view.networks().values().stream()
             .filter(state -> state.shape().ingress())

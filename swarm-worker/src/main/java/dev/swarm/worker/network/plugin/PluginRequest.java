@@ -12,10 +12,10 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * A request from the container engine to the network plugin. Each field is validated when it is
- * read.
+ * A request from the container engine to the network plugin. The helper methods validate each field
+ * that they read.
  *
- * @param fields the request's JSON object
+ * @param fields the request's JSON object, not validated
  */
 record PluginRequest(JsonNode fields) {
   /** The key of the driver options that users set with {@code --opt}. */

@@ -160,7 +160,10 @@ public final class SwarmSpecFlags {
     return parsedFlags.text("availability");
   }
 
-  /** Returns {@code --listen-addr}, with defaults for a missing address or port. */
+  /**
+   * Returns {@code --listen-addr}, with port 2377 if it has no port. Returns {@code 0.0.0.0:2377}
+   * if the flag was not given.
+   */
   public static String listenAddress(ParsedFlags parsedFlags) {
     return parsedFlags
         .value("listen-addr", SwarmSpecFlags::listenAddress)

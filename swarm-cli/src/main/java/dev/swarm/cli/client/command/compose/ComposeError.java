@@ -1,6 +1,9 @@
 package dev.swarm.cli.client.command.compose;
 
-/** Thrown for an invalid Compose file. The message gives the position and the remedy. */
+/**
+ * Thrown for an invalid Compose file. The message names the file and the problem, and usually the
+ * position.
+ */
 public final class ComposeError extends RuntimeException {
   private static final long serialVersionUID = 1;
 

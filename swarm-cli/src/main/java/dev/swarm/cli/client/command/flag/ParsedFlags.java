@@ -6,7 +6,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** The parsed flag values of one command line. Reading an undeclared flag is a bug and throws. */
+/**
+ * The parsed flag values of one command line. Reading an undeclared flag is a bug and throws,
+ * except in {@link #hasAny}, which skips it.
+ */
 public final class ParsedFlags {
   private final Map<String, Flag> declared;
   private final Map<String, List<String>> given;

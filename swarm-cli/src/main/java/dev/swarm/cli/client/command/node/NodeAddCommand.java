@@ -33,8 +33,8 @@ import java.util.stream.Collectors;
 
 /**
  * Implements {@code swarm node add}, which runs a shell script over SSH to install Swarm on a
- * machine and join it to the swarm. The script undoes its changes if a step fails or the client
- * disconnects.
+ * machine and join it to the swarm. If a step fails or the client disconnects, the script undoes
+ * its changes, unless the machine is already a manager.
  */
 public final class NodeAddCommand {
   private static final String SCRIPT = "add-node.sh";

@@ -175,8 +175,9 @@ public final class ConvergenceWaiter {
   }
 
   /**
-   * Returns the exit code if the service's update has completed, paused or been rolled back; empty
-   * to keep waiting.
+   * Returns the exit code if the service's update status ends the wait; empty to keep waiting. The
+   * wait ends if the update or its rollback paused, the update failed and was rolled back, or it
+   * completed before this client saw the tasks converge or end.
    */
   private OptionalInt update(JsonNode now) throws IOException {
     JsonNode status = now.path("UpdateStatus");

@@ -24,10 +24,11 @@ public final class ImageDigestResolver {
 
   /**
    * Queries the registry through the daemon's engine, and writes the image's digest and platforms
-   * into {@code spec}. Does nothing if the image has a digest or the task is not a container.
+   * into {@code spec}. Does nothing if the image has a digest or is an image ID, or if the task is
+   * not a container.
    *
    * @param withAuth whether {@code --with-registry-auth} was given, which allows credential helpers
-   * @return a warning for the user if the lookup failed
+   * @return a warning for the user if the daemon answers with an error other than 503 (no engine)
    */
   public static Optional<String> pin(
       CommandContext commandContext, ObjectNode spec, boolean withAuth) throws IOException {

@@ -191,8 +191,8 @@ public final class PublishedPortParser {
   }
 
   /**
-   * Returns whether a service spec binds a published port to one host IP, with a {@code HostIP}
-   * field or the equivalent service label.
+   * Returns whether a service spec sets a published port's host IP, even to the wildcard address,
+   * with a {@code HostIP} field or the equivalent service label.
    */
   public static boolean hasHostAddress(JsonNode spec) {
     return spec.path("Labels").has(HostAddresses.LABEL)

@@ -31,9 +31,10 @@ public record RequestPath(Optional<String> version, List<String> parts) {
   /**
    * Returns the minor API version in the path (41 for {@code /v1.41}).
    *
-   * @param served its newest version is used if the path has none
-   * @param identity the versions that this daemon implements
-   * @throws ApiErrorException 400 for any other version
+   * @param served the versions that this daemon implements; the newest is used if the path has none
+   * @param identity the versions advertised to clients
+   * @throws ApiErrorException 400 if the path's version is malformed or outside the advertised
+   *     range
    */
   int apiMinor(DaemonVersionAndHostInfo served, DaemonVersionAndHostInfo identity) {
     if (version.isEmpty()) {

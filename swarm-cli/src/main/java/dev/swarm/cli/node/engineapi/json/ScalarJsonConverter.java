@@ -105,7 +105,7 @@ public record ScalarJsonConverter(
   public static final ScalarJsonConverter DURATION_OR_ABSENT =
       new ScalarJsonConverter(DURATION.reader, DURATION.writer, v -> false);
 
-  /** An RFC 3339 time. Output only, because managers set all timestamps. */
+  /** An RFC 3339 time. Output only, because clients cannot set timestamps. */
   public static final ScalarJsonConverter TIMESTAMP =
       new ScalarJsonConverter(
           in -> {

@@ -118,6 +118,9 @@ public interface LocalSwarmOperations {
    */
   default void awaitKeysStored(long clusterVersion) {}
 
-  /** Unlocks this manager. Fails with 401 for a wrong key, and 409 if the node is not locked. */
+  /**
+   * Unlocks this manager. Fails with 401 for a wrong key, 409 on a manager that is not locked, and
+   * 503 on any other node that is not locked.
+   */
   void unlock(String key);
 }

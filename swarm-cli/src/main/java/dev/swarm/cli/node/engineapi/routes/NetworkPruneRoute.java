@@ -69,8 +69,9 @@ final class NetworkPruneRoute {
   }
 
   /**
-   * Returns the URL that prunes the container engine's local networks. It excludes swarm networks,
-   * which are removed from the engine when their last container goes.
+   * Returns the URL that prunes the container engine's local networks. It adds a {@code label!}
+   * filter for swarm networks, which are removed from the engine when their last container goes.
+   * Docker Engine keeps only networks that match all {@code label!} filters.
    */
   private static String target(ApiExchange apiExchange, QueryFilters filters) {
     List<String> excluded = new ArrayList<>(filters.get("label!"));

@@ -34,7 +34,10 @@ record ServiceLogEncoder(Style style) {
     };
   }
 
-  /** Encodes an error that interrupts a log stream. Clients print it and fail. */
+  /**
+   * Encodes an error that interrupts a log stream. In a multiplexed stream, clients print it and
+   * fail; in a raw stream, it is an ordinary line.
+   */
   byte[] error(String sentence) {
     return frame(
         LogFrame.Stream.SYSTEM_ERROR,

@@ -85,7 +85,10 @@ final class SwarmRoutes {
     return named(spec);
   }
 
-  /** Keeps the previous Raft settings for fields that are zero, which clients send for "unset". */
+  /**
+   * Keeps the previous election tick, heartbeat tick and snapshot interval if the new value is
+   * zero, which clients send for "unset".
+   */
   private static void keepUnsetRaftSettings(ClusterSpec.Builder spec, RaftConfig before) {
     RaftConfig.Builder raft = spec.getRaftBuilder();
     if (raft.getElectionTick() == 0) {
