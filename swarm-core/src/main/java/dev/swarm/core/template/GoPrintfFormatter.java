@@ -27,6 +27,7 @@ final class GoPrintfFormatter {
       } else {
         out.append(padded(verb, value(verb, arguments.get(used++))));
       }
+      TemplateFunctions.checkLength(out.length());
     }
     out.append(format.substring(from));
     return out.toString();

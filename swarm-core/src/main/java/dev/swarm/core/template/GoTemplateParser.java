@@ -12,6 +12,9 @@ import java.util.Optional;
 final class GoTemplateParser {
   private static final int DEPTH_MAX = 100;
 
+  /** Limits the exponent of a number, because numbers are printed with all their digits. */
+  private static final int SCALE_MAX = 1000;
+
   private final String source;
   private final TemplateFunctions templateFunctions;
   private final List<Token> tokens;
@@ -257,11 +260,19 @@ final class GoTemplateParser {
   private Object number(Token token) {
     try {
       return token.text().contains(".")
-          ? new BigDecimal(token.text())
+          ? decimal(token.text())
           : (Object) Long.decode(token.text());
     } catch (NumberFormatException e) {
       throw error(token.offset(), "bad number \"" + token.text() + "\"");
     }
+  }
+
+  private static BigDecimal decimal(String text) {
+    BigDecimal number = new BigDecimal(text);
+    if (number.scale() < -SCALE_MAX || number.scale() > SCALE_MAX) {
+      throw new NumberFormatException("the exponent is out of range");
+    }
+    return number;
   }
 
   private boolean peekSign(int ahead, String sign) {

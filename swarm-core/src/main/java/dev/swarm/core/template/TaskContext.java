@@ -16,6 +16,22 @@ import java.util.Map;
 public final class TaskContext {
   private static final Map<String, Template.Function> JOIN = Map.of("join", TaskContext::join);
 
+  /** Renders the fields of one spec, and limits the characters that they add in total. */
+  private final class FieldExpander {
+    private long added;
+
+    String expand(String source, String what) {
+      String text = TaskContext.this.expand(source, what);
+      added += text.length() - source.length();
+      if (added > TemplateEvaluator.CHARS_MAX) {
+        throw TemplateError.at(
+                source, source.length(), "the combined output of the spec's templates is too large")
+            .in(failure(source, what));
+      }
+      return text;
+    }
+  }
+
   private final Map<String, Object> values;
 
   private TaskContext(Map<String, Object> values) {
@@ -90,8 +106,12 @@ public final class TaskContext {
     try {
       return expand(source, JOIN);
     } catch (TemplateError e) {
-      throw e.in("expanding " + what + " \"" + source + "\" failed");
+      throw e.in(failure(source, what));
     }
+  }
+
+  private static String failure(String source, String what) {
+    return "expanding " + what + " \"" + source + "\" failed";
   }
 
   /**
@@ -130,32 +150,34 @@ public final class TaskContext {
       return spec;
     }
     ContainerSpec.Builder next = spec.toBuilder();
-    next.setHostname(hostname(spec.getHostname()));
+    FieldExpander fields = new FieldExpander();
+    next.setHostname(fields.expand(spec.getHostname(), "hostname"));
     for (int i = 0; i < spec.getEnvCount(); i++) {
       String entry = spec.getEnv(i);
       int equals = entry.indexOf('=');
       if (equals >= 0) {
-        next.setEnv(i, entry.substring(0, equals + 1) + expand(entry.substring(equals + 1), "env"));
+        next.setEnv(
+            i, entry.substring(0, equals + 1) + fields.expand(entry.substring(equals + 1), "env"));
       }
     }
     for (int i = 0; i < spec.getMountsCount(); i++) {
       if (isTemplated(spec.getMounts(i))) {
-        next.setMounts(i, expand(spec.getMounts(i)));
+        next.setMounts(i, expand(spec.getMounts(i), fields));
       }
     }
     return next.build();
   }
 
-  private Mount expand(Mount mount) {
+  private static Mount expand(Mount mount, FieldExpander fields) {
     Mount.Builder next = mount.toBuilder();
-    next.setSource(expand(mount.getSource(), "mount source"));
-    next.setTarget(expand(mount.getTarget(), "mount target"));
+    next.setSource(fields.expand(mount.getSource(), "mount source"));
+    next.setTarget(fields.expand(mount.getTarget(), "mount target"));
     if (mount.hasVolumeOptions()) {
       Mount.VolumeOptions.Builder volume = next.getVolumeOptionsBuilder();
       mount
           .getVolumeOptions()
           .getLabelsMap()
-          .forEach((key, value) -> volume.putLabels(key, expand(value, "volume label")));
+          .forEach((key, value) -> volume.putLabels(key, fields.expand(value, "volume label")));
       if (volume.hasDriverConfig()) {
         mount
             .getVolumeOptions()
@@ -165,7 +187,7 @@ public final class TaskContext {
                 (key, value) ->
                     volume
                         .getDriverConfigBuilder()
-                        .putOptions(key, expand(value, "volume driver option")));
+                        .putOptions(key, fields.expand(value, "volume driver option")));
       }
     }
     return next.build();
@@ -178,7 +200,7 @@ public final class TaskContext {
           "the template function join expects a separator followed by strings");
     }
     List<String> strings = arguments.stream().map(String.class::cast).toList();
-    return String.join(strings.getFirst(), strings.subList(1, strings.size()));
+    return TemplateFunctions.joined(strings.getFirst(), strings.subList(1, strings.size()));
   }
 
   /** Returns {@code functions} plus {@code join}, for secret and config templates. */

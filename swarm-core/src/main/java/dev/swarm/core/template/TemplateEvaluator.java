@@ -27,7 +27,14 @@ final class TemplateEvaluator {
   /** Limits evaluation time, since any user who can create a service can supply a template. */
   private static final int STEPS_MAX = 1_000_000;
 
-  private static final int CHARS_MAX = 4 << 20;
+  /** Limits the length of the output, and of each string that a function returns. */
+  static final int CHARS_MAX = 4 << 20;
+
+  /** Limits memory: the total size, in characters, of all values that functions create. */
+  private static final int CREATED_MAX = 32 << 20;
+
+  /** The memory overhead of a list item, in characters. */
+  private static final int ITEM_OVERHEAD = 24;
 
   private final String source;
   private final Object root;
@@ -36,6 +43,7 @@ final class TemplateEvaluator {
   private final StringBuilder out = new StringBuilder();
   private final Deque<Binding> bindings = new ArrayDeque<>();
   private int steps;
+  private long created;
 
   TemplateEvaluator(
       String source, Object root, TemplateFunctions templateFunctions, Template.Absent absent) {
@@ -61,14 +69,18 @@ final class TemplateEvaluator {
   void write(List<Part> parts, Object dot) {
     int depth = bindings.size();
     for (Part part : parts) {
-      if (++steps > STEPS_MAX) {
-        throw TemplateError.at(
-            source, source.length(), "the template exceeds the limit on evaluation steps");
-      }
+      step();
       part.write(this, dot);
     }
     while (bindings.size() > depth) {
       bindings.pop();
+    }
+  }
+
+  private void step() {
+    if (++steps > STEPS_MAX) {
+      throw TemplateError.at(
+          source, source.length(), "the template exceeds the limit on evaluation steps");
     }
   }
 
@@ -98,6 +110,9 @@ final class TemplateEvaluator {
   }
 
   private void item(GoTemplateExpression.Range range, Object key, Object item) {
+    if (range.body().isEmpty()) {
+      step();
+    }
     scoped(range.key(), key, () -> scoped(range.item(), item, () -> write(range.body(), item)));
   }
 
@@ -135,11 +150,29 @@ final class TemplateEvaluator {
       arguments.add(argument.value(this, dot));
     }
     try {
-      return templateFunctions.call(call.function(), arguments);
+      Object result = templateFunctions.call(call.function(), arguments);
+      if (TemplateFunctions.createsValue(call.function())) {
+        count(call, result);
+      }
+      return result;
     } catch (TemplateError e) {
       throw e;
     } catch (IllegalArgumentException e) {
       throw error(call, "error calling " + call.function() + ": " + e.getMessage());
+    }
+  }
+
+  private void count(GoTemplateExpression.Call call, Object result) {
+    if (result instanceof String text) {
+      TemplateFunctions.checkLength(text.length());
+      created += text.length();
+    } else if (result instanceof List<?> list) {
+      for (Object item : list) {
+        created += ITEM_OVERHEAD + (item instanceof String text ? text.length() : 0L);
+      }
+    }
+    if (created > CREATED_MAX) {
+      throw error(call, "the template exceeds the limit on the total size of values");
     }
   }
 

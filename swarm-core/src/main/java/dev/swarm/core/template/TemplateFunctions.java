@@ -18,6 +18,8 @@ final class TemplateFunctions {
       " upper lower title truncate join split pad println print printf len index"
           + " eq ne lt le gt ge and or not ";
 
+  private static final int SPLIT_ITEMS_MAX = 1 << 19;
+
   private final Map<String, Template.Function> more;
 
   TemplateFunctions(Map<String, Template.Function> more) {
@@ -38,6 +40,35 @@ final class TemplateFunctions {
     return own == null ? builtIn(name, arguments) : own.call(arguments);
   }
 
+  /** Returns false for the functions that only select an existing value. */
+  static boolean createsValue(String name) {
+    return !name.equals("index") && !name.equals("and") && !name.equals("or");
+  }
+
+  /**
+   * Rejects an oversized string. A function whose result can be many times larger than its largest
+   * argument must call this while it builds the result.
+   */
+  static void checkLength(int length) {
+    if (length > TemplateEvaluator.CHARS_MAX) {
+      throw tooLarge(TemplateEvaluator.CHARS_MAX + " characters");
+    }
+  }
+
+  private static IllegalArgumentException tooLarge(String limit) {
+    return new IllegalArgumentException("the result is too large: the limit is " + limit);
+  }
+
+  /** Formats and joins {@code values}, and fails as soon as the result is too large. */
+  static String joined(String separator, List<?> values) {
+    StringBuilder out = new StringBuilder();
+    for (int i = 0; i < values.size(); i++) {
+      out.append(i == 0 ? "" : separator).append(show(values.get(i)));
+      checkLength(out.length());
+    }
+    return out.toString();
+  }
+
   private static Object builtIn(String name, List<Object> a) {
     return switch (name) {
       case "upper" -> string(arg(a, 0, 1)).toUpperCase(Locale.ROOT);
@@ -48,7 +79,7 @@ final class TemplateFunctions {
       case "join" -> join(arg(a, 0, 2), string(arg(a, 1, 2)));
       case "split" -> split(string(arg(a, 0, 2)), string(arg(a, 1, 2)));
       case "print" -> print(a);
-      case "println" -> String.join(" ", a.stream().map(TemplateFunctions::show).toList()) + "\n";
+      case "println" -> joined(" ", a) + "\n";
       case "printf" -> printf(a);
       case "len" -> (long) length(arg(a, 0, 1));
       case "index" -> index(a);
@@ -146,16 +177,20 @@ final class TemplateFunctions {
   private static String join(Object list, String separator) {
     return switch (list) {
       case Nothing none -> "";
-      case List<?> items ->
-          String.join(separator, items.stream().map(TemplateFunctions::show).toList());
+      case List<?> items -> joined(separator, items);
       default -> throw new IllegalArgumentException("expected a list; found " + show(list));
     };
   }
 
   private static List<String> split(String text, String separator) {
-    return separator.isEmpty()
-        ? text.codePoints().mapToObj(Character::toString).toList()
-        : List.of(text.split(Pattern.quote(separator), -1));
+    List<String> items =
+        separator.isEmpty()
+            ? text.codePoints().limit(SPLIT_ITEMS_MAX + 1).mapToObj(Character::toString).toList()
+            : List.of(text.split(Pattern.quote(separator), SPLIT_ITEMS_MAX + 1));
+    if (items.size() > SPLIT_ITEMS_MAX) {
+      throw tooLarge(SPLIT_ITEMS_MAX + " items");
+    }
+    return items;
   }
 
   /** Concatenates values like Go's Print, with a space between two non-strings. */
@@ -166,6 +201,7 @@ final class TemplateFunctions {
         out.append(' ');
       }
       out.append(show(values.get(i)));
+      checkLength(out.length());
     }
     return out.toString();
   }
