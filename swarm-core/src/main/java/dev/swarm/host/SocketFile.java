@@ -7,7 +7,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
 
 /**
@@ -19,6 +18,9 @@ import java.nio.file.attribute.PosixFilePermissions;
 public record SocketFile(Path path, String flag) {
   /** The longest path that fits Linux's {@code sockaddr_un}, excluding the final NUL. */
   private static final int PATH_BYTES_MAX = 107;
+
+  private static final int S_IFMT = 0170000;
+  private static final int S_IFSOCK = 0140000;
 
   /**
    * Prepares the path for binding: creates the directory and deletes a stale socket.
@@ -59,8 +61,8 @@ public record SocketFile(Path path, String flag) {
   }
 
   private boolean isSocket() throws IOException {
-    return Files.readAttributes(path, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS)
-        .isOther();
+    return Files.getAttribute(path, "unix:mode", LinkOption.NOFOLLOW_LINKS) instanceof Integer mode
+        && (mode & S_IFMT) == S_IFSOCK;
   }
 
   private boolean isAnswered() {
