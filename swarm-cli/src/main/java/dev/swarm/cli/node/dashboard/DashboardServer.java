@@ -75,7 +75,7 @@ public final class DashboardServer implements AutoCloseable {
     server.addBean(new NetworkConnectionLimit(CONNECTIONS_MAX, connector));
     StaticFileHandler files = new StaticFileHandler();
     Predicate<String> ownNames = tls.isPresent() ? tls.get().names() : LOOPBACK::contains;
-    // A signed-in request, or one for a public asset, disables its connection's idle timeout.
+    // Only an authenticated request disables its connection's idle timeout.
     Handler inside =
         new IdleTimeoutDisabler(new DashboardContentHandler(files, new DashboardApiProxy(daemon)));
     LoginHandler loginHandler =

@@ -14,8 +14,8 @@ import org.eclipse.jetty.util.Fields;
 import org.eclipse.jetty.util.UrlEncoded;
 
 /**
- * Handles dashboard sign-in and sign-out. Only authenticated requests and requests for public
- * assets reach the next handler; others get a sign-in page or an error.
+ * Handles dashboard sign-in and sign-out. Only authenticated requests reach the next handler;
+ * others get a public asset, a sign-in page or an error.
  */
 final class LoginHandler extends Handler.Wrapper {
   static final String SIGN_IN = "/sign-in";
@@ -80,8 +80,8 @@ final class LoginHandler extends Handler.Wrapper {
           response,
           new ApiErrorException(401, "not signed in: reload the page to sign in"),
           callback);
-    } else if (StaticFileHandler.isPublic(path)) {
-      return super.handle(request, response, callback);
+    } else if (StaticFileHandler.isPublic(path) && request.getMethod().equals("GET")) {
+      files.send(path.substring(1), 200, response, callback);
     } else {
       files.send(
           authMethod instanceof PasswordAuth ? "sign-in.html" : "link.html",
