@@ -7,7 +7,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import docker.swarmkit.v1.Network;
 import docker.swarmkit.v1.Service;
 import java.io.IOException;
+import java.net.URLDecoder;
+import java.net.URLEncoder;
 import java.nio.channels.SocketChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -185,10 +188,14 @@ class MergedEngineAndSwarmResponsesTest {
     }
     try (SocketChannel client =
         apiServerFixture.send(
-            "POST /v1.41/networks/prune?filters=%7B%22label!%22:%5B%22keep=no%22%5D%7D HTTP/1.1\n"
+            "POST /v1.41/networks/prune HTTP/1.1\n"
                 + "Host: x\nConnection: close\nContent-Length: 0")) {
       try (FakeEngine.Call call = apiServerFixture.engine.next()) {
         assertTrue(call.head().startsWith("POST /v1.41/networks/prune?filters="), call.head());
+        assertTrue(
+            URLDecoder.decode(call.head(), StandardCharsets.UTF_8)
+                .contains("{\"label!\":[\"dev.swarm.network.id\"]}"),
+            call.head());
         call.write(
             "HTTP/1.1 200 OK\r\nContent-Length: 28\r\n\r\n{\"NetworksDeleted\":[\"local\"]}"
                 .replace("28", "29"));
@@ -197,6 +204,59 @@ class MergedEngineAndSwarmResponsesTest {
         assertTrue(reply.contains("\"back\"") && reply.contains("\"labelled\""), reply);
         assertTrue(!reply.contains("\"used\"") && !reply.contains("\"ingress\""), reply);
       }
+    }
+  }
+
+  @Test
+  void pruneWithExcludedLabelKeepsLabelledLocalNetworksAndSwarmInstances() throws Exception {
+    apiServerFixture.leader.networks.clear();
+    apiServerFixture.engine.json.put(
+        "/networks?",
+        """
+        [{"Id":"1","Name":"kept","Created":"2020-01-01T00:00:00Z","Labels":{"keep":"yes"}},
+         {"Id":"2","Name":"instance","Created":"2020-01-01T00:00:00Z",
+          "Labels":{"dev.swarm.network.id":"swarmnet"}},
+         {"Id":"3","Name":"config","Created":"2020-01-01T00:00:00Z","ConfigOnly":true},
+         {"Id":"4","Name":"recent","Created":"2022-01-01T00:00:00.5+01:00"},
+         {"Id":"5","Name":"busy","Created":"2020-01-01T00:00:00Z","Labels":null},
+         {"Id":"6","Name":"unused","Created":"2020-01-01T00:00:00Z","Labels":{"a":"b"}}]
+        """);
+    try (SocketChannel client =
+        sendPrune("{\"label!\":[\"keep\"],\"until\":[\"2021-01-01T00:00:00Z\"]}")) {
+      answerRemoval("5", "403 Forbidden");
+      answerRemoval("6", "204 No Content");
+      String reply = FakeEngine.readAll(client);
+      assertTrue(reply.contains("{\"NetworksDeleted\":[\"unused\"]}"), reply);
+    }
+  }
+
+  @Test
+  void pruneKeepsOnlySwarmNetworksThatMatchAllExcludedLabels() throws Exception {
+    apiServerFixture.leader.networks.clear();
+    apiServerFixture.engine.json.put("/networks?", "[]");
+    for (String tier : List.of("db", "web")) {
+      Network.Builder network = Network.newBuilder().setId(tier);
+      var annotations = network.getSpecBuilder().getAnnotationsBuilder();
+      annotations.setName(tier).putLabels("keep", "yes").putLabels("tier", tier);
+      apiServerFixture.leader.networks.put(tier, network.build());
+    }
+    try (SocketChannel client = sendPrune("{\"label!\":[\"keep\",\"tier=db\"]}")) {
+      String reply = FakeEngine.readAll(client);
+      assertTrue(reply.contains("{\"NetworksDeleted\":[\"web\"]}"), reply);
+    }
+  }
+
+  private SocketChannel sendPrune(String filters) throws IOException {
+    return apiServerFixture.send(
+        "POST /v1.41/networks/prune?filters="
+            + URLEncoder.encode(filters, StandardCharsets.UTF_8)
+            + " HTTP/1.1\nHost: x\nConnection: close\nContent-Length: 0");
+  }
+
+  private void answerRemoval(String id, String status) throws Exception {
+    try (FakeEngine.Call call = apiServerFixture.engine.next()) {
+      assertTrue(call.head().matches("(?s)DELETE \\S*/networks/" + id + " .*"), call.head());
+      call.write("HTTP/1.1 " + status + "\r\nConnection: close\r\nContent-Length: 0\r\n\r\n");
     }
   }
 

@@ -136,7 +136,7 @@ public final class EngineApi implements AutoCloseable {
     return reply(request("POST", path).build());
   }
 
-  JsonNode delete(String path) {
+  public JsonNode delete(String path) {
     return call(request("DELETE", path).build());
   }
 

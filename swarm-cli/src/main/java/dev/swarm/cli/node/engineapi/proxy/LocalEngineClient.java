@@ -40,6 +40,9 @@ public interface LocalEngineClient {
   /** Like {@link #get}, but sends a POST. An empty response yields a missing node. */
   JsonNode post(String target, JsonNode body);
 
+  /** Like {@link #get}, but sends a DELETE and discards the response. */
+  void delete(String target);
+
   /**
    * Sends a GET and returns the response as a stream, which may never end.
    *

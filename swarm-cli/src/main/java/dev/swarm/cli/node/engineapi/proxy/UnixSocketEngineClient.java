@@ -120,6 +120,11 @@ public final class UnixSocketEngineClient implements LocalEngineClient {
     return answer(() -> calls.post(target, body));
   }
 
+  @Override
+  public void delete(String target) {
+    var _ = answer(() -> calls.delete(target));
+  }
+
   private <T> T answer(Supplier<T> call) {
     try {
       return call.get();

@@ -1,5 +1,6 @@
 package dev.swarm.cli.node.engineapi.routes;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -18,6 +19,7 @@ import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -54,7 +56,12 @@ final class NetworkPruneRoute {
     }
     ArrayNode deleted = JsonNodeFactory.instance.arrayNode();
     if (engine.isPresent()) {
-      engine.get().post(target(apiExchange, filters)).path("NetworksDeleted").forEach(deleted::add);
+      if (filters.get("label!").isEmpty()) {
+        JsonNode report = engine.get().post(target(apiExchange, filters));
+        report.path("NetworksDeleted").forEach(deleted::add);
+      } else {
+        pruneIndividually(engine.get(), filters, until).forEach(deleted::add);
+      }
     }
     var all = swarm.control().listNetworks(ListNetworksRequest.getDefaultInstance());
     for (Network network : all.getNetworksList()) {
@@ -69,16 +76,52 @@ final class NetworkPruneRoute {
   }
 
   /**
-   * Returns the URL that prunes the container engine's local networks. It adds a {@code label!}
+   * Returns the URL that prunes the container engine's local networks. It sets a {@code label!}
    * filter for swarm networks, which are removed from the engine when their last container goes.
-   * Docker Engine keeps only networks that match all {@code label!} filters.
    */
   private static String target(ApiExchange apiExchange, QueryFilters filters) {
-    List<String> excluded = new ArrayList<>(filters.get("label!"));
-    excluded.add(dev.swarm.core.model.Network.ID_LABEL);
     return apiExchange.request().getHttpURI().getPath()
         + "?filters="
-        + filters.with("label!", excluded).encoded();
+        + filters.with("label!", List.of(dev.swarm.core.model.Network.ID_LABEL)).encoded();
+  }
+
+  /**
+   * Removes the matching local networks one by one, and returns their names. Docker Engine's prune
+   * keeps only networks that match all {@code label!} filters, so it cannot exclude both the
+   * client's labels and the local instances of swarm networks.
+   */
+  private static List<String> pruneIndividually(
+      LocalEngineClient engine, QueryFilters filters, Optional<Instant> until) {
+    List<String> deleted = new ArrayList<>();
+    QueryFilters unused = new QueryFilters(Map.of("dangling", List.of("true")));
+    for (JsonNode local : engine.get("/networks?filters=" + unused.encoded())) {
+      if (isPrunable(local, filters, until) && removeLocal(engine, local.path("Id").asText())) {
+        deleted.add(local.path("Name").asText());
+      }
+    }
+    return deleted;
+  }
+
+  /** Removes a local network. As in Docker's prune, a network that cannot be removed is skipped. */
+  private static boolean removeLocal(LocalEngineClient engine, String id) {
+    try {
+      engine.delete("/networks/" + EngineNetworkLookup.escaped(id));
+      return true;
+    } catch (ApiErrorException e) {
+      if (e.status() == 503) {
+        throw e;
+      }
+      return false;
+    }
+  }
+
+  private static boolean isPrunable(JsonNode local, QueryFilters filters, Optional<Instant> until) {
+    Map<String, String> labels = new HashMap<>();
+    local.path("Labels").properties().forEach(e -> labels.put(e.getKey(), e.getValue().asText()));
+    return EngineNetworkLookup.swarmId(local).isEmpty()
+        && !local.path("ConfigOnly").asBoolean()
+        && until.map(t -> Instant.parse(local.path("Created").asText()).isBefore(t)).orElse(true)
+        && passesLabelFilters(labels, filters);
   }
 
   private static boolean isPrunable(
@@ -91,13 +134,25 @@ final class NetworkPruneRoute {
     return !network.getSpec().getIngress()
         && !NetworkRoutes.isPredefined(network)
         && until.map(created::isBefore).orElse(true)
-        && filters.pairs("label").entrySet().stream().allMatch(e -> has(labels, e))
-        && filters.pairs("label!").entrySet().stream().noneMatch(e -> has(labels, e));
+        && passesLabelFilters(labels, filters);
   }
 
-  private static boolean has(Map<String, String> labels, Map.Entry<String, String> wanted) {
-    return labels.containsKey(wanted.getKey())
-        && (wanted.getValue().isEmpty() || wanted.getValue().equals(labels.get(wanted.getKey())));
+  /** As in Docker, {@code label!} excludes only a network that matches all of its values. */
+  private static boolean passesLabelFilters(Map<String, String> labels, QueryFilters filters) {
+    List<String> excluded = filters.get("label!");
+    return hasAll(labels, filters.get("label"))
+        && (excluded.isEmpty() || !hasAll(labels, excluded));
+  }
+
+  /** Returns whether the labels contain every given {@code key} or {@code key=value}. */
+  private static boolean hasAll(Map<String, String> labels, List<String> wanted) {
+    return wanted.stream()
+        .map(label -> label.split("=", 2))
+        .allMatch(
+            pair ->
+                pair.length == 1
+                    ? labels.containsKey(pair[0])
+                    : pair[1].equals(labels.get(pair[0])));
   }
 
   /** Removes a network. Returns false if the leader reports it as in use or not found. */
