@@ -68,7 +68,7 @@ final class SystemdUnitsIT {
       // The error comes from the daemon: such networks must be created through its own API.
       system
           .run("docker", "network", "create", "--driver", "swarm", "n")
-          .assertRejected("the swarm's");
+          .assertRejected("through the swarm daemon's socket");
       Poller.await("it is up", LIMIT, () -> isBack(system, "0"));
 
       scenarioLog.step("purge");
