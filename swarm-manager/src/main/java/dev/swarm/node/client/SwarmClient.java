@@ -2,6 +2,7 @@ package dev.swarm.node.client;
 
 import com.google.protobuf.Message;
 import dev.swarm.core.PublicApi;
+import dev.swarm.worker.api.ConflictException;
 import dev.swarm.worker.api.InvalidRequestException;
 import dev.swarm.worker.api.SwarmException;
 import dev.swarm.worker.api.UnavailableException;
