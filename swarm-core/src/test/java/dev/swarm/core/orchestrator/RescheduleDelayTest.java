@@ -99,7 +99,7 @@ class RescheduleDelayTest {
   }
 
   @Test
-  void taskOnDownNodeIsExcludedFromLoadBalancingUntilTheNodeReturns() {
+  void waitingTaskLeavesLoadBalancingUntilItsNodeReturns() {
     NetworkSpec.Builder overlay = NetworkSpec.newBuilder();
     overlay.getAnnotationsBuilder().setName("back");
     String network = clusterFixture.network(overlay.build()).orElseThrow().id();
@@ -144,7 +144,7 @@ class RescheduleDelayTest {
   }
 
   @Test
-  void withReschedulingDisabledTaskIsReplacedOnlyWhenItsDownNodeIsRemoved() {
+  void rescheduleAfterNeverWaitsUntilNodeIsRemoved() {
     Task task = lose(after(DB, "never"));
     clusterFixture.advanceTime(Duration.ofDays(30));
     assertWaits(task);

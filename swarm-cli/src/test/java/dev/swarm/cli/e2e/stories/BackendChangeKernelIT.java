@@ -295,7 +295,7 @@ final class BackendChangeKernelIT {
   }
 
   @Test
-  void tcpProbeOverOverlayIsAnsweredUntilTheTargetNodeIsPartitioned() throws Exception {
+  void aProbeIsAnsweredByTheKernelOfAReachableNodeOnly() throws Exception {
     applyOnBoth(view(true, LOCAL, REMOTE));
     try (ThreadEventLoop loop = new ThreadEventLoop("probe", Throwable::printStackTrace)) {
       PathProbe probe =

@@ -140,7 +140,7 @@ final class DockerEngineIT {
   }
 
   @Test
-  void taskKeepsItsProcessWhenTheEngineClientIsReopened() throws Exception {
+  void runningTaskIsAdoptedAfterAdapterRestart() throws Exception {
     Task task = task("t3", "sleep", "1000");
     get(engine.prepare(task, AssignmentSet.EMPTY));
     int pid = get(engine.start(task)).container().getPid();

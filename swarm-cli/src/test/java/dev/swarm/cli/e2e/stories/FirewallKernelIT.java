@@ -265,7 +265,7 @@ final class FirewallKernelIT {
   }
 
   @Test
-  void anotherNodeReachesTasksViaIngressOnlyOnTargetsOfPublishedPorts() {
+  void anotherNodeReachesOnlyTargetPorts() {
     // These replies are bridged, as they are for clients that a Docker Engine node forwards.
     assertEquals("db " + ALPHA_GATEWAY, answer(fromIngress(alpha), "tcp", DB.address(), 80));
     new ReachabilityProbes()
@@ -317,7 +317,7 @@ final class FirewallKernelIT {
   }
 
   @Test
-  void aPortPublishedOnOneHostAddressIsClosedOnAllOtherAddresses() {
+  void aPortOnOneAddressIsClosedOnAllOthers() {
     String entry = beta.host().address();
     EchoClient outside = EchoClient.from(client);
     EchoClient neighbour = EchoClient.from(blockedClient);
@@ -349,7 +349,7 @@ final class FirewallKernelIT {
   }
 
   @Test
-  void udpFromHostProcessesAndContainersToTheVxlanPortIsBlocked() {
+  void onlyTheKernelSendsToTheVxlanPort() {
     // Counts the datagrams with a payload of two bytes, which no VXLAN device sends.
     String count =
         """

@@ -139,7 +139,7 @@ final class NetworkOptionsIT {
   }
 
   @Test
-  void portPublishedOnLoopbackStaysOnLoopbackAfterDockerServiceUpdate() {
+  void aPortOnLoopbackStaysThereAfterAnUpdateByTheDockerClient() {
     docker("service update -d --label-add changed=yes db").ok();
     String listed = manager.swarm(words("service ls --filter name=db --format {{.Ports}}")).line();
     assertEquals("*:8081->80/tcp, 127.0.0.1:5432->80/tcp", listed);

@@ -539,7 +539,7 @@ final class NetworksIT {
   }
 
   @Test
-  void nodePublishesAPortOnlyAfterAnotherProcessReleasesIt() {
+  void portUsedByAnotherProcessIsPublishedOnlyOnceFree() {
     Path files = testEnvironment.directory().resolve("image/www");
     Process other =
         worker.start(
