@@ -2,6 +2,7 @@ package dev.swarm.core.model;
 
 import dev.swarm.core.PublicApi;
 import dev.swarm.core.spec.ServiceMode;
+import dev.swarm.core.spec.SystemService;
 import docker.swarmkit.v1.Endpoint;
 import docker.swarmkit.v1.JobStatus;
 import docker.swarmkit.v1.ServiceSpec;
@@ -78,6 +79,11 @@ public record Service(
     }
     UpdateState state = updateStatus.get().getState();
     return state == UpdateState.UPDATING || state == UpdateState.ROLLBACK_STARTED;
+  }
+
+  /** Whether this is a system service, which also runs on paused and drained nodes. */
+  public boolean isSystem() {
+    return SystemService.isSet(spec);
   }
 
   public String name() {

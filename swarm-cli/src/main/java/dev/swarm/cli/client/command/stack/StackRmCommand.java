@@ -46,6 +46,11 @@ public final class StackRmCommand {
       throws IOException {
     List<StackNamespace> stacks = operands.stream().map(StackResourceFetcher::named).toList();
     boolean wait = parsedFlags.has("detach") && !parsedFlags.on("detach");
+    for (StackNamespace stackNamespace : stacks) {
+      SystemServiceCheck.requireNone(
+          "remove stack " + stackNamespace.name(),
+          new StackResourceFetcher(commandContext, stackNamespace).all("services"));
+    }
     int code = 0;
     for (StackNamespace stackNamespace : stacks) {
       code |= remove(commandContext, stackNamespace, wait);
