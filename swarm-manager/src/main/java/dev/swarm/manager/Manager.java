@@ -40,6 +40,7 @@ import dev.swarm.manager.dispatcher.DispatcherService;
 import dev.swarm.manager.dispatcher.HostProbe;
 import dev.swarm.manager.dispatcher.NodeUpdatesService;
 import dev.swarm.manager.dispatcher.SilencesAsked;
+import dev.swarm.manager.edge.DirectCalls;
 import dev.swarm.manager.edge.Edge;
 import dev.swarm.manager.edge.NodeAddresses;
 import dev.swarm.manager.edge.RemoteLog;
@@ -365,7 +366,12 @@ public final class Manager implements AutoCloseable {
             health));
     NodeAddresses nodeAddresses = new NodeAddresses();
     control.listen(nodeAddresses);
-    Edge edge = new Edge(nodeAddresses, portCalls, clock, new RemoteLog());
+    DirectCalls directCalls =
+        new DirectCalls(
+            DispatcherService.frequentMethods(dispatcher),
+            (session, method) ->
+                leads() ? authority.authorizedNode(session, method) : Optional.empty());
+    Edge edge = new Edge(nodeAddresses, portCalls, clock, new RemoteLog(), directCalls);
     return GrpcServers.open(
         options, localName, services, log.service(), gate, authority, calls, edge);
   }

@@ -2,8 +2,11 @@ package dev.swarm.manager.dispatcher;
 
 import dev.swarm.core.model.NodeId;
 import dev.swarm.manager.api.Replies;
+import dev.swarm.manager.edge.DirectCalls;
 import dev.swarm.manager.tls.Caller;
 import dev.swarm.manager.tls.CallerAddress;
+import dev.swarm.v1.AppliedRequest;
+import dev.swarm.v1.NodeUpdatesGrpc;
 import docker.swarmkit.v1.AssignmentsMessage;
 import docker.swarmkit.v1.AssignmentsRequest;
 import docker.swarmkit.v1.DispatcherGrpc;
@@ -16,6 +19,7 @@ import docker.swarmkit.v1.UpdateTaskStatusResponse;
 import docker.swarmkit.v1.UpdateVolumeStatusRequest;
 import docker.swarmkit.v1.UpdateVolumeStatusResponse;
 import io.grpc.stub.StreamObserver;
+import java.util.List;
 
 /**
  * Implements the Dispatcher gRPC service for agents. The caller is identified by its certificate,
@@ -26,6 +30,19 @@ public final class DispatcherService extends DispatcherGrpc.DispatcherImplBase {
 
   public DispatcherService(Dispatcher dispatcher) {
     this.dispatcher = dispatcher;
+  }
+
+  /** Returns the unary methods that make up most of the agents' traffic. */
+  public static List<DirectCalls.Method<?>> frequentMethods(Dispatcher dispatcher) {
+    return List.of(
+        new DirectCalls.Method<>(
+            DispatcherGrpc.getHeartbeatMethod(), HeartbeatRequest.parser(), dispatcher::heartbeat),
+        new DirectCalls.Method<>(
+            DispatcherGrpc.getUpdateTaskStatusMethod(),
+            UpdateTaskStatusRequest.parser(),
+            dispatcher::updateTaskStatus),
+        new DirectCalls.Method<>(
+            NodeUpdatesGrpc.getAppliedMethod(), AppliedRequest.parser(), dispatcher::applied));
   }
 
   @Override

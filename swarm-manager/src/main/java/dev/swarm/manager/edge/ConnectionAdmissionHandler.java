@@ -5,12 +5,14 @@ import dev.swarm.core.pki.PeerIdentity;
 import dev.swarm.core.port.Clock;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.netty.handler.ssl.SslHandler;
 import java.net.InetSocketAddress;
 import java.security.cert.X509Certificate;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +28,7 @@ final class ConnectionAdmissionHandler extends ChannelDuplexHandler {
   private final ConnectionLimits connectionLimits;
   private final Clock clock;
   private final RemoteLog log;
+  private final DirectCalls directCalls;
   private String address = "";
   private ConnectionLimiter.@Nullable ConnectionPermit permit;
   private PeerKind kind = PeerKind.STRANGER;
@@ -33,7 +36,12 @@ final class ConnectionAdmissionHandler extends ChannelDuplexHandler {
   private boolean readWaits;
 
   ConnectionAdmissionHandler(
-      ConnectionLimiter limiter, ConnectionLimits connectionLimits, Clock clock, RemoteLog log) {
+      ConnectionLimiter limiter,
+      ConnectionLimits connectionLimits,
+      Clock clock,
+      RemoteLog log,
+      DirectCalls directCalls) {
+    this.directCalls = directCalls;
     this.limiter = limiter;
     this.connectionLimits = connectionLimits;
     this.clock = clock;
@@ -108,9 +116,15 @@ final class ConnectionAdmissionHandler extends ChannelDuplexHandler {
       var _ = ctx.close();
       return;
     }
+    Consumer<Http2ConnectionHandler> onHttp2 =
+        http2 -> {
+          if (peer.isPresent()) {
+            DirectCallListener.install(http2, tls.engine().getSession(), directCalls);
+          }
+        };
     String tlsName = ctx.pipeline().context(tls).name();
     ctx.pipeline()
-        .addAfter(tlsName, null, new Http2FrameLimitHandler(kind, address, clock, log))
+        .addAfter(tlsName, null, new Http2FrameLimitHandler(kind, address, clock, log, onHttp2))
         .addAfter(tlsName, null, new EmptyFlushFilter());
   }
 

@@ -41,6 +41,7 @@ public final class Edge {
   private final Clock clock;
   private final ConnectionLimiter connectionLimiter;
   private final RemoteLog log;
+  private final DirectCalls directCalls;
   private final InboundMemoryLimiter budgets = new InboundMemoryLimiter();
   private final ReceivedMessages received;
   private final HandshakeQueue handshakes;
@@ -51,7 +52,13 @@ public final class Edge {
    * @param nodeAddresses clients at these addresses do not queue behind unknown clients
    * @param pool runs TLS handshakes and the calls that may block; must add threads as needed
    */
-  public Edge(NodeAddresses nodeAddresses, Executor pool, Clock clock, RemoteLog log) {
+  public Edge(
+      NodeAddresses nodeAddresses,
+      Executor pool,
+      Clock clock,
+      RemoteLog log,
+      DirectCalls directCalls) {
+    this.directCalls = directCalls;
     this.clock = clock;
     this.log = log;
     connectionLimiter = new ConnectionLimiter(ConnectionLimits.DEFAULT, nodeAddresses, clock);
@@ -120,7 +127,7 @@ public final class Edge {
             .pipeline()
             .addFirst(
                 new ConnectionAdmissionHandler(
-                    connectionLimiter, ConnectionLimits.DEFAULT, clock, log),
+                    connectionLimiter, ConnectionLimits.DEFAULT, clock, log, directCalls),
                 new HandshakeStartHandler(handshakes));
       }
       return read;

@@ -9,7 +9,7 @@ import io.netty.handler.codec.http2.Http2ConnectionAdapter;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.netty.handler.codec.http2.Http2Stream;
 import io.netty.util.ReferenceCountUtil;
-import java.util.Optional;
+import java.util.function.Consumer;
 import org.slf4j.MDC;
 
 /**
@@ -22,10 +22,18 @@ final class Http2FrameLimitHandler extends ChannelInboundHandlerAdapter {
   private final Http2FrameCounter meter;
   private final Clock clock;
   private final RemoteLog log;
+  private final Consumer<Http2ConnectionHandler> onHttp2;
   private boolean counting;
   private boolean ended;
 
-  Http2FrameLimitHandler(PeerKind kind, String address, Clock clock, RemoteLog log) {
+  /** Calls {@code onHttp2} once, when the gRPC server has installed its HTTP/2 handler. */
+  Http2FrameLimitHandler(
+      PeerKind kind,
+      String address,
+      Clock clock,
+      RemoteLog log,
+      Consumer<Http2ConnectionHandler> onHttp2) {
+    this.onHttp2 = onHttp2;
     this.kind = kind;
     this.address = address;
     this.clock = clock;
@@ -53,21 +61,21 @@ final class Http2FrameLimitHandler extends ChannelInboundHandlerAdapter {
     if (counting) {
       return;
     }
-    Optional<Http2Connection> connection =
-        Optional.ofNullable(ctx.pipeline().get(Http2ConnectionHandler.class))
-            .map(Http2ConnectionHandler::connection);
-    connection.ifPresent(
-        open -> {
-          counting = true;
-          open.addListener(
-              new Http2ConnectionAdapter() {
-                @Override
-                public void onStreamActive(Http2Stream stream) {
-                  if (open.remote().numActiveStreams() > kind.allowance.callsAtOnce()) {
-                    end(ctx, "opened too many concurrent gRPC calls");
-                  }
-                }
-              });
+    Http2ConnectionHandler http2 = ctx.pipeline().get(Http2ConnectionHandler.class);
+    if (http2 == null) {
+      return;
+    }
+    counting = true;
+    onHttp2.accept(http2);
+    Http2Connection open = http2.connection();
+    open.addListener(
+        new Http2ConnectionAdapter() {
+          @Override
+          public void onStreamActive(Http2Stream stream) {
+            if (open.remote().numActiveStreams() > kind.allowance.callsAtOnce()) {
+              end(ctx, "opened too many concurrent gRPC calls");
+            }
+          }
         });
   }
 

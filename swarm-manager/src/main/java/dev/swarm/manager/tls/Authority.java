@@ -1,12 +1,15 @@
 package dev.swarm.manager.tls;
 
 import dev.swarm.core.control.node.CertificateStanding;
+import dev.swarm.core.model.NodeId;
+import dev.swarm.core.pki.CredentialException;
 import dev.swarm.core.pki.PeerCertificate;
 import docker.swarmkit.v1.NodeRole;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import javax.net.ssl.SSLSession;
 
 /**
  * Authorizes gRPC calls by method name, caller certificate and the caller's node in the cluster
@@ -93,6 +96,18 @@ public final class Authority {
   /** Makes the final authorization decision, on the manager that serves the call. */
   Verdict decide(String method, CallerCredentials presented) {
     return authorize(method, presented, StateFreshness.WHOLLY);
+  }
+
+  /** Returns the node at the other end of a connection, if the leader may run its call. */
+  public Optional<NodeId> authorizedNode(SSLSession connection, String method) {
+    try {
+      return decide(method, CallerInterceptor.direct(connection))
+              instanceof Verdict.Granted(Caller.Node node)
+          ? Optional.of(node.nodeId())
+          : Optional.empty();
+    } catch (CredentialException e) {
+      return Optional.empty();
+    }
   }
 
   private Verdict authorize(

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Authenticates every call on the manager's port, and stores the caller in the gRPC context under
@@ -58,15 +59,15 @@ public final class CallerInterceptor implements ServerInterceptor {
 
   private static CallerCredentials presented(ServerCall<?, ?> call, Metadata headers)
       throws CredentialException {
-    CallerCredentials.Direct direct = direct(call);
+    CallerCredentials.Direct direct =
+        direct(call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION));
     return ForwardedCaller.isForwarded(headers)
         ? new CallerCredentials.Forwarded(direct.peer(), ForwardedCaller.origin(headers))
         : direct;
   }
 
   /** Reads the connection's certificate once, and keeps the result in the TLS session. */
-  private static CallerCredentials.Direct direct(ServerCall<?, ?> call) throws CredentialException {
-    SSLSession session = call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
+  static CallerCredentials.Direct direct(@Nullable SSLSession session) throws CredentialException {
     if (session == null) {
       return new CallerCredentials.Direct(Optional.empty());
     }

@@ -19,8 +19,11 @@ import java.util.Optional;
  * leader authorizes the original caller.
  */
 public final class ForwardedCaller implements ClientInterceptor {
+  /** The header that marks a call as forwarded, and names its original caller. */
+  public static final String HEADER_NAME = "swarm-forwarded-for";
+
   static final Metadata.Key<String> HEADER =
-      Metadata.Key.of("swarm-forwarded-for", Metadata.ASCII_STRING_MARSHALLER);
+      Metadata.Key.of(HEADER_NAME, Metadata.ASCII_STRING_MARSHALLER);
 
   /**
    * Header with the caller's certificate serial number; separate so that older managers accept the

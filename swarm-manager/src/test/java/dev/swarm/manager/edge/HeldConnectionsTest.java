@@ -10,6 +10,8 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -36,7 +38,13 @@ class HeldConnectionsTest {
             return 0;
           }
         };
-    var edge = new Edge(new NodeAddresses(), Runnable::run, clock, new RemoteLog());
+    var edge =
+        new Edge(
+            new NodeAddresses(),
+            Runnable::run,
+            clock,
+            new RemoteLog(),
+            new DirectCalls(List.of(), (_, _) -> Optional.empty()));
     started.set(true);
     InetAddress loopback = InetAddress.getLoopbackAddress();
     NettyServerBuilder builder = NettyServerBuilder.forAddress(new InetSocketAddress(loopback, 0));

@@ -3,32 +3,16 @@ package dev.swarm.manager.edge;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.swarm.core.net.HostPort;
-import dev.swarm.core.pki.IdentityHolder;
-import dev.swarm.core.port.Clock;
-import dev.swarm.manager.ca.ClusterBootstrap;
-import dev.swarm.manager.loop.SystemClock;
-import dev.swarm.manager.tls.ManagerChannels;
-import dev.swarm.manager.tls.ManagerPort;
-import dev.swarm.manager.tls.PortLoops;
 import docker.swarmkit.v1.DispatcherGrpc;
 import docker.swarmkit.v1.HealthCheckRequest;
 import docker.swarmkit.v1.HealthCheckResponse;
 import docker.swarmkit.v1.HealthGrpc;
 import docker.swarmkit.v1.HeartbeatRequest;
 import docker.swarmkit.v1.HeartbeatResponse;
-import docker.swarmkit.v1.NodeSpec;
-import io.grpc.ManagedChannel;
-import io.grpc.Server;
-import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
-import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.nio.NioIoHandler;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.security.SecureRandom;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -43,45 +27,19 @@ class PortExecutorsTest {
   private final ExecutorService pool =
       Executors.newCachedThreadPool(Thread.ofPlatform().name(POOL).factory());
   private final AtomicInteger poolTasks = new AtomicInteger();
-  private final PortLoops loops = new PortLoops();
-  private final EventLoopGroup clientLoops =
-      new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
-  private final Server server;
-  private final ManagedChannel channel;
+  private final GuardedServer server;
   private volatile String handledBy = "";
 
   PortExecutorsTest() throws IOException {
-    Clock clock = new SystemClock();
-    SecureRandom random = new SecureRandom();
-    AtomicInteger ids = new AtomicInteger();
-    ClusterBootstrap cluster =
-        ClusterBootstrap.create(
-            ClusterBootstrap.defaultSpec(),
-            NodeSpec.Availability.ACTIVE,
-            () -> "id" + ids.incrementAndGet(),
-            random,
-            clock.now());
-    IdentityHolder identity = new IdentityHolder(cluster.identity(), clock);
-    InetAddress loopback = InetAddress.getLoopbackAddress();
-    NettyServerBuilder builder =
-        NettyServerBuilder.forAddress(new InetSocketAddress(loopback, 0))
-            .sslContext(ManagerPort.sslContext(identity))
-            .addService(new Heartbeats())
-            .addService(new HealthChecks());
-    loops.serve(builder);
-    new Edge(new NodeAddresses(), this::runOnPool, clock, new RemoteLog()).guard(builder);
-    server = builder.build().start();
-    channel =
-        new ManagerChannels(identity, clientLoops, Runnable::run)
-            .open(new HostPort(loopback.getHostAddress(), server.getPort()));
+    DirectCalls none = new DirectCalls(List.of(), (_, _) -> Optional.empty());
+    server =
+        new GuardedServer(this::runOnPool, none, List.of(new Heartbeats(), new HealthChecks()));
   }
 
   @AfterEach
   void stop() throws InterruptedException {
-    channel.shutdownNow().awaitTermination(1, TimeUnit.MINUTES);
-    server.shutdownNow().awaitTermination();
-    loops.close();
-    var _ = clientLoops.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+    server.stop();
+    pool.shutdown();
   }
 
   private void runOnPool(Runnable task) {
@@ -110,7 +68,7 @@ class PortExecutorsTest {
   }
 
   private DispatcherGrpc.DispatcherBlockingStub dispatcher() {
-    return DispatcherGrpc.newBlockingStub(channel).withDeadlineAfter(1, TimeUnit.MINUTES);
+    return DispatcherGrpc.newBlockingStub(server.channel()).withDeadlineAfter(1, TimeUnit.MINUTES);
   }
 
   @Test
@@ -139,7 +97,8 @@ class PortExecutorsTest {
 
   @Test
   void grpcHealthCheckRunsOnTheThreadPoolNotTheEventLoop() {
-    var _ = HealthGrpc.newBlockingStub(channel).check(HealthCheckRequest.getDefaultInstance());
+    var _ =
+        HealthGrpc.newBlockingStub(server.channel()).check(HealthCheckRequest.getDefaultInstance());
     assertEquals(POOL, handledBy);
   }
 }
