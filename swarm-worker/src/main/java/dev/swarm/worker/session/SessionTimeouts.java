@@ -25,6 +25,9 @@ final class SessionTimeouts {
   static final Duration HEDGE_OF_SLOW_MAX = Duration.ofSeconds(1);
   // A longer heartbeat period indicates a large cluster, where each node hedges only once.
   static final Duration FEW_NODES_PERIOD_MAX = Duration.ofSeconds(2);
+  // In a large cluster, a brief stall of the manager must not cause hundreds of TLS handshakes. The
+  // timeout there exceeds the period by over 4 s, and a 2 s partition has ended after this wait.
+  static final Duration LARGE_CLUSTER_HEDGE = Duration.ofMillis(2500);
   // A connection opened during a partition waits seconds to retransmit its SYN, so after a 2 s
   // partition only one opened near the end connects quickly.
   static final int HEDGES_MAX = 12;
@@ -54,6 +57,9 @@ final class SessionTimeouts {
   }
 
   static Duration hedgeAfter(Duration period) {
+    if (period.compareTo(FEW_NODES_PERIOD_MAX) > 0) {
+      return LARGE_CLUSTER_HEDGE;
+    }
     Duration half = period.dividedBy(2);
     return half.compareTo(HEDGE) < 0 ? half : HEDGE;
   }

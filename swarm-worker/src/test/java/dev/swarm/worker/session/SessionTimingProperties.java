@@ -42,8 +42,17 @@ final class SessionTimingProperties {
   }
 
   @Property
-  void delayBeforeResendingAHeartbeatIsShorterThanTheHeartbeatPeriod(
-      @ForAll @LongRange(min = 50, max = 300_000) long millis) {
+  void largeClusterResendsAHeartbeatAfterAShortPartitionAndBeforeTheTimeout(
+      @ForAll @LongRange(min = 2_001, max = 300_000) long millis) {
+    Duration period = Duration.ofMillis(millis);
+    Duration delay = SessionTimeouts.hedgeAfter(period, Duration.ZERO);
+    assertTrue(delay.compareTo(Duration.ofSeconds(2)) > 0);
+    assertTrue(delay.multipliedBy(2).compareTo(SessionTimeouts.beatTimeout(period)) <= 0);
+  }
+
+  @Property
+  void smallClusterResendsAHeartbeatWithinTheHeartbeatPeriod(
+      @ForAll @LongRange(min = 50, max = 2_000) long millis) {
     Duration period = Duration.ofMillis(millis);
     assertTrue(SessionTimeouts.hedgeAfter(period).compareTo(period) < 0);
     assertTrue(SessionTimeouts.hedgeAfter(period).compareTo(Duration.ofMillis(400)) <= 0);
