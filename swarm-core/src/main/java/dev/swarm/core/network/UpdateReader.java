@@ -42,7 +42,7 @@ public final class UpdateReader {
    * @throws IllegalArgumentException if the update is invalid
    */
   public Optional<ViewChange> take(NetworkUpdate message) {
-    for (NetworkPiece piece : message.getPiecesList()) {
+    for (NetworkPiece piece : UpdateCompression.pieces(message)) {
       collect(piece);
     }
     if (!message.getEnd()) {

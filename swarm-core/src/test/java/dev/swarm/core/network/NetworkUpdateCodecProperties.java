@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.TaskId;
@@ -11,12 +12,15 @@ import dev.swarm.v1.NetworkDescription;
 import dev.swarm.v1.NetworkPiece;
 import dev.swarm.v1.NetworkUpdate;
 import dev.swarm.v1.Prefix;
+import java.io.IOException;
+import java.io.OutputStream;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.zip.DeflaterOutputStream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
@@ -45,6 +49,22 @@ class NetworkUpdateCodecProperties {
     assertEquals(after.index(), made.index());
     assertTrue(ViewChange.between(made, after).networks().isEmpty());
     assertTrue(ViewChange.between(after, made).networks().isEmpty());
+  }
+
+  @Test
+  void damagedOrOversizedCompressedUpdateIsRejected() throws IOException {
+    ByteString.Output huge = ByteString.newOutput();
+    try (OutputStream out = new DeflaterOutputStream(huge)) {
+      out.write(new byte[UpdateCompression.INFLATED_BYTES_MAX + 1]);
+    }
+    for (ByteString bytes :
+        List.of(
+            huge.toByteString(),
+            huge.toByteString().substring(0, 9),
+            ByteString.copyFromUtf8("text"))) {
+      NetworkUpdate update = NetworkUpdate.newBuilder().setCompressedPieces(bytes).build();
+      assertThrows(IllegalArgumentException.class, () -> new UpdateReader().take(update));
+    }
   }
 
   @Test
@@ -97,6 +117,13 @@ class NetworkUpdateCodecProperties {
             .flatMap(message -> message.getPiecesList().stream())
             .allMatch(piece -> piece.getEndpointsCount() <= UpdateWriter.OBJECTS_MAX));
     assertEquals(Optional.empty(), read(messages.subList(0, 2)));
+    for (NetworkUpdate message : messages) {
+      NetworkUpdate compressed = UpdateCompression.compress(message);
+      assertTrue(compressed.getSerializedSize() < message.getSerializedSize() / 2);
+      assertEquals(message.getPiecesList(), UpdateCompression.pieces(compressed));
+      assertEquals(message.getEnd(), compressed.getEnd());
+      assertEquals(message.getIndex(), compressed.getIndex());
+    }
     NetworkView made = NetworkView.EMPTY.apply(read(messages).orElseThrow());
     assertEquals(
         tasks,

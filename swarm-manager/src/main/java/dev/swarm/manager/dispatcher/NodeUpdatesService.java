@@ -33,7 +33,8 @@ public final class NodeUpdatesService implements BindableService {
               NodeUpdatesGrpc.getFollowMethod().getRequestMarshaller(), new BytesMarshaller())
           .build();
 
-  private final NodeUpdateEncoder encoder = new NodeUpdateEncoder();
+  private final NodeUpdateEncoder plain = new NodeUpdateEncoder(false);
+  private final NodeUpdateEncoder compressing = new NodeUpdateEncoder(true);
   private final Dispatcher dispatcher;
 
   public NodeUpdatesService(Dispatcher dispatcher) {
@@ -54,6 +55,7 @@ public final class NodeUpdatesService implements BindableService {
 
   private void follow(FollowRequest request, StreamObserver<byte[]> out) {
     NodeId node = Caller.currentNode();
+    NodeUpdateEncoder encoder = request.getAcceptsCompression() ? compressing : plain;
     GrpcStreamAdapter.stream(
         out,
         encoder::encode,

@@ -82,7 +82,7 @@ class UpdatePacingTest {
     }
     cluster.time.pass(UpdatePacer.PAUSE_MAX);
 
-    NodeUpdateEncoder encoder = new NodeUpdateEncoder();
+    NodeUpdateEncoder encoder = new NodeUpdateEncoder(false);
     NodeUpdate last = nodes.getFirst().messages.getLast();
     for (FakeNodeUpdateReceiver node : nodes) {
       node.assertUpToDate();

@@ -170,7 +170,8 @@ final class Session {
   }
 
   private void updates() {
-    FollowRequest request = FollowRequest.newBuilder().setSessionId(id).build();
+    FollowRequest request =
+        FollowRequest.newBuilder().setSessionId(id).setAcceptsCompression(true).build();
     receive(
         receiver -> link.follow(request, receiver),
         (NodeUpdate update) -> failIf(listener.update(update)),

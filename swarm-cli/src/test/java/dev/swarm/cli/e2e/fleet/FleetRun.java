@@ -328,7 +328,7 @@ final class FleetRun {
 
   private void noteEndpoints() throws IOException {
     if (load.overlay()) {
-      report.note(agents.status().endpointsReceived() + " endpoint records received so far");
+      report.note(agents.status().networkBytes() / 1_000_000 + " MB of network updates so far");
     }
   }
 

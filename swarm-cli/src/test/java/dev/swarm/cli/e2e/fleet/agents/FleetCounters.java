@@ -10,7 +10,7 @@ final class FleetCounters {
   final AtomicLong heartbeatsRepeated = new AtomicLong();
   final AtomicLong joinRetries = new AtomicLong();
   final AtomicLong statusesPending = new AtomicLong();
-  final AtomicLong endpointsReceived = new AtomicLong();
+  final AtomicLong networkBytes = new AtomicLong();
   final AtomicLong endpointsKnown = new AtomicLong();
   private final Map<String, Long> running = new HashMap<>();
   private long tasksStarted;
@@ -36,7 +36,7 @@ final class FleetCounters {
         tasksStarted,
         tasksStopped,
         statusesPending.get(),
-        endpointsReceived.get(),
+        networkBytes.get(),
         endpointsKnown.get());
   }
 }

@@ -13,7 +13,7 @@ import java.util.Map;
  * @param tasksStarted tasks that reached Running
  * @param tasksStopped running tasks that were shut down or unassigned
  * @param statusesPending task statuses that SwarmKit agents have not delivered yet
- * @param endpointsReceived endpoint records that all agents received in network updates
+ * @param networkBytes the size of the network updates that all agents received
  * @param endpointsKnown healthy endpoints in the first agent's view, over all its networks
  */
 public record FleetStatus(
@@ -25,7 +25,7 @@ public record FleetStatus(
     long tasksStarted,
     long tasksStopped,
     long statusesPending,
-    long endpointsReceived,
+    long networkBytes,
     long endpointsKnown) {
 
   public boolean runsOnly(String revision, long tasks) {

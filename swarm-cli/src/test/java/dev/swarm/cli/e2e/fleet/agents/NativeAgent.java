@@ -1,6 +1,7 @@
 package dev.swarm.cli.e2e.fleet.agents;
 
 import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.core.network.UpdateCompression;
 import dev.swarm.core.pki.IdentityHolder;
 import dev.swarm.core.port.AgentLink;
 import dev.swarm.v1.AppliedRequest;
@@ -29,8 +30,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the Swarm daemon's own session and status reporting code with simulated tasks. It decodes
- * and acknowledges every network update, but programs no kernel. Only the first agent keeps the
+ * Runs the Swarm daemon's own session and status reporting code with simulated tasks. It
+ * acknowledges every network update, but programs no kernel. Only the first agent decodes the
  * endpoints, so that the benchmark can verify them. Confined to the host's event loop.
  */
 final class NativeAgent implements Agent.Work, AgentListener {
@@ -113,11 +114,9 @@ final class NativeAgent implements Agent.Work, AgentListener {
   }
 
   private void networks(NetworkUpdate update) {
-    for (NetworkPiece piece : update.getPiecesList()) {
-      counters.endpointsReceived.addAndGet(piece.getEndpointsCount());
-      if (host.index() == 0) {
-        keepEndpoints(piece);
-      }
+    counters.networkBytes.addAndGet(update.getSerializedSize());
+    if (host.index() == 0) {
+      UpdateCompression.pieces(update).forEach(this::keepEndpoints);
     }
     if (update.getEnd() && link != null) {
       var _ =
