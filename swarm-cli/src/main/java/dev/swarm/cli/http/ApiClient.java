@@ -106,10 +106,15 @@ public final class ApiClient implements Closeable {
    * connection.
    */
   public InputStream stream(RequestTarget requestTarget) throws IOException {
+    return stream(requestTarget, FOREVER);
+  }
+
+  /** Like {@link #stream(RequestTarget)}, but a read fails after {@code timeout} without data. */
+  public InputStream stream(RequestTarget requestTarget, Duration timeout) throws IOException {
     HttpConnection connection = HttpConnection.open(endpoint, CONNECT_TIMEOUT);
     try {
       HttpReply reply =
-          connection.exchange("GET", requestTarget.toString(), Map.of(), null, FOREVER);
+          connection.exchange("GET", requestTarget.toString(), Map.of(), null, timeout);
       check(reply);
       return new ConnectionClosingStream(reply.body(), connection);
     } catch (IOException | RuntimeException e) {

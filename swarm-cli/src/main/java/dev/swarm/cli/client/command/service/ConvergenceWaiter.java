@@ -3,7 +3,6 @@ package dev.swarm.cli.client.command.service;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.cli.client.command.framework.CommandContext;
-import dev.swarm.cli.client.command.framework.InterruptHook;
 import dev.swarm.cli.client.command.framework.ObjectNameCache;
 import dev.swarm.cli.client.command.framework.ProgressDisplay;
 import dev.swarm.cli.client.command.task.TaskWarningPrinter;
@@ -14,7 +13,6 @@ import dev.swarm.cli.http.Json;
 import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.core.spec.Defaults;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -24,11 +22,10 @@ import java.util.OptionalInt;
 
 /**
  * Blocks a command such as {@code service update} until the service's tasks have stayed running for
- * its {@code --update-monitor} period. Polls the daemon every 200 ms and shows progress. Stops
- * early if all tasks have ended without replacement, the update pauses or the user presses Ctrl-C.
+ * its {@code --update-monitor} period, and shows progress. Stops early if all tasks have ended
+ * without replacement or the update pauses. {@link ServiceGroupWaiter} drives the polling.
  */
 public final class ConvergenceWaiter {
-  private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
   private static final long MONITOR_NANOS = Defaults.UPDATE_MONITOR.toNanos();
   private static final long SECOND_NANOS = 1_000_000_000;
   private static final int FAILURES_KEPT_MAX = 1000;
@@ -38,7 +35,9 @@ public final class ConvergenceWaiter {
 
   private final CommandContext commandContext;
   private final WatchedService service;
+  private final WaitOptions options;
   private final ProgressDisplay progressDisplay;
+  private final FailedTaskLogPrinter logs;
   private final TaskWarningPrinter warnings;
   private final Map<String, JsonNode> failures = new LinkedHashMap<>();
   private JsonNode spec = Json.object();
@@ -50,10 +49,22 @@ public final class ConvergenceWaiter {
   private Optional<String> rollbackCause = Optional.empty();
 
   private boolean advised;
+  private List<JsonNode> lastTasks = List.of();
+  private Optional<String> failure = Optional.empty();
   private Optional<Long> convergedAt = Optional.empty();
   private Optional<Long> allEndedSince = Optional.empty();
   private Optional<FinalOutcome> ending = Optional.empty();
   private Optional<Line> epilogue = Optional.empty();
+
+  /** The state that ends the wait for a service, from the weakest to the strongest. */
+  public enum Goal {
+    /** Every task has started, even if it has not passed its health check yet. */
+    STARTED,
+    /** Every task is running and stable, or the job is complete. */
+    CONVERGED,
+    /** Every task has exited with code 0. */
+    COMPLETED
+  }
 
   /**
    * A service to wait for.
@@ -62,9 +73,13 @@ public final class ConvergenceWaiter {
    * @param beforeUpdate the service before this command updated it; empty after a create, a scale
    *     or an explicit rollback
    */
-  public record WatchedService(String id, String name, Optional<JsonNode> beforeUpdate) {
+  public record WatchedService(String id, String name, Optional<JsonNode> beforeUpdate, Goal goal) {
     public WatchedService(String id, String name) {
-      this(id, name, Optional.empty());
+      this(id, name, Optional.empty(), Goal.CONVERGED);
+    }
+
+    public WatchedService until(Goal other) {
+      return new WatchedService(id, name, beforeUpdate, other);
     }
 
     /**
@@ -72,17 +87,22 @@ public final class ConvergenceWaiter {
      * if the update is rolled back.
      */
     public static WatchedService updated(JsonNode before, String name) {
-      return new WatchedService(before.path("ID").asText(), name, Optional.of(before));
+      return new WatchedService(before.path("ID").asText(), name, Optional.of(before), Goal.CONVERGED);
     }
   }
 
-  private ConvergenceWaiter(
-      CommandContext commandContext, WatchedService service, ProgressDisplay progressDisplay) {
+  ConvergenceWaiter(
+      CommandContext commandContext,
+      WatchedService service,
+      WaitOptions options,
+      ProgressDisplay progressDisplay) {
     this.commandContext = commandContext;
     this.service = service;
+    this.options = options;
     this.progressDisplay = progressDisplay;
     this.warnings =
         new TaskWarningPrinter(commandContext, new ObjectNameCache(commandContext, true));
+    this.logs = new FailedTaskLogPrinter(commandContext, service);
   }
 
   /**
@@ -103,50 +123,40 @@ public final class ConvergenceWaiter {
   public static int await(
       CommandContext commandContext, List<WatchedService> services, boolean quiet)
       throws IOException {
-    ProgressDisplay.OutputMode outputMode =
-        quiet
-            ? ProgressDisplay.OutputMode.SILENT
-            : commandContext.clientEnvironment().terminal()
-                ? ProgressDisplay.OutputMode.TERMINAL
-                : ProgressDisplay.OutputMode.PLAIN;
-    ProgressDisplay progressDisplay = new ProgressDisplay(commandContext.out(), outputMode);
-    List<ConvergenceWaiter> open = new ArrayList<>();
-    UnconvergedServiceTracker waits = new UnconvergedServiceTracker(services);
-    for (WatchedService service : services) {
-      open.add(
-          new ConvergenceWaiter(
-              commandContext,
-              service,
-              services.size() == 1 ? progressDisplay : progressDisplay.of(service.name())));
-    }
-    try (InterruptHook _ = InterruptHook.install(commandContext.out(), waits::interruptMessage)) {
-      int code = 0;
-      while (true) {
-        ActiveNodeCache nodes = new ActiveNodeCache(commandContext);
-        for (ConvergenceWaiter each : List.copyOf(open)) {
-          OptionalInt ended = each.step(nodes);
-          if (ended.isPresent()) {
-            code = Math.max(code, ended.getAsInt());
-            open.remove(each);
-            waits.ended(each.service);
-          }
-        }
-        if (open.isEmpty()) {
-          return code;
-        }
-        commandContext.clientEnvironment().sleeper().sleep(POLL_INTERVAL);
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      return 1;
-    }
+    return ServiceGroupWaiter.await(commandContext, services, WaitOptions.plain(quiet)).isEmpty()
+        ? 0
+        : 1;
+  }
+
+  WatchedService service() {
+    return service;
+  }
+
+  /** Returns the error message that ended the wait; empty unless the wait failed. */
+  Optional<String> failure() {
+    return failure;
+  }
+
+  /** Ends the wait with an error that says what the service was waiting for. */
+  void timeOut(String limit) throws IOException {
+    String why = rollbackCause.isPresent() ? rollbackCause.get() : obstacle();
+    failed("timed out after " + limit + " waiting for service " + service.name() + ": " + why);
+  }
+
+  private String obstacle() throws IOException {
+    return converged
+        ? "its tasks are running, but "
+            + (service.goal() == Goal.COMPLETED
+                ? "have not exited"
+                : "the update's monitor period has not elapsed")
+        : UpdateFailureExplainer.obstacle(commandContext, service.name(), lastTasks);
   }
 
   /**
    * Fetches the service and shows its progress. Returns the exit code once it has converged or
    * failed; empty to keep waiting.
    */
-  private OptionalInt step(ActiveNodeCache nodes) throws IOException {
+  OptionalInt step(ActiveNodeCache nodes) throws IOException {
     JsonNode now = commandContext.service(service.id());
     if (!now.path("Spec").equals(spec)) {
       spec = now.path("Spec");
@@ -159,7 +169,7 @@ public final class ConvergenceWaiter {
     if (ended.isPresent()) {
       return ended;
     }
-    if (converged && nanoTime() - convergedAt.orElse(nanoTime()) >= monitorNanos) {
+    if (converged && !awaitsExit() && nanoTime() - convergedAt.orElse(nanoTime()) >= monitorNanos) {
       if (ending.filter(FinalOutcome::failed).isPresent()) {
         return failed(ending.get().reason());
       }
@@ -168,6 +178,13 @@ public final class ConvergenceWaiter {
       return finished();
     }
     return pollTasks(now, nodes);
+  }
+
+  /** A service that is scaled to zero has no task that could exit. */
+  private boolean awaitsExit() {
+    return service.goal() == Goal.COMPLETED
+        && rollbackCause.isEmpty()
+        && spec.at("/Mode/Replicated/Replicas").asLong(1) > 0;
   }
 
   private long nanoTime() {
@@ -186,7 +203,7 @@ public final class ConvergenceWaiter {
       case "updating" -> rollingBack = false;
       case "completed" -> {
         // The daemon has already monitored the new tasks for the same period.
-        if (!converged && ending.isEmpty()) {
+        if (!converged && ending.isEmpty() && !awaitsExit()) {
           return finished();
         }
       }
@@ -240,7 +257,7 @@ public final class ConvergenceWaiter {
   }
 
   /** Returns the exit code for a converged service: 0, or 1 if its update was rolled back. */
-  private OptionalInt finished() {
+  private OptionalInt finished() throws IOException {
     return rollbackCause.isEmpty()
         ? OptionalInt.of(0)
         : failed(
@@ -253,9 +270,17 @@ public final class ConvergenceWaiter {
                 + " again.");
   }
 
-  private OptionalInt failed(String message) {
+  private OptionalInt failed(String message) throws IOException {
+    failure = Optional.of(message);
     commandContext.err().print(message + "\n");
+    printLogs();
     return OptionalInt.of(1);
+  }
+
+  private void printLogs() throws IOException {
+    if (options.showsLogs()) {
+      logs.print();
+    }
   }
 
   /**
@@ -264,6 +289,7 @@ public final class ConvergenceWaiter {
    */
   private OptionalInt pollTasks(JsonNode now, ActiveNodeCache nodes) throws IOException {
     List<JsonNode> tasks = tasks(now);
+    lastTasks = tasks;
     warnings.print(tasks);
     ServiceConvergenceProgress view =
         ServiceConvergenceProgress.of(now, tasks, nodes.ids(), rollingBack);
@@ -273,7 +299,17 @@ public final class ConvergenceWaiter {
       return handleAllTasksEnded(ending.get());
     }
     allEndedSince = Optional.empty();
+    if (options.failsOnCrashLoop() && view.failures() >= FAILURES_TO_ADVISE) {
+      return failed(
+          "tasks of service "
+              + service.name()
+              + " are failing repeatedly: "
+              + UpdateFailureExplainer.obstacle(commandContext, service.name(), tasks));
+    }
     advise(view.failures());
+    if (service.goal() == Goal.STARTED && !rollingBack && haveStarted(now, tasks, nodes)) {
+      return OptionalInt.of(0);
+    }
     converged = view.converged();
     if (!converged) {
       if (convergedAt.isPresent()) {
@@ -290,7 +326,7 @@ public final class ConvergenceWaiter {
     long since = convergedAt.orElse(nanoTime());
     convergedAt = Optional.of(since);
     long wait = monitorNanos - (nanoTime() - since);
-    if (wait >= 0) {
+    if (wait >= 0 && !awaitsExit()) {
       int seconds = Math.toIntExact(Math.ceilDiv(wait, SECOND_NANOS));
       progressDisplay.countdown(
           Line.plain(
@@ -298,6 +334,23 @@ public final class ConvergenceWaiter {
           seconds);
     }
     return OptionalInt.empty();
+  }
+
+  /** Returns whether the service would count as converged if its started tasks were done. */
+  private static boolean haveStarted(JsonNode now, List<JsonNode> tasks, ActiveNodeCache nodes)
+      throws IOException {
+    String done = now.path("JobStatus").isObject() ? "complete" : "running";
+    List<JsonNode> advanced = new ArrayList<>();
+    for (JsonNode task : tasks) {
+      ObjectNode copy = task.deepCopy();
+      if (List.of("starting", "running").contains(task.at("/Status/State").asText())) {
+        copy.putObject("Status").put("State", done);
+      }
+      advanced.add(copy);
+    }
+    ServiceConvergenceProgress view =
+        ServiceConvergenceProgress.of(now, advanced, nodes.ids(), false);
+    return view.converged() && view.ending().filter(FinalOutcome::failed).isEmpty();
   }
 
   private static boolean isUpdating(JsonNode service) {
@@ -309,7 +362,7 @@ public final class ConvergenceWaiter {
    * Returns the exit code once all of the service's tasks have been stopped for a second with no
    * replacement; until then, empty.
    */
-  private OptionalInt handleAllTasksEnded(FinalOutcome how) {
+  private OptionalInt handleAllTasksEnded(FinalOutcome how) throws IOException {
     long since = allEndedSince.orElse(nanoTime());
     allEndedSince = Optional.of(since);
     if (nanoTime() - since < SECOND_NANOS) {
@@ -322,7 +375,7 @@ public final class ConvergenceWaiter {
     return finished();
   }
 
-  private void advise(int failuresInOnePlace) {
+  private void advise(int failuresInOnePlace) throws IOException {
     if (advised || failuresInOnePlace < FAILURES_TO_ADVISE) {
       return;
     }
@@ -337,6 +390,7 @@ public final class ConvergenceWaiter {
             with 'swarm service rm %s'. Ctrl-C stops waiting and does not affect the service.
             """
                 .formatted(name, name, name, name));
+    printLogs();
   }
 
   /**

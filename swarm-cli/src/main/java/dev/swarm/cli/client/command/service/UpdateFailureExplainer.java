@@ -4,12 +4,14 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.framework.ObjectNameCache;
+import dev.swarm.cli.client.render.ServiceConvergenceProgress;
 import dev.swarm.cli.http.DaemonErrorException;
 import dev.swarm.cli.http.Json;
 import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.core.text.Printable;
 import java.io.IOException;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -22,6 +24,7 @@ import java.util.regex.Pattern;
 final class UpdateFailureExplainer {
   private static final Pattern TASK = Pattern.compile("\\btask ([a-z0-9]+)$");
   private static final Set<String> ENDED = Set.of("failed", "rejected", "complete");
+  private static final Set<String> ON_TRACK = Set.of("running", "complete", "shutdown");
 
   private UpdateFailureExplainer() {}
 
@@ -79,7 +82,22 @@ final class UpdateFailureExplainer {
             + " rollback";
   }
 
-  private static long version(JsonNode object) {
+  /** Describes the task that best explains why a service has not converged. */
+  static String obstacle(CommandContext commandContext, String service, List<JsonNode> tasks)
+      throws IOException {
+    Optional<JsonNode> task =
+        tasks.stream()
+            .filter(each -> !ON_TRACK.contains(each.at("/Status/State").asText()))
+            .max(
+                Comparator.comparing(ServiceConvergenceProgress::isFailed)
+                    .thenComparing(each -> each.at("/Status/Err").isTextual())
+                    .thenComparing(each -> each.path("CreatedAt").asText()));
+    return task.isPresent()
+        ? describe(commandContext, service, task.get())
+        : "no task has failed, but the update or job is still in progress";
+  }
+
+  static long version(JsonNode object) {
     return object.path("Version").path("Index").asLong();
   }
 
@@ -103,7 +121,7 @@ final class UpdateFailureExplainer {
       return error;
     }
     JsonNode code = status.path("ContainerStatus").path("ExitCode");
-    return code.isNumber()
+    return code.isNumber() && ENDED.contains(status.path("State").asText())
         ? status.path("State").asText() + ", exit code " + code.asText()
         : status.path("State").asText();
   }
