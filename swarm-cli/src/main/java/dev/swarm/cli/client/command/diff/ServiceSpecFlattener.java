@@ -125,7 +125,8 @@ final class ServiceSpecFlattener {
       case "Platforms" -> leaf(path, sorted(items, ServiceSpecFlattener::platform, text -> text));
       // An entry is "ADDRESS NAME". The addresses of one name keep their order.
       case "Hosts" ->
-          leaf(path, sorted(items, JsonNode::asText, text -> text.substring(text.indexOf(' ') + 1)));
+          leaf(
+              path, sorted(items, JsonNode::asText, text -> text.substring(text.indexOf(' ') + 1)));
       default -> {
         if (SETS.contains(name)) {
           leaf(path, sorted(items, JsonNode::asText, text -> text));
@@ -194,7 +195,9 @@ final class ServiceSpecFlattener {
     boolean zero =
         value.isContainerNode()
             ? value.isEmpty()
-            : value.isTextual() ? value.asText().isEmpty() : value.asDouble() == 0 && !value.asBoolean();
+            : value.isTextual()
+                ? value.asText().isEmpty()
+                : value.asDouble() == 0 && !value.asBoolean();
     boolean omitted =
         value.isNull()
             || (zero && EXPLICIT_ZERO.stream().noneMatch(path::endsWith))

@@ -87,7 +87,8 @@ public final class ConvergenceWaiter {
      * if the update is rolled back.
      */
     public static WatchedService updated(JsonNode before, String name) {
-      return new WatchedService(before.path("ID").asText(), name, Optional.of(before), Goal.CONVERGED);
+      return new WatchedService(
+          before.path("ID").asText(), name, Optional.of(before), Goal.CONVERGED);
     }
   }
 

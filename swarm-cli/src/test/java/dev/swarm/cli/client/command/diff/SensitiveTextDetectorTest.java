@@ -18,7 +18,8 @@ class SensitiveTextDetectorTest {
     "Env[KEYBOARD], false"
   })
   void credentialsAndLinesOfSecretsAreSensitive(String text, boolean sensitive) {
-    SensitiveTextDetector detector = new SensitiveTextDetector(List.of("first-line\n\nsecond-line\n"));
+    SensitiveTextDetector detector =
+        new SensitiveTextDetector(List.of("first-line\n\nsecond-line\n"));
     assertEquals(sensitive, detector.isSensitive(text));
   }
 }
