@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -21,6 +22,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class NetworkUpdateCache {
   private final Map<String, List<TransitionMessages>> remembered = new HashMap<>();
+  private final Map<String, NetworkHistory> histories = new HashMap<>();
+
+  /** The messages with each network's whole state, which are kept while that state is recent. */
+  private final Map<String, TransitionMessages> wholeStates = new HashMap<>();
 
   /** The messages that update a node from one state of a network to another. */
   private static final class TransitionMessages {
@@ -62,15 +67,23 @@ final class NetworkUpdateCache {
     remembered.put(
         network,
         new ArrayList<>(List.of(messagesFor(network, from, to, new ViewChange.Changed(change)))));
+    NetworkHistory history = histories.computeIfAbsent(network, _ -> new NetworkHistory());
+    history.add(from, to, change);
+    wholeStates.computeIfPresent(
+        network, (_, whole) -> whole.to != null && history.contains(whole.to) ? whole : null);
   }
 
   void clear() {
     remembered.clear();
+    histories.clear();
+    wholeStates.clear();
   }
 
   /** Drops the cached messages of a network that was created or removed. */
   void replaced(String network) {
     remembered.remove(network);
+    histories.remove(network);
+    wholeStates.remove(network);
   }
 
   /**
@@ -89,6 +102,14 @@ final class NetworkUpdateCache {
     for (String network : networks) {
       NetworkState from = told.get(network);
       NetworkState to = now.get(network);
+      if (from == null && to != null) {
+        // A node reads a recent state and the changes since then as one whole state.
+        TransitionMessages whole =
+            wholeStates.computeIfAbsent(
+                network, _ -> messagesFor(network, null, to, new ViewChange.Whole(to)));
+        news.add(whole);
+        from = whole.to;
+      }
       if (from != to) {
         news.add(messagesFor(network, from, to));
       }
@@ -115,7 +136,7 @@ final class NetworkUpdateCache {
         return transitionMessages;
       }
     }
-    TransitionMessages transitionMessages = messagesFor(network, from, to, news(from, to));
+    TransitionMessages transitionMessages = messagesFor(network, from, to, news(network, from, to));
     known.add(transitionMessages);
     return transitionMessages;
   }
@@ -130,12 +151,14 @@ final class NetworkUpdateCache {
     return new TransitionMessages(from, to, UpdateWriter.write(new ViewChange(0, only)));
   }
 
-  private static ViewChange.News news(@Nullable NetworkState from, @Nullable NetworkState to) {
-    if (to == null) {
+  private ViewChange.News news(
+      String network, @Nullable NetworkState from, @Nullable NetworkState to) {
+    if (from == null || to == null) {
       return new ViewChange.Gone();
     }
-    return from == null
-        ? new ViewChange.Whole(to)
-        : new ViewChange.Changed(NetworkChange.between(from, to));
+    return new ViewChange.Changed(
+        Optional.ofNullable(histories.get(network))
+            .flatMap(history -> history.between(from, to))
+            .orElseGet(() -> NetworkChange.between(from, to)));
   }
 }
