@@ -12,6 +12,7 @@ import dev.swarm.manager.tls.CallerAddress;
 import dev.swarm.manager.tls.ManagerPort;
 import dev.swarm.manager.tls.OpenCalls;
 import dev.swarm.manager.tls.PortLoops;
+import dev.swarm.v1.RevisionsGrpc;
 import docker.swarmkit.v1.ControlGrpc;
 import docker.swarmkit.v1.LogsGrpc;
 import docker.swarmkit.v1.NodeRole;
@@ -49,7 +50,11 @@ final class GrpcServers implements AutoCloseable {
 
   /** The services that a manager calls on behalf of API clients. */
   private static final Set<String> CLIENT_SERVICES =
-      Set.of(ControlGrpc.SERVICE_NAME, WatchGrpc.SERVICE_NAME, LogsGrpc.SERVICE_NAME);
+      Set.of(
+          ControlGrpc.SERVICE_NAME,
+          WatchGrpc.SERVICE_NAME,
+          LogsGrpc.SERVICE_NAME,
+          RevisionsGrpc.SERVICE_NAME);
 
   private final List<Server> servers = new ArrayList<>();
   private final Edge edge;

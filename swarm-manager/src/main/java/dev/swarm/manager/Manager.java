@@ -24,6 +24,7 @@ import dev.swarm.manager.api.ControlSettings;
 import dev.swarm.manager.api.HealthService;
 import dev.swarm.manager.api.Replies;
 import dev.swarm.manager.api.ResourceService;
+import dev.swarm.manager.api.RevisionsService;
 import dev.swarm.manager.api.WatchService;
 import dev.swarm.manager.backup.RecoveryService;
 import dev.swarm.manager.ca.CaService;
@@ -139,6 +140,7 @@ public final class Manager implements AutoCloseable {
   private static final String CLUSTER_CHECKUP = "dev.swarm.v1.ClusterCheckup";
   private static final String RECOVERY = "dev.swarm.v1.Recovery";
   private static final String INVITATIONS = "dev.swarm.v1.Invitations";
+  private static final String REVISIONS = "dev.swarm.v1.Revisions";
   private static final String NODE_UPDATES = "dev.swarm.v1.NodeUpdates";
 
   private final ManagerOptions options;
@@ -246,6 +248,7 @@ public final class Manager implements AutoCloseable {
                 CLUSTER_CHECKUP, Access.MANAGER,
                 RECOVERY, Access.MANAGER,
                 INVITATIONS, Access.MANAGER,
+                REVISIONS, Access.MANAGER,
                 NODE_UPDATES, Access.NODE));
     calls = new OpenCalls(authority, blocking);
     control.listen(calls);
@@ -361,6 +364,7 @@ public final class Manager implements AutoCloseable {
                 log.log(), dispatcher.heard()::all, dispatcher::silences, this::setAside),
             new RecoveryService(control, log.log(), dispatcher::returned),
             new InvitationsService(control, secrets, clock),
+            new RevisionsService(control, blocking),
             new ResourceService(control, Caller::currentNode),
             watch,
             health));

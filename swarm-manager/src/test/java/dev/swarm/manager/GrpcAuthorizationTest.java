@@ -103,6 +103,9 @@ class GrpcAuthorizationTest {
           ClusterCheckup/ListSilences
           Recovery/ReadIndex Recovery/DescribeRestore Recovery/FinishRestore Recovery/ReadmitNode
           Invitations/CreateInvitation Invitations/ListInvitations Invitations/RemoveInvitation
+          Revisions/ApplyData Revisions/RotateData Revisions/RecordRevision
+          Revisions/FinishRevision Revisions/ListRevisions Revisions/RemoveRevisions
+          Revisions/RollBackStack
           Logs/SubscribeLogs
           Watch/Watch
           Control/GetNode Control/ListNodes Control/UpdateNode Control/RemoveNode

@@ -71,6 +71,7 @@ public final class EntryCodec {
             PUT_SECRET,
             PUT_CONFIG,
             PUT_INVITATION,
+            STACK_REVISION,
             ATTACH_TASK ->
             true;
         case REMOVE_NODE,
@@ -83,6 +84,7 @@ public final class EntryCodec {
             ASSIGN_TASK,
             REMOVE_TASK,
             REMOVE_INVITATION,
+            SET_DATA_VERSION,
             KIND_NOT_SET ->
             false;
       };
@@ -182,6 +184,8 @@ public final class EntryCodec {
           Change.RemoveTask _ ->
           FeatureLevel.FIRST;
       case Change.PutInvitation _, Change.RemoveInvitation _ -> FeatureLevel.INVITATIONS;
+      case Change.PutStackRevision _, Change.RemoveStackRevision _, Change.SetDataVersion _ ->
+          FeatureLevel.REVISIONS;
     };
   }
 
@@ -202,7 +206,7 @@ public final class EntryCodec {
       case Change.RemoveService remove -> wire.setRemoveService(remove.id().value());
       case Change.PutNetwork put -> wire.setPutNetwork(ToWire.network(put.network()));
       case Change.RemoveNetwork remove -> wire.setRemoveNetwork(remove.id());
-      case Change.PutSecret put -> wire.setPutSecret(ToWire.secret(put.secret()));
+      case Change.PutSecret put -> wire.setPutSecret(ToWire.storedSecret(put.secret()));
       case Change.RemoveSecret remove -> wire.setRemoveSecret(remove.id());
       case Change.PutConfig put -> wire.setPutConfig(ToWire.config(put.config()));
       case Change.RemoveConfig remove -> wire.setRemoveConfig(remove.id());
@@ -214,6 +218,9 @@ public final class EntryCodec {
       case Change.PutInvitation put ->
           wire.setPutInvitation(JoinTokenCodec.encode(put.invitation()));
       case Change.RemoveInvitation remove -> wire.setRemoveInvitation(remove.id());
+      case Change.PutStackRevision put -> wire.setStackRevision(RevisionCodec.encode(put));
+      case Change.RemoveStackRevision remove -> wire.setStackRevision(RevisionCodec.encode(remove));
+      case Change.SetDataVersion set -> wire.setSetDataVersion(RevisionCodec.encode(set));
     }
     return wire.build();
   }
@@ -239,6 +246,8 @@ public final class EntryCodec {
       case PUT_INVITATION ->
           new Change.PutInvitation(JoinTokenCodec.decode(wire.getPutInvitation()));
       case REMOVE_INVITATION -> new Change.RemoveInvitation(wire.getRemoveInvitation());
+      case STACK_REVISION -> RevisionCodec.decode(wire.getStackRevision());
+      case SET_DATA_VERSION -> RevisionCodec.decode(wire.getSetDataVersion());
       case KIND_NOT_SET ->
           throw new UnreadableEntryException(
               "the Raft log contains a change type that this version does not support: upgrade this"

@@ -33,6 +33,7 @@ import dev.swarm.log.v1.SlotRecord;
 import dev.swarm.log.v1.TaskRecord;
 import dev.swarm.log.v1.TemplateRecord;
 import dev.swarm.log.v1.VolumeNodeRecord;
+import dev.swarm.v1.StackRevision;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -132,6 +133,7 @@ public final class ImageReader {
               new Slot.Replica(record.getReplica()),
               new NodeId(record.getNodeId())));
     }
+    List<StackRevision> stackRevisions = many(header.getStackRevisions(), StackRevision.parser());
     return new SnapshotImage(
             header.getSequence(),
             Instant.ofEpochMilli(header.getAtEpochMillis()),
@@ -148,7 +150,8 @@ public final class ImageReader {
             removed,
             invitations,
             new Rotation(header.getLastSubnet(), header.getLastVxlanId(), header.getLastPort()),
-            volumeNodes)
+            volumeNodes,
+            stackRevisions)
         .toSnapshot();
   }
 

@@ -70,6 +70,7 @@ public final class ImageWriter {
             .setLastSubnet(snapshot.rotation().subnet())
             .setLastVxlanId(snapshot.rotation().vxlanId())
             .setLastPort(snapshot.rotation().port())
+            .setStackRevisions(snapshot.stackRevisions().stream().mapToInt(List::size).sum())
             .setInvitations(snapshot.invitations().size())
             .setVolumeNodes(snapshot.volumeNodes().stream().mapToInt(Table::size).sum());
     snapshot.cluster().ifPresent(cluster -> header.setCluster(ToWire.cluster(cluster)));
@@ -97,7 +98,7 @@ public final class ImageWriter {
       put(ToWire.network(network));
     }
     for (var secret : sorted(snapshot.secrets(), Comparator.comparing(s -> s.id()))) {
-      put(ToWire.secret(secret));
+      put(ToWire.storedSecret(secret));
     }
     for (var config : sorted(snapshot.configs(), Comparator.comparing(c -> c.id()))) {
       put(ToWire.config(config));
@@ -132,6 +133,11 @@ public final class ImageWriter {
     }
     for (ServiceId service : snapshot.volumeNodes().keys().stream().sorted().toList()) {
       putVolumeNodes(service, snapshot.volumeNodes().getOrDefault(service, Table.empty()));
+    }
+    for (String stack : snapshot.stackRevisions().keys().stream().sorted().toList()) {
+      for (var revision : snapshot.stackRevisions().getOrDefault(stack, List.of())) {
+        put(revision);
+      }
     }
   }
 

@@ -1,5 +1,7 @@
 package dev.swarm.core.control;
 
+import dev.swarm.core.model.Payload;
+import dev.swarm.core.model.VersionNames;
 import docker.swarmkit.v1.Annotations;
 import java.util.Collection;
 import java.util.List;
@@ -38,6 +40,21 @@ public final class ListFilters {
         && startsWith(namePrefixes, annotations.getName())
         && startsWith(idPrefixes, id)
         && labels(labels, annotations.getLabelsMap());
+  }
+
+  /**
+   * Whether a list may include a secret or config. A superseded version is listed only if a filter
+   * selects it by ID or numbered name, because {@code docker stack rm} removes every listed object,
+   * and removing the current version already removes the others.
+   */
+  public static boolean isListed(
+      Payload<?> object, List<String> names, List<String> namePrefixes, List<String> idPrefixes) {
+    return !object.dataVersion().getSuperseded()
+        || names.contains(object.name())
+        || idPrefixes.stream().anyMatch(object.id()::startsWith)
+        || namePrefixes.stream()
+            .anyMatch(
+                prefix -> VersionNames.isNumbered(prefix) && object.name().startsWith(prefix));
   }
 
   /**

@@ -84,17 +84,34 @@ public record PayloadControl<T extends Payload<T>>(PayloadKind<T> kind) {
             && !MessageDigest.isEqual(data.toByteArray(), old.data().toByteArray()));
   }
 
+  /** Removes a secret or config. Removing the current version also removes the superseded ones. */
   public <R> Decision<R> remove(String id, R done) {
     return (draft, context) -> {
       Optional<T> found = find(draft, id);
       if (found.isEmpty()) {
         return Verdict.reject(Refuse.notFound(kind.noun(), id));
       }
+      List<String> ids = removedWith(found.get(), draft);
       return References.inUse(
-              kind.noun(), found.get().name(), draft, service -> kind.uses().test(service, id))
+              kind.noun(),
+              found.get().name(),
+              draft,
+              service -> ids.stream().anyMatch(each -> kind.uses().test(service, each)))
           .map(users -> Verdict.<R>reject(Refuse.invalid(users)))
-          .orElseGet(() -> Verdict.accept(List.of(kind.remove().apply(id)), snapshot -> done));
+          .orElseGet(
+              () -> Verdict.accept(ids.stream().map(kind.remove()).toList(), snapshot -> done));
     };
+  }
+
+  private List<String> removedWith(T removed, Snapshot draft) {
+    if (removed.dataVersion().getNumber() == 0 || removed.dataVersion().getSuperseded()) {
+      return List.of(removed.id());
+    }
+    return kind.table().apply(draft).stream()
+        .filter(version -> version.originalName().equals(removed.name()))
+        .map(Payload::id)
+        .sorted()
+        .toList();
   }
 
   public <R> Verdict<R> get(Snapshot snapshot, String id, Function<T, R> reply) {

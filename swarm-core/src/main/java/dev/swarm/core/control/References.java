@@ -1,8 +1,7 @@
 package dev.swarm.core.control;
 
-import dev.swarm.core.model.Config;
 import dev.swarm.core.model.Network;
-import dev.swarm.core.model.Secret;
+import dev.swarm.core.model.Payload;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.store.Snapshot;
@@ -35,11 +34,7 @@ public final class References {
     return missing(
         "secret",
         task.getContainer().getSecretsList().stream()
-            .filter(
-                r ->
-                    !named(
-                        snapshot.secrets().find(r.getSecretId()).map(Secret::name),
-                        r.getSecretName()))
+            .filter(r -> !named(snapshot.secrets().find(r.getSecretId()), r.getSecretName()))
             .map(r -> r.getSecretName())
             .toList());
   }
@@ -48,17 +43,15 @@ public final class References {
     return missing(
         "config",
         task.getContainer().getConfigsList().stream()
-            .filter(
-                r ->
-                    !named(
-                        snapshot.configs().find(r.getConfigId()).map(Config::name),
-                        r.getConfigName()))
+            .filter(r -> !named(snapshot.configs().find(r.getConfigId()), r.getConfigName()))
             .map(r -> r.getConfigName())
             .toList());
   }
 
-  private static boolean named(Optional<String> found, String wanted) {
-    return found.isPresent() && found.get().equals(wanted);
+  /** Every version of a secret or config matches its original name and its numbered name. */
+  private static boolean named(Optional<? extends Payload<?>> found, String wanted) {
+    return found.isPresent()
+        && (found.get().originalName().equals(wanted) || found.get().versionName().equals(wanted));
   }
 
   private static Optional<Rejection> missing(String what, List<String> names) {

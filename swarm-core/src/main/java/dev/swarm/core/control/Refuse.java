@@ -32,6 +32,11 @@ public final class Refuse {
     return of(Kind.UNIMPLEMENTED, message);
   }
 
+  /** Returns a not-found rejection with its own message. */
+  public static Rejection missing(String message) {
+    return of(Kind.NOT_FOUND, message);
+  }
+
   public static Rejection denied(String message) {
     return of(Kind.PERMISSION_DENIED, message);
   }

@@ -2,6 +2,7 @@ package dev.swarm.core.model;
 
 import com.google.protobuf.ByteString;
 import dev.swarm.core.PublicApi;
+import dev.swarm.v1.DataVersion;
 import docker.swarmkit.v1.Annotations;
 import docker.swarmkit.v1.ConfigSpec;
 import docker.swarmkit.v1.Driver;
@@ -33,6 +34,18 @@ public record Config(String id, Meta meta, docker.swarmkit.v1.Config object)
   @Override
   public ByteString data() {
     return object.getSpec().getData();
+  }
+
+  @Override
+  public DataVersion dataVersion() {
+    return object.getDataVersion();
+  }
+
+  @Override
+  public Config withDataVersion(DataVersion version) {
+    docker.swarmkit.v1.Config.Builder changed = object.toBuilder().setDataVersion(version);
+    changed.getSpecBuilder().getAnnotationsBuilder().setName(VersionNames.of(name(), version));
+    return new Config(id, meta, changed.build());
   }
 
   @Override

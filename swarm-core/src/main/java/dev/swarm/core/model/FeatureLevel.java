@@ -21,6 +21,9 @@ public final class FeatureLevel {
   /** The format version that adds publishing a port on one host address. */
   public static final int HOST_ADDRESSES = 6;
 
+  /** The format version that adds stack revisions and versions of secrets and configs. */
+  public static final int REVISIONS = 6;
+
   private static final int KNOWN = SAFE_FAILOVER;
 
   private FeatureLevel() {}

@@ -2,6 +2,7 @@ package dev.swarm.core.model;
 
 import com.google.protobuf.ByteString;
 import dev.swarm.core.PublicApi;
+import dev.swarm.v1.DataVersion;
 import docker.swarmkit.v1.Annotations;
 import docker.swarmkit.v1.Driver;
 import docker.swarmkit.v1.SecretSpec;
@@ -34,6 +35,18 @@ public record Secret(String id, Meta meta, docker.swarmkit.v1.Secret object)
   @Override
   public ByteString data() {
     return object.getSpec().getData();
+  }
+
+  @Override
+  public DataVersion dataVersion() {
+    return object.getDataVersion();
+  }
+
+  @Override
+  public Secret withDataVersion(DataVersion version) {
+    docker.swarmkit.v1.Secret.Builder changed = object.toBuilder().setDataVersion(version);
+    changed.getSpecBuilder().getAnnotationsBuilder().setName(VersionNames.of(name(), version));
+    return new Secret(id, meta, changed.build());
   }
 
   @Override

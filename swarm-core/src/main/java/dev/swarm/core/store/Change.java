@@ -18,6 +18,9 @@ import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.TaskId;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.model.TaskStatus;
+import dev.swarm.v1.DataKind;
+import dev.swarm.v1.DataVersion;
+import dev.swarm.v1.StackRevision;
 import docker.swarmkit.v1.TaskSpec;
 import java.util.List;
 import java.util.Optional;
@@ -133,4 +136,15 @@ public sealed interface Change {
   record PutInvitation(Invitation invitation) implements Change {}
 
   record RemoveInvitation(String id) implements Change {}
+
+  /** Stores a stack revision, replacing the one with the same stack and number. */
+  record PutStackRevision(StackRevision revision) implements Change {}
+
+  record RemoveStackRevision(String stack, long number) implements Change {}
+
+  /**
+   * Sets the version of a secret or config, and thereby its name. It omits the data, because two
+   * large configs would not fit in one Raft entry.
+   */
+  record SetDataVersion(DataKind kind, String id, DataVersion version) implements Change {}
 }

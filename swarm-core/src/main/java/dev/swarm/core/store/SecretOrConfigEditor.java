@@ -3,6 +3,7 @@ package dev.swarm.core.store;
 import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.Payload;
 import dev.swarm.core.store.Delta.Changed;
+import dev.swarm.v1.DataVersion;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -32,6 +33,13 @@ final class SecretOrConfigEditor<T extends Payload<T>> {
     byId.put(made.id(), made);
     names = names.after(old, made);
     changed.add(new Changed<>(Optional.ofNullable(old), Optional.of(made)));
+  }
+
+  void setVersion(String id, DataVersion version) {
+    T old = byId.get(id);
+    if (old != null) {
+      put(old.withDataVersion(version));
+    }
   }
 
   void remove(String id) {

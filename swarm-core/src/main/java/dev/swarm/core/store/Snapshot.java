@@ -14,6 +14,7 @@ import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskId;
+import dev.swarm.v1.StackRevision;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,6 +43,7 @@ import java.util.stream.Stream;
  *     gossip
  * @param withoutGossip nodes that run the Swarm daemon with overlay support but without gossip
  * @param nodesByLoad the nodes, grouped by their number of runnable tasks
+ * @param stackRevisions the revisions of each stack, oldest first
  */
 @PublicApi
 public record Snapshot(
@@ -70,7 +72,8 @@ public record Snapshot(
     Table<ServiceId, Table<Slot, NodeId>> volumeNodes,
     Table<NodeId, NodeId> gossipOnly,
     Table<NodeId, NodeId> withoutGossip,
-    Table<Integer, Table<NodeId, NodeId>> nodesByLoad) {
+    Table<Integer, Table<NodeId, NodeId>> nodesByLoad,
+    Table<String, List<StackRevision>> stackRevisions) {
 
   public static final Snapshot EMPTY =
       new Snapshot(
@@ -96,10 +99,7 @@ public record Snapshot(
           Rotation.START,
           Instant.MIN);
 
-  /**
-   * Creates a snapshot whose last five tables, from {@link #onDownNodes} to {@link #nodesByLoad},
-   * are empty.
-   */
+  /** Creates a snapshot whose tables from {@link #onDownNodes} onwards are empty. */
   public Snapshot(
       long index,
       Instant at,
@@ -144,6 +144,7 @@ public record Snapshot(
         invitations,
         rotation,
         massDownAt,
+        Table.empty(),
         Table.empty(),
         Table.empty(),
         Table.empty(),

@@ -16,6 +16,7 @@ import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskId;
 import dev.swarm.core.store.Delta.Changed;
+import dev.swarm.v1.DataKind;
 import docker.swarmkit.v1.NodeRole;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -43,6 +44,7 @@ final class SnapshotEditor {
   private final AddressIndex addresses;
   private final Table.Builder<String, Invitation> invitations;
   private final GroupedTableBuilder<ServiceId, Slot, NodeId> volumeNodes;
+  private final StackRevisionEditor stackRevisions;
   private final TaskIndex tasks;
   private final TaskEditor edit;
   private final Instant massDownBefore;
@@ -69,6 +71,7 @@ final class SnapshotEditor {
     globals = base.globals().edit();
     invitations = base.invitations().edit();
     volumeNodes = new GroupedTableBuilder<>(base.volumeNodes());
+    stackRevisions = new StackRevisionEditor(base.stackRevisions());
     rotation = base.rotation();
     massDownBefore = base.massDownAt();
     addresses = new AddressIndex(base.addresses(), id -> networks.get(id) != null);
@@ -129,6 +132,7 @@ final class SnapshotEditor {
     image.removed().forEach(addresses::networkRemoved);
     image.invitations().forEach(invitation -> invitations.put(invitation.id(), invitation));
     image.volumeNodes().forEach(held -> volumeNodes.put(held.service(), held.slot(), held.node()));
+    image.stackRevisions().forEach(stackRevisions::put);
     rotation = image.rotation();
     return build(/* recount= */ true);
   }
@@ -187,7 +191,8 @@ final class SnapshotEditor {
         volumeNodes.build(),
         gossipOnly.build(),
         withoutGossip.build(),
-        tasks.nodesByLoad());
+        tasks.nodesByLoad(),
+        stackRevisions.build());
   }
 
   private void apply(Change change) {
@@ -230,6 +235,12 @@ final class SnapshotEditor {
         invitations.put(put.invitation().id(), put.invitation().withMeta(meta));
       }
       case Change.RemoveInvitation remove -> invitations.remove(remove.id());
+      case Change.PutStackRevision put -> stackRevisions.put(put.revision());
+      case Change.RemoveStackRevision remove ->
+          stackRevisions.remove(remove.stack(), remove.number());
+      case Change.SetDataVersion set ->
+          (set.kind() == DataKind.DATA_KIND_SECRET ? secrets : configs)
+              .setVersion(set.id(), set.version());
     }
   }
 

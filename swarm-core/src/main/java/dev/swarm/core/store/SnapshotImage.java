@@ -11,6 +11,7 @@ import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
+import dev.swarm.v1.StackRevision;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -35,7 +36,8 @@ public record SnapshotImage(
     List<Network> removed,
     List<Invitation> invitations,
     Rotation rotation,
-    List<VolumeNode> volumeNodes) {
+    List<VolumeNode> volumeNodes,
+    List<StackRevision> stackRevisions) {
 
   public SnapshotImage(
       long index,
@@ -69,6 +71,7 @@ public record SnapshotImage(
         removed,
         invitations,
         rotation,
+        List.of(),
         List.of());
   }
 

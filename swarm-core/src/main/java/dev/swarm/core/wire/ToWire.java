@@ -52,7 +52,18 @@ public final class ToWire {
     return network.object().toBuilder().setId(network.id()).setMeta(meta(network.meta())).build();
   }
 
+  /** Converts a secret for a worker or client, without the digests of its revoked values. */
   public static docker.swarmkit.v1.Secret secret(Secret secret) {
+    docker.swarmkit.v1.Secret stored = storedSecret(secret);
+    return stored.getDataVersion().hasRevokedValues()
+        ? stored.toBuilder()
+            .setDataVersion(stored.getDataVersion().toBuilder().clearRevokedValues())
+            .build()
+        : stored;
+  }
+
+  /** Converts a secret for the Raft log. */
+  public static docker.swarmkit.v1.Secret storedSecret(Secret secret) {
     return secret.object().toBuilder().setId(secret.id()).setMeta(meta(secret.meta())).build();
   }
 

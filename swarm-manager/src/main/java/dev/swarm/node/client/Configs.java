@@ -2,6 +2,10 @@ package dev.swarm.node.client;
 
 import com.google.protobuf.ByteString;
 import dev.swarm.core.PublicApi;
+import dev.swarm.core.model.VersionNames;
+import dev.swarm.v1.ApplyDataRequest;
+import dev.swarm.v1.ApplyDataResponse;
+import dev.swarm.v1.DataKind;
 import dev.swarm.worker.api.InvalidRequestException;
 import docker.swarmkit.v1.Config;
 import docker.swarmkit.v1.ConfigSpec;
@@ -62,7 +66,29 @@ public final class Configs extends SwarmObjects<Config> {
   }
 
   /**
-   * Replaces a config's labels. Nothing else in a config can change.
+   * Creates a config, or a new version of it if its data differs, as a stack deploy does. Updates
+   * no service.
+   *
+   * @param dryRun whether to only report what would be done
+   */
+  public ApplyDataResponse apply(ConfigSpec spec, boolean dryRun) {
+    return new RevisionCalls(connection)
+        .apply(ApplyDataRequest.newBuilder().setConfig(spec).setDryRun(dryRun));
+  }
+
+  /**
+   * Creates a new version of a config under the same name, and updates the services that use it.
+   *
+   * @param rerunJobs whether to update jobs too, which runs them again
+   * @throws NotFoundException if the config does not exist
+   */
+  public Rotation rotate(String nameOrId, byte[] data, boolean rerunJobs) {
+    String name = VersionNames.original(get(nameOrId).getSpec().getAnnotations().getName());
+    return new RevisionCalls(connection).rotate(DataKind.DATA_KIND_CONFIG, name, data, rerunJobs);
+  }
+
+  /**
+   * Replaces a config's labels.
    *
    * @throws NotFoundException if the config does not exist
    */
@@ -87,7 +113,7 @@ public final class Configs extends SwarmObjects<Config> {
   }
 
   /**
-   * Removes a config.
+   * Removes a config, including its superseded versions.
    *
    * @throws NotFoundException if the config does not exist
    * @throws InvalidRequestException if a service uses the config

@@ -2,6 +2,10 @@ package dev.swarm.node.client;
 
 import com.google.protobuf.ByteString;
 import dev.swarm.core.PublicApi;
+import dev.swarm.core.model.VersionNames;
+import dev.swarm.v1.ApplyDataRequest;
+import dev.swarm.v1.ApplyDataResponse;
+import dev.swarm.v1.DataKind;
 import dev.swarm.worker.api.InvalidRequestException;
 import docker.swarmkit.v1.ControlGrpc.ControlBlockingStub;
 import docker.swarmkit.v1.CreateSecretRequest;
@@ -63,7 +67,29 @@ public final class Secrets extends SwarmObjects<Secret> {
   }
 
   /**
-   * Replaces a secret's labels. Nothing else in a secret can change.
+   * Creates a secret, or a new version of it if its data differs, as a stack deploy does. Updates
+   * no service.
+   *
+   * @param dryRun whether to only report what would be done
+   */
+  public ApplyDataResponse apply(SecretSpec spec, boolean dryRun) {
+    return new RevisionCalls(connection)
+        .apply(ApplyDataRequest.newBuilder().setSecret(spec).setDryRun(dryRun));
+  }
+
+  /**
+   * Creates a new version of a secret under the same name, and updates the services that use it.
+   *
+   * @param rerunJobs whether to update jobs too, which runs them again
+   * @throws NotFoundException if the secret does not exist
+   */
+  public Rotation rotate(String nameOrId, byte[] data, boolean rerunJobs) {
+    String name = VersionNames.original(get(nameOrId).getSpec().getAnnotations().getName());
+    return new RevisionCalls(connection).rotate(DataKind.DATA_KIND_SECRET, name, data, rerunJobs);
+  }
+
+  /**
+   * Replaces a secret's labels.
    *
    * @throws NotFoundException if the secret does not exist
    */
@@ -72,7 +98,7 @@ public final class Secrets extends SwarmObjects<Secret> {
   }
 
   /**
-   * Removes a secret.
+   * Removes a secret, including its superseded versions.
    *
    * @throws NotFoundException if the secret does not exist
    * @throws InvalidRequestException if a service uses the secret

@@ -118,6 +118,11 @@ public final class SwarmClient {
     return new Configs(retryingManagerConnection);
   }
 
+  /** Returns the operations on stack revisions. */
+  public Stacks stacks() {
+    return new Stacks(retryingManagerConnection);
+  }
+
   /** Returns the cluster object: its settings and root CA certificate, without private keys. */
   public Cluster cluster() {
     return retryingManagerConnection

@@ -33,6 +33,7 @@ import dev.swarm.cli.client.command.secret.SecretOrConfigInspectCommand;
 import dev.swarm.cli.client.command.secret.SecretOrConfigKind;
 import dev.swarm.cli.client.command.secret.SecretOrConfigLsCommand;
 import dev.swarm.cli.client.command.secret.SecretOrConfigRmCommand;
+import dev.swarm.cli.client.command.secret.SecretOrConfigRotateCommand;
 import dev.swarm.cli.client.command.service.ServiceCreateCommand;
 import dev.swarm.cli.client.command.service.ServiceInspectCommand;
 import dev.swarm.cli.client.command.service.ServiceLogsCommand;
@@ -44,9 +45,11 @@ import dev.swarm.cli.client.command.service.ServiceScaleCommand;
 import dev.swarm.cli.client.command.service.ServiceUpdateCommand;
 import dev.swarm.cli.client.command.stack.StackConfigCommand;
 import dev.swarm.cli.client.command.stack.StackDeployCommand;
+import dev.swarm.cli.client.command.stack.StackHistoryCommand;
 import dev.swarm.cli.client.command.stack.StackLsCommand;
 import dev.swarm.cli.client.command.stack.StackPsCommand;
 import dev.swarm.cli.client.command.stack.StackRmCommand;
+import dev.swarm.cli.client.command.stack.StackRollbackCommand;
 import dev.swarm.cli.client.command.stack.StackServicesCommand;
 import dev.swarm.cli.client.command.system.DoctorCommand;
 import dev.swarm.cli.client.command.system.HealthCommand;
@@ -105,10 +108,12 @@ final class CommandCatalog {
           "secret create",
           "secret ls",
           "secret inspect",
+          "secret rotate",
           "secret rm",
           "config create",
           "config ls",
           "config inspect",
+          "config rotate",
           "config rm",
           "network create",
           "network ls",
@@ -119,6 +124,8 @@ final class CommandCatalog {
           "stack ls",
           "stack ps",
           "stack services",
+          "stack history",
+          "stack rollback",
           "stack rm",
           "stack config",
           "version",
@@ -198,12 +205,14 @@ final class CommandCatalog {
           case "secret ls", "secret list" ->
               SecretOrConfigLsCommand.command(SecretOrConfigKind.SECRET);
           case "secret inspect" -> SecretOrConfigInspectCommand.command(SecretOrConfigKind.SECRET);
+          case "secret rotate" -> SecretOrConfigRotateCommand.command(SecretOrConfigKind.SECRET);
           case "secret rm", "secret remove" ->
               SecretOrConfigRmCommand.command(SecretOrConfigKind.SECRET);
           case "config create" -> SecretOrConfigCreateCommand.command(SecretOrConfigKind.CONFIG);
           case "config ls", "config list" ->
               SecretOrConfigLsCommand.command(SecretOrConfigKind.CONFIG);
           case "config inspect" -> SecretOrConfigInspectCommand.command(SecretOrConfigKind.CONFIG);
+          case "config rotate" -> SecretOrConfigRotateCommand.command(SecretOrConfigKind.CONFIG);
           case "config rm", "config remove" ->
               SecretOrConfigRmCommand.command(SecretOrConfigKind.CONFIG);
           case "network create" -> NetworkCreateCommand.command();
@@ -215,6 +224,8 @@ final class CommandCatalog {
           case "stack ls", "stack list" -> StackLsCommand.command();
           case "stack ps" -> StackPsCommand.command();
           case "stack services" -> StackServicesCommand.command();
+          case "stack history" -> StackHistoryCommand.command();
+          case "stack rollback" -> StackRollbackCommand.command();
           case "stack rm", "stack remove", "stack down" -> StackRmCommand.command();
           case "stack config" -> StackConfigCommand.command();
           case "version" -> VersionCommand.command();

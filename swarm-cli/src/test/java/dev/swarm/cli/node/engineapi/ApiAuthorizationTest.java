@@ -72,6 +72,15 @@ class ApiAuthorizationTest {
           GET /configs/{id}
           DELETE /configs/{id}
           POST /configs/{id}/update
+          POST /secrets/apply
+          POST /secrets/{id}/rotate
+          POST /configs/apply
+          POST /configs/{id}/rotate
+          GET /stacks/{id}/revisions
+          POST /stacks/{id}/revisions
+          POST /stacks/{id}/revisions/finish
+          DELETE /stacks/{id}/revisions
+          POST /stacks/{id}/rollback
           """);
 
   /** Local operations, which any authenticated client may call on any node. */

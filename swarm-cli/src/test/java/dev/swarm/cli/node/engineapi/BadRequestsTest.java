@@ -96,6 +96,17 @@ class BadRequestsTest {
       GET /configs/{id} | /configs/nope | | 404 | config nope not found
       DELETE /configs/{id} | /configs/nope | | 404 | config nope not found
       POST /configs/{id}/update | /configs/nope/update?version=1 | {"Name":"c"} | 404 | config nope not found
+      POST /secrets/apply | /secrets/apply | {"Name":"s@2","Data":"eA=="} | 400 | not a valid secret name
+      POST /secrets/apply | /secrets/apply?dryRun=maybe | {"Name":"s","Data":"eA=="} | 400 | invalid value for dryRun
+      POST /secrets/{id}/rotate | /secrets/nope/rotate | {"Data":"eA=="} | 404 | secret nope not found
+      POST /configs/apply | /configs/apply | {"Name":"c"} | 400 | config data must be larger than 0
+      POST /configs/{id}/rotate | /configs/nope/rotate | {"Data":"eA=="} | 404 | config nope not found
+      GET /stacks/{id}/revisions | /v1.9/stacks/app/revisions | | 400 | client version 1.9 is too old
+      POST /stacks/{id}/revisions | /stacks/app/revisions | {"Cause":"rollback"} | 400 | must be baseline or deploy
+      POST /stacks/{id}/revisions/finish | /stacks/app/revisions/finish | {"Revision":1} | 400 | Succeeded: must be set
+      DELETE /stacks/{id}/revisions | /v1.9/stacks/app/revisions | | 400 | client version 1.9 is too old
+      POST /stacks/{id}/rollback | /stacks/app/rollback | {"Revision":-1} | 400 | Revision
+      POST /stacks/{id}/rollback | /stacks/app/rollback | {} | 404 | stack app has no revisions
       GET /networks | /networks?filters={"size":["big"]} | | 400 | invalid filter 'size'
       GET /networks/{id} | /networks/nope | | 404 | network nope not found
       DELETE /networks/{id} | /networks/nope | | 404 | network nope not found

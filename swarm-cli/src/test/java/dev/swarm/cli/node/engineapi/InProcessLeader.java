@@ -12,6 +12,7 @@ import dev.swarm.manager.RandomIds;
 import dev.swarm.manager.api.ControlService;
 import dev.swarm.manager.api.ControlSettings;
 import dev.swarm.manager.api.Replies;
+import dev.swarm.manager.api.RevisionsService;
 import dev.swarm.manager.api.WatchService;
 import dev.swarm.manager.ca.ClusterBootstrap;
 import dev.swarm.manager.ca.ClusterKeys;
@@ -94,6 +95,7 @@ final class InProcessLeader implements AutoCloseable {
                         List::of,
                         Runnable::run)))
             .addService(watch)
+            .addService(new RevisionsService(control, Runnable::run))
             .addService(
                 new InvitationsService(
                     control,

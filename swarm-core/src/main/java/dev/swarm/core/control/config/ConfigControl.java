@@ -77,6 +77,13 @@ public final class ConfigControl {
         .list(snapshot)
         .filter(
             config ->
+                ListFilters.isListed(
+                    config,
+                    filters.getNamesList(),
+                    filters.getNamePrefixesList(),
+                    filters.getIdPrefixesList()))
+        .filter(
+            config ->
                 ListFilters.any(
                     filters.getNamesList(),
                     filters.getNamePrefixesList(),

@@ -79,6 +79,13 @@ public final class SecretControl {
     ListSecretsResponse.Builder response = ListSecretsResponse.newBuilder();
     CONTROL
         .list(snapshot)
+        .filter(
+            secret ->
+                ListFilters.isListed(
+                    secret,
+                    filters.getNamesList(),
+                    filters.getNamePrefixesList(),
+                    filters.getIdPrefixesList()))
         .filter(secret -> !secret.object().getInternal())
         .filter(
             secret ->

@@ -70,8 +70,7 @@ public final class SecretOrConfigCreateCommand {
     return 0;
   }
 
-  private static byte[] read(InputStream in, String file, SecretOrConfigKind kind)
-      throws IOException {
+  static byte[] read(InputStream in, String file, SecretOrConfigKind kind) throws IOException {
     if (file.isEmpty()) {
       throw new IOException(
           kind.noun() + " file is required: specify a path, or - to read from standard input");

@@ -69,6 +69,7 @@ public final class StackRmCommand {
       objects.sort(Comparator.comparing(StackRmCommand::name));
       found.put(kind, objects);
     }
+    new StackRevisionClient(commandContext, stackNamespace).removeHistory();
     if (found.values().stream().allMatch(List::isEmpty)) {
       commandContext.err().print("Nothing found in stack: " + stackNamespace.name() + "\n");
       return 0;

@@ -1,5 +1,6 @@
 package dev.swarm.cli.node.engineapi.json;
 
+import dev.swarm.v1.DataVersion;
 import docker.swarmkit.v1.Config;
 import docker.swarmkit.v1.ConfigSpec;
 import docker.swarmkit.v1.Secret;
@@ -24,11 +25,17 @@ public final class SecretAndConfigJsonMappings {
           .since(37)
           .build();
 
+  private static final ProtobufJsonMapping DATA_VERSION =
+      ProtobufJsonMapping.of(DataVersion.getDefaultInstance())
+          .field("DataVersion", "number")
+          .build();
+
   public static final ProtobufJsonMapping SECRET =
       ProtobufJsonMapping.of(Secret.getDefaultInstance())
           .always("ID", "id")
           .inline("meta", CommonJsonMappings.META)
           .always("Spec", "spec", SECRET_SPEC)
+          .inline("data_version", DATA_VERSION)
           .build();
 
   public static final ProtobufJsonMapping CONFIG =
@@ -36,6 +43,7 @@ public final class SecretAndConfigJsonMappings {
           .always("ID", "id")
           .inline("meta", CommonJsonMappings.META)
           .always("Spec", "spec", CONFIG_SPEC)
+          .inline("data_version", DATA_VERSION)
           .build();
 
   private SecretAndConfigJsonMappings() {}

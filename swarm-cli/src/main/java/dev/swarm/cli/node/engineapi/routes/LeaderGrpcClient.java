@@ -5,6 +5,8 @@ import dev.swarm.v1.InvitationsGrpc;
 import dev.swarm.v1.InvitationsGrpc.InvitationsBlockingStub;
 import dev.swarm.v1.RecoveryGrpc;
 import dev.swarm.v1.RecoveryGrpc.RecoveryBlockingStub;
+import dev.swarm.v1.RevisionsGrpc;
+import dev.swarm.v1.RevisionsGrpc.RevisionsBlockingStub;
 import docker.swarmkit.v1.Cluster;
 import docker.swarmkit.v1.ControlGrpc;
 import docker.swarmkit.v1.ControlGrpc.ControlBlockingStub;
@@ -63,6 +65,13 @@ final class LeaderGrpcClient {
   RecoveryBlockingStub recovery() {
     node.requireManager();
     return RecoveryGrpc.newBlockingStub(leader.get())
+        .withDeadlineAfter(CALL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+        .withMaxInboundMessageSize(Integer.MAX_VALUE);
+  }
+
+  RevisionsBlockingStub revisions() {
+    node.requireManager();
+    return RevisionsGrpc.newBlockingStub(leader.get())
         .withDeadlineAfter(CALL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
         .withMaxInboundMessageSize(Integer.MAX_VALUE);
   }

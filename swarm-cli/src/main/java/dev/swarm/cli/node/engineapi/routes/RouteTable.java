@@ -46,6 +46,7 @@ public final class RouteTable {
     TaskRoutes tasks = new TaskRoutes(client);
     var secrets = new SecretOrConfigRoutes<>(new SecretOperations(client));
     var configs = new SecretOrConfigRoutes<>(new ConfigOperations(client));
+    RevisionRoutes revisions = new RevisionRoutes(client);
     NetworkRoutes networks = new NetworkRoutes(client, node, advertisedApiVersions.engine());
     NetworkPruneRoute pruning =
         new NetworkPruneRoute(client, node, advertisedApiVersions.engine(), clock);
@@ -102,6 +103,15 @@ public final class RouteTable {
         Route.of("GET", "/configs/{id}", configs::inspect).since(CONFIGS_SINCE),
         Route.of("DELETE", "/configs/{id}", configs::remove).since(CONFIGS_SINCE),
         Route.of("POST", "/configs/{id}/update", configs::update).since(CONFIGS_SINCE),
+        Route.extension("POST", "/secrets/apply", revisions::applySecret),
+        Route.extension("POST", "/secrets/{id}/rotate", revisions::rotateSecret),
+        Route.extension("POST", "/configs/apply", revisions::applyConfig),
+        Route.extension("POST", "/configs/{id}/rotate", revisions::rotateConfig),
+        Route.extension("GET", "/stacks/{id}/revisions", revisions::list),
+        Route.extension("POST", "/stacks/{id}/revisions", revisions::record),
+        Route.extension("POST", "/stacks/{id}/revisions/finish", revisions::finish),
+        Route.extension("DELETE", "/stacks/{id}/revisions", revisions::remove),
+        Route.extension("POST", "/stacks/{id}/rollback", revisions::rollBack),
         Route.of("GET", "/containers/json", containers::list),
         Route.of("GET", "/containers/{id}/json", containers::inspect),
         Route.of("POST", "/containers/create", places::create),

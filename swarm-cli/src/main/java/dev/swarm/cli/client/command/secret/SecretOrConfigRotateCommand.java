@@ -1,0 +1,76 @@
+package dev.swarm.cli.client.command.secret;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.swarm.cli.client.command.flag.ParsedFlags;
+import dev.swarm.cli.client.command.framework.Command;
+import dev.swarm.cli.client.command.framework.CommandContext;
+import dev.swarm.cli.client.command.service.ConvergenceWaiter;
+import dev.swarm.cli.client.command.service.ConvergenceWaiter.WatchedService;
+import dev.swarm.cli.client.command.service.RevisionReplies;
+import dev.swarm.cli.http.DaemonErrorException;
+import dev.swarm.cli.http.Json;
+import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.terminal.Flag;
+import java.io.IOException;
+import java.util.Base64;
+import java.util.List;
+
+/** Implements {@code swarm secret rotate} and {@code swarm config rotate}. */
+public final class SecretOrConfigRotateCommand {
+  private SecretOrConfigRotateCommand() {}
+
+  public static Command command(SecretOrConfigKind kind) {
+    return Command.of(
+        kind.noun() + " rotate",
+        kind.operand() + " file|-",
+        2,
+        2,
+        "Replace a " + kind.noun() + "'s data, and update the services that use it",
+        List.of(
+            Flag.toggle("detach", "Do not wait for the services to converge").withLetter('d'),
+            Flag.toggle("quiet", "Wait without showing progress").withLetter('q'),
+            Flag.toggle("rerun-jobs", "Also update jobs, which runs them again")),
+        (commandContext, given, operands) -> run(commandContext, given, operands, kind));
+  }
+
+  private static int run(
+      CommandContext commandContext,
+      ParsedFlags parsedFlags,
+      List<String> operands,
+      SecretOrConfigKind kind)
+      throws IOException {
+    byte[] data =
+        SecretOrConfigCreateCommand.read(
+            commandContext.clientEnvironment().in(), operands.get(1), kind);
+    JsonNode old = commandContext.api().get(kind.one(operands.getFirst()));
+    ObjectNode request = Json.object().put("Data", Base64.getEncoder().encodeToString(data));
+    request.put("RerunJobs", parsedFlags.on("rerun-jobs"));
+    String what = kind.noun() + " " + old.at("/Spec/Name").asText();
+    JsonNode reply;
+    try {
+      reply =
+          commandContext
+              .api()
+              .post(
+                  RequestTarget.of(kind.noun() + "s", old.path("ID").asText(), "rotate"), request);
+    } catch (DaemonErrorException e) {
+      throw RevisionReplies.isUnsupported(e)
+          ? new IOException(
+              "cannot rotate %s: the daemon or the leader does not support rotation (%s)"
+                  .formatted(what, e.getMessage()),
+              e)
+          : e;
+    }
+    String version = reply.path("DataVersion").asText();
+    commandContext.line(
+        reply.path("Created").asBoolean()
+            ? "Creating version " + version + " of " + what
+            : "Version " + version + " of " + what + " already has this data");
+    RevisionReplies.print(commandContext, reply);
+    List<WatchedService> services = RevisionReplies.watched(reply);
+    return parsedFlags.on("detach") || services.isEmpty()
+        ? 0
+        : ConvergenceWaiter.await(commandContext, services, parsedFlags.on("quiet"));
+  }
+}

@@ -1,0 +1,276 @@
+package dev.swarm.core.control.revision;
+
+import com.google.protobuf.ByteString;
+import dev.swarm.core.control.PayloadRules;
+import dev.swarm.core.control.References;
+import dev.swarm.core.control.Refuse;
+import dev.swarm.core.control.revision.PayloadType.Reference;
+import dev.swarm.core.model.Config;
+import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.core.model.Payload;
+import dev.swarm.core.model.Secret;
+import dev.swarm.core.model.Service;
+import dev.swarm.core.plan.Decision;
+import dev.swarm.core.plan.Rejection;
+import dev.swarm.core.plan.Verdict;
+import dev.swarm.core.port.IdSource;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.v1.ApplyDataRequest;
+import dev.swarm.v1.ApplyDataResponse;
+import dev.swarm.v1.ApplyDataResponse.Action;
+import dev.swarm.v1.DataVersion;
+import dev.swarm.v1.RotateDataRequest;
+import dev.swarm.v1.RotateDataResponse;
+import docker.swarmkit.v1.ServiceSpec;
+import java.security.MessageDigest;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Handles requests that create a new version of a secret or config. The new version takes over the
+ * name, so every client that looks the name up finds it. Services refer to a version by ID, and
+ * keep theirs until they are updated.
+ */
+public final class DataVersionControl {
+  private final PayloadType type;
+  private final String name;
+  private final StagedChanges staged;
+
+  private DataVersionControl(PayloadType type, String name, StagedChanges staged) {
+    this.type = type;
+    this.name = name;
+    this.staged = staged;
+  }
+
+  /** Makes a stored secret or config match a spec from a Compose file. Updates no service. */
+  public static Decision<ApplyDataResponse> apply(ApplyDataRequest request) {
+    if (!request.hasSecret() && !request.hasConfig()) {
+      return (_, _) ->
+          Verdict.reject(Refuse.invalid("the spec of the secret or config is missing"));
+    }
+    PayloadType type = request.hasSecret() ? PayloadType.SECRET : PayloadType.CONFIG;
+    Payload<?> asked =
+        request.hasSecret() ? Secret.of(request.getSecret()) : Config.of(request.getConfig());
+    return Refuse.unless(
+        PayloadRules.annotations(type.noun(), asked.annotations()),
+        () ->
+            (draft, context) ->
+                new DataVersionControl(type, asked.name(), new StagedChanges(draft, context))
+                    .apply(asked, request.getDryRun()));
+  }
+
+  private Verdict<ApplyDataResponse> apply(Payload<?> asked, boolean dryRun) {
+    ApplyDataResponse.Builder reply = ApplyDataResponse.newBuilder();
+    Optional<Payload<?>> old = type.current(staged.snapshot(), name);
+    Optional<Rejection> refused;
+    if (old.isPresent()) {
+      refused = edit(old.get(), asked, reply);
+    } else {
+      reply.setAction(Action.CREATED);
+      refused = create(asked, DataVersion.newBuilder().setNumber(1));
+    }
+    if (refused.isPresent()) {
+      return Verdict.reject(refused.get());
+    }
+    Payload<?> current = current();
+    reply.setVersion(current.versionNumber());
+    if (!dryRun || old.filter(before -> before.id().equals(current.id())).isPresent()) {
+      reply.setId(current.id());
+    }
+    return dryRun ? Verdict.accept(List.of(), _ -> reply.build()) : staged.accept(reply.build());
+  }
+
+  private Optional<Rejection> edit(
+      Payload<?> old, Payload<?> requested, ApplyDataResponse.Builder reply) {
+    Payload<?> asked = requested;
+    if (!hasData(old, asked.data())
+        && RevokedValueDigests.contains(old.dataVersion().getRevokedValues(), asked.data())) {
+      reply.addWarnings(
+          ("secret %s keeps its current value, because the supplied value was replaced by 'swarm"
+                  + " secret rotate': update the secret's source")
+              .formatted(name));
+      asked = PayloadType.withData(asked, old.data());
+    }
+    Map<String, String> labels = asked.annotations().getLabelsMap();
+    // Below the feature level, a changed template driver is ignored, as in Docker.
+    boolean sameTemplating =
+        !hasVersions(staged.snapshot())
+            || old.templating().getName().equals(asked.templating().getName());
+    if (hasData(old, asked.data()) && sameTemplating) {
+      if (!old.annotations().getLabelsMap().equals(labels)) {
+        reply.setAction(Action.LABELS_UPDATED);
+        staged.add(PayloadType.relabel(old, labels));
+      }
+      return Optional.empty();
+    }
+    String stack = StackMembers.stackOf(asked.annotations());
+    if (!hasVersions(staged.snapshot())) {
+      return Optional.of(belowFeatureLevel(staged.snapshot()));
+    }
+    if (!StackMembers.stackOf(old.annotations()).equals(stack)) {
+      return Optional.of(
+          Refuse.precondition(
+              ("%1$s %2$s has other content and does not belong to this stack: declare it as"
+                      + " external, or change it with 'swarm %1$s rotate'")
+                  .formatted(type.noun(), name)));
+    }
+    reply.setAction(Action.NEW_VERSION);
+    usersOutside(stack).ifPresent(reply::addWarnings);
+    Optional<Rejection> refused = supersede(old, asked);
+    reply.addAllPruned(VersionPruner.ofName(staged, type, name));
+    return refused;
+  }
+
+  private Optional<String> usersOutside(String stack) {
+    Set<String> ids = versionIds();
+    return References.inUse(
+            type.noun(),
+            name,
+            staged.snapshot(),
+            spec -> !StackMembers.stackOf(spec.getAnnotations()).equals(stack) && uses(spec, ids))
+        .map(
+            users ->
+                users
+                    + ". Services outside the stack keep their version until you redeploy them or"
+                    + " run 'swarm %s rotate'".formatted(type.noun()));
+  }
+
+  /** Replaces the data of a secret or config, and updates every service that uses it. */
+  public static Decision<RotateDataResponse> rotate(RotateDataRequest request) {
+    return (draft, context) ->
+        PayloadType.of(request.getKind())
+            .map(
+                type ->
+                    new DataVersionControl(
+                            type, request.getName(), new StagedChanges(draft, context))
+                        .rotate(request.getData(), request.getRerunJobs(), context.ids()))
+            .orElseGet(() -> Verdict.reject(Refuse.invalid("the kind must be secret or config")));
+  }
+
+  private Verdict<RotateDataResponse> rotate(ByteString data, boolean rerunJobs, IdSource ids) {
+    Optional<Payload<?>> old = type.current(staged.snapshot(), name);
+    if (old.isEmpty()) {
+      return Verdict.reject(Refuse.notFound(type.noun(), name));
+    }
+    if (!hasVersions(staged.snapshot())) {
+      return Verdict.reject(belowFeatureLevel(staged.snapshot()));
+    }
+    RotateDataResponse.Builder reply = RotateDataResponse.newBuilder();
+    if (!hasData(old.get(), data)) {
+      Optional<Rejection> refused = supersede(old.get(), PayloadType.withData(old.get(), data));
+      if (refused.isPresent()) {
+        return Verdict.reject(refused.get());
+      }
+      reply.setCreated(true);
+    }
+    if (type == PayloadType.SECRET) {
+      revokeSuperseded(ids);
+    }
+    Optional<Rejection> refused = updateUsers(rerunJobs, reply);
+    if (refused.isPresent()) {
+      return Verdict.reject(refused.get());
+    }
+    Payload<?> current = current();
+    reply.setId(current.id()).setVersion(current.versionNumber());
+    return staged.accept(reply.addAllPruned(VersionPruner.ofName(staged, type, name)).build());
+  }
+
+  private void revokeSuperseded(IdSource ids) {
+    List<Payload<?>> revoked =
+        type.versions(staged.snapshot(), name).stream()
+            .filter(each -> each.dataVersion().getSuperseded() && !each.dataVersion().getRevoked())
+            .toList();
+    if (revoked.isEmpty()) {
+      return;
+    }
+    for (Payload<?> version : revoked) {
+      staged.add(
+          type.setVersion(
+              version, version.dataVersion().toBuilder().setRevoked(true).clearRevokedValues()));
+    }
+    Payload<?> current = current();
+    DataVersion.Builder version = current.dataVersion().toBuilder();
+    List<ByteString> values = revoked.stream().map(Payload::data).toList();
+    version.setRevokedValues(RevokedValueDigests.with(version.getRevokedValues(), values, ids));
+    staged.add(type.setVersion(current, version));
+  }
+
+  private Optional<Rejection> updateUsers(boolean rerunJobs, RotateDataResponse.Builder reply) {
+    Reference current = Reference.to(current());
+    Set<String> older =
+        versionIds().stream().filter(id -> !id.equals(current.id())).collect(Collectors.toSet());
+    List<Service> users =
+        staged.snapshot().services().stream()
+            .filter(service -> uses(service.spec(), older))
+            .sorted(Comparator.comparing(Service::name))
+            .toList();
+    for (Service service : users) {
+      if (service.mode().isJob() && !rerunJobs) {
+        reply.addWarnings(
+            ("job %s keeps an older version of %s %s, because updating a job runs it: rotate again"
+                    + " with --rerun-jobs to update it")
+                .formatted(service.name(), type.noun(), name));
+        continue;
+      }
+      ServiceSpec spec =
+          type.withReferences(service.spec(), each -> older.contains(each.id()) ? current : each);
+      Optional<Rejection> refused = staged.update(service, spec);
+      if (refused.isPresent()) {
+        return Optional.of(
+            Refuse.precondition(
+                "cannot update service %s: %s".formatted(service.name(), refused.get().message())));
+      }
+      reply.addServices(staged.outcomeOfUpdate(service));
+    }
+    return Optional.empty();
+  }
+
+  private Optional<Rejection> supersede(Payload<?> old, Payload<?> asked) {
+    int highest = type.versions(staged.snapshot(), name).getLast().versionNumber();
+    DataVersion.Builder version = old.dataVersion().toBuilder();
+    staged.add(
+        type.setVersion(old, version.clone().setNumber(old.versionNumber()).setSuperseded(true)));
+    return create(asked, version.setNumber(highest + 1));
+  }
+
+  private Optional<Rejection> create(Payload<?> asked, DataVersion.Builder version) {
+    Optional<Rejection> refused = staged.run(PayloadType.create(asked));
+    if (refused.isEmpty() && hasVersions(staged.snapshot())) {
+      staged.add(type.setVersion(current(), version.setPrunable(true)));
+    }
+    return refused;
+  }
+
+  private Payload<?> current() {
+    return type.current(staged.snapshot(), name).orElseThrow();
+  }
+
+  private Set<String> versionIds() {
+    return type.versions(staged.snapshot(), name).stream()
+        .map(Payload::id)
+        .collect(Collectors.toSet());
+  }
+
+  private boolean uses(ServiceSpec spec, Set<String> ids) {
+    return type.references(spec.getTask()).stream().anyMatch(each -> ids.contains(each.id()));
+  }
+
+  private static boolean hasData(Payload<?> object, ByteString data) {
+    return MessageDigest.isEqual(data.toByteArray(), object.data().toByteArray());
+  }
+
+  private static boolean hasVersions(Snapshot snapshot) {
+    return snapshot.featureLevel() >= FeatureLevel.REVISIONS;
+  }
+
+  private Rejection belowFeatureLevel(Snapshot snapshot) {
+    return Refuse.precondition(
+        ("changing the content of %s %s needs feature level %d, but the swarm is at level %d:"
+                + " upgrade all managers, or use a new name")
+            .formatted(type.noun(), name, FeatureLevel.REVISIONS, snapshot.featureLevel()));
+  }
+}

@@ -1,0 +1,104 @@
+package dev.swarm.core.control.revision;
+
+import dev.swarm.core.control.References;
+import dev.swarm.core.spec.Durations;
+import dev.swarm.core.store.Change;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.v1.StackRevision;
+import docker.swarmkit.v1.ServiceSpec;
+import java.util.HashSet;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.Set;
+
+/** Stores a stack's revisions and keeps their number and size bounded. */
+final class RevisionRecorder {
+  static final int REVISIONS_MAX = 10;
+
+  /** A rollback writes two revisions, and two specs per service, in one Raft entry. */
+  static final int BYTES_MAX = 256 << 10;
+
+  private RevisionRecorder() {}
+
+  /** Returns the stack's revisions, oldest first. */
+  static List<StackRevision> revisions(Snapshot snapshot, String stack) {
+    return snapshot.stackRevisions().getOrDefault(stack, List.of());
+  }
+
+  /**
+   * Stores the stack's services as a new revision, unless they equal the newest revision.
+   *
+   * @param revision has the stack, cause and status
+   * @return the number of the revision that describes the services, 0 if the stack has none, or
+   *     empty if they are too large to store
+   */
+  static OptionalLong record(StagedChanges staged, StackRevision.Builder revision) {
+    Snapshot snapshot = staged.snapshot();
+    List<ServiceSpec> specs = StackMembers.specs(snapshot, revision.getStack());
+    if (specs.isEmpty()) {
+      return OptionalLong.of(0);
+    }
+    List<StackRevision> stored = revisions(snapshot, revision.getStack());
+    if (!stored.isEmpty() && StackMembers.areSame(stored.getLast().getServicesList(), specs)) {
+      return OptionalLong.of(stored.getLast().getNumber());
+    }
+    revision
+        .setNumber(stored.isEmpty() ? 1 : stored.getLast().getNumber() + 1)
+        .setCreatedAt(Durations.toWire(staged.now()))
+        .addAllServices(specs);
+    specs.stream()
+        .flatMap(References::networks)
+        .flatMap(id -> snapshot.networks().find(id).stream())
+        .forEach(network -> revision.putNetworkNames(network.id(), network.name()));
+    StackRevision made = revision.build();
+    if (made.getSerializedSize() > BYTES_MAX) {
+      return OptionalLong.empty();
+    }
+    staged.add(new Change.PutStackRevision(made));
+    return OptionalLong.of(made.getNumber());
+  }
+
+  /**
+   * Removes the stack's oldest revisions beyond the limit. The newest revision that succeeded is
+   * spared, so that a series of failed deploys cannot push it out.
+   *
+   * @param spared another revision to keep, or 0
+   */
+  static void trim(StagedChanges staged, String stack, long spared) {
+    List<StackRevision> stored = revisions(staged.snapshot(), stack);
+    long lastGood =
+        stored.stream()
+            .filter(revision -> revision.getStatus() == StackRevision.Status.SUCCEEDED)
+            .mapToLong(StackRevision::getNumber)
+            .max()
+            .orElse(0);
+    stored.stream()
+        .filter(revision -> revision.getNumber() != lastGood && revision.getNumber() != spared)
+        .limit(Math.max(0, stored.size() - REVISIONS_MAX))
+        .forEach(revision -> remove(staged, revision));
+  }
+
+  /**
+   * Removes the revisions of other stacks that have neither services nor networks. {@code docker
+   * stack rm} leaves them behind.
+   */
+  static void removeAbandoned(StagedChanges staged, String except) {
+    Snapshot snapshot = staged.snapshot();
+    Set<String> abandoned = new HashSet<>(snapshot.stackRevisions().keys());
+    abandoned.remove(except);
+    snapshot.services().stream()
+        .forEach(each -> abandoned.remove(StackMembers.stackOf(each.spec().getAnnotations())));
+    snapshot.networks().stream()
+        .map(network -> network.object().getSpec().getAnnotations())
+        .forEach(annotations -> abandoned.remove(StackMembers.stackOf(annotations)));
+    abandoned.stream().sorted().forEach(stack -> removeAll(staged, stack));
+  }
+
+  static void removeAll(StagedChanges staged, String stack) {
+    revisions(staged.snapshot(), stack).forEach(revision -> remove(staged, revision));
+  }
+
+  private static void remove(StagedChanges staged, StackRevision revision) {
+    staged.add(new Change.RemoveStackRevision(revision.getStack(), revision.getNumber()));
+  }
+}

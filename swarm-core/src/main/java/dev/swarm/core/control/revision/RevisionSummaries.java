@@ -1,0 +1,86 @@
+package dev.swarm.core.control.revision;
+
+import dev.swarm.core.model.Payload;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.v1.RevisionSummary;
+import dev.swarm.v1.StackRevision;
+import docker.swarmkit.v1.ServiceSpec;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Describes a stack's revisions for its history. */
+final class RevisionSummaries {
+  private RevisionSummaries() {}
+
+  static List<RevisionSummary> of(Snapshot snapshot, String stack) {
+    List<StackRevision> revisions = RevisionRecorder.revisions(snapshot, stack);
+    List<RevisionSummary> summaries = new ArrayList<>();
+    StackRevision before = StackRevision.getDefaultInstance();
+    for (StackRevision revision : revisions) {
+      RevisionSummary.Builder summary =
+          RevisionSummary.newBuilder()
+              .setNumber(revision.getNumber())
+              .setCreatedAt(revision.getCreatedAt())
+              .setCause(revision.getCause())
+              .setStatus(revision.getStatus())
+              .setRestored(revision.getRestored())
+              .setDescription(description(revision))
+              .setCurrent(
+                  revision.getNumber() == revisions.getLast().getNumber()
+                      && StackMembers.areSame(
+                          revision.getServicesList(), StackMembers.specs(snapshot, stack)));
+      // The changes are unknown if the preceding revision is no longer stored.
+      if (before.getNumber() == revision.getNumber() - 1) {
+        summary.addAllChanges(changes(before, revision));
+      }
+      revision.getServicesList().forEach(spec -> summary.addServices(service(snapshot, spec)));
+      summaries.add(summary.build());
+      before = revision;
+    }
+    return summaries;
+  }
+
+  private static String description(StackRevision revision) {
+    return switch (revision.getCause()) {
+      case DEPLOY -> "deploy";
+      case ROLLBACK -> "rollback to " + revision.getRestored();
+      case BASELINE, UNRECOGNIZED ->
+          revision.getNumber() == 1 ? "existing stack" : "changed outside a deploy";
+    };
+  }
+
+  private static List<String> changes(StackRevision before, StackRevision after) {
+    Map<String, ServiceSpec> old = new TreeMap<>();
+    before.getServicesList().forEach(spec -> old.put(spec.getAnnotations().getName(), spec));
+    List<String> changes = new ArrayList<>();
+    for (ServiceSpec spec : after.getServicesList()) {
+      String name = spec.getAnnotations().getName();
+      ServiceSpec earlier = old.remove(name);
+      if (earlier == null) {
+        changes.add("added " + name);
+      } else if (!StackMembers.isSame(earlier, spec)) {
+        changes.add("updated " + name);
+      }
+    }
+    old.keySet().forEach(name -> changes.add("removed " + name));
+    return changes;
+  }
+
+  private static RevisionSummary.Service service(Snapshot snapshot, ServiceSpec spec) {
+    return RevisionSummary.Service.newBuilder()
+        .setName(spec.getAnnotations().getName())
+        .setImage(spec.getTask().getContainer().getImage())
+        .addAllSecrets(versionNames(snapshot, PayloadType.SECRET, spec))
+        .addAllConfigs(versionNames(snapshot, PayloadType.CONFIG, spec))
+        .build();
+  }
+
+  private static List<String> versionNames(Snapshot snapshot, PayloadType type, ServiceSpec spec) {
+    return type.references(spec.getTask()).stream()
+        .map(each -> type.find(snapshot, each.id()).map(Payload::versionName).orElse(each.name()))
+        .distinct()
+        .toList();
+  }
+}

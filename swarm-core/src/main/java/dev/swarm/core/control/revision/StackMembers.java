@@ -1,0 +1,59 @@
+package dev.swarm.core.control.revision;
+
+import dev.swarm.core.model.Service;
+import dev.swarm.core.store.Snapshot;
+import docker.swarmkit.v1.Annotations;
+import docker.swarmkit.v1.ContainerSpec;
+import docker.swarmkit.v1.ServiceSpec;
+import java.util.Comparator;
+import java.util.List;
+
+/** Finds and compares the services of a stack, which only a label identifies. */
+final class StackMembers {
+  static final String LABEL = "com.docker.stack.namespace";
+
+  private StackMembers() {}
+
+  /** Returns the stack of an object; empty text if it belongs to none. */
+  static String stackOf(Annotations annotations) {
+    return annotations.getLabelsOrDefault(LABEL, "");
+  }
+
+  /** Returns the stack's services, sorted by name. */
+  static List<Service> services(Snapshot snapshot, String stack) {
+    return snapshot.services().stream()
+        .filter(service -> stackOf(service.spec().getAnnotations()).equals(stack))
+        .sorted(Comparator.comparing(Service::name))
+        .toList();
+  }
+
+  static List<ServiceSpec> specs(Snapshot snapshot, String stack) {
+    return services(snapshot, stack).stream().map(Service::spec).toList();
+  }
+
+  /** Compares two lists of specs that are sorted by name, as {@link #isSame} does. */
+  static boolean areSame(List<ServiceSpec> left, List<ServiceSpec> right) {
+    return left.stream()
+        .map(StackMembers::comparable)
+        .toList()
+        .equals(right.stream().map(StackMembers::comparable).toList());
+  }
+
+  /** Whether the specs differ only in registry credentials and forced restarts. */
+  static boolean isSame(ServiceSpec left, ServiceSpec right) {
+    return comparable(left).equals(comparable(right));
+  }
+
+  private static ServiceSpec comparable(ServiceSpec spec) {
+    ContainerSpec container = spec.getTask().getContainer();
+    if (spec.getTask().getForceUpdate() == 0 && !container.hasPullOptions()) {
+      return spec;
+    }
+    ServiceSpec.Builder plain = spec.toBuilder();
+    plain.getTaskBuilder().clearForceUpdate();
+    if (container.hasPullOptions()) {
+      plain.getTaskBuilder().getContainerBuilder().clearPullOptions();
+    }
+    return plain.build();
+  }
+}

@@ -1,0 +1,174 @@
+package dev.swarm.core.control.revision;
+
+import dev.swarm.core.control.Checks;
+import dev.swarm.core.control.Refuse;
+import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.core.plan.Decision;
+import dev.swarm.core.plan.Rejection;
+import dev.swarm.core.plan.Verdict;
+import dev.swarm.core.store.Change;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.v1.FinishRevisionRequest;
+import dev.swarm.v1.ListRevisionsRequest;
+import dev.swarm.v1.ListRevisionsResponse;
+import dev.swarm.v1.RecordRevisionRequest;
+import dev.swarm.v1.RecordRevisionResponse;
+import dev.swarm.v1.RemoveRevisionsRequest;
+import dev.swarm.v1.RemoveRevisionsResponse;
+import dev.swarm.v1.RollBackStackRequest;
+import dev.swarm.v1.RollBackStackResponse;
+import dev.swarm.v1.StackRevision;
+import dev.swarm.v1.StackRevision.Cause;
+import dev.swarm.v1.StackRevision.Status;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/** Handles requests to record, list, remove and restore the revisions of a stack. */
+public final class StackRevisionControl {
+  private StackRevisionControl() {}
+
+  public static Decision<RecordRevisionResponse> record(RecordRevisionRequest request) {
+    String stack = request.getStack();
+    Cause cause = request.getCause();
+    return Refuse.unless(
+        Checks.refuseIf(
+            cause != Cause.BASELINE && cause != Cause.DEPLOY,
+            "the cause of a revision must be baseline or deploy"),
+        () -> staged(stack, staged -> record(staged, stack, cause)));
+  }
+
+  private static Verdict<RecordRevisionResponse> record(
+      StagedChanges staged, String stack, Cause cause) {
+    OptionalLong number =
+        RevisionRecorder.record(staged, StackRevision.newBuilder().setStack(stack).setCause(cause));
+    if (number.isEmpty()) {
+      return Verdict.reject(
+          Refuse.precondition(
+              "the service specs of stack %s exceed %d KiB: split the stack"
+                  .formatted(stack, RevisionRecorder.BYTES_MAX >> 10)));
+    }
+    RevisionRecorder.trim(staged, stack, 0);
+    RevisionRecorder.removeAbandoned(staged, stack);
+    return pruneAndAccept(staged, stack, number.getAsLong());
+  }
+
+  /** Stores a revision's outcome. A revision that has succeeded once is never marked as failed. */
+  public static Decision<RecordRevisionResponse> finish(FinishRevisionRequest request) {
+    String stack = request.getStack();
+    Status status = request.getSucceeded() ? Status.SUCCEEDED : Status.FAILED;
+    return staged(
+        stack,
+        staged -> {
+          Optional<StackRevision> found = find(staged.snapshot(), stack, request.getNumber());
+          if (found.isEmpty()) {
+            return Verdict.reject(notFound(staged.snapshot(), stack, request.getNumber()));
+          }
+          StackRevision revision = found.get();
+          if (revision.getStatus() != Status.SUCCEEDED && revision.getStatus() != status) {
+            staged.add(new Change.PutStackRevision(revision.toBuilder().setStatus(status).build()));
+          }
+          return pruneAndAccept(staged, stack, revision.getNumber());
+        });
+  }
+
+  private static Verdict<RecordRevisionResponse> pruneAndAccept(
+      StagedChanges staged, String stack, long number) {
+    return staged.accept(
+        RecordRevisionResponse.newBuilder()
+            .setNumber(number)
+            .addAllPruned(VersionPruner.ofStack(staged, stack))
+            .build());
+  }
+
+  public static Verdict<ListRevisionsResponse> list(
+      Snapshot snapshot, ListRevisionsRequest request) {
+    String stack = request.getStack();
+    return refusal(snapshot, stack)
+        .map(Verdict::<ListRevisionsResponse>reject)
+        .orElseGet(() -> Verdict.accept(List.of(), _ -> list(snapshot, stack)));
+  }
+
+  private static ListRevisionsResponse list(Snapshot snapshot, String stack) {
+    return ListRevisionsResponse.newBuilder()
+        .addAllRevisions(RevisionSummaries.of(snapshot, stack))
+        .setPrevious(previous(snapshot, stack).map(StackRevision::getNumber).orElse(0L))
+        .build();
+  }
+
+  public static Decision<RemoveRevisionsResponse> remove(RemoveRevisionsRequest request) {
+    String stack = request.getStack();
+    return staged(
+        stack,
+        staged -> {
+          int count = RevisionRecorder.revisions(staged.snapshot(), stack).size();
+          RevisionRecorder.removeAll(staged, stack);
+          return staged.accept(RemoveRevisionsResponse.newBuilder().setRemoved(count).build());
+        });
+  }
+
+  /** Restores a revision in one Raft entry, or changes nothing. */
+  public static Decision<RollBackStackResponse> rollBack(RollBackStackRequest request) {
+    String stack = request.getStack();
+    long number = request.getNumber();
+    return staged(
+        stack,
+        staged -> {
+          Snapshot snapshot = staged.snapshot();
+          return (number == 0 ? previous(snapshot, stack) : find(snapshot, stack, number))
+              .map(revision -> new StackRollback(staged, revision, request.getRerunJobs()).run())
+              .orElseGet(() -> Verdict.reject(notFound(snapshot, stack, number)));
+        });
+  }
+
+  /** Returns the newest revision that did not fail and whose restoration would change a service. */
+  private static Optional<StackRevision> previous(Snapshot snapshot, String stack) {
+    return RevisionRecorder.revisions(snapshot, stack).reversed().stream()
+        .filter(revision -> revision.getStatus() != Status.FAILED)
+        .filter(revision -> new RollbackTarget(snapshot, revision, false).changesServices())
+        .findFirst();
+  }
+
+  private static Optional<StackRevision> find(Snapshot snapshot, String stack, long number) {
+    return RevisionRecorder.revisions(snapshot, stack).stream()
+        .filter(revision -> revision.getNumber() == number)
+        .findFirst();
+  }
+
+  private static Rejection notFound(Snapshot snapshot, String stack, long number) {
+    String kept =
+        RevisionRecorder.revisions(snapshot, stack).stream()
+            .map(revision -> Long.toString(revision.getNumber()))
+            .collect(Collectors.joining(", "));
+    if (kept.isEmpty()) {
+      return Refuse.missing(
+          "stack %s has no revisions: 'swarm stack deploy' records them".formatted(stack));
+    }
+    return Refuse.missing(
+        number == 0
+            ? ("stack %s has no earlier revision that differs from its services and did not fail:"
+                    + " see 'swarm stack history %s'")
+                .formatted(stack, stack)
+            : "stack %s has no revision %s: its revisions are %s"
+                .formatted(stack, Long.toUnsignedString(number), kept));
+  }
+
+  private static <R> Decision<R> staged(String stack, Function<StagedChanges, Verdict<R>> decide) {
+    return (draft, context) ->
+        refusal(draft, stack)
+            .map(Verdict::<R>reject)
+            .orElseGet(() -> decide.apply(new StagedChanges(draft, context)));
+  }
+
+  private static Optional<Rejection> refusal(Snapshot snapshot, String stack) {
+    if (snapshot.featureLevel() < FeatureLevel.REVISIONS) {
+      return Optional.of(
+          Refuse.unimplemented(
+              "stack revisions need feature level %d, but the swarm is at level %d: upgrade all managers"
+                  .formatted(FeatureLevel.REVISIONS, snapshot.featureLevel())));
+    }
+    return Checks.refuseIf(stack.isBlank(), "the name of the stack is missing");
+  }
+}

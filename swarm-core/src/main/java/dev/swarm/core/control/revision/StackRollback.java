@@ -1,0 +1,174 @@
+package dev.swarm.core.control.revision;
+
+import dev.swarm.core.control.Refuse;
+import dev.swarm.core.control.revision.RollbackTarget.Step;
+import dev.swarm.core.control.service.ServiceControl;
+import dev.swarm.core.model.Payload;
+import dev.swarm.core.model.Service;
+import dev.swarm.core.plan.Rejection;
+import dev.swarm.core.plan.Verdict;
+import dev.swarm.core.store.Change;
+import dev.swarm.core.wire.ToWire;
+import dev.swarm.v1.RollBackStackResponse;
+import dev.swarm.v1.ServiceOutcome;
+import dev.swarm.v1.StackRevision;
+import dev.swarm.v1.StackRevision.Status;
+import docker.swarmkit.v1.CreateServiceRequest;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** Stages the changes that return a stack to a revision, and records the result as a new one. */
+final class StackRollback {
+  private final StagedChanges staged;
+  private final StackRevision revision;
+  private final String stack;
+  private final RollbackTarget target;
+  private final RollBackStackResponse.Builder reply = RollBackStackResponse.newBuilder();
+
+  StackRollback(StagedChanges staged, StackRevision revision, boolean rerunJobs) {
+    this.staged = staged;
+    this.revision = revision;
+    this.stack = revision.getStack();
+    this.target = new RollbackTarget(staged.snapshot(), revision, rerunJobs);
+  }
+
+  Verdict<RollBackStackResponse> run() {
+    if (!target.problems().isEmpty()) {
+      return reject(target.problems().getFirst());
+    }
+    recordBaseline();
+    for (Service service : target.removals()) {
+      staged.add(new Change.RemoveService(service.id()));
+      report(ServiceOutcome.Action.REMOVED, service);
+    }
+    Optional<String> failure = restoreServices();
+    if (failure.isPresent()) {
+      return reject(failure.get());
+    }
+    for (PayloadType type : PayloadType.values()) {
+      restoreNames(type);
+    }
+    StackRevision.Builder result =
+        StackRevision.newBuilder()
+            .setStack(stack)
+            .setCause(StackRevision.Cause.ROLLBACK)
+            .setRestored(revision.getNumber());
+    reply.setRecorded(RevisionRecorder.record(staged, result).orElse(0));
+    // The restored revision stays, so that a client can repeat the request after a lost response.
+    RevisionRecorder.trim(staged, stack, revision.getNumber());
+    return staged.accept(
+        reply
+            .setRestored(revision.getNumber())
+            .addAllWarnings(target.warnings())
+            .addAllPruned(VersionPruner.ofStack(staged, stack))
+            .build());
+  }
+
+  /**
+   * Records unrecorded changes, so that the rollback can be undone. The remains of a failed deploy
+   * count as failed, so that a later rollback does not return to them by default.
+   */
+  private void recordBaseline() {
+    Status newest = RevisionRecorder.revisions(staged.snapshot(), stack).getLast().getStatus();
+    var _ =
+        RevisionRecorder.record(
+            staged,
+            StackRevision.newBuilder()
+                .setStack(stack)
+                .setStatus(newest == Status.FAILED ? Status.FAILED : Status.SUBMITTED));
+  }
+
+  /**
+   * Restores the services and returns the first failure. A rejected service is retried after the
+   * others, because one of them may hold its published port.
+   */
+  private Optional<String> restoreServices() {
+    List<Step> open = target.steps();
+    while (true) {
+      List<Step> rejected = new ArrayList<>();
+      List<String> reasons = new ArrayList<>();
+      for (Step step : open) {
+        Optional<Rejection> refused = restore(step);
+        if (refused.isPresent()) {
+          rejected.add(step);
+          reasons.add("service %s: %s".formatted(name(step), refused.get().message()));
+        }
+      }
+      if (rejected.isEmpty() || rejected.size() == open.size()) {
+        return reasons.stream().findFirst();
+      }
+      open = rejected;
+    }
+  }
+
+  private Optional<Rejection> restore(Step step) {
+    Optional<Service> live = step.service();
+    Optional<Rejection> refused =
+        live.isPresent()
+            ? staged.update(live.get(), step.spec())
+            : staged.run(
+                ServiceControl.create(
+                    CreateServiceRequest.newBuilder().setSpec(step.spec()).build()));
+    if (refused.isPresent()) {
+      return refused;
+    }
+    if (live.isPresent()) {
+      reply.addServices(staged.outcomeOfUpdate(live.get()));
+    } else {
+      report(
+          ServiceOutcome.Action.CREATED, staged.snapshot().serviceNamed(name(step)).orElseThrow());
+    }
+    return Optional.empty();
+  }
+
+  /** Gives each of the stack's own restored versions its original name back. */
+  private void restoreNames(PayloadType type) {
+    Map<String, Payload<?>> restored = new TreeMap<>();
+    target.steps().stream()
+        .flatMap(step -> type.references(step.spec().getTask()).stream())
+        .flatMap(reference -> type.find(staged.snapshot(), reference.id()).stream())
+        .filter(version -> !version.dataVersion().getRevoked())
+        .forEach(
+            version ->
+                restored.merge(
+                    version.originalName(),
+                    version,
+                    (left, right) -> left.versionNumber() > right.versionNumber() ? left : right));
+    for (Payload<?> version : restored.values()) {
+      if (!version.dataVersion().getSuperseded()) {
+        continue;
+      }
+      Optional<Payload<?>> current =
+          type.current(staged.snapshot(), version.originalName())
+              .filter(object -> StackMembers.stackOf(object.annotations()).equals(stack));
+      if (current.isPresent()) {
+        setSuperseded(type, current.get(), true);
+        setSuperseded(type, version, false);
+      }
+    }
+  }
+
+  private void setSuperseded(PayloadType type, Payload<?> version, boolean superseded) {
+    staged.add(
+        type.setVersion(version, version.dataVersion().toBuilder().setSuperseded(superseded)));
+  }
+
+  private void report(ServiceOutcome.Action action, Service service) {
+    reply.addServices(
+        ServiceOutcome.newBuilder().setAction(action).setService(ToWire.service(service)));
+  }
+
+  private static String name(Step step) {
+    return step.spec().getAnnotations().getName();
+  }
+
+  private Verdict<RollBackStackResponse> reject(String reason) {
+    return Verdict.reject(
+        Refuse.precondition(
+            "cannot roll back stack %s to revision %d: %s"
+                .formatted(stack, revision.getNumber(), reason)));
+  }
+}

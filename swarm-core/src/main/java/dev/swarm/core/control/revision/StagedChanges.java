@@ -1,0 +1,83 @@
+package dev.swarm.core.control.revision;
+
+import dev.swarm.core.control.Checks;
+import dev.swarm.core.control.service.ServiceControl;
+import dev.swarm.core.model.Service;
+import dev.swarm.core.plan.Decision;
+import dev.swarm.core.plan.Rejection;
+import dev.swarm.core.plan.Verdict;
+import dev.swarm.core.store.Change;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.wire.ToWire;
+import dev.swarm.v1.ServiceOutcome;
+import docker.swarmkit.v1.ServiceSpec;
+import docker.swarmkit.v1.UpdateServiceRequest;
+import docker.swarmkit.v1.Version;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Collects the changes of a request that has several steps. Each step sees the earlier steps'
+ * changes, and the request commits all of them or none.
+ */
+final class StagedChanges {
+  private final Decision.Context context;
+  private final List<Change> changes = new ArrayList<>();
+  private Snapshot snapshot;
+
+  StagedChanges(Snapshot draft, Decision.Context context) {
+    this.snapshot = draft;
+    this.context = context;
+  }
+
+  Snapshot snapshot() {
+    return snapshot;
+  }
+
+  Instant now() {
+    return context.now();
+  }
+
+  void add(Change change) {
+    snapshot = snapshot.apply(context.index(), context.now(), List.of(change)).snapshot();
+    changes.add(change);
+  }
+
+  /** Adds the changes of another request, or returns its rejection. */
+  Optional<Rejection> run(Decision<?> decision) {
+    return switch (decision.decide(snapshot, context)) {
+      case Verdict.Rejected<?> rejected -> Optional.of(rejected.rejection());
+      case Verdict.Accepted<?> accepted -> {
+        accepted.changes().forEach(this::add);
+        yield Checks.OK;
+      }
+    };
+  }
+
+  Optional<Rejection> update(Service service, ServiceSpec spec) {
+    return run(
+        ServiceControl.update(
+            UpdateServiceRequest.newBuilder()
+                .setServiceId(service.id().value())
+                .setServiceVersion(Version.newBuilder().setIndex(service.meta().version()))
+                .setSpec(spec)
+                .build()));
+  }
+
+  /** Describes the result of {@link #update}, which always reruns a job. */
+  ServiceOutcome outcomeOfUpdate(Service before) {
+    Service after = snapshot.services().getOrDefault(before.id(), before);
+    boolean same = after.spec().equals(before.spec()) && !after.mode().isJob();
+    return ServiceOutcome.newBuilder()
+        .setAction(same ? ServiceOutcome.Action.UNCHANGED : ServiceOutcome.Action.UPDATED)
+        .setService(ToWire.service(after))
+        .setBefore(ToWire.service(before))
+        .build();
+  }
+
+  <R> Verdict<R> accept(R reply) {
+    return Verdict.accept(changes, _ -> reply);
+  }
+}

@@ -1,0 +1,277 @@
+package dev.swarm.core.control.revision;
+
+import static dev.swarm.core.control.revision.PayloadType.CONFIG;
+import static dev.swarm.core.control.revision.PayloadType.SECRET;
+import static dev.swarm.core.control.revision.StackFixture.image;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.swarm.core.control.ControlApiFixture;
+import dev.swarm.core.control.network.NetworkControl;
+import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.core.model.Service;
+import dev.swarm.core.plan.Rejection;
+import dev.swarm.core.store.Change;
+import dev.swarm.v1.RecordRevisionRequest;
+import dev.swarm.v1.RevisionSummary;
+import dev.swarm.v1.RollBackStackResponse;
+import dev.swarm.v1.StackRevision;
+import docker.swarmkit.v1.CreateNetworkRequest;
+import docker.swarmkit.v1.ServiceSpec;
+import docker.swarmkit.v1.TaskSpec;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+
+class StackRevisionControlTest {
+  private static final String PINNED = "nginx:1@sha256:" + "a".repeat(64);
+  private static final Consumer<ServiceSpec.Builder> JOB = spec -> spec.getReplicatedJobBuilder();
+
+  private final StackFixture stack = new StackFixture();
+  private final ControlApiFixture api = stack.api;
+
+  private void deploy(String image, boolean succeeded) {
+    stack.put("web", image(image));
+    stack.deployed(succeeded);
+  }
+
+  private void deployWith(PayloadType type, String data) {
+    stack.apply(type, "file", data);
+    stack.put("web", stack.mount(type, "file"));
+    stack.deployed(true);
+  }
+
+  private static RecordRevisionRequest recordRequest(String name) {
+    return RecordRevisionRequest.newBuilder().setStack(name).build();
+  }
+
+  @Test
+  void rollbackRestoresDigestsAndTheSetOfServices() {
+    stack.put("old", _ -> {});
+    stack.put("same", _ -> {});
+    deploy(PINNED, true);
+    stack.removeService("old");
+    stack.put("new", _ -> {});
+    deploy("nginx:2", true);
+    Service same = api.service("same");
+
+    assertEquals(1, stack.rollBack(0).getRestored());
+
+    assertEquals(PINNED, stack.imageOf("web"));
+    assertEquals(Set.of("old", "same", "web"), Set.copyOf(api.snapshot.servicesByName().keys()));
+    assertEquals(same, api.service("same"));
+    RevisionSummary last = stack.history().getLast();
+    assertEquals("rollback to 1", last.getDescription());
+    assertEquals(List.of("added old", "updated web", "removed new"), last.getChangesList());
+    assertTrue(last.getCurrent());
+  }
+
+  @Test
+  void unchangedDeployAddsNoRevision() {
+    deploy("nginx:1", true);
+    stack.edit("web", spec -> spec.getTaskBuilder().setForceUpdate(1));
+    assertEquals(1, stack.record(StackRevision.Cause.BASELINE));
+    assertEquals(1, stack.deployed(false));
+    assertEquals(StackRevision.Status.SUCCEEDED, stack.history().getFirst().getStatus());
+  }
+
+  @Test
+  void defaultRollbackSkipsFailedRevisionsWhichNeverEvictTheLastGoodOne() {
+    deploy("nginx:good", true);
+    for (int i = 0; i < 15; i++) {
+      deploy("nginx:bad" + i, false);
+    }
+    assertEquals(RevisionRecorder.REVISIONS_MAX, stack.history().size());
+
+    stack.rollBack(0);
+
+    assertEquals("nginx:good", stack.imageOf("web"));
+    assertEquals(Rejection.Kind.NOT_FOUND, api.reject(StackFixture.rollback(0, false)).kind());
+  }
+
+  @Test
+  void rollbackRecordsManualChangesSoThatItCanBeUndone() {
+    deploy("nginx:1", true);
+    stack.edit("web", image("nginx:manual"));
+    assertFalse(stack.history().getFirst().getCurrent());
+
+    stack.rollBack(0);
+    assertEquals("nginx:1", stack.imageOf("web"));
+    stack.rollBack(0);
+    assertEquals("nginx:manual", stack.imageOf("web"));
+  }
+
+  @Test
+  void rollbackGivesTheRestoredVersionItsNameBack() {
+    for (PayloadType type : PayloadType.values()) {
+      deployWith(type, "one");
+      deployWith(type, "two");
+
+      stack.rollBack(0);
+
+      assertEquals("one", stack.mounted(type, "web"));
+      assertEquals(List.of("file", "file@2"), stack.versions(type, "file"));
+    }
+  }
+
+  @Test
+  void rollbackKeepsARotatedSecretButRestoresARotatedConfig() {
+    deployWith(SECRET, "leaked");
+    stack.rotate(SECRET, "file", "fresh");
+    assertTrue(stack.rollBack(1).getWarnings(0).contains("rotated or removed"));
+    assertEquals("fresh", stack.mounted(SECRET, "web"));
+
+    deployWith(CONFIG, "one");
+    stack.rotate(CONFIG, "file", "two");
+    stack.rollBack(0);
+    assertEquals("one", stack.mounted(CONFIG, "web"));
+  }
+
+  @Test
+  void rollbackToARemovedSecretIsRejectedUntilItIsCreatedAgain() {
+    deployWith(SECRET, "one");
+    deploy("nginx:2", true);
+    api.apply(SECRET.remove(stack.current(SECRET, "file")));
+
+    assertEquals(
+        "cannot roll back stack app to revision 1: secret file was removed: create it again first",
+        api.reject(StackFixture.rollback(1, false)).message());
+
+    stack.apply(SECRET, "file", "two");
+    stack.rollBack(1);
+    assertEquals("two", stack.mounted(SECRET, "web"));
+  }
+
+  @Test
+  void jobsAreRestoredOnlyOnRequest() {
+    stack.put("job", JOB.andThen(image("migrate:1")));
+    deploy("nginx:1", true);
+    stack.put("job", JOB.andThen(image("migrate:2")));
+    deploy("nginx:2", true);
+    Service job = api.service("job");
+
+    assertTrue(stack.rollBack(1).getWarnings(0).contains("--rerun-jobs"));
+    assertEquals(job, api.service("job"));
+
+    api.accept(StackFixture.rollback(1, true));
+    assertEquals("migrate:1", stack.imageOf("job"));
+    assertEquals(2, api.service("job").job().orElseThrow().getJobIteration().getIndex());
+  }
+
+  @Test
+  void systemServiceIsKeptWithAWarning() {
+    deploy("nginx:1", true);
+    stack.put(
+        "shipper",
+        spec -> {
+          spec.getGlobalBuilder();
+          spec.getAnnotationsBuilder().putLabels("dev.swarm.system", "true");
+        });
+    deploy("nginx:2", true);
+
+    RollBackStackResponse rollback = stack.rollBack(1);
+
+    assertTrue(api.snapshot.serviceNamed("shipper").isPresent());
+    assertTrue(rollback.getWarnings(0).contains("system service shipper"));
+  }
+
+  @Test
+  void serviceWithAnotherModeIsReplaced() {
+    deploy("nginx:1", true);
+    stack.removeService("web");
+    stack.put("web", spec -> spec.getGlobalBuilder());
+
+    stack.rollBack(1);
+
+    assertFalse(api.service("web").mode().isGlobal());
+  }
+
+  @Test
+  void portMovesBackEvenIfItsHolderIsRestoredLater() {
+    api.addIngress();
+    Consumer<ServiceSpec.Builder> port =
+        spec -> spec.getEndpointBuilder().addPorts(ControlApiFixture.port(80, 80));
+    stack.put("a", port);
+    stack.put("b", _ -> {});
+    stack.deployed(true);
+    stack.put("a", _ -> {});
+    stack.put("b", port);
+
+    stack.rollBack(1);
+
+    assertEquals(80, api.service("a").endpoint().getPorts(0).getPublishedPort());
+  }
+
+  @Test
+  void rollbackFindsANetworkThatWasCreatedAgain() {
+    var request = CreateNetworkRequest.newBuilder();
+    request.getSpecBuilder().getAnnotationsBuilder().setName("net");
+    String first = api.accept(NetworkControl.create(request.build())).getNetwork().getId();
+    stack.put("web", spec -> spec.getTaskBuilder().addNetworksBuilder().setTarget(first));
+    stack.deployed(true);
+    stack.removeService("web");
+    api.apply(new Change.RemoveNetwork(first));
+    assertTrue(api.reject(StackFixture.rollback(1, false)).message().contains("network net was"));
+
+    String second = api.accept(NetworkControl.create(request.build())).getNetwork().getId();
+    stack.rollBack(1);
+
+    assertEquals(second, api.service("web").spec().getTask().getNetworks(0).getTarget());
+  }
+
+  @Test
+  void rollbackKeepsTheRestartCounterAndSendsCredentialsOnlyToTheirRegistry() {
+    deploy("a.example/web:1", true);
+    deploy("b.example/web:1", true);
+    stack.edit(
+        "web",
+        image("b.example/web:2")
+            .andThen(
+                spec ->
+                    spec.getTaskBuilder()
+                        .setForceUpdate(3)
+                        .getContainerBuilder()
+                        .getPullOptionsBuilder()
+                        .setRegistryAuth("token")));
+
+    stack.rollBack(2);
+    TaskSpec task = api.service("web").spec().getTask();
+    assertEquals(3, task.getForceUpdate());
+    assertEquals("token", task.getContainer().getPullOptions().getRegistryAuth());
+
+    stack.rollBack(1);
+    assertFalse(api.service("web").spec().getTask().getContainer().hasPullOptions());
+  }
+
+  @Test
+  void revisionsOfARemovedStackAreDroppedByAnotherStacksDeploy() {
+    deploy("nginx:1", true);
+    api.accept(StackRevisionControl.record(recordRequest("other")));
+    assertEquals(1, stack.history().size());
+
+    stack.removeService("web");
+    api.accept(StackRevisionControl.record(recordRequest("other")));
+    assertTrue(api.snapshot.stackRevisions().isEmpty());
+  }
+
+  @Test
+  void oversizedStackIsNotRecorded() {
+    for (int i = 0; i < 10; i++) {
+      stack.put(
+          "web" + i,
+          spec -> spec.getTaskBuilder().getContainerBuilder().addEnv("A=" + "x".repeat(30_000)));
+    }
+    var record = StackRevisionControl.record(recordRequest(StackFixture.STACK));
+    assertTrue(api.reject(record).message().contains("256 KiB"));
+  }
+
+  @Test
+  void belowTheFeatureLevelRevisionsAreUnavailable() {
+    stack.put("web", _ -> {});
+    stack.featureLevel(FeatureLevel.INVITATIONS);
+    var record = StackRevisionControl.record(recordRequest(StackFixture.STACK));
+    assertEquals(Rejection.Kind.UNIMPLEMENTED, api.reject(record).kind());
+  }
+}

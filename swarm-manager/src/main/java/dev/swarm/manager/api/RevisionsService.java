@@ -1,0 +1,103 @@
+package dev.swarm.manager.api;
+
+import dev.swarm.core.control.NameRules;
+import dev.swarm.core.control.revision.DataVersionControl;
+import dev.swarm.core.control.revision.StackRevisionControl;
+import dev.swarm.core.plan.Requests;
+import dev.swarm.manager.tls.Caller;
+import dev.swarm.v1.ApplyDataRequest;
+import dev.swarm.v1.ApplyDataResponse;
+import dev.swarm.v1.DataKind;
+import dev.swarm.v1.FinishRevisionRequest;
+import dev.swarm.v1.ListRevisionsRequest;
+import dev.swarm.v1.ListRevisionsResponse;
+import dev.swarm.v1.RecordRevisionRequest;
+import dev.swarm.v1.RecordRevisionResponse;
+import dev.swarm.v1.RemoveRevisionsRequest;
+import dev.swarm.v1.RemoveRevisionsResponse;
+import dev.swarm.v1.RevisionsGrpc;
+import dev.swarm.v1.RollBackStackRequest;
+import dev.swarm.v1.RollBackStackResponse;
+import dev.swarm.v1.RotateDataRequest;
+import dev.swarm.v1.RotateDataResponse;
+import io.grpc.stub.StreamObserver;
+import java.util.concurrent.Executor;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Implements the Revisions gRPC service: secret and config versions, and stack revisions. */
+public final class RevisionsService extends RevisionsGrpc.RevisionsImplBase {
+  private static final Logger LOG = LoggerFactory.getLogger(RevisionsService.class);
+
+  private final Requests requests;
+  private final LinearizableReader reader;
+
+  /**
+   * Creates the service.
+   *
+   * @param answers builds the responses of reads that had to wait
+   */
+  public RevisionsService(Requests requests, Executor answers) {
+    this.requests = requests;
+    this.reader = new LinearizableReader(requests, answers);
+  }
+
+  @Override
+  public void applyData(ApplyDataRequest request, StreamObserver<ApplyDataResponse> observer) {
+    if (request.hasSecret()) {
+      logComparison(
+          request.getDryRun() ? "dry run" : "deploy",
+          request.getSecret().getAnnotations().getName());
+    }
+    Replies.submit(requests, DataVersionControl.apply(request), observer);
+  }
+
+  @Override
+  public void rotateData(RotateDataRequest request, StreamObserver<RotateDataResponse> observer) {
+    if (request.getKind() == DataKind.DATA_KIND_SECRET) {
+      logComparison("rotation", request.getName());
+    }
+    Replies.submit(requests, DataVersionControl.rotate(request), observer);
+  }
+
+  /** The response shows whether a value equals the secret's, so guessing must leave a trace. */
+  private static void logComparison(String purpose, String name) {
+    if (NameRules.fileName("secret", name).isEmpty()) {
+      LOG.info(
+          "node {} submitted a value for secret {} ({})",
+          Caller.currentNode().value(),
+          name,
+          purpose);
+    }
+  }
+
+  @Override
+  public void recordRevision(
+      RecordRevisionRequest request, StreamObserver<RecordRevisionResponse> observer) {
+    Replies.submit(requests, StackRevisionControl.record(request), observer);
+  }
+
+  @Override
+  public void finishRevision(
+      FinishRevisionRequest request, StreamObserver<RecordRevisionResponse> observer) {
+    Replies.submit(requests, StackRevisionControl.finish(request), observer);
+  }
+
+  @Override
+  public void listRevisions(
+      ListRevisionsRequest request, StreamObserver<ListRevisionsResponse> observer) {
+    reader.query(snapshot -> StackRevisionControl.list(snapshot, request), observer);
+  }
+
+  @Override
+  public void removeRevisions(
+      RemoveRevisionsRequest request, StreamObserver<RemoveRevisionsResponse> observer) {
+    Replies.submit(requests, StackRevisionControl.remove(request), observer);
+  }
+
+  @Override
+  public void rollBackStack(
+      RollBackStackRequest request, StreamObserver<RollBackStackResponse> observer) {
+    Replies.submit(requests, StackRevisionControl.rollBack(request), observer);
+  }
+}
