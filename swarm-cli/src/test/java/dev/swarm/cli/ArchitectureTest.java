@@ -105,6 +105,18 @@ class ArchitectureTest {
                   "scheduler",
                   "store")),
           Map.entry("health", Set.of("model", "net", "orchestrator", "pki", "spec", "store")),
+          Map.entry(
+              "whatif",
+              Set.of(
+                  "control",
+                  "loop",
+                  "model",
+                  "orchestrator",
+                  "plan",
+                  "port",
+                  "scheduler",
+                  "spec",
+                  "store")),
           Map.entry("doctor", Set.of("kernel", "net")),
           Map.entry("backup", Set.of()),
           Map.entry("bootstrap", Set.of()),

@@ -13,6 +13,7 @@ import dev.swarm.manager.tls.ManagerPort;
 import dev.swarm.manager.tls.OpenCalls;
 import dev.swarm.manager.tls.PortLoops;
 import dev.swarm.v1.RevisionsGrpc;
+import dev.swarm.v1.WhatIfGrpc;
 import docker.swarmkit.v1.ControlGrpc;
 import docker.swarmkit.v1.LogsGrpc;
 import docker.swarmkit.v1.NodeRole;
@@ -54,6 +55,7 @@ final class GrpcServers implements AutoCloseable {
           ControlGrpc.SERVICE_NAME,
           WatchGrpc.SERVICE_NAME,
           LogsGrpc.SERVICE_NAME,
+          WhatIfGrpc.SERVICE_NAME,
           RevisionsGrpc.SERVICE_NAME);
 
   private final List<Server> servers = new ArrayList<>();

@@ -26,6 +26,7 @@ import dev.swarm.manager.api.Replies;
 import dev.swarm.manager.api.ResourceService;
 import dev.swarm.manager.api.RevisionsService;
 import dev.swarm.manager.api.WatchService;
+import dev.swarm.manager.api.WhatIfService;
 import dev.swarm.manager.backup.RecoveryService;
 import dev.swarm.manager.ca.CaService;
 import dev.swarm.manager.ca.CertificateIssuer;
@@ -76,6 +77,7 @@ import dev.swarm.v1.ManagerCheckupGrpc;
 import dev.swarm.v1.ReadIndexRequest;
 import dev.swarm.v1.RecoveryGrpc;
 import dev.swarm.v1.TellFeatureLevelRequest;
+import dev.swarm.v1.WhatIfGrpc;
 import docker.swarmkit.v1.NodeSpec;
 import io.grpc.BindableService;
 import io.grpc.Channel;
@@ -242,14 +244,24 @@ public final class Manager implements AutoCloseable {
             options.identity().current().clusterId(),
             certificate -> CertificateStanding.of(control.snapshot(), certificate),
             Map.of(
-                RAFT, Access.LOG_MEMBER,
-                MANAGERS, Access.MANAGER,
-                MANAGER_CHECKUP, Access.LOG_MEMBER,
-                CLUSTER_CHECKUP, Access.MANAGER,
-                RECOVERY, Access.MANAGER,
-                INVITATIONS, Access.MANAGER,
-                REVISIONS, Access.MANAGER,
-                NODE_UPDATES, Access.NODE));
+                RAFT,
+                Access.LOG_MEMBER,
+                MANAGERS,
+                Access.MANAGER,
+                MANAGER_CHECKUP,
+                Access.LOG_MEMBER,
+                CLUSTER_CHECKUP,
+                Access.MANAGER,
+                RECOVERY,
+                Access.MANAGER,
+                INVITATIONS,
+                Access.MANAGER,
+                REVISIONS,
+                Access.MANAGER,
+                WhatIfGrpc.SERVICE_NAME,
+                Access.MANAGER,
+                NODE_UPDATES,
+                Access.NODE));
     calls = new OpenCalls(authority, blocking);
     control.listen(calls);
     String name = "swarm-" + ids.next();
@@ -365,6 +377,7 @@ public final class Manager implements AutoCloseable {
             new RecoveryService(control, log.log(), dispatcher::returned),
             new InvitationsService(control, secrets, clock),
             new RevisionsService(control, blocking),
+            new WhatIfService(control, voters::status, clock, portCalls),
             new ResourceService(control, Caller::currentNode),
             watch,
             health));

@@ -106,6 +106,7 @@ class GrpcAuthorizationTest {
           Revisions/ApplyData Revisions/RotateData Revisions/RecordRevision
           Revisions/FinishRevision Revisions/ListRevisions Revisions/RemoveRevisions
           Revisions/RollBackStack
+          WhatIf/Predict
           Logs/SubscribeLogs
           Watch/Watch
           Control/GetNode Control/ListNodes Control/UpdateNode Control/RemoveNode

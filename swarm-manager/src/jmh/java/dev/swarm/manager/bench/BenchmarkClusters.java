@@ -72,24 +72,31 @@ final class BenchmarkClusters {
 
   /** Builds a cluster with one service whose replicas are all running. */
   static Snapshot running(int replicas, int nodes) {
-    Snapshot snapshot = Snapshot.EMPTY;
+    return running(1, replicas, nodes);
+  }
+
+  /** Builds a cluster with services of equal size whose replicas are all running. */
+  static Snapshot running(int services, int replicas, int nodes) {
     List<Change> changes = new ArrayList<>();
     for (int i = 0; i < nodes; i++) {
-      changes.add(new Change.PutNode(node(i, Math.ceilDiv(replicas * 4, nodes))));
+      changes.add(new Change.PutNode(node(i, Math.ceilDiv(services * replicas * 4, nodes))));
     }
-    Service service = service(0, replicas, false);
-    changes.add(new Change.PutService(service));
-    for (int r = 1; r <= replicas; r++) {
-      TaskId id = new TaskId(id('t', r));
-      changes.add(
-          new Change.CreateTask(
-              id, service.id(), new Slot.Replica(r), NodeId.NONE, TaskState.RUNNING, false));
-      changes.add(new Change.AssignTask(id, new NodeId(id('n', r % nodes))));
-      changes.add(
-          Change.AdvanceTask.report(
-              id, dev.swarm.core.model.TaskStatus.of(TaskState.RUNNING, AT, "started")));
+    for (int s = 0; s < services; s++) {
+      Service service = service(s, replicas, false);
+      changes.add(new Change.PutService(service));
+      for (int r = 1; r <= replicas; r++) {
+        int number = s * replicas + r;
+        TaskId id = new TaskId(id('t', number));
+        changes.add(
+            new Change.CreateTask(
+                id, service.id(), new Slot.Replica(r), NodeId.NONE, TaskState.RUNNING, false));
+        changes.add(new Change.AssignTask(id, new NodeId(id('n', number % nodes))));
+        changes.add(
+            Change.AdvanceTask.report(
+                id, dev.swarm.core.model.TaskStatus.of(TaskState.RUNNING, AT, "started")));
+      }
     }
-    return snapshot.apply(1, AT, changes).snapshot();
+    return Snapshot.EMPTY.apply(1, AT, changes).snapshot();
   }
 
   static byte[] image(Snapshot snapshot) {

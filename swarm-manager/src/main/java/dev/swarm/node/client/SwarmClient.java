@@ -123,6 +123,13 @@ public final class SwarmClient {
     return new Stacks(retryingManagerConnection);
   }
 
+  /**
+   * Starts a query that predicts the effect of a failure or a change, like {@code swarm whatif}.
+   */
+  public WhatIfQuery whatIf() {
+    return new WhatIfQuery(retryingManagerConnection);
+  }
+
   /** Returns the cluster object: its settings and root CA certificate, without private keys. */
   public Cluster cluster() {
     return retryingManagerConnection

@@ -55,6 +55,7 @@ import dev.swarm.cli.client.command.system.DoctorCommand;
 import dev.swarm.cli.client.command.system.HealthCommand;
 import dev.swarm.cli.client.command.system.InfoCommand;
 import dev.swarm.cli.client.command.system.VersionCommand;
+import dev.swarm.cli.client.command.system.WhatIfCommand;
 import dev.swarm.cli.client.command.task.TaskInspectCommand;
 import dev.swarm.cli.client.command.task.TaskLsCommand;
 import java.util.List;
@@ -77,6 +78,7 @@ final class CommandCatalog {
           "leave",
           "info",
           "health",
+          "whatif",
           "doctor",
           "backup",
           "restore",
@@ -145,7 +147,7 @@ final class CommandCatalog {
               "Cluster", List.of("init", "join", "join-token", "leave", "update", "node")),
           new HelpSection(
               "Workloads", List.of("stack", "service", "task", "network", "secret", "config")),
-          new HelpSection("Monitoring", List.of("health", "info", "dashboard")),
+          new HelpSection("Monitoring", List.of("health", "whatif", "info", "dashboard")),
           new HelpSection("Security", List.of("ca", "unlock", "unlock-key")),
           new HelpSection("Backup", List.of("backup", "restore")),
           new HelpSection(
@@ -173,6 +175,7 @@ final class CommandCatalog {
           case "leave" -> LeaveCommand.command();
           case "info" -> InfoCommand.command();
           case "health" -> HealthCommand.command();
+          case "whatif" -> WhatIfCommand.command();
           case "doctor" -> DoctorCommand.command();
           case "backup" -> BackupCommand.command();
           case "restore" -> RestoreCommand.command();

@@ -126,7 +126,10 @@ final class ShellCompleter {
   }
 
   private Stream<String> values(Flag flag) {
-    ObjectType objectType = FLAGS.get(flag.name());
+    if (flag.label().equals("service=replicas")) {
+      return names(ObjectType.SERVICE).map(name -> name + "=");
+    }
+    ObjectType objectType = flag.label().equals("node") ? ObjectType.NODE : FLAGS.get(flag.name());
     return objectType == null ? flag.choices().stream() : names(objectType);
   }
 

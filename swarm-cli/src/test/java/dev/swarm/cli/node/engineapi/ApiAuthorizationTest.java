@@ -41,6 +41,7 @@ class ApiAuthorizationTest {
           """
           GET /swarm
           GET /swarm/health
+          POST /swarm/whatif
           GET /swarm/join-tokens
           POST /swarm/join-tokens
           DELETE /swarm/join-tokens/{id}

@@ -35,6 +35,10 @@ class BadRequestsTest {
       """
       GET /swarm | /v1.9/swarm | | 400 | client version 1.9 is too old
       GET /swarm/health | /v1.9/swarm/health | | 400 | client version 1.9 is too old
+      POST /swarm/whatif | /swarm/whatif | {} | 400 | the what-if request is empty
+      POST /swarm/whatif | /swarm/whatif | {"Lose":["nope"]} | 404 | node nope not found
+      POST /swarm/whatif | /swarm/whatif | {"Scale":{"taken":null}} | 400 | expected a whole number
+      POST /swarm/whatif | /swarm/whatif | {"Scale":{"taken":-1}} | 400 | must not be negative
       GET /swarm/join-tokens | /v1.9/swarm/join-tokens | | 400 | client version 1.9 is too old
       POST /swarm/join-tokens | /swarm/join-tokens | {"Availability":"active"} | 400 | Role: must be set
       POST /swarm/join-tokens | /swarm/join-tokens | {"Role":"worker","Availability":"active","UsesMax":-1} | 400 | UsesMax

@@ -14,6 +14,7 @@ import dev.swarm.manager.api.ControlSettings;
 import dev.swarm.manager.api.Replies;
 import dev.swarm.manager.api.RevisionsService;
 import dev.swarm.manager.api.WatchService;
+import dev.swarm.manager.api.WhatIfService;
 import dev.swarm.manager.ca.ClusterBootstrap;
 import dev.swarm.manager.ca.ClusterKeys;
 import dev.swarm.manager.ca.InvitationsService;
@@ -96,6 +97,7 @@ final class InProcessLeader implements AutoCloseable {
                         Runnable::run)))
             .addService(watch)
             .addService(new RevisionsService(control, Runnable::run))
+            .addService(new WhatIfService(control, _ -> Optional.empty(), clock, Runnable::run))
             .addService(
                 new InvitationsService(
                     control,

@@ -7,6 +7,8 @@ import dev.swarm.v1.RecoveryGrpc;
 import dev.swarm.v1.RecoveryGrpc.RecoveryBlockingStub;
 import dev.swarm.v1.RevisionsGrpc;
 import dev.swarm.v1.RevisionsGrpc.RevisionsBlockingStub;
+import dev.swarm.v1.WhatIfGrpc;
+import dev.swarm.v1.WhatIfGrpc.WhatIfBlockingStub;
 import docker.swarmkit.v1.Cluster;
 import docker.swarmkit.v1.ControlGrpc;
 import docker.swarmkit.v1.ControlGrpc.ControlBlockingStub;
@@ -72,6 +74,12 @@ final class LeaderGrpcClient {
   RevisionsBlockingStub revisions() {
     node.requireManager();
     return RevisionsGrpc.newBlockingStub(leader.get())
+        .withDeadlineAfter(CALL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+        .withMaxInboundMessageSize(Integer.MAX_VALUE);
+  }
+
+  WhatIfBlockingStub whatIf() {
+    return WhatIfGrpc.newBlockingStub(control().getChannel())
         .withDeadlineAfter(CALL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
         .withMaxInboundMessageSize(Integer.MAX_VALUE);
   }

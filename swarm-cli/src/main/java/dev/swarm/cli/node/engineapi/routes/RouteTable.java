@@ -64,6 +64,7 @@ public final class RouteTable {
         Route.of("GET", "/events", events::stream),
         Route.of("GET", "/swarm", swarm::inspect),
         Route.extension("GET", "/swarm/health", health::report),
+        Route.extension("POST", "/swarm/whatif", new WhatIfRoute(client)::predict),
         Route.extension("GET", "/swarm/join-tokens", invitations::list),
         Route.extension("POST", "/swarm/join-tokens", invitations::create),
         Route.extension("DELETE", "/swarm/join-tokens/{id}", invitations::remove),

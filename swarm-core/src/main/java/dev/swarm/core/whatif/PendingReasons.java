@@ -1,0 +1,79 @@
+package dev.swarm.core.whatif;
+
+import dev.swarm.core.model.Cause;
+import dev.swarm.core.model.Node;
+import dev.swarm.core.model.NodeId;
+import dev.swarm.core.model.Service;
+import dev.swarm.core.model.ServiceId;
+import dev.swarm.core.model.Task;
+import dev.swarm.core.model.TaskState;
+import dev.swarm.core.model.TaskStatus;
+import dev.swarm.core.plan.Command;
+import dev.swarm.core.scheduler.Scheduler;
+import dev.swarm.core.spec.RescheduleDelay;
+import dev.swarm.core.store.Change;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.StoppingTasks;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Explains why tasks do not run at the end of a simulation. */
+final class PendingReasons {
+  private static final String UNSCHEDULED = "the task has not been scheduled yet";
+
+  private final Snapshot snapshot;
+  private final Instant now;
+  private final Map<ServiceId, String> schedulingErrors = new HashMap<>();
+
+  PendingReasons(Snapshot snapshot, Instant now) {
+    this.snapshot = snapshot;
+    this.now = now;
+  }
+
+  String of(Task task) {
+    Service service = snapshot.services().get(task.serviceId());
+    Node node = snapshot.nodes().get(task.node());
+    if (service == null || node == null || task.isUnscheduled()) {
+      return task.status().err().isEmpty() ? UNSCHEDULED : task.status().err();
+    }
+    if (node.isDown() && waitsForNode(service, task, node)) {
+      return "waiting for node %s to return (--reschedule-after)".formatted(node.name());
+    }
+    if (node.isDown() || node.isDrained()) {
+      return schedulingErrors.computeIfAbsent(service.id(), _ -> schedulingError(service, task));
+    }
+    return StoppingTasks.before(snapshot, task).stream()
+        .findFirst()
+        .map(previous -> StoppingTasks.explain(snapshot, previous))
+        .orElse("the task has not been started yet");
+  }
+
+  private boolean waitsForNode(Service service, Task task, Node node) {
+    return RescheduleDelay.of(service.spec().getAnnotations(), task.template().spec())
+        .endsAt(node.status().since())
+        .isAfter(now);
+  }
+
+  /** Asks the scheduler about a replacement, which is never created if it fits nowhere. */
+  private String schedulingError(Service service, Task task) {
+    Task replacement =
+        new Task(
+            task.id(),
+            task.meta(),
+            service.template(),
+            task.slot(),
+            NodeId.NONE,
+            service.template().goal(),
+            TaskStatus.of(TaskState.PENDING, now, ""));
+    for (Command command :
+        Scheduler.dryRun(snapshot, service, List.of(replacement), now).commands()) {
+      if (command instanceof Command.Make(Change.AdvanceTask report, Cause _)
+          && report.status().isPresent()) {
+        return report.status().get().err();
+      }
+    }
+    return "the task has not been replaced yet";
+  }
+}

@@ -1,0 +1,222 @@
+package dev.swarm.core.whatif;
+
+import dev.swarm.core.loop.Draft;
+import dev.swarm.core.loop.KeyEvents;
+import dev.swarm.core.loop.KeyQueue;
+import dev.swarm.core.model.Task;
+import dev.swarm.core.model.TaskId;
+import dev.swarm.core.model.TaskState;
+import dev.swarm.core.model.TaskStatus;
+import dev.swarm.core.orchestrator.SlotController.SlotKey;
+import dev.swarm.core.plan.Decision;
+import dev.swarm.core.plan.Key;
+import dev.swarm.core.plan.Plan;
+import dev.swarm.core.plan.Rejection;
+import dev.swarm.core.plan.Verdict;
+import dev.swarm.core.store.Change;
+import dev.swarm.core.store.Delta;
+import dev.swarm.core.store.Snapshot;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.SequencedSet;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Runs the leader's work queue on a private snapshot, with a virtual clock and with agents that
+ * immediately bring each task to its desired state. Not thread-safe.
+ */
+final class Simulation {
+  /** The simulation ends when no task has changed for this long, in virtual time. */
+  static final Duration QUIET_PERIOD = Duration.ofHours(6);
+
+  /** Limits memory. Starting a task takes three changes, and updating one takes seven. */
+  private static final int TASK_CHANGES_MAX = 300_000;
+
+  private static final int ROUNDS_MAX = 300_000;
+  private static final int REPORTS_PER_ROUND = 2_000;
+  private static final int BYTES_PER_ROUND = 256 << 10;
+
+  private final SimulatedRules rules;
+  private final KeyQueue keys;
+  private final SequencedSet<TaskId> unreported;
+  private final Set<SlotKey> changedSlots = new HashSet<>();
+  private Snapshot snapshot;
+  private Instant now;
+  private Instant lastTaskChange;
+  private int taskChanges;
+  private long lastId;
+  private String incompleteReason = "";
+
+  /**
+   * A snapshot with the work that is in progress in it. Finding that work takes one pass over the
+   * cluster, which all simulations of a request share.
+   *
+   * @param activeKeys the objects whose controller has commands or a timer
+   * @param unreported the tasks that their agent has yet to start or stop
+   */
+  record Start(Snapshot snapshot, Instant now, List<Key> activeKeys, List<TaskId> unreported) {
+    static Start of(Snapshot snapshot, Instant now) {
+      Instant at = now.isBefore(snapshot.at()) ? snapshot.at() : now;
+      return new Start(
+          snapshot,
+          at,
+          SimulatedRules.activeKeys(snapshot, at),
+          snapshot.tasks().stream()
+              .filter(task -> nextState(task).isPresent())
+              .map(Task::id)
+              .sorted()
+              .toList());
+    }
+  }
+
+  Simulation(Start start) {
+    snapshot = start.snapshot();
+    now = start.now();
+    lastTaskChange = now;
+    unreported = new LinkedHashSet<>(start.unreported());
+    rules = new SimulatedRules(start.activeKeys());
+    keys = new KeyQueue(rules, new FailureListener());
+    keys.wakeAll(snapshot);
+  }
+
+  Snapshot snapshot() {
+    return snapshot;
+  }
+
+  Instant now() {
+    return now;
+  }
+
+  /** Returns the slots in which a task was created, changed or removed. */
+  Set<SlotKey> changedSlots() {
+    return changedSlots;
+  }
+
+  /** Returns why the result is not reliable; empty if it is. */
+  String incompleteReason() {
+    return incompleteReason;
+  }
+
+  /** Applies an API request, or returns its rejection. */
+  <R> Optional<Rejection> submit(Decision<R> decision) {
+    return switch (draft().decide(decision)) {
+      case Verdict.Accepted<R> accepted -> {
+        apply(accepted.changes());
+        yield Optional.empty();
+      }
+      case Verdict.Rejected<R> rejected -> Optional.of(rejected.rejection());
+    };
+  }
+
+  void apply(List<Change> changes) {
+    Snapshot.Step step = snapshot.apply(snapshot.index() + 1, now, changes);
+    snapshot = step.snapshot();
+    keys.wake(snapshot, step.delta());
+    track(step.delta());
+  }
+
+  /** Runs controllers, agents and timers until the tasks stop changing or a limit is reached. */
+  void settle(BooleanSupplier timedOut) {
+    for (int round = 0; ; round++) {
+      if (round > ROUNDS_MAX || taskChanges > TASK_CHANGES_MAX) {
+        incompleteReason = "the change affects too many tasks to simulate";
+        return;
+      }
+      if (timedOut.getAsBoolean()) {
+        incompleteReason = WhatIf.TIMED_OUT;
+        return;
+      }
+      if (!keys.isEmpty() || !keys.next().isAfter(now)) {
+        reconcile();
+      } else if (!unreported.isEmpty()) {
+        report();
+      } else if (keys.next().isBefore(lastTaskChange.plus(QUIET_PERIOD))) {
+        now = keys.next();
+      } else {
+        return;
+      }
+    }
+  }
+
+  private void reconcile() {
+    Draft draft = draft();
+    keys.reconcile(draft, BYTES_PER_ROUND);
+    snapshot = draft.snapshot();
+    draft.deltas().forEach(this::track);
+  }
+
+  private void report() {
+    List<Change> reports = new ArrayList<>();
+    while (!unreported.isEmpty() && reports.size() < REPORTS_PER_ROUND) {
+      TaskId id = unreported.removeFirst();
+      snapshot
+          .tasks()
+          .find(id)
+          .filter(task -> !snapshot.down().contains(task.node()))
+          .flatMap(Simulation::nextState)
+          .ifPresent(
+              state -> reports.add(Change.AdvanceTask.report(id, TaskStatus.of(state, now, ""))));
+    }
+    apply(reports);
+  }
+
+  /**
+   * Returns the state that the task's agent reports next. A job's task runs but never completes.
+   */
+  private static Optional<TaskState> nextState(Task task) {
+    if (!task.occupiesNode()) {
+      return Optional.empty();
+    }
+    TaskState goal =
+        !task.isRunnable()
+            ? TaskState.SHUTDOWN
+            : task.isHeld() ? TaskState.READY : TaskState.RUNNING;
+    return task.state().isBefore(goal) ? Optional.of(goal) : Optional.empty();
+  }
+
+  private void track(Delta delta) {
+    for (Delta.Changed<Task> changed : delta.tasks()) {
+      Task task = changed.latest();
+      changedSlots.add(new SlotKey(task.serviceId(), task.slot()));
+      if (nextState(task).isPresent()) {
+        unreported.add(task.id());
+      }
+      taskChanges++;
+      lastTaskChange = now;
+    }
+  }
+
+  private Draft draft() {
+    return new Draft(rules, snapshot, now, this::nextId);
+  }
+
+  private String nextId() {
+    String digits = Long.toString(++lastId);
+    return "simulated" + "0".repeat(16 - digits.length()) + digits;
+  }
+
+  /** Quarantines an object whose controller throws, as the leader does. */
+  private final class FailureListener implements KeyEvents {
+    @Override
+    public void planned(Key key, Plan plan, int count, Snapshot before) {}
+
+    @Override
+    public void failed(Key key, Throwable fault) {
+      if (fault instanceof Error error) {
+        throw error;
+      }
+      rules.quarantine(key);
+      incompleteReason =
+          "internal error while reconciling %s: %s".formatted(key.describe(snapshot), fault);
+    }
+
+    @Override
+    public void recovered(Key key) {}
+  }
+}

@@ -1,0 +1,162 @@
+package dev.swarm.core.whatif;
+
+import dev.swarm.core.model.NodeId;
+import dev.swarm.core.model.Slot;
+import dev.swarm.core.model.Task;
+import dev.swarm.core.model.TaskState;
+import dev.swarm.core.orchestrator.SlotController.SlotKey;
+import dev.swarm.core.spec.Storage;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.UpdateRules;
+import dev.swarm.core.store.VolumeNodes;
+import dev.swarm.v1.PendingTask;
+import dev.swarm.v1.TaskChange;
+import dev.swarm.v1.VolumeLeft;
+import docker.swarmkit.v1.Mount;
+import java.util.List;
+import java.util.Optional;
+
+/** Compares one slot before and after a simulation. */
+final class SlotOutcome {
+  private final Snapshot before;
+  private final Snapshot after;
+  private final SlotKey key;
+
+  /** The task that served the slot before. */
+  private final Optional<Task> current;
+
+  /** The tasks that should run afterwards, oldest first. */
+  private final List<Task> remaining;
+
+  SlotOutcome(Snapshot before, Snapshot after, SlotKey key) {
+    this.before = before;
+    this.after = after;
+    this.key = key;
+    List<Task> live = live(before, key);
+    current = live.isEmpty() ? Optional.empty() : Optional.of(UpdateRules.serving(live));
+    remaining = live(after, key);
+  }
+
+  /** A global service is not missing a task on a Down node, so that task does not count. */
+  private static List<Task> live(Snapshot snapshot, SlotKey key) {
+    if (key.slot() instanceof Slot.OnNode(NodeId node) && snapshot.down().contains(node)) {
+      return List.of();
+    }
+    return snapshot.tasksIn(key.service(), key.slot()).stream()
+        .filter(task -> task.isRunnable() && !task.state().isTerminal())
+        .toList();
+  }
+
+  SlotKey key() {
+    return key;
+  }
+
+  boolean isEmpty() {
+    return current.isEmpty() && remaining.isEmpty();
+  }
+
+  String service() {
+    return current.orElseGet(remaining::getLast).template().service().getName();
+  }
+
+  NodeId currentNode() {
+    return current.map(Task::node).orElse(NodeId.NONE);
+  }
+
+  private String taskName() {
+    return service()
+        + "."
+        + (key.slot() instanceof Slot.OnNode(NodeId node) ? before.nodeName(node) : key.slot());
+  }
+
+  private String currentId() {
+    return current.map(task -> task.id().value()).orElse("");
+  }
+
+  private String nameOf(NodeId node) {
+    return node.isNone() ? "" : before.nodeName(node);
+  }
+
+  Optional<TaskChange> change() {
+    if (isEmpty() || remaining.stream().anyMatch(task -> task.id().value().equals(currentId()))) {
+      return Optional.empty();
+    }
+    boolean placed = !remaining.isEmpty() && remaining.getLast().occupiesNode();
+    return Optional.of(
+        TaskChange.newBuilder()
+            .setService(service())
+            .setTask(taskName())
+            .setTaskId(currentId())
+            .setKind(kind())
+            .setFromNode(nameOf(currentNode()))
+            .setToNode(placed ? nameOf(remaining.getLast().node()) : "")
+            .build());
+  }
+
+  private TaskChange.Kind kind() {
+    if (current.isEmpty()) {
+      return TaskChange.Kind.START;
+    }
+    if (remaining.isEmpty()) {
+      return TaskChange.Kind.STOP;
+    }
+    Task next = remaining.getLast();
+    return next.template().runsLike(current.get().template()) && !next.node().equals(currentNode())
+        ? TaskChange.Kind.MOVE
+        : TaskChange.Kind.RESTART;
+  }
+
+  /** Returns the slot's newest task if it would not run, or could not leave its node. */
+  Optional<Task> stuckTask() {
+    if (remaining.isEmpty()) {
+      return Optional.empty();
+    }
+    Task task = remaining.getLast();
+    boolean mustLeave =
+        key.slot() instanceof Slot.Replica
+            && after
+                .nodes()
+                .find(task.node())
+                .filter(node -> node.isDown() || node.isDrained())
+                .isPresent();
+    return mustLeave || task.state() != TaskState.RUNNING ? Optional.of(task) : Optional.empty();
+  }
+
+  PendingTask pending(String reason, boolean alreadyPending) {
+    return PendingTask.newBuilder()
+        .setService(service())
+        .setTask(taskName())
+        .setTaskId(currentId())
+        .setNode(nameOf(currentNode()))
+        .setReason(reason)
+        .setAlreadyPending(alreadyPending)
+        .setGlobal(key.slot() instanceof Slot.OnNode)
+        .build();
+  }
+
+  /** Returns the local volumes that stay on a node which the replica leaves or loses. */
+  Optional<VolumeLeft> volumeLeft(Scenario scenario) {
+    if (remaining.isEmpty()) {
+      return Optional.empty();
+    }
+    Task next = remaining.getLast();
+    List<String> volumes =
+        next.template().spec().getContainer().getMountsList().stream()
+            .filter(mount -> Storage.of(mount) == Storage.LOCAL)
+            .map(Mount::getSource)
+            .distinct()
+            .toList();
+    return VolumeNodes.of(before, key.service(), key.slot())
+        .filter(_ -> !volumes.isEmpty())
+        .filter(
+            node -> scenario.vacates(node) || (next.occupiesNode() && !next.node().equals(node)))
+        .map(
+            node ->
+                VolumeLeft.newBuilder()
+                    .setService(service())
+                    .setTask(taskName())
+                    .setNode(nameOf(node))
+                    .addAllVolumes(volumes)
+                    .build());
+  }
+}

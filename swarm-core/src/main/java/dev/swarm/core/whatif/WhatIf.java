@@ -1,0 +1,230 @@
+package dev.swarm.core.whatif;
+
+import dev.swarm.core.control.Refuse;
+import dev.swarm.core.model.Node;
+import dev.swarm.core.model.NodeId;
+import dev.swarm.core.model.ServiceId;
+import dev.swarm.core.orchestrator.SlotController.SlotKey;
+import dev.swarm.core.plan.Rejection.RejectedException;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.Table;
+import dev.swarm.v1.PendingTask;
+import dev.swarm.v1.PredictedQuorum;
+import dev.swarm.v1.Prediction;
+import dev.swarm.v1.PredictionOrBuilder;
+import dev.swarm.v1.WhatIfRequest;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Predicts the state in which the cluster settles after a failure or a change. A second simulation,
+ * without any event, shows which results the cluster's work in progress has anyway.
+ *
+ * <p>A prediction makes one pass over the cluster, so it must not run on the control loop.
+ */
+public final class WhatIf {
+  static final String TIMED_OUT = "the simulation reached its time limit";
+
+  private static final int OBJECTS_MAX = 2_000;
+
+  /** Limits the size of a response. */
+  private static final int ENTRIES_MAX = 100_000;
+
+  private static final String TOO_LARGE = "the result has too many tasks to list";
+  private static final String NO_QUORUM = "without a quorum, the managers cannot schedule tasks";
+
+  private final Simulation.Start start;
+  private final Map<NodeId, Boolean> managers;
+  private final BooleanSupplier timedOut;
+  private final Set<SlotKey> changedAnyway;
+  private final Set<SlotKey> pendingAnyway;
+
+  private WhatIf(
+      Snapshot snapshot, Map<NodeId, Boolean> managers, Instant now, BooleanSupplier timedOut) {
+    this.managers = managers;
+    this.timedOut = timedOut;
+    start = Simulation.Start.of(snapshot, now);
+    Simulation baseline = new Simulation(start);
+    baseline.settle(timedOut);
+    List<SlotOutcome> outcomes = outcomes(baseline, List.of());
+    changedAnyway = keys(outcomes.stream().filter(slot -> slot.change().isPresent()));
+    pendingAnyway = keys(outcomes.stream().filter(slot -> slot.stuckTask().isPresent()));
+  }
+
+  /** Predicts the effect of draining an existing node. The result has no quorum information. */
+  public static Prediction drain(Snapshot snapshot, NodeId node, Instant now) {
+    return new WhatIf(snapshot, Map.of(), now, () -> false).predict(Scenario.draining(node));
+  }
+
+  /**
+   * Predicts the effect of the request's events.
+   *
+   * @param managers the Raft voters, and whether each is reachable
+   * @param timedOut polled often; once it is true, the prediction ends as incomplete
+   * @throws RejectedException if the request is empty or too large, or names an unknown object
+   */
+  public static Prediction predict(
+      Snapshot snapshot,
+      WhatIfRequest request,
+      Map<NodeId, Boolean> managers,
+      Instant now,
+      BooleanSupplier timedOut)
+      throws RejectedException {
+    check(snapshot, request);
+    Scenario scenario = Scenario.of(snapshot, request);
+    WhatIf whatIf = new WhatIf(snapshot, managers, now, timedOut);
+    Prediction prediction = whatIf.predict(scenario);
+    return request.getLoseAny() ? whatIf.withLosses(prediction, scenario) : prediction;
+  }
+
+  private static void check(Snapshot snapshot, WhatIfRequest request) throws RejectedException {
+    int objects =
+        request.getLoseCount()
+            + request.getDrainCount()
+            + request.getScaleCount()
+            + request.getNetworksCount()
+            + request.getSecretsCount()
+            + request.getConfigsCount()
+            + request.getRemoveServicesCount()
+            + request.getServicesCount();
+    if (objects == 0 && !request.getLoseAny()) {
+      throw new RejectedException(
+          Refuse.invalid("the what-if request is empty: name a node or a service"));
+    }
+    if (objects > OBJECTS_MAX) {
+      throw new RejectedException(
+          Refuse.invalid(
+              "the what-if request names %d objects: the limit is %d"
+                  .formatted(objects, OBJECTS_MAX)));
+    }
+    if (snapshot.holdsStill()) {
+      throw new RejectedException(
+          Refuse.precondition(
+              "cannot simulate while a restore pauses orchestration: finish the restore first"));
+    }
+  }
+
+  private Prediction predict(Scenario scenario) {
+    Simulation simulation = new Simulation(start);
+    Prediction.Builder prediction =
+        Prediction.newBuilder().addAllErrors(scenario.applyTo(simulation));
+    if (!managers.isEmpty()) {
+      prediction.setQuorum(quorum(scenario.lost()));
+    }
+    boolean hasLeader = managers.isEmpty() || prediction.getQuorum().getSurvives();
+    if (hasLeader) {
+      simulation.settle(timedOut);
+    }
+    prediction.setIncompleteReason(simulation.incompleteReason());
+    PendingReasons reasons = new PendingReasons(simulation.snapshot(), simulation.now());
+    Set<String> deployed = scenario.deployment().serviceNames();
+    Set<ServiceId> removed = Set.copyOf(scenario.deployment().removed());
+    for (SlotOutcome slot : outcomes(simulation, scenario.vacated())) {
+      if (entries(prediction) >= ENTRIES_MAX) {
+        prediction.setIncompleteReason(TOO_LARGE);
+        break;
+      }
+      boolean named =
+          scenario.vacates(slot.currentNode())
+              || deployed.contains(slot.service())
+              || removed.contains(slot.key().service());
+      if (named || !changedAnyway.contains(slot.key())) {
+        slot.change().ifPresent(prediction::addChanges);
+        slot.volumeLeft(scenario).ifPresent(prediction::addVolumesLeft);
+      }
+      boolean already = !named && pendingAnyway.contains(slot.key());
+      slot.stuckTask()
+          .map(task -> hasLeader || already ? reasons.of(task) : NO_QUORUM)
+          .ifPresent(reason -> prediction.addPending(slot.pending(reason, already)));
+    }
+    prediction.setIncomplete(!prediction.getIncompleteReason().isEmpty());
+    return prediction
+        .setFits(
+            hasLeader
+                && !prediction.getIncomplete()
+                && prediction.getErrorsCount() == 0
+                && prediction.getPendingList().stream().allMatch(PendingTask::getAlreadyPending))
+        .build();
+  }
+
+  /** Adds a prediction for the additional failure of each node, in the order of node names. */
+  private Prediction withLosses(Prediction base, Scenario scenario) {
+    Prediction.Builder all = base.toBuilder();
+    List<Node> nodes =
+        start.snapshot().nodes().stream()
+            .filter(node -> !node.isDown() && !scenario.lost().contains(node.id()))
+            .sorted(Comparator.comparing(Node::name).thenComparing(Node::id))
+            .toList();
+    int entries = entries(base);
+    for (Node node : nodes) {
+      boolean late = timedOut.getAsBoolean();
+      if (late || entries >= ENTRIES_MAX) {
+        String reason =
+            "%s after %d of %d nodes"
+                .formatted(late ? TIMED_OUT : TOO_LARGE, all.getLossesCount(), nodes.size());
+        return all.setFits(false).setIncomplete(true).setIncompleteReason(reason).build();
+      }
+      Prediction loss = predict(scenario.alsoLosing(node.id()));
+      Prediction.Builder brief = loss.toBuilder().clearErrors().clearPending();
+      loss.getPendingList().stream()
+          .filter(task -> !task.getAlreadyPending())
+          .forEach(brief::addPending);
+      all.addLossesBuilder().setNode(node.name()).setPrediction(brief);
+      all.setFits(all.getFits() && loss.getFits());
+      if (loss.getIncomplete()) {
+        all.setIncomplete(true).setIncompleteReason(loss.getIncompleteReason());
+      }
+      entries += entries(brief);
+    }
+    return all.build();
+  }
+
+  private static int entries(PredictionOrBuilder prediction) {
+    return prediction.getChangesCount() + prediction.getPendingCount();
+  }
+
+  private PredictedQuorum quorum(Set<NodeId> lost) {
+    int needed = managers.size() / 2 + 1;
+    long reachable =
+        managers.entrySet().stream()
+            .filter(manager -> manager.getValue() && !lost.contains(manager.getKey()))
+            .count();
+    return PredictedQuorum.newBuilder()
+        .setManagers(managers.size())
+        .setReachable((int) reachable)
+        .setNeeded(needed)
+        .setSurvives(reachable >= needed)
+        .build();
+  }
+
+  /** Returns the slots that changed, wait for a node, or are on a Down or drained node. */
+  private List<SlotOutcome> outcomes(Simulation simulation, List<NodeId> vacated) {
+    Snapshot end = simulation.snapshot();
+    Set<SlotKey> slots = new HashSet<>(simulation.changedSlots());
+    Stream.of(
+            end.waiting().stream().map(service -> end.tasksOf(service).unscheduled()),
+            end.onDownNodes().stream(),
+            vacated.stream().map(node -> end.tasksOn(node).tasks()))
+        .flatMap(tables -> tables)
+        .flatMap(Table::stream)
+        .flatMap(id -> end.tasks().find(id).stream())
+        .forEach(task -> slots.add(new SlotKey(task.serviceId(), task.slot())));
+    return slots.stream()
+        .filter(key -> !key.service().isNone())
+        .map(key -> new SlotOutcome(start.snapshot(), end, key))
+        .filter(slot -> !slot.isEmpty())
+        .sorted(Comparator.comparing(SlotOutcome::service).thenComparing(slot -> slot.key().slot()))
+        .toList();
+  }
+
+  private static Set<SlotKey> keys(Stream<SlotOutcome> slots) {
+    return slots.map(SlotOutcome::key).collect(Collectors.toSet());
+  }
+}

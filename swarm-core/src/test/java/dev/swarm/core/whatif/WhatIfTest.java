@@ -1,0 +1,223 @@
+package dev.swarm.core.whatif;
+
+import static dev.swarm.core.stage.ServiceSpecFixtures.constraint;
+import static dev.swarm.core.stage.ServiceSpecFixtures.cpus;
+import static dev.swarm.core.stage.ServiceSpecFixtures.global;
+import static dev.swarm.core.stage.ServiceSpecFixtures.image;
+import static dev.swarm.core.stage.ServiceSpecFixtures.label;
+import static dev.swarm.core.stage.ServiceSpecFixtures.replicated;
+import static dev.swarm.core.stage.ServiceSpecFixtures.update;
+import static dev.swarm.core.stage.ServiceSpecFixtures.volume;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.core.model.NodeId;
+import dev.swarm.core.plan.Rejection.RejectedException;
+import dev.swarm.core.spec.Durations;
+import dev.swarm.core.spec.RescheduleDelay;
+import dev.swarm.core.stage.ClusterFixture;
+import dev.swarm.v1.PendingTask;
+import dev.swarm.v1.Prediction;
+import dev.swarm.v1.VolumeLeft;
+import dev.swarm.v1.WhatIfRequest;
+import docker.swarmkit.v1.ServiceSpec;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class WhatIfTest {
+  private final ClusterFixture cluster = new ClusterFixture();
+  private final NodeId a = cluster.node("a");
+  private Map<NodeId, Boolean> managers = Map.of();
+
+  @BeforeEach
+  void initialize() {
+    cluster.cluster(FeatureLevel.known(), 5);
+  }
+
+  private static WhatIfRequest.Builder request() {
+    return WhatIfRequest.newBuilder();
+  }
+
+  private Prediction predict(WhatIfRequest.Builder request) throws RejectedException {
+    return WhatIf.predict(
+        cluster.snapshot(), request.build(), managers, cluster.now(), () -> false);
+  }
+
+  private String rejection(WhatIfRequest.Builder request) {
+    return assertThrows(RejectedException.class, () -> predict(request)).getMessage();
+  }
+
+  private static List<String> changes(Prediction prediction) {
+    return prediction.getChangesList().stream()
+        .map(c -> "%s %s %s>%s".formatted(c.getKind(), c.getTask(), c.getFromNode(), c.getToNode()))
+        .toList();
+  }
+
+  private static List<String> pending(Prediction prediction) {
+    return prediction.getPendingList().stream()
+        .map(task -> task.getTask() + ": " + task.getReason())
+        .toList();
+  }
+
+  @Test
+  void drainMovesReplicasStopsGlobalTasksAndLeavesVolumes() {
+    cluster.running(volume(replicated("db", 1), "data"));
+    cluster.running(global("agent"));
+    cluster.node("b");
+    cluster.run();
+
+    Prediction prediction = WhatIf.drain(cluster.snapshot(), a, cluster.now());
+
+    assertEquals(List.of("STOP agent.a a>", "MOVE db.1 a>b"), changes(prediction));
+    assertEquals(
+        List.of(
+            VolumeLeft.newBuilder()
+                .setService("db")
+                .setTask("db.1")
+                .setNode("a")
+                .addVolumes("data")
+                .build()),
+        prediction.getVolumesLeftList());
+    assertTrue(prediction.getFits());
+  }
+
+  @Test
+  void lostTaskThatFitsNowhereHasTheSchedulersReason() throws RejectedException {
+    cluster.running(cpus(replicated("big", 1), 3));
+    cluster.node("b");
+    cluster.running(cpus(replicated("other", 1), 3));
+
+    Prediction prediction = predict(request().addLose("a"));
+
+    assertFalse(prediction.getFits());
+    assertEquals(List.of(), changes(prediction));
+    assertEquals(1, prediction.getPendingCount());
+    assertTrue(
+        pending(prediction)
+            .getFirst()
+            .matches("big.1: no suitable node .*insufficient resources.*"),
+        pending(prediction)::toString);
+  }
+
+  @Test
+  void rescheduleDelayIsAwaitedUnlessItIsNever() throws RejectedException {
+    cluster.running(label(replicated("later", 1), RescheduleDelay.LABEL, "2h"));
+    cluster.running(label(replicated("never", 1), RescheduleDelay.LABEL, "never"));
+    cluster.node("b");
+
+    Prediction prediction = predict(request().addLose("a"));
+
+    assertEquals(List.of("MOVE later.1 a>b"), changes(prediction));
+    assertEquals(
+        List.of("never.1: waiting for node a to return (--reschedule-after)"), pending(prediction));
+  }
+
+  @Test
+  void taskThatIsPendingAnywayCountsOnlyIfItsServiceIsNamed() throws RejectedException {
+    cluster.running(constraint(replicated("stuck", 1), "node.labels.gpu==yes"));
+    cluster.running(replicated("web", 1));
+
+    Prediction unrelated = predict(request().putScale("web", 2));
+    assertTrue(unrelated.getFits());
+    assertEquals(List.of("START web.2 >a"), changes(unrelated));
+    assertEquals(
+        List.of(true),
+        unrelated.getPendingList().stream().map(PendingTask::getAlreadyPending).toList());
+
+    assertFalse(predict(request().putScale("stuck", 1)).getFits());
+  }
+
+  @Test
+  void workInProgressUsesCapacityButIsNotListed() throws RejectedException {
+    cluster.running(cpus(replicated("web", 1), 1));
+    cluster.service(cpus(replicated("new", 3), 1));
+    cluster.settle();
+
+    Prediction prediction = predict(request().putScale("web", 2));
+
+    assertEquals(List.of("START web.2 >"), changes(prediction));
+    assertFalse(prediction.getFits());
+  }
+
+  @Test
+  void updateWithLongDelaysRestartsEveryReplica() throws RejectedException {
+    ServiceSpec web =
+        update(
+            replicated("web", 20),
+            policy -> policy.setParallelism(2).setDelay(Durations.toWire(Duration.ofHours(1))));
+    cluster.running(web);
+
+    Prediction prediction = predict(request().addServices(image(web, "two")));
+
+    assertEquals(20, changes(prediction).stream().filter(c -> c.startsWith("RESTART")).count());
+    assertTrue(prediction.getFits());
+  }
+
+  @Test
+  void lostQuorumReschedulesNothing() throws RejectedException {
+    cluster.running(replicated("web", 1));
+    managers = Map.of(a, true, cluster.node("b"), true, cluster.node("c"), false);
+
+    Prediction prediction = predict(request().addLose("a"));
+
+    assertFalse(prediction.getFits() || prediction.getQuorum().getSurvives());
+    assertEquals(1, prediction.getQuorum().getReachable());
+    assertEquals(List.of(), changes(prediction));
+    assertEquals(
+        List.of("web.1: without a quorum, the managers cannot schedule tasks"),
+        pending(prediction));
+    assertTrue(predict(request().addDrain("a")).getFits());
+    assertTrue(predict(request().addLose("c")).getFits());
+  }
+
+  @Test
+  void loseAnyReportsEachNodeAndFitsOnlyIfAllDo() throws RejectedException {
+    cluster.node("b");
+    cluster.running(constraint(replicated("pinned", 1), "node.hostname==b"));
+
+    Prediction prediction = predict(request().setLoseAny(true));
+
+    assertFalse(prediction.getFits());
+    assertEquals(
+        List.of("a true", "b false"),
+        prediction.getLossesList().stream()
+            .map(loss -> loss.getNode() + " " + loss.getPrediction().getFits())
+            .toList());
+  }
+
+  @Test
+  void invalidRequestIsRejected() {
+    cluster.running(global("agent"));
+
+    assertEquals("node x not found", rejection(request().addLose("x")));
+    assertEquals("the id of the node is missing", rejection(request().addDrain("")));
+    assertEquals("service x not found", rejection(request().putScale("x", 1)));
+    assertTrue(rejection(request().putScale("agent", 1)).contains("global service"));
+    assertTrue(rejection(request()).contains("empty"));
+  }
+
+  @Test
+  void timeLimitMakesThePredictionIncomplete() throws RejectedException {
+    cluster.running(replicated("web", 1));
+
+    Prediction prediction =
+        WhatIf.predict(
+            cluster.snapshot(),
+            request().putScale("web", 2).setLoseAny(true).build(),
+            managers,
+            cluster.now(),
+            () -> true);
+
+    assertTrue(prediction.getIncomplete());
+    assertFalse(prediction.getFits());
+    assertEquals(
+        "the simulation reached its time limit after 0 of 1 nodes",
+        prediction.getIncompleteReason());
+  }
+}
