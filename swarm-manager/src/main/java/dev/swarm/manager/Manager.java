@@ -67,7 +67,6 @@ import dev.swarm.manager.raft.RatisLog;
 import dev.swarm.manager.servicelogs.LogBroker;
 import dev.swarm.manager.servicelogs.LogBrokerService;
 import dev.swarm.manager.servicelogs.LogsService;
-import dev.swarm.manager.tls.Access;
 import dev.swarm.manager.tls.Authority;
 import dev.swarm.manager.tls.Caller;
 import dev.swarm.manager.tls.OpenCalls;
@@ -77,7 +76,6 @@ import dev.swarm.v1.ManagerCheckupGrpc;
 import dev.swarm.v1.ReadIndexRequest;
 import dev.swarm.v1.RecoveryGrpc;
 import dev.swarm.v1.TellFeatureLevelRequest;
-import dev.swarm.v1.WhatIfGrpc;
 import docker.swarmkit.v1.NodeSpec;
 import io.grpc.BindableService;
 import io.grpc.Channel;
@@ -136,14 +134,6 @@ public final class Manager implements AutoCloseable {
   private static final int ASK_SECONDS_MAX = 5;
   private static final int HEARTBEAT_AGES_SECONDS_MAX = 1;
   private static final Duration LAST_WRITE_WITHIN = Duration.ofSeconds(10);
-  private static final String RAFT = "dev.swarm.v1.Raft";
-  private static final String MANAGERS = "dev.swarm.v1.Managers";
-  private static final String MANAGER_CHECKUP = "dev.swarm.v1.ManagerCheckup";
-  private static final String CLUSTER_CHECKUP = "dev.swarm.v1.ClusterCheckup";
-  private static final String RECOVERY = "dev.swarm.v1.Recovery";
-  private static final String INVITATIONS = "dev.swarm.v1.Invitations";
-  private static final String REVISIONS = "dev.swarm.v1.Revisions";
-  private static final String NODE_UPDATES = "dev.swarm.v1.NodeUpdates";
 
   private final ManagerOptions options;
   private final Clock clock = new SystemClock();
@@ -243,25 +233,7 @@ public final class Manager implements AutoCloseable {
         new Authority(
             options.identity().current().clusterId(),
             certificate -> CertificateStanding.of(control.snapshot(), certificate),
-            Map.of(
-                RAFT,
-                Access.LOG_MEMBER,
-                MANAGERS,
-                Access.MANAGER,
-                MANAGER_CHECKUP,
-                Access.LOG_MEMBER,
-                CLUSTER_CHECKUP,
-                Access.MANAGER,
-                RECOVERY,
-                Access.MANAGER,
-                INVITATIONS,
-                Access.MANAGER,
-                REVISIONS,
-                Access.MANAGER,
-                WhatIfGrpc.SERVICE_NAME,
-                Access.MANAGER,
-                NODE_UPDATES,
-                Access.NODE));
+            ServiceAccess.LEVELS);
     calls = new OpenCalls(authority, blocking);
     control.listen(calls);
     String name = "swarm-" + ids.next();
