@@ -7,6 +7,8 @@ import dev.swarm.core.port.Promises;
 import dev.swarm.core.port.StreamReceiver;
 import dev.swarm.manager.dispatcher.Dispatcher;
 import dev.swarm.manager.servicelogs.LogBroker;
+import dev.swarm.v1.AgentAnswer;
+import dev.swarm.v1.AgentAnswerResponse;
 import dev.swarm.v1.AppliedRequest;
 import dev.swarm.v1.AppliedResponse;
 import dev.swarm.v1.FollowRequest;
@@ -98,6 +100,11 @@ final class LocalAgentLink implements AgentLink {
   @Override
   public CompletionStage<TellTasksResponse> tellTasks(TellTasksRequest request) {
     return promises.follow(dispatcher.tellTasks(node, request));
+  }
+
+  @Override
+  public CompletionStage<AgentAnswerResponse> answer(AgentAnswer answer) {
+    return promises.follow(dispatcher.requests().answer(node, answer));
   }
 
   @Override

@@ -37,6 +37,7 @@ import dev.swarm.manager.ca.InvitationsService;
 import dev.swarm.manager.ca.NodeCaService;
 import dev.swarm.manager.ca.RootKeeper;
 import dev.swarm.manager.ca.TokenGuesses;
+import dev.swarm.manager.dispatcher.AgentRequestsService;
 import dev.swarm.manager.dispatcher.Dispatcher;
 import dev.swarm.manager.dispatcher.DispatcherService;
 import dev.swarm.manager.dispatcher.HostProbe;
@@ -340,6 +341,7 @@ public final class Manager implements AutoCloseable {
             new NodeCaService(issuer, new TokenGuesses(clock)),
             new DispatcherService(dispatcher),
             new NodeUpdatesService(dispatcher),
+            new AgentRequestsService(dispatcher.requests()),
             new LogBrokerService(broker, Caller::currentNode, Replies::status),
             new LogsService(broker, Replies::status),
             measured.reads(new ControlService(measured.requests(control), controlSettings())),

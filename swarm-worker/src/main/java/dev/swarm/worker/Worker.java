@@ -10,6 +10,7 @@ import dev.swarm.core.port.Promises;
 import dev.swarm.core.port.Reason;
 import dev.swarm.host.SystemClock;
 import dev.swarm.host.ThreadEventLoop;
+import dev.swarm.v1.AgentRequest;
 import dev.swarm.v1.AppliedRequest;
 import dev.swarm.v1.NodeUpdate;
 import dev.swarm.worker.assignment.AssignmentSet;
@@ -32,6 +33,7 @@ import dev.swarm.worker.session.CarefulListener;
 import dev.swarm.worker.session.Generation;
 import dev.swarm.worker.session.LinkFactory;
 import dev.swarm.worker.session.Managers;
+import dev.swarm.worker.session.RequestHandlers;
 import dev.swarm.worker.task.TaskSet;
 import dev.swarm.worker.task.ToldTasks;
 import dev.swarm.worker.template.TemplatingEngine;
@@ -112,6 +114,7 @@ public final class Worker implements AutoCloseable {
   private final Generation generation;
   private final Optional<GossipedNetworks> gossiped;
   private final Agent agent;
+  private final RequestHandlers requests = new RequestHandlers();
   private final Promises promises = new Promises();
   private final CompletableFuture<Void> registered = promises.open();
   private final AtomicBoolean begun = new AtomicBoolean();
@@ -532,6 +535,11 @@ public final class Worker implements AutoCloseable {
     @Override
     public void subscription(SubscriptionMessage message) {
       logs.accept(message);
+    }
+
+    @Override
+    public void request(AgentLink link, String sessionId, AgentRequest request) {
+      requests.handle(link, sessionId, request);
     }
 
     @Override

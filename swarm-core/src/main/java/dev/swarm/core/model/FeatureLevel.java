@@ -18,6 +18,9 @@ public final class FeatureLevel {
    */
   public static final int SAFE_FAILOVER = 6;
 
+  /** The level from which a follower forwards agents' answers to the leader's requests. */
+  public static final int AGENT_REQUESTS = 6;
+
   /** The format version that adds publishing a port on one host address. */
   public static final int HOST_ADDRESSES = 6;
 

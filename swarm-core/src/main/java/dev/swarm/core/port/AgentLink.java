@@ -1,6 +1,8 @@
 package dev.swarm.core.port;
 
 import dev.swarm.core.PublicApi;
+import dev.swarm.v1.AgentAnswer;
+import dev.swarm.v1.AgentAnswerResponse;
 import dev.swarm.v1.AppliedRequest;
 import dev.swarm.v1.AppliedResponse;
 import dev.swarm.v1.FollowRequest;
@@ -84,6 +86,11 @@ public interface AgentLink extends AutoCloseable {
    */
   default CompletionStage<TakeBreakResponse> takeBreak(TakeBreakRequest request) {
     return CompletableFuture.completedFuture(TakeBreakResponse.getDefaultInstance());
+  }
+
+  /** Answers a request that arrived in the session stream. A no-op by default. */
+  default CompletionStage<AgentAnswerResponse> answer(AgentAnswer answer) {
+    return CompletableFuture.completedFuture(AgentAnswerResponse.getDefaultInstance());
   }
 
   CompletionStage<UpdateTaskStatusResponse> updateTaskStatus(UpdateTaskStatusRequest request);

@@ -34,6 +34,8 @@ public record Bounds(int textBytesMax, int elementsMax, Map<String, Limit> speci
               list("UpdateTaskStatusRequest.updates", 1 << 20 << 3, 10_000),
               list("PortStatus.ports", 1 << 10, 65_536),
               Map.entry("dev.swarm.v1.TellTasksRequest.tasks", new Limit(4 << 10, 10_000)),
+              Map.entry(
+                  "dev.swarm.v1.AgentAnswer.payload", new Limit(AgentMethod.ANSWER_BYTES_MAX, 1)),
               // Stored with every node.
               text("SessionRequest.description", 128 << 10),
               text("NodeDescription.hostname", 255),

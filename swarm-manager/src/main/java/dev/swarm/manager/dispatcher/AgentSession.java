@@ -3,10 +3,15 @@ package dev.swarm.manager.dispatcher;
 import dev.swarm.core.control.node.Returned;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.port.StreamReceiver;
+import dev.swarm.v1.AgentAnswer;
 import docker.swarmkit.v1.AssignmentsMessage;
 import docker.swarmkit.v1.SessionMessage;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLongFieldUpdater;
 import org.jspecify.annotations.Nullable;
 
@@ -50,6 +55,12 @@ final class AgentSession {
 
   /** Whether session messages list other workers as gossip peers. */
   boolean advertisesPeers;
+
+  /** Whether the agent understands requests in its session stream. */
+  boolean acceptsRequests;
+
+  /** The unanswered requests by ID; null until the first request. */
+  private @Nullable Map<Long, CompletableFuture<AgentAnswer>> requests;
 
   /**
    * Whether the node's host has answered a ping since the last heartbeat (Docker Engine nodes
@@ -193,12 +204,28 @@ final class AgentSession {
     }
   }
 
+  void addRequest(long requestId, CompletableFuture<AgentAnswer> answer) {
+    if (requests == null) {
+      requests = new HashMap<>();
+    }
+    requests.put(requestId, answer);
+  }
+
+  Optional<CompletableFuture<AgentAnswer>> removeRequest(long requestId) {
+    return requests == null ? Optional.empty() : Optional.ofNullable(requests.remove(requestId));
+  }
+
   void close(String why) {
     if (!open) {
       return;
     }
     open = false;
     messages.closed(why);
+    if (requests != null) {
+      List.copyOf(requests.values())
+          .forEach(answer -> answer.completeExceptionally(AgentRequests.notConnected()));
+      requests = null;
+    }
     if (assignments != null) {
       assignments.closed(why);
       assignments = null;

@@ -102,6 +102,7 @@ public final class Dispatcher implements CommitListener {
   private final NodeFailureDetector failureDetector;
   private final RegistrationRateLimiter registrations;
   private final HeardBeats heard;
+  private final AgentRequests requests;
   private Snapshot seen = Snapshot.EMPTY; // on the event loop: the state last sent to agents
   private volatile boolean leading;
   private volatile HeartbeatTiming plan = HeartbeatTiming.of(1, Duration.ZERO);
@@ -128,6 +129,7 @@ public final class Dispatcher implements CommitListener {
     this.ids = ids;
     registrations = new RegistrationRateLimiter(clock::nanoTime);
     heard = new HeardBeats(clock);
+    requests = new AgentRequests(events, sessions, control::snapshot);
     notifier = new AgentNotifier(control, sessions, managers);
     pacer = new UpdatePacer(events, this::flush);
     nativeUpdates = new NodeUpdateSender(events, pacer::request);
@@ -141,6 +143,11 @@ public final class Dispatcher implements CommitListener {
    */
   public HeardBeats heard() {
     return heard;
+  }
+
+  /** Returns the sender of requests to the connected agents. */
+  public AgentRequests requests() {
+    return requests;
   }
 
   // ---- Raft log events ----
@@ -193,6 +200,7 @@ public final class Dispatcher implements CommitListener {
   /** Ends every session; nothing more is sent. */
   public void close() {
     leading = false;
+    requests.close();
     events.execute(() -> lead(false));
   }
 
@@ -274,7 +282,7 @@ public final class Dispatcher implements CommitListener {
                       if (failure != null) {
                         receiver.closed(String.valueOf(failure.getMessage()));
                       } else {
-                        open(node, addr, relay, description, receiver);
+                        open(node, addr, relay, request, receiver);
                       }
                       failureDetector.registered(node);
                     }));
@@ -284,7 +292,7 @@ public final class Dispatcher implements CommitListener {
       NodeId node,
       String addr,
       NodeId relay,
-      NodeDescription description,
+      SessionRequest request,
       StreamReceiver<SessionMessage> receiver) {
     if (!leading) {
       // Leadership was lost during the commit, and all sessions are already closed.
@@ -292,12 +300,13 @@ public final class Dispatcher implements CommitListener {
       return;
     }
     boolean isOurAgent =
-        description.getEngine().getPluginsList().stream()
+        request.getDescription().getEngine().getPluginsList().stream()
             .anyMatch(plugin -> plugin.getType().equals(Node.RUNTIME_PLUGIN));
     AgentSession session =
         new AgentSession(node, ids.next(), addr, relay, isOurAgent, plan, receiver);
     sessions.open(session);
     session.advertisesPeers = !isOurAgent;
+    session.acceptsRequests = request.getAcceptsRequests();
     notifier.nodeChanged(node);
     notifier.sendSession(session, true);
     if (session.advertisesPeers) {

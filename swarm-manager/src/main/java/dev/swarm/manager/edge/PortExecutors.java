@@ -1,5 +1,6 @@
 package dev.swarm.manager.edge;
 
+import dev.swarm.v1.AgentRequestsGrpc;
 import dev.swarm.v1.NodeUpdatesGrpc;
 import docker.swarmkit.v1.DispatcherGrpc;
 import docker.swarmkit.v1.LogBrokerGrpc;
@@ -70,6 +71,7 @@ final class PortExecutors {
     String service = method.getServiceName();
     return DispatcherGrpc.SERVICE_NAME.equals(service)
         || NodeUpdatesGrpc.SERVICE_NAME.equals(service)
+        || AgentRequestsGrpc.SERVICE_NAME.equals(service)
         || method
             .getFullMethodName()
             .equals(LogBrokerGrpc.getListenSubscriptionsMethod().getFullMethodName());

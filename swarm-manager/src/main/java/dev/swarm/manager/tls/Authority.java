@@ -39,7 +39,9 @@ public final class Authority {
           PACKAGE + "Watch", Access.MANAGER);
 
   private static final Map<String, Access> METHODS =
-      Map.of(PACKAGE + "CA/GetRootCACertificate", Access.ANYONE);
+      Map.of(
+          PACKAGE + "CA/GetRootCACertificate", Access.ANYONE,
+          "dev.swarm.v1.AgentRequests/Answer", Access.NODE);
 
   private final String clusterId;
   private final Function<PeerCertificate, CertificateStanding> standing;

@@ -6,6 +6,7 @@ import dev.swarm.core.port.Cancellable;
 import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.EventLoop;
 import dev.swarm.core.port.Reason;
+import dev.swarm.v1.AgentRequest;
 import dev.swarm.v1.NodeUpdate;
 import dev.swarm.v1.TakeBreakRequest;
 import docker.swarmkit.v1.AssignmentsMessage;
@@ -75,6 +76,9 @@ public final class Agent {
     default void answered(long sentNanos, Instant sentAt) {}
 
     void subscription(SubscriptionMessage message);
+
+    /** Handles a request from the leader, which must be answered through {@code link}. */
+    default void request(AgentLink link, String sessionId, AgentRequest request) {}
 
     /** Called when a session is lost or cannot be established. */
     void refused(String cause);
@@ -442,6 +446,11 @@ public final class Agent {
     @Override
     public void subscription(SubscriptionMessage message) {
       work.subscription(message);
+    }
+
+    @Override
+    public void request(Session current, AgentRequest request) {
+      work.request(current.link(), current.id(), request);
     }
 
     @Override

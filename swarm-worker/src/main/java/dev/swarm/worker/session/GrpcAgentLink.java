@@ -4,6 +4,9 @@ import dev.swarm.core.PublicApi;
 import dev.swarm.core.port.AgentLink;
 import dev.swarm.core.port.Cancellable;
 import dev.swarm.core.port.StreamReceiver;
+import dev.swarm.v1.AgentAnswer;
+import dev.swarm.v1.AgentAnswerResponse;
+import dev.swarm.v1.AgentRequestsGrpc;
 import dev.swarm.v1.AppliedRequest;
 import dev.swarm.v1.AppliedResponse;
 import dev.swarm.v1.FollowRequest;
@@ -117,6 +120,11 @@ public final class GrpcAgentLink implements AgentLink {
   @Override
   public CompletionStage<TellTasksResponse> tellTasks(TellTasksRequest request) {
     return unary(standing, NodeUpdatesGrpc.getTellTasksMethod(), request, REPORT_TIMEOUT_MILLIS);
+  }
+
+  @Override
+  public CompletionStage<AgentAnswerResponse> answer(AgentAnswer answer) {
+    return unary(standing, AgentRequestsGrpc.getAnswerMethod(), answer, REPORT_TIMEOUT_MILLIS);
   }
 
   @Override

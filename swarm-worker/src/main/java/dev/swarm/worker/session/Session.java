@@ -5,6 +5,7 @@ import dev.swarm.core.port.Cancellable;
 import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.EventLoop;
 import dev.swarm.core.port.StreamReceiver;
+import dev.swarm.v1.AgentRequest;
 import dev.swarm.v1.FollowRequest;
 import dev.swarm.v1.NodeUpdate;
 import docker.swarmkit.v1.AssignmentsMessage;
@@ -47,6 +48,8 @@ final class Session {
     void assignsOnly();
 
     void subscription(SubscriptionMessage message);
+
+    void request(Session session, AgentRequest request);
 
     /**
      * Reports an acknowledged heartbeat, with its first send time by the monotonic and wall clocks.
@@ -108,7 +111,11 @@ final class Session {
               }
             }));
     SessionRequest request =
-        SessionRequest.newBuilder().setDescription(description).setSessionId(previousId).build();
+        SessionRequest.newBuilder()
+            .setDescription(description)
+            .setSessionId(previousId)
+            .setAcceptsRequests(true)
+            .build();
     stream(
         "the session with the manager ended: ",
         receiver -> link.session(request, receiver),
@@ -145,6 +152,8 @@ final class Session {
       id = message.getSessionId();
       listener.message(message);
       begin();
+    } else if (message.hasRequest()) {
+      listener.request(this, message.getRequest());
     } else {
       listener.message(message);
     }
