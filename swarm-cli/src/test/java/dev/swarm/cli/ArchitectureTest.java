@@ -165,6 +165,8 @@ class ArchitectureTest {
           "dev.swarm.worker.engine.SimpleEngine", // a thread per task
           "dev.swarm.cli.terminal.Sleeper", // a terminal's clock
           "dev.swarm.cli.client.command.framework.InterruptHook", // a shutdown hook
+          "dev.swarm.cli.client.command.exec.LocalTerminal", // a shutdown hook
+          "dev.swarm.cli.client.command.exec.ExecStreams", // blocks on standard input
           // composition roots
           "dev.swarm.manager.Manager",
           "dev.swarm.worker.Worker",

@@ -6,11 +6,14 @@ import dev.swarm.core.port.Cancellable;
 import dev.swarm.core.port.Promises;
 import dev.swarm.core.port.StreamReceiver;
 import dev.swarm.manager.dispatcher.Dispatcher;
+import dev.swarm.manager.exec.ExecBroker;
 import dev.swarm.manager.servicelogs.LogBroker;
 import dev.swarm.v1.AgentAnswer;
 import dev.swarm.v1.AgentAnswerResponse;
 import dev.swarm.v1.AppliedRequest;
 import dev.swarm.v1.AppliedResponse;
+import dev.swarm.v1.ExecInput;
+import dev.swarm.v1.ExecOutput;
 import dev.swarm.v1.FollowRequest;
 import dev.swarm.v1.NodeUpdate;
 import dev.swarm.v1.TakeBreakRequest;
@@ -43,6 +46,7 @@ final class LocalAgentLink implements AgentLink {
   private final String addr;
   private final Dispatcher dispatcher;
   private final LogBroker broker;
+  private final ExecBroker execs;
   private final Consumer<LocalAgentLink> onClose;
   private final Promises promises = new Promises();
   private final Set<TrackedStream<?>> open = ConcurrentHashMap.newKeySet();
@@ -53,11 +57,13 @@ final class LocalAgentLink implements AgentLink {
       String addr,
       Dispatcher dispatcher,
       LogBroker broker,
+      ExecBroker execs,
       Consumer<LocalAgentLink> onClose) {
     this.node = node;
     this.addr = addr;
     this.dispatcher = dispatcher;
     this.broker = broker;
+    this.execs = execs;
     this.onClose = onClose;
   }
 
@@ -125,6 +131,14 @@ final class LocalAgentLink implements AgentLink {
   }
 
   @Override
+  public StreamReceiver<ExecOutput> attachExec(StreamReceiver<ExecInput> receiver) {
+    TrackedStream<ExecInput> input = new TrackedStream<>(receiver);
+    StreamReceiver<ExecOutput> output = execs.attach(node, input);
+    track(input, _ -> () -> output.closed(closeReason));
+    return output;
+  }
+
+  @Override
   public void close() {
     close("the in-process connection between the worker and its manager was closed");
   }
@@ -139,7 +153,11 @@ final class LocalAgentLink implements AgentLink {
 
   private <T> Cancellable stream(
       StreamReceiver<T> receiver, Function<StreamReceiver<T>, Cancellable> call) {
-    TrackedStream<T> trackedStream = new TrackedStream<>(receiver);
+    return track(new TrackedStream<>(receiver), call);
+  }
+
+  private <T> Cancellable track(
+      TrackedStream<T> trackedStream, Function<StreamReceiver<T>, Cancellable> call) {
     open.add(trackedStream);
     trackedStream.begin(call.apply(trackedStream));
     // Check after registering, or a close between the two steps would be missed.

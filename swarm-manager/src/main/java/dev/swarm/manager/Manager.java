@@ -47,6 +47,8 @@ import dev.swarm.manager.edge.DirectCalls;
 import dev.swarm.manager.edge.Edge;
 import dev.swarm.manager.edge.NodeAddresses;
 import dev.swarm.manager.edge.RemoteLog;
+import dev.swarm.manager.exec.ExecBroker;
+import dev.swarm.manager.exec.ExecService;
 import dev.swarm.manager.health.Checkup;
 import dev.swarm.manager.health.ClusterCheckupService;
 import dev.swarm.manager.health.ManagerCheckupService;
@@ -152,6 +154,7 @@ public final class Manager implements AutoCloseable {
   private final ControlLoop control;
   private final Dispatcher dispatcher;
   private final LogBroker broker;
+  private final ExecBroker execs;
   private final StateConditionNotifier stateConditionNotifier;
   private final LeaderChannel leader;
   private final LeaderGate gate;
@@ -201,6 +204,8 @@ public final class Manager implements AutoCloseable {
     control.listen(
         new SilencesAsked(memberEvents, this::fetchHeartbeatAges, dispatcher::leaderSaid));
     control.listen(broker);
+    execs = new ExecBroker(logEvents, ids, control, dispatcher.requests());
+    control.listen(execs);
     String self = options.identity().current().nodeId();
     leader = new LeaderChannel(log.log(), self, log::dial);
     gate = new LeaderGate(this::leads, leader::get, memberEvents);
@@ -344,6 +349,7 @@ public final class Manager implements AutoCloseable {
             new AgentRequestsService(dispatcher.requests()),
             new LogBrokerService(broker, Caller::currentNode, Replies::status),
             new LogsService(broker, Replies::status),
+            new ExecService(execs),
             measured.reads(new ControlService(measured.requests(control), controlSettings())),
             new ManagerCheckupService(ownCheckup),
             new ClusterCheckupService(
@@ -474,7 +480,7 @@ public final class Manager implements AutoCloseable {
    */
   public AgentLink link(NodeId id) {
     String host = options.advertise().host();
-    LocalAgentLink link = new LocalAgentLink(id, host, dispatcher, broker, links::remove);
+    LocalAgentLink link = new LocalAgentLink(id, host, dispatcher, broker, execs, links::remove);
     links.add(link);
     if (closed) {
       link.close(CLOSED);
@@ -706,6 +712,7 @@ public final class Manager implements AutoCloseable {
 
   private void end() {
     closed = true;
+    execs.close();
     transferLeadership();
     leadershipHandler.close();
     links.forEach(link -> link.close(CLOSED));

@@ -10,6 +10,8 @@ final class ServiceAccess {
           Map.entry("dev.swarm.v1.Raft", Access.LOG_MEMBER),
           Map.entry("dev.swarm.v1.ManagerCheckup", Access.LOG_MEMBER),
           Map.entry("dev.swarm.v1.NodeUpdates", Access.NODE),
+          Map.entry("dev.swarm.v1.AgentRequests", Access.NODE),
+          Map.entry("dev.swarm.v1.Exec", Access.MANAGER),
           Map.entry("dev.swarm.v1.Managers", Access.MANAGER),
           Map.entry("dev.swarm.v1.ClusterCheckup", Access.MANAGER),
           Map.entry("dev.swarm.v1.Recovery", Access.MANAGER),

@@ -423,6 +423,12 @@ public final class SwarmNode implements AutoCloseable {
       return this;
     }
 
+    /** Sets whether managers may run commands in this node's tasks. The default is true. */
+    public Builder exec(boolean enabled) {
+      config.setExec(enabled);
+      return this;
+    }
+
     /** The node's host name in the cluster. The default is the name of the machine. */
     public Builder hostname(String name) {
       config.setHostname(name);

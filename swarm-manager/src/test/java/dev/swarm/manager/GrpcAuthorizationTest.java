@@ -80,7 +80,7 @@ class GrpcAuthorizationTest {
           """
           Dispatcher/Session Dispatcher/Heartbeat Dispatcher/UpdateTaskStatus Dispatcher/Tasks
           Dispatcher/Assignments Dispatcher/UpdateVolumeStatus
-          AgentRequests/Answer
+          AgentRequests/Answer Exec/Attach
           LogBroker/ListenSubscriptions LogBroker/PublishLogs
           ResourceAllocator/AttachNetwork ResourceAllocator/DetachNetwork
           NodeUpdates/Follow NodeUpdates/Applied NodeUpdates/TellTasks NodeUpdates/TakeBreak
@@ -108,6 +108,7 @@ class GrpcAuthorizationTest {
           Revisions/FinishRevision Revisions/ListRevisions Revisions/RemoveRevisions
           Revisions/RollBackStack
           WhatIf/Predict
+          Exec/Run
           Logs/SubscribeLogs
           Watch/Watch
           Control/GetNode Control/ListNodes Control/UpdateNode Control/RemoveNode

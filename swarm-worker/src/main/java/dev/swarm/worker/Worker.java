@@ -8,6 +8,7 @@ import dev.swarm.core.port.Disk;
 import dev.swarm.core.port.EventLoop;
 import dev.swarm.core.port.Promises;
 import dev.swarm.core.port.Reason;
+import dev.swarm.core.wire.ExecProtocol;
 import dev.swarm.host.SystemClock;
 import dev.swarm.host.ThreadEventLoop;
 import dev.swarm.v1.AgentRequest;
@@ -19,6 +20,7 @@ import dev.swarm.worker.disk.MemoryDisk;
 import dev.swarm.worker.engine.Engine;
 import dev.swarm.worker.engine.EngineOffer;
 import dev.swarm.worker.engine.GuardedEngine;
+import dev.swarm.worker.exec.ExecHandler;
 import dev.swarm.worker.logs.LogPublisher;
 import dev.swarm.worker.network.DataPlane;
 import dev.swarm.worker.network.GossipedNetworks;
@@ -181,6 +183,9 @@ public final class Worker implements AutoCloseable {
                                 b.reachedAt,
                                 this::tasksWithCurrentStatus)));
     logs = new LogPublisher(engine, loop, nodeId, tasks::tasks, this::stateOf);
+    ExecHandler execs =
+        new ExecHandler(b.exec, need(b.engine, "engine"), tasks::tasks, Thread::startVirtualThread);
+    requests.registerWithLink(ExecProtocol.INVITE, execs::accept);
     agent =
         new Agent(
             loop,
@@ -572,6 +577,7 @@ public final class Worker implements AutoCloseable {
     private Supplier<String> reachedAt = () -> "";
     private Supplier<String> dataPathAddr = () -> "";
     private String program = "";
+    private boolean exec = true;
 
     private Builder() {}
 
@@ -684,6 +690,12 @@ public final class Worker implements AutoCloseable {
     /** Sets the daemon version that the node reports to operators. Empty by default. */
     public Builder program(String program) {
       this.program = program;
+      return this;
+    }
+
+    /** Sets whether managers may run commands in this node's tasks. The default is true. */
+    public Builder exec(boolean enabled) {
+      this.exec = enabled;
       return this;
     }
 

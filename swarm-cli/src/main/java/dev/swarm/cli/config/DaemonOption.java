@@ -50,6 +50,7 @@ public enum DaemonOption {
           "Do not add the swarm API to the Docker socket that tasks mount; tasks get the"
               + " plain Docker Engine socket"),
       false),
+  NO_EXEC(Flag.toggle("no-exec", "Refuse 'swarm exec' for the tasks on this node"), false),
   REGISTRY_CONFIG(
       Flag.value(
           "registry-config",

@@ -97,6 +97,25 @@ public final class ApiClient implements Closeable {
     }
   }
 
+  /** Posts {@code body} on a new connection, which then switches to {@code protocol}. */
+  public UpgradedConnection upgrade(RequestTarget requestTarget, JsonNode body, String protocol)
+      throws IOException {
+    HttpConnection connection = HttpConnection.open(endpoint, CONNECT_TIMEOUT);
+    try {
+      Map<String, String> headers = Map.of("Connection", "Upgrade", "Upgrade", protocol);
+      HttpReply reply =
+          connection.exchange("POST", requestTarget.toString(), headers, json(body), REPLY_TIMEOUT);
+      check(reply);
+      if (reply.status() != HttpReply.SWITCHING_PROTOCOLS) {
+        throw new IOException("the daemon did not switch the connection to " + protocol);
+      }
+      return connection.upgraded();
+    } catch (IOException | RuntimeException e) {
+      connection.close();
+      throw e;
+    }
+  }
+
   public void delete(RequestTarget requestTarget) throws IOException {
     answer(HttpConnection.open(endpoint, CONNECT_TIMEOUT), "DELETE", requestTarget, Map.of(), null);
   }

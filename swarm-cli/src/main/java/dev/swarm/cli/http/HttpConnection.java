@@ -112,6 +112,13 @@ final class HttpConnection implements Closeable {
     return HttpReply.read(this, patience);
   }
 
+  /** Hands the connection over after a protocol upgrade. This object must not be used again. */
+  UpgradedConnection upgraded() throws IOException {
+    selector.close();
+    channel.configureBlocking(true);
+    return new UpgradedConnection(channel, in);
+  }
+
   private void send(ByteBuffer bytes, Duration patience) throws IOException {
     while (bytes.hasRemaining()) {
       if (channel.write(bytes) == 0) {

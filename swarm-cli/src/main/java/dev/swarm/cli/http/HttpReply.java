@@ -9,6 +9,8 @@ import java.util.TreeMap;
 
 /** An HTTP response: its status, its headers and a stream of its body. */
 public final class HttpReply {
+  static final int SWITCHING_PROTOCOLS = 101;
+
   private final int status;
   private final Map<String, String> headers;
   private final InputStream body;
@@ -39,7 +41,7 @@ public final class HttpReply {
               line.substring(colon + 1).strip());
         }
       }
-      if (status >= 200) {
+      if (status >= 200 || status == SWITCHING_PROTOCOLS) {
         return of(status, headers, connection, patience);
       }
     }

@@ -5,6 +5,8 @@ import dev.swarm.v1.AgentAnswer;
 import dev.swarm.v1.AgentAnswerResponse;
 import dev.swarm.v1.AppliedRequest;
 import dev.swarm.v1.AppliedResponse;
+import dev.swarm.v1.ExecInput;
+import dev.swarm.v1.ExecOutput;
 import dev.swarm.v1.FollowRequest;
 import dev.swarm.v1.NodeUpdate;
 import dev.swarm.v1.TakeBreakRequest;
@@ -100,6 +102,14 @@ public interface AgentLink extends AutoCloseable {
 
   /** Opens a stream that sends task logs to the manager. */
   LogPublication publishLogs();
+
+  /**
+   * Opens the stream of an exec session, and returns its sending side. Closing that side cancels
+   * the stream. Unsupported by default.
+   */
+  default StreamReceiver<ExecOutput> attachExec(StreamReceiver<ExecInput> receiver) {
+    throw new UnsupportedOperationException("the node's connection does not support exec");
+  }
 
   /** Drops the connection; streams are closed, pending calls fail. */
   @Override

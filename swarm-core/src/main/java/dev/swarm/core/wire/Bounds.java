@@ -36,6 +36,11 @@ public record Bounds(int textBytesMax, int elementsMax, Map<String, Limit> speci
               Map.entry("dev.swarm.v1.TellTasksRequest.tasks", new Limit(4 << 10, 10_000)),
               Map.entry(
                   "dev.swarm.v1.AgentAnswer.payload", new Limit(AgentMethod.ANSWER_BYTES_MAX, 1)),
+              exec("ExecInput.start", ExecProtocol.START_BYTES_MAX),
+              exec("ExecStart.command", ExecProtocol.START_BYTES_MAX),
+              exec("ExecInput.stdin", ExecProtocol.CHUNK_BYTES_MAX),
+              exec("ExecOutput.stdout", ExecProtocol.CHUNK_BYTES_MAX),
+              exec("ExecOutput.stderr", ExecProtocol.CHUNK_BYTES_MAX),
               // Stored with every node.
               text("SessionRequest.description", 128 << 10),
               text("NodeDescription.hostname", 255),
@@ -60,6 +65,10 @@ public record Bounds(int textBytesMax, int elementsMax, Map<String, Limit> speci
 
   private static Map.Entry<String, Limit> text(String field, int bytesMax) {
     return Map.entry(V1 + field, new Limit(bytesMax, 1));
+  }
+
+  private static Map.Entry<String, Limit> exec(String field, int bytesMax) {
+    return Map.entry("dev.swarm.v1." + field, new Limit(bytesMax, 10_000));
   }
 
   private static Map.Entry<String, Limit> list(String field, int bytesMax, int elementsMax) {

@@ -58,7 +58,10 @@ public final class AgentRequests {
   }
 
   private void send(
-      NodeId node, AgentRequest.Builder request, Duration timeout, CompletableFuture<AgentAnswer> to) {
+      NodeId node,
+      AgentRequest.Builder request,
+      Duration timeout,
+      CompletableFuture<AgentAnswer> to) {
     AgentSession session = sessions.get(node);
     if (session == null) {
       to.completeExceptionally(notConnected());
@@ -120,7 +123,8 @@ public final class AgentRequests {
           } else {
             response.completeExceptionally(
                 new RejectedException(
-                    Rejection.notFound("the leader is not waiting for this answer from this node")));
+                    Rejection.notFound(
+                        "the leader is not waiting for this answer from this node")));
           }
         });
     return response;

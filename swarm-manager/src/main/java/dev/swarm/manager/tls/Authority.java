@@ -40,8 +40,10 @@ public final class Authority {
 
   private static final Map<String, Access> METHODS =
       Map.of(
-          PACKAGE + "CA/GetRootCACertificate", Access.ANYONE,
-          "dev.swarm.v1.AgentRequests/Answer", Access.NODE);
+          PACKAGE + "CA/GetRootCACertificate",
+          Access.ANYONE,
+          "dev.swarm.v1.Exec/Attach",
+          Access.NODE);
 
   private final String clusterId;
   private final Function<PeerCertificate, CertificateStanding> standing;

@@ -98,6 +98,23 @@ public final class SwarmClient {
     return new Tasks(retryingManagerConnection);
   }
 
+  /**
+   * Starts a command in a running task, like {@code swarm exec}. The request is never retried,
+   * because the command could run twice.
+   *
+   * {@snippet :
+   * try (ExecSession date = swarm.exec(ExecRequest.of("web", "date"))) {
+   *   int exitCode = date.transferTo(System.out, System.err);
+   * }
+   * }
+   *
+   * @throws NotFoundException if the service, task or node does not exist
+   * @throws InvalidRequestException if the task is not running, or its node or runtime refuses
+   */
+  public ExecSession exec(ExecRequest request) {
+    return ExecSession.open(retryingManagerConnection, request);
+  }
+
   /** Returns the operations on nodes. */
   public Nodes nodes() {
     return new Nodes(retryingManagerConnection);

@@ -1,10 +1,12 @@
 package dev.swarm.worker.engine;
 
 import dev.swarm.core.PublicApi;
+import dev.swarm.v1.ExecStart;
 import docker.swarmkit.v1.LogMessage;
 import docker.swarmkit.v1.Task;
 import docker.swarmkit.v1.TaskSpec;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
 
@@ -75,6 +77,15 @@ public interface Engine extends AutoCloseable {
           public void cancel() {}
         });
     subscriber.onComplete();
+  }
+
+  /**
+   * Starts a command in a running task, for {@code swarm exec}. The command must get the task's
+   * user, limits and namespaces. An engine that cannot provide them must fail, as by default.
+   */
+  default CompletionStage<TaskCommand> exec(Task task, ExecStart start) {
+    return CompletableFuture.failedFuture(
+        new EngineException("the task's runtime does not support exec"));
   }
 
   /** Lists the IDs of this node's tasks that exist in the engine. Must complete within 30 s. */

@@ -1,5 +1,6 @@
 package dev.swarm.worker.engine;
 
+import dev.swarm.v1.ExecStart;
 import docker.swarmkit.v1.EngineDescription;
 import docker.swarmkit.v1.LogMessage;
 import docker.swarmkit.v1.PluginDescription;
@@ -64,6 +65,11 @@ public final class Engines implements Engine {
   @Override
   public CompletionStage<Unit> start(Task task) {
     return on(task, engine -> engine.start(task));
+  }
+
+  @Override
+  public CompletionStage<TaskCommand> exec(Task task, ExecStart start) {
+    return on(task, engine -> engine.exec(task, start));
   }
 
   @Override

@@ -1,5 +1,6 @@
 package dev.swarm.worker.engine;
 
+import dev.swarm.v1.ExecStart;
 import docker.swarmkit.v1.LogMessage;
 import docker.swarmkit.v1.Task;
 import docker.swarmkit.v1.TaskSpec;
@@ -38,6 +39,11 @@ public abstract class ForwardingEngine implements Engine {
   @Override
   public void whenOfferChanges(Runnable changed) {
     engine.whenOfferChanges(changed);
+  }
+
+  @Override
+  public CompletionStage<TaskCommand> exec(Task task, ExecStart start) {
+    return engine.exec(task, start);
   }
 
   @Override

@@ -53,8 +53,8 @@ public final class Membership implements AutoCloseable {
   private static final Duration RESTART_NOTICE_TIMEOUT = Duration.ofSeconds(3);
   private static final Duration LOOP_STOP_TIMEOUT = Duration.ofSeconds(10);
 
-  /** The data directory, runtime and host name that a node keeps after it leaves a swarm. */
-  record Host(NodeDirectory directory, NodeRuntime runtime, String hostname) {}
+  /** The data directory, runtime and settings that a node keeps after it leaves a swarm. */
+  record Host(NodeDirectory directory, NodeRuntime runtime, String hostname, boolean exec) {}
 
   private final SystemClock clock = new SystemClock();
   private final ExecutorService blocking = Executors.newVirtualThreadPerTaskExecutor();
@@ -122,6 +122,7 @@ public final class Membership implements AutoCloseable {
         Worker.builder()
             .nodeId(initial::nodeId)
             .hostname(host.hostname())
+            .exec(host.exec())
             .engine(engines.all())
             .disk(disk)
             .eventLoop(loop)

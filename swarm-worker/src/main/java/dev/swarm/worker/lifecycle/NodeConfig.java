@@ -19,6 +19,7 @@ public final class NodeConfig {
   DockerRuntime docker = DockerRuntime.withoutEngine().build();
   AddressDefaults addresses = new AddressDefaults(AddressDefaults.STANDARD_LISTEN, "");
   Optional<String> hostname = Optional.empty();
+  boolean exec = true;
 
   public NodeConfig(Path dataDir) {
     this.dataDir = dataDir.toAbsolutePath();
@@ -40,6 +41,10 @@ public final class NodeConfig {
 
   public void setDocker(DockerRuntime runtime) {
     docker = runtime;
+  }
+
+  public void setExec(boolean enabled) {
+    exec = enabled;
   }
 
   public void setListen(String address) {

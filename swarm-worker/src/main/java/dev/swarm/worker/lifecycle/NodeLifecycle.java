@@ -66,7 +66,8 @@ public final class NodeLifecycle implements AutoCloseable {
       throw e;
     }
     Membership.Host host =
-        new Membership.Host(directory, runtime, config.hostname.orElseGet(NodeAddresses::hostname));
+        new Membership.Host(
+            directory, runtime, config.hostname.orElseGet(NodeAddresses::hostname), config.exec);
     membershipController = new MembershipController(machine, host, managers, clock);
     swarmJoiner =
         new SwarmJoiner(

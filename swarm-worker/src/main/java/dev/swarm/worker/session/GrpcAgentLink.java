@@ -9,6 +9,9 @@ import dev.swarm.v1.AgentAnswerResponse;
 import dev.swarm.v1.AgentRequestsGrpc;
 import dev.swarm.v1.AppliedRequest;
 import dev.swarm.v1.AppliedResponse;
+import dev.swarm.v1.ExecGrpc;
+import dev.swarm.v1.ExecInput;
+import dev.swarm.v1.ExecOutput;
 import dev.swarm.v1.FollowRequest;
 import dev.swarm.v1.NodeUpdate;
 import dev.swarm.v1.NodeUpdatesGrpc;
@@ -149,6 +152,22 @@ public final class GrpcAgentLink implements AgentLink {
   }
 
   @Override
+  public StreamReceiver<ExecOutput> attachExec(StreamReceiver<ExecInput> receiver) {
+    StreamObserver<ExecOutput> call = ExecGrpc.newStub(standing).attach(observer(receiver));
+    return new StreamReceiver<>() {
+      @Override
+      public void next(ExecOutput message) {
+        call.onNext(message);
+      }
+
+      @Override
+      public void closed(String cause) {
+        call.onError(Status.CANCELLED.withDescription(cause).asRuntimeException());
+      }
+    };
+  }
+
+  @Override
   public void close() {
     closed.set(true);
     standing.shutdownNow();
@@ -189,26 +208,27 @@ public final class GrpcAgentLink implements AgentLink {
       MethodDescriptor<Q, R> method, Q request, StreamReceiver<R> receiver) {
     ClientCall<Q, R> call =
         standing.newCall(method, CallOptions.DEFAULT.withMaxInboundMessageSize(INBOUND_BYTES_MAX));
-    ClientCalls.asyncServerStreamingCall(
-        call,
-        request,
-        new StreamObserver<R>() {
-          @Override
-          public void onNext(R value) {
-            receiver.next(value);
-          }
-
-          @Override
-          public void onError(Throwable error) {
-            receiver.closed(text(error));
-          }
-
-          @Override
-          public void onCompleted() {
-            receiver.closed("the manager ended the gRPC stream to this node");
-          }
-        });
+    ClientCalls.asyncServerStreamingCall(call, request, observer(receiver));
     return () -> call.cancel("this node's agent cancelled its gRPC stream from the manager", null);
+  }
+
+  private static <R> StreamObserver<R> observer(StreamReceiver<R> receiver) {
+    return new StreamObserver<R>() {
+      @Override
+      public void onNext(R value) {
+        receiver.next(value);
+      }
+
+      @Override
+      public void onError(Throwable error) {
+        receiver.closed(text(error));
+      }
+
+      @Override
+      public void onCompleted() {
+        receiver.closed("the manager ended the gRPC stream to this node");
+      }
+    };
   }
 
   private static String text(Throwable error) {

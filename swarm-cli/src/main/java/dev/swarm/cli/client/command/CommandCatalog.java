@@ -13,6 +13,7 @@ import dev.swarm.cli.client.command.cluster.LeaveCommand;
 import dev.swarm.cli.client.command.cluster.SwarmUpdateCommand;
 import dev.swarm.cli.client.command.cluster.UnlockCommand;
 import dev.swarm.cli.client.command.cluster.UnlockKeyCommand;
+import dev.swarm.cli.client.command.exec.ExecCommand;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.network.NetworkCreateCommand;
 import dev.swarm.cli.client.command.network.NetworkInspectCommand;
@@ -107,6 +108,7 @@ final class CommandCatalog {
           "service rm",
           "task ls",
           "task inspect",
+          "exec",
           "secret create",
           "secret ls",
           "secret inspect",
@@ -146,7 +148,8 @@ final class CommandCatalog {
           new HelpSection(
               "Cluster", List.of("init", "join", "join-token", "leave", "update", "node")),
           new HelpSection(
-              "Workloads", List.of("stack", "service", "task", "network", "secret", "config")),
+              "Workloads",
+              List.of("stack", "service", "task", "exec", "network", "secret", "config")),
           new HelpSection("Monitoring", List.of("health", "whatif", "info", "dashboard")),
           new HelpSection("Security", List.of("ca", "unlock", "unlock-key")),
           new HelpSection("Backup", List.of("backup", "restore")),
@@ -204,6 +207,7 @@ final class CommandCatalog {
           case "service rm", "service remove" -> ServiceRmCommand.command();
           case "task ls", "task list" -> TaskLsCommand.command();
           case "task inspect" -> TaskInspectCommand.command();
+          case "exec" -> ExecCommand.command();
           case "secret create" -> SecretOrConfigCreateCommand.command(SecretOrConfigKind.SECRET);
           case "secret ls", "secret list" ->
               SecretOrConfigLsCommand.command(SecretOrConfigKind.SECRET);

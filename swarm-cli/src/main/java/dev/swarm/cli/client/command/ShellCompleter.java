@@ -46,7 +46,8 @@ final class ShellCompleter {
           "config-rm", ObjectType.CONFIG,
           "network", ObjectType.NETWORK,
           "network-add", ObjectType.NETWORK,
-          "network-rm", ObjectType.NETWORK);
+          "network-rm", ObjectType.NETWORK,
+          "node", ObjectType.NODE);
 
   /** Subcommands whose operands are not names of existing objects. */
   private static final List<String> NO_OBJECT_OPERANDS = List.of("add", "create", "ls", "prune");
@@ -136,6 +137,9 @@ final class ShellCompleter {
   private Stream<String> operands(Command command) {
     if (command.path().equals("service scale")) {
       return names(ObjectType.SERVICE).map(name -> name + "=");
+    }
+    if (command.path().equals("exec")) {
+      return names(ObjectType.SERVICE);
     }
     if (command.operands().startsWith("(")) {
       return Stream.concat(

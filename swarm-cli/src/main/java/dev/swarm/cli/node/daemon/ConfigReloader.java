@@ -7,6 +7,7 @@ import dev.swarm.cli.config.DaemonSettings;
 import dev.swarm.cli.node.log.ProgramLog;
 import dev.swarm.cli.node.options.DaemonOptions;
 import dev.swarm.cli.node.options.DaemonOptionsParser;
+import dev.swarm.cli.terminal.Signals;
 import dev.swarm.core.port.Reason;
 import java.io.IOException;
 import java.util.List;
@@ -39,7 +40,7 @@ public final class ConfigReloader {
   }
 
   public void onHangup(Target daemon) {
-    SighupHandler.onSignal(() -> reload(daemon));
+    Signals.handle("HUP", () -> reload(daemon));
   }
 
   synchronized void reload(Target daemon) {

@@ -22,6 +22,7 @@ final class SwarmNodeBuilderFactory {
     SwarmNode.Builder node =
         SwarmNode.builder(options.dataDir())
             .hostname(options.hostname())
+            .exec(options.allowsExec())
             .listen(options.listenAddr())
             .advertise(options.defaultAdvertiseAddr())
             .docker(docker(options, inherited));

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param registryConfig the Docker configuration directory with this node's registry credentials
  * @param gossips whether the node exchanges endpoints with Docker Engine nodes
  * @param publishesIpv6 whether published ports also accept IPv6 clients
+ * @param allowsExec whether managers may run commands in this node's tasks
  * @param processes the settings of the process runtime, if it is enabled
  * @param listenAddr the manager's listen address, unless init or join sets one
  * @param defaultAdvertiseAddr the advertise address, unless init or join sets one
@@ -33,6 +34,7 @@ public record DaemonOptions(
     Optional<Path> registryConfig,
     boolean gossips,
     boolean publishesIpv6,
+    boolean allowsExec,
     Optional<ProcessRuntimeOptions> processes,
     String listenAddr,
     String defaultAdvertiseAddr,

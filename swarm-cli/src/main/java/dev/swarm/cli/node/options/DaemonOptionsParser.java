@@ -12,6 +12,7 @@ import static dev.swarm.cli.config.DaemonOption.LISTEN_ADDR;
 import static dev.swarm.cli.config.DaemonOption.LOG_LEVEL;
 import static dev.swarm.cli.config.DaemonOption.METRICS_ADDR;
 import static dev.swarm.cli.config.DaemonOption.METRICS_SERVICE_NAMES;
+import static dev.swarm.cli.config.DaemonOption.NO_EXEC;
 import static dev.swarm.cli.config.DaemonOption.NO_GOSSIP;
 import static dev.swarm.cli.config.DaemonOption.NO_TASK_SOCKET;
 import static dev.swarm.cli.config.DaemonOption.PROCESS_USER;
@@ -90,6 +91,7 @@ public final class DaemonOptionsParser {
         registryConfig(engine.isPresent()),
         !daemonSettings.isOn(NO_GOSSIP),
         daemonSettings.isOn(PUBLISH_IPV6),
+        !daemonSettings.isOn(NO_EXEC),
         processes(),
         address("--listen-addr", daemonSettings.text(LISTEN_ADDR)),
         advertised(),

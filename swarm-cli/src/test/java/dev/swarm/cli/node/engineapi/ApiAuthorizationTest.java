@@ -48,6 +48,7 @@ class ApiAuthorizationTest {
           POST /swarm/backup
           GET /swarm/restore
           POST /swarm/restore/finish
+          POST /swarm/exec
           POST /swarm/update
           GET /nodes
           GET /nodes/{id}

@@ -48,6 +48,9 @@ class BadRequestsTest {
       GET /swarm/restore | /v1.9/swarm/restore | | 400 | client version 1.9 is too old
       POST /swarm/restore/finish | /v1.9/swarm/restore/finish | | 400 | client version 1.9 is too old
       POST /swarm/address | /swarm/address | {"AdvertiseAddr":""} | 400 | AdvertiseAddr
+      POST /swarm/exec | /swarm/exec | {"Target":"web","Cmd":"sh"} | 400 | Cmd: expected a list
+      POST /swarm/exec | /swarm/exec | {"Target":"web","Cmd":["sh"],"Tty":true,"ConsoleSize":[1]} | 400 | ConsoleSize
+      POST /swarm/exec | /swarm/exec | {"Target":"web","Cmd":["sh"]} | 400 | Upgrade: swarm-exec
       POST /swarm/rejoin | /swarm/rejoin | {"RemoteAddrs":[]} | 400 | at least 1 RemoteAddr
       POST /swarm/init | /swarm/init | {"ListenAddr":"0.0.0.0","SubnetSize":-1} | 400 | SubnetSize
       POST /swarm/init | /swarm/init | {"ListenAddr":7} | 400 | ListenAddr: expected a string

@@ -3,6 +3,7 @@ package dev.swarm.worker.engine.docker;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.core.PublicApi;
 import dev.swarm.core.port.Clock;
+import dev.swarm.v1.ExecStart;
 import dev.swarm.worker.engine.Dependencies;
 import dev.swarm.worker.engine.Engine;
 import dev.swarm.worker.engine.EngineException;
@@ -10,6 +11,7 @@ import dev.swarm.worker.engine.EngineOffer;
 import dev.swarm.worker.engine.Exit;
 import dev.swarm.worker.engine.LogOptions;
 import dev.swarm.worker.engine.Machine;
+import dev.swarm.worker.engine.TaskCommand;
 import dev.swarm.worker.engine.Unit;
 import dev.swarm.worker.network.Latecomers;
 import dev.swarm.worker.secret.FileMount;
@@ -302,6 +304,11 @@ public final class DockerEngine implements Engine {
       }
     }
     return new Unit(unit.container(), unit.ports(), warnings);
+  }
+
+  @Override
+  public CompletionStage<TaskCommand> exec(Task task, ExecStart start) {
+    return async(() -> ContainerCommand.start(api, executor, need(task), start));
   }
 
   @Override

@@ -50,6 +50,7 @@ public final class EngineApi implements AutoCloseable {
   private static final Duration CALL_TIMEOUT = Duration.ofMinutes(2);
 
   private final DockerHttpClient client;
+  private final URI address;
   private final Duration callTimeout;
 
   /** Runs calls on separate threads, so that they can be interrupted after a timeout. */
@@ -68,7 +69,12 @@ public final class EngineApi implements AutoCloseable {
             .maxConnections(CONNECTIONS_MAX)
             .connectionTimeout(CONNECT_TIMEOUT)
             .build();
+    this.address = engine;
     this.callTimeout = callTimeout;
+  }
+
+  URI address() {
+    return address;
   }
 
   public JsonNode get(String path) {

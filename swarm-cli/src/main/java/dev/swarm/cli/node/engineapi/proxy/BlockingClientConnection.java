@@ -10,15 +10,15 @@ import org.eclipse.jetty.util.BufferUtil;
  * Provides blocking I/O on a client's asynchronous Jetty connection, for one reader thread and one
  * writer thread.
  */
-final class BlockingClientConnection {
+public final class BlockingClientConnection {
   private final EndPoint connection;
 
-  BlockingClientConnection(EndPoint connection) {
+  public BlockingClientConnection(EndPoint connection) {
     this.connection = connection;
   }
 
   /** Blocks until {@code buffer} holds bytes from the client. Returns false at end of input. */
-  boolean receive(ByteBuffer buffer) throws IOException {
+  public boolean receive(ByteBuffer buffer) throws IOException {
     while (true) {
       BufferUtil.clear(buffer);
       int count = connection.fill(buffer);
@@ -32,7 +32,7 @@ final class BlockingClientConnection {
     }
   }
 
-  void deliver(ByteBuffer bytes) throws IOException {
+  public void deliver(ByteBuffer bytes) throws IOException {
     try (Blocker.Callback written = Blocker.callback()) {
       connection.write(written, bytes);
       written.block();

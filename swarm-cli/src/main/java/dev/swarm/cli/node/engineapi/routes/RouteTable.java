@@ -76,6 +76,7 @@ public final class RouteTable {
         Route.of("POST", "/swarm/join", watched(swarm::join, swarmEventWatcher)),
         Route.extension("POST", "/swarm/rejoin", swarm::rejoin),
         Route.extension("POST", "/swarm/address", swarm::changeAddress),
+        Route.extension("POST", "/swarm/exec", new ExecRoute(node, leader)::run),
         Route.of("POST", "/swarm/leave", swarm::leave),
         Route.of("POST", "/swarm/update", swarm::update),
         Route.of("GET", "/swarm/unlockkey", swarm::unlockKey),

@@ -1,23 +1,23 @@
-package dev.swarm.cli.node.daemon;
+package dev.swarm.cli.terminal;
 
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 
 /**
- * Installs a SIGHUP handler. Uses {@code sun.misc.Signal} by reflection, because a direct reference
+ * Installs signal handlers. Uses {@code sun.misc.Signal} by reflection, because a direct reference
  * causes a compiler warning that cannot be suppressed.
  */
-final class SighupHandler {
-  private SighupHandler() {}
+public final class Signals {
+  private Signals() {}
 
-  /** Runs {@code action} on a separate thread for each SIGHUP. */
-  static void onSignal(Runnable action) {
+  /** Runs {@code action} on a separate thread for each signal of this name, such as HUP. */
+  public static void handle(String name, Runnable action) {
     try {
       Class<?> signal = Class.forName("sun.misc.Signal");
       Class<?> handler = Class.forName("sun.misc.SignalHandler");
       Object ours =
           Proxy.newProxyInstance(
-              SighupHandler.class.getClassLoader(),
+              Signals.class.getClassLoader(),
               new Class<?>[] {handler},
               (proxy, method, arguments) -> {
                 if (!method.getName().equals("handle")) {
@@ -28,16 +28,12 @@ final class SighupHandler {
               });
       signal
           .getMethod("handle", signal, handler)
-          .invoke(null, signal.getConstructor(String.class).newInstance("HUP"), ours);
+          .invoke(null, signal.getConstructor(String.class).newInstance(name), ours);
     } catch (InvocationTargetException e) {
       throw new IllegalStateException(
-          "cannot enable configuration reload: this JVM does not allow a SIGHUP handler",
-          e.getCause());
+          "this JVM does not allow a handler for SIG" + name, e.getCause());
     } catch (ReflectiveOperationException e) {
-      throw new IllegalStateException(
-          "cannot enable configuration reload on SIGHUP: this JVM does not support signal"
-              + " handlers",
-          e);
+      throw new IllegalStateException("this JVM does not support a handler for SIG" + name, e);
     }
   }
 }

@@ -1,0 +1,48 @@
+package dev.swarm.cli.http;
+
+import java.io.ByteArrayInputStream;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.SequenceInputStream;
+import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
+import java.nio.channels.SocketChannel;
+
+/**
+ * A connection to the daemon after an HTTP protocol upgrade. One thread may read while others
+ * write. Calls block without a timeout.
+ */
+public final class UpgradedConnection implements Closeable {
+  private final SocketChannel channel;
+  private final InputStream input;
+
+  /**
+   * Takes over a blocking channel.
+   *
+   * @param received the bytes that were already read beyond the response headers
+   */
+  UpgradedConnection(SocketChannel channel, ByteBuffer received) {
+    this.channel = channel;
+    input =
+        new SequenceInputStream(
+            new ByteArrayInputStream(received.array(), received.position(), received.remaining()),
+            Channels.newInputStream(channel));
+  }
+
+  public InputStream input() {
+    return input;
+  }
+
+  /** Writes all of {@code bytes}, without interleaving them with another thread's. */
+  public synchronized void write(ByteBuffer bytes) throws IOException {
+    while (bytes.hasRemaining()) {
+      var _ = channel.write(bytes);
+    }
+  }
+
+  @Override
+  public void close() throws IOException {
+    channel.close();
+  }
+}

@@ -1,0 +1,40 @@
+package dev.swarm.cli.node.engineapi.http;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.channels.SocketChannel;
+import java.security.cert.X509Certificate;
+import jdk.net.ExtendedSocketOptions;
+import org.eclipse.jetty.io.EndPoint;
+import org.eclipse.jetty.server.Request;
+
+/** Describes the client of an API request for the audit log, from facts that it cannot forge. */
+public final class ApiClientIdentity {
+  private ApiClientIdentity() {}
+
+  /** Returns the Unix user, or the address and any certificate subject of a TCP client. */
+  public static String of(Request request) {
+    EndPoint endPoint = request.getConnectionMetaData().getConnection().getEndPoint();
+    if (!(endPoint.getRemoteSocketAddress() instanceof InetSocketAddress remote)) {
+      return unixUser(endPoint);
+    }
+    EndPoint.SslSessionData tls = endPoint.getSslSessionData();
+    X509Certificate[] chain = tls == null ? null : tls.peerCertificates();
+    String name =
+        chain == null || chain.length == 0
+            ? "unauthenticated client"
+            : chain[0].getSubjectX500Principal().getName();
+    return name + " at " + remote.getHostString();
+  }
+
+  private static String unixUser(EndPoint endPoint) {
+    try {
+      if (endPoint.getTransport() instanceof SocketChannel channel) {
+        return "user " + channel.getOption(ExtendedSocketOptions.SO_PEERCRED).user().getName();
+      }
+    } catch (IOException | UnsupportedOperationException e) {
+      // Not every platform reports the peer of a Unix socket.
+    }
+    return "unknown local user";
+  }
+}
