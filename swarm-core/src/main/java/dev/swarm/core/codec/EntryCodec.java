@@ -85,6 +85,7 @@ public final class EntryCodec {
             REMOVE_TASK,
             REMOVE_INVITATION,
             SET_DATA_VERSION,
+            PUT_MOVE,
             KIND_NOT_SET ->
             false;
       };
@@ -183,6 +184,7 @@ public final class EntryCodec {
           Change.AttachTask _,
           Change.RemoveTask _ ->
           FeatureLevel.FIRST;
+      case Change.PutMove _ -> FeatureLevel.TASK_MOVES;
       case Change.PutInvitation _, Change.RemoveInvitation _ -> FeatureLevel.INVITATIONS;
       case Change.PutStackRevision _, Change.RemoveStackRevision _, Change.SetDataVersion _ ->
           FeatureLevel.REVISIONS;
@@ -215,6 +217,7 @@ public final class EntryCodec {
       case Change.AssignTask assign -> wire.setAssignTask(TaskCodec.encode(assign));
       case Change.AttachTask attach -> wire.setAttachTask(TaskCodec.encode(attach));
       case Change.RemoveTask remove -> wire.setRemoveTask(remove.id().value());
+      case Change.PutMove put -> wire.setPutMove(MoveCodec.encode(put));
       case Change.PutInvitation put ->
           wire.setPutInvitation(JoinTokenCodec.encode(put.invitation()));
       case Change.RemoveInvitation remove -> wire.setRemoveInvitation(remove.id());
@@ -243,6 +246,7 @@ public final class EntryCodec {
       case ASSIGN_TASK -> TaskCodec.decode(wire.getAssignTask());
       case ATTACH_TASK -> TaskCodec.decode(wire.getAttachTask());
       case REMOVE_TASK -> new Change.RemoveTask(new TaskId(wire.getRemoveTask()));
+      case PUT_MOVE -> MoveCodec.decode(wire.getPutMove());
       case PUT_INVITATION ->
           new Change.PutInvitation(JoinTokenCodec.decode(wire.getPutInvitation()));
       case REMOVE_INVITATION -> new Change.RemoveInvitation(wire.getRemoveInvitation());

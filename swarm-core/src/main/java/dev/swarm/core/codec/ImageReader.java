@@ -188,7 +188,8 @@ public final class ImageReader {
         new SlotTasks(
             record.getTaskIdsList().stream().map(TaskId::new).toList(),
             record.getRestartsEpochMillisList().stream().map(Instant::ofEpochMilli).toList(),
-            record.getRestartVersion()));
+            record.getRestartVersion(),
+ record.hasMove() ? Optional.of(MoveCodec.decode(record.getMove())) : Optional.empty()));
   }
 
   private static SnapshotImage.NodeHistory failures(NodeFailures record) {

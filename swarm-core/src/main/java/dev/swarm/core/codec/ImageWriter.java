@@ -191,6 +191,7 @@ public final class ImageWriter {
               .setReplica(TaskCodec.replica(slot))
               .setSlotNodeId(TaskCodec.slotNode(slot))
               .setRestartVersion(slotTasks.restartVersion());
+      slotTasks.move().ifPresent(move -> record.setMove(MoveCodec.encode(move)));
       slotTasks.tasks().forEach(id -> record.addTaskIds(id.value()));
       slotTasks.restarts().forEach(at -> record.addRestartsEpochMillis(at.toEpochMilli()));
       put(record.build());

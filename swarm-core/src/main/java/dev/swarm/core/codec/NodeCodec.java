@@ -1,5 +1,7 @@
 package dev.swarm.core.codec;
 
+import dev.swarm.log.v1.DrainRecord;
+import dev.swarm.core.model.Drain;
 import dev.swarm.core.model.IssuedCertificates;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.wire.FromWire;
@@ -26,12 +28,35 @@ final class NodeCodec {
               .setUntilEpochMillis(one.until().toEpochMilli())
               .setDemoted(one.demoted()));
     }
+    node.drain().ifPresent(drain -> record.setDrain(encode(drain)));
     return record.build();
+  }
+
+  private static DrainRecord encode(Drain drain) {
+    return DrainRecord.newBuilder()
+        .setStartedEpochMillis(drain.startedAt().toEpochMilli())
+        .setDeadlineEpochMillis(drain.deadline().toEpochMilli())
+        .setPaced(drain.paced())
+        .setStopUnplaceable(drain.stopUnplaceable())
+        .setKeepVolumes(drain.keepVolumes())
+        .build();
+  }
+
+  private static Drain decode(DrainRecord record) {
+    return new Drain(
+        Instant.ofEpochMilli(record.getStartedEpochMillis()),
+        Instant.ofEpochMilli(record.getDeadlineEpochMillis()),
+        record.getPaced(),
+        record.getStopUnplaceable(),
+        record.getKeepVolumes());
   }
 
   static Node decode(NodeRecord record) {
     Node node =
         FromWire.node(record.getNode(), Instant.ofEpochMilli(record.getStateSinceEpochMillis()));
+    if (record.hasDrain()) {
+      node = node.withDrain(decode(record.getDrain()));
+    }
     Instant holdUntil = Instant.ofEpochMilli(record.getHoldUntilEpochMillis());
     return node.withStatus(node.status().withHoldUntil(holdUntil))
         .withIssued(

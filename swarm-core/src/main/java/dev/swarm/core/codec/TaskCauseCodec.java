@@ -23,6 +23,7 @@ final class TaskCauseCodec {
               of(Kind.MASS_FAILURE, node, since.toEpochMilli(), "");
           case Cause.NodeRemoved(NodeId node) -> of(Kind.NODE_REMOVED, node, 0, "");
           case Cause.Drained(NodeId node) -> of(Kind.DRAINED, node, 0, "");
+          case Cause.DrainDeadline(NodeId node) -> of(Kind.DRAIN_DEADLINE, node, 0, "");
           case Cause.ConstraintUnmet(NodeId node, String constraint) ->
               of(Kind.CONSTRAINT_UNMET, node, 0, constraint);
           case Cause.Exited(int code) -> of(Kind.EXITED, NodeId.NONE, code, "");
@@ -51,6 +52,7 @@ final class TaskCauseCodec {
       case MASS_FAILURE -> new Cause.MassFailure(node, Instant.ofEpochMilli(number));
       case NODE_REMOVED -> new Cause.NodeRemoved(node);
       case DRAINED -> new Cause.Drained(node);
+      case DRAIN_DEADLINE -> new Cause.DrainDeadline(node);
       case CONSTRAINT_UNMET -> new Cause.ConstraintUnmet(node, wire.getText());
       case EXITED -> new Cause.Exited((int) number);
       case SPEC_CHANGED -> new Cause.SpecChanged(number);

@@ -52,7 +52,10 @@ public sealed interface Cause {
     FITS_NOWHERE("no suitable node"),
     UPDATE_GOES_ON("the service's tasks changed state"),
     NETWORKS_CHANGED("the networks used by the node's tasks changed"),
-    KEYS_AGED("gossip key rotation is due");
+    KEYS_AGED("gossip key rotation is due"),
+    REBALANCED("rebalanced"),
+    RESTARTED("restart requested"),
+    MOVE_CANCELLED("the move or restart was cancelled");
 
     private final String words;
 
@@ -117,6 +120,14 @@ public sealed interface Cause {
     @Override
     public String words(Function<NodeId, String> nodeName) {
       return "node drained: " + nodeName.apply(node);
+    }
+  }
+
+  /** The task was still on a draining node when the drain's deadline passed. */
+  record DrainDeadline(NodeId node) implements Cause {
+    @Override
+    public String words(Function<NodeId, String> nodeName) {
+      return "drain deadline passed: " + nodeName.apply(node);
     }
   }
 

@@ -27,6 +27,9 @@ public final class FeatureLevel {
   /** The format version that adds stack revisions and versions of secrets and configs. */
   public static final int REVISIONS = 6;
 
+  /** The format version that adds graceful drains, and task moves under the update policy. */
+  public static final int TASK_MOVES = 6;
+
   private static final int KNOWN = SAFE_FAILOVER;
 
   private FeatureLevel() {}

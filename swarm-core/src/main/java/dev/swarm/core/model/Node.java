@@ -1,5 +1,6 @@
 package dev.swarm.core.model;
 
+import java.util.Optional;
 import dev.swarm.core.PublicApi;
 import dev.swarm.core.constraint.Subject;
 import docker.swarmkit.v1.Certificate;
@@ -21,6 +22,7 @@ import java.util.List;
  *     renewed
  * @param networks the network attachments of the node's load balancer
  * @param issued the node's certificate history; only the store updates it
+ * @param drain how the node is or was last drained; empty for an active node
  */
 @PublicApi
 public record Node(
@@ -32,7 +34,8 @@ public record Node(
     Certificate certificate,
     NodeRole role,
     List<Attachment> networks,
-    IssuedCertificates issued)
+    IssuedCertificates issued,
+    Optional<Drain> drain)
     implements Subject {
   /** The plugin type under which a node advertises its network drivers. */
   public static final String NETWORK_PLUGIN = "Network";
@@ -58,6 +61,11 @@ public record Node(
   public static final String OVERLAY = "overlay";
 
   private static final String DEFAULT_TAG = ":latest";
+
+  /** Creates a node without a graceful drain. */
+  public Node(NodeId id, Meta meta, NodeSpec spec, NodeDescription description, Status status, Certificate certificate, NodeRole role, List<Attachment> networks, IssuedCertificates issued) {
+    this(id, meta, spec, description, status, certificate, role, networks, issued, Optional.empty());
+  }
 
   /** Creates a node without network attachments. */
   public Node(
@@ -198,20 +206,26 @@ public record Node(
     return status.addr();
   }
 
+  /** Returns a copy with another spec. A spec that makes the node active ends its drain. */
   public Node withSpec(NodeSpec newSpec) {
-    return new Node(id, meta, newSpec, description, status, certificate, role, networks, issued);
+    Optional<Drain> kept = drain.filter(_ -> newSpec.getAvailability() != NodeSpec.Availability.ACTIVE);
+    return new Node(id, meta, newSpec, description, status, certificate, role, networks, issued, kept);
+  }
+
+  public Node withDrain(Drain newDrain) {
+    return new Node(id, meta, spec, description, status, certificate, role, networks, issued, Optional.of(newDrain));
   }
 
   public Node withStatus(Status newStatus) {
-    return new Node(id, meta, spec, description, newStatus, certificate, role, networks, issued);
+    return new Node(id, meta, spec, description, newStatus, certificate, role, networks, issued, drain);
   }
 
   public Node withDescription(NodeDescription newDescription) {
-    return new Node(id, meta, spec, newDescription, status, certificate, role, networks, issued);
+    return new Node(id, meta, spec, newDescription, status, certificate, role, networks, issued, drain);
   }
 
   public Node withCertificate(Certificate newCertificate) {
-    return new Node(id, meta, spec, description, status, newCertificate, role, networks, issued);
+    return new Node(id, meta, spec, description, status, newCertificate, role, networks, issued, drain);
   }
 
   /**
@@ -225,19 +239,19 @@ public record Node(
   }
 
   public Node withRole(NodeRole newRole) {
-    return new Node(id, meta, spec, description, status, certificate, newRole, networks, issued);
+    return new Node(id, meta, spec, description, status, certificate, newRole, networks, issued, drain);
   }
 
   public Node withNetworks(List<Attachment> newNetworks) {
     return new Node(
-        id, meta, spec, description, status, certificate, role, List.copyOf(newNetworks), issued);
+        id, meta, spec, description, status, certificate, role, List.copyOf(newNetworks), issued, drain);
   }
 
   public Node withIssued(IssuedCertificates nowIssued) {
-    return new Node(id, meta, spec, description, status, certificate, role, networks, nowIssued);
+    return new Node(id, meta, spec, description, status, certificate, role, networks, nowIssued, drain);
   }
 
   public Node withMeta(Meta newMeta) {
-    return new Node(id, newMeta, spec, description, status, certificate, role, networks, issued);
+    return new Node(id, newMeta, spec, description, status, certificate, role, networks, issued, drain);
   }
 }

@@ -96,7 +96,9 @@ final class RollingUpdater {
     } else if (policy.parallelism() == 0) {
       replaceAll(progress.next(Integer.MAX_VALUE, now));
     } else {
-      replaceAll(progress.next(policy.parallelism() - progress.busy(now), now));
+      // A drain has a deadline, so its moves go first.
+      int busy = progress.busy(now) + TaskMover.pacedDrainMoves(snapshot, service);
+      replaceAll(progress.next(policy.parallelism() - busy, now));
     }
   }
 

@@ -18,7 +18,7 @@ import java.util.Collection;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** The controller that scales services and runs their rolling updates. */
+/** The controller that scales services and runs their rolling updates and moves. */
 public final class ServiceController implements Controller<ServiceKey> {
   /**
    * The work queue key for scaling or updating one service, or for removing a deleted service's
@@ -58,6 +58,10 @@ public final class ServiceController implements Controller<ServiceKey> {
     for (Changed<Service> changed : delta.services()) {
       wake.accept(new ServiceKey(changed.latest().id()));
     }
+    delta.moves().forEach(service -> wake.accept(new ServiceKey(service)));
+    if (delta.nodes().stream().anyMatch(ServiceController::changesDrain)) {
+      wakeUpdating(now, now.tasksOf().keys(), wake);
+    }
     // An update treats slots on Down nodes differently.
     if (delta.massReceded() || delta.nodes().stream().anyMatch(ServiceController::changesDown)) {
       wakeUpdating(now, now.globals().keys(), wake);
@@ -70,13 +74,20 @@ public final class ServiceController implements Controller<ServiceKey> {
     for (Changed<Task> changed : delta.tasks()) {
       // The slot controller removes the tasks of a removed service.
       Service service = now.services().get(changed.latest().serviceId());
-      if (service != null
+      if (service != null && !now.tasksOf(service.id()).moves().isEmpty()) {
+        wake.accept(new ServiceKey(service.id()));
+        DrainPolicy.servicesWaitingFor(now, changed.latest()).map(ServiceKey::new).forEach(wake);
+      } else if (service != null
           && (service.isUpdating()
               || mayStartAnother(changed)
               || leftItsSlotVacant(now, service, changed))) {
         wake.accept(new ServiceKey(service.id()));
       }
     }
+  }
+
+  private static boolean changesDrain(Changed<Node> changed) {
+    return !changed.before().flatMap(DrainPolicy::of).equals(changed.after().flatMap(DrainPolicy::of));
   }
 
   private static boolean changesDown(Changed<Node> changed) {
@@ -122,7 +133,7 @@ public final class ServiceController implements Controller<ServiceKey> {
 
   private static boolean isUpdating(Snapshot now, ServiceId id) {
     Service service = now.services().get(id);
-    return service != null && service.isUpdating();
+    return service != null && (service.isUpdating() || !now.tasksOf(id).moves().isEmpty());
   }
 
   @Override

@@ -1,5 +1,6 @@
 package dev.swarm.core.orchestrator;
 
+import dev.swarm.core.model.Node;
 import dev.swarm.core.model.Cause;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Service;
@@ -24,7 +25,7 @@ import java.util.Optional;
 
 /**
  * Plans the task changes that make a service match its spec: adds missing replicas, removes surplus
- * ones and advances rolling updates.
+ * ones and advances moves and rolling updates.
  */
 public final class ServiceReconciler {
   private ServiceReconciler() {}
@@ -70,10 +71,14 @@ public final class ServiceReconciler {
   }
 
   private static void update(Snapshot snapshot, Service service, Instant now, Plan.Builder plan) {
+    ServiceTasks tasks = snapshot.tasksOf(service.id());
+    if (plan.isEmpty() && !tasks.moves().isEmpty()) {
+      TaskMover.advance(snapshot, service, now, plan);
+    }
     if (plan.isEmpty()) {
       RollingUpdater.advance(snapshot, service, now, plan);
-    } else if (!snapshot.tasksOf(service.id()).outdated().isEmpty()) {
-      plan.more(); // the update continues once the slots are reconciled
+    } else if (!tasks.outdated().isEmpty() || !tasks.moves().isEmpty()) {
+      plan.more(); // moves and updates continue once the slots are reconciled
     }
   }
 
@@ -177,9 +182,14 @@ public final class ServiceReconciler {
         .forEach(task -> TaskRemovalPlanner.add(snapshot, task, cause, plan));
   }
 
+  private static boolean isLeaving(Snapshot snapshot, Task task) {
+    Node node = snapshot.nodes().get(task.node());
+    return node != null && (node.isDown() || node.isDrained());
+  }
+
   /**
    * Sorts replicas in the order that a scale-down removes them: first those not running or on a
-   * Down node, then those on nodes with the most tasks of the service, then the highest numbers.
+   * Down or draining node, then those on nodes with the most tasks of the service, then the highest numbers.
    */
   private static List<Slot> surplusFirst(
       Snapshot snapshot, Service service, Collection<Slot> slots) {
@@ -194,7 +204,7 @@ public final class ServiceReconciler {
           tasks.stream()
               .anyMatch(
                   task ->
-                      task.state() == TaskState.RUNNING && !snapshot.down().contains(task.node()));
+                      task.state() == TaskState.RUNNING && !isLeaving(snapshot, task));
       NodeId node = tasks.isEmpty() ? NodeId.NONE : tasks.getLast().node();
       ranked.add(new Ranked(slot, running, seen.merge(node, 1, Integer::sum)));
     }

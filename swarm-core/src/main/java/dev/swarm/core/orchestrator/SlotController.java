@@ -91,6 +91,9 @@ public final class SlotController implements Controller<SlotKey> {
       if (concernsSlot(now, changed, historyLimit)) {
         wake.accept(new SlotKey(changed.latest().serviceId(), changed.latest().slot()));
       }
+      if (DrainPolicy.releasesGlobalTasks(now, changed)) {
+        globalsOn(now, changed.latest().node(), wake);
+      }
     }
   }
 
@@ -161,6 +164,10 @@ public final class SlotController implements Controller<SlotKey> {
           .find(task)
           .ifPresent(found -> wake.accept(new SlotKey(found.serviceId(), found.slot())));
     }
+    globalsOn(now, id, wake);
+  }
+
+  private static void globalsOn(Snapshot now, NodeId id, Consumer<? super SlotKey> wake) {
     now.globals().keys().stream()
         .sorted()
         .forEach(service -> wake.accept(new SlotKey(service, new Slot.OnNode(id))));

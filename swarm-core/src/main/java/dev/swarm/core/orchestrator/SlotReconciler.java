@@ -118,6 +118,14 @@ public final class SlotReconciler {
           staying.add(task);
           plan.wakeAt(until);
         }
+        case TaskReplacementVerdict.Draining(Instant deadline) -> {
+          // A later task is itself a replacement. It is moved once it has taken over.
+          if (staying.isEmpty()) {
+            TaskMoves.drain(snapshot, task).ifPresent(plan::add);
+          }
+          staying.add(task);
+          plan.wakeAt(deadline);
+        }
         case TaskReplacementVerdict.Ended(Cause how) -> {
           plan.add(Command.callOff(task.id(), TaskState.SHUTDOWN, how));
           ended = Optional.of(task);

@@ -20,7 +20,10 @@ sealed interface TaskReplacementVerdict {
 
   record Stays() implements TaskReplacementVerdict {}
 
-  /** The task's node is Down, and its reschedule delay or a mass-failure hold has not ended. */
+  /**
+   * The task stays for now. Either its node is Down, and its reschedule delay or a mass-failure hold
+   * has not ended; or it is a global task on a draining node that still runs replicas.
+   */
   record Held(Instant until) implements TaskReplacementVerdict {}
 
   /**
@@ -28,6 +31,9 @@ sealed interface TaskReplacementVerdict {
    * replacement is assigned to another node.
    */
   record StrandedOnDownNode(Cause why) implements TaskReplacementVerdict {}
+
+  /** The replica's node is draining. The task runs until it is moved, at most until the deadline. */
+  record Draining(Instant deadline) implements TaskReplacementVerdict {}
 
   /** The task reached a terminal state on its own. */
   record Ended(Cause how) implements TaskReplacementVerdict {}
@@ -53,8 +59,8 @@ sealed interface TaskReplacementVerdict {
     if (node == null) {
       return new Evicted(new Cause.NodeRemoved(task.node()));
     }
-    if (node.isDrained()) {
-      return new Evicted(new Cause.Drained(node.id()));
+    if (node.isDrained() && !DrainPolicy.exempts(service)) {
+      return DrainPolicy.verdict(snapshot, task, service, node, now);
     }
     TaskPolicy current = service.template().policy();
     if (!Filters.select(node, current)) {

@@ -1,5 +1,6 @@
 package dev.swarm.core.scheduler;
 
+import dev.swarm.core.model.Drain;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.RestartDelay;
@@ -65,12 +66,19 @@ final class VolumeAffinity {
   Choice choose(Task task) {
     return volumeNode(snapshot, task)
         .flatMap(snapshot.nodes()::find)
-        .filter(node -> node.isActive() && Filters.select(node, needs.policy()))
+        .filter(node -> node.isActive() || node.drain().filter(Drain::keepVolumes).isPresent())
+        .filter(node -> Filters.select(node, needs.policy()))
         .map(node -> choose(task, node))
         .orElse(ANYWHERE);
   }
 
   private Choice choose(Task task, Node node) {
+    if (!node.isActive()) {
+      String volume = Storage.describeLocal(task.template().spec());
+      return new Choice.Wait(
+          "waiting for node %s, which has %s, to become active".formatted(node.name(), volume),
+          Instant.MAX);
+    }
     if (!node.isReady() || node.lacksItsEngine()) {
       return awaitNode(task, node);
     }

@@ -1,5 +1,6 @@
 package dev.swarm.core.store;
 
+import dev.swarm.core.model.Move;
 import dev.swarm.core.PublicApi;
 import dev.swarm.core.model.Attachment;
 import dev.swarm.core.model.Attempt;
@@ -132,6 +133,9 @@ public sealed interface Change {
       implements Change {}
 
   record RemoveTask(TaskId id) implements Change {}
+
+  /** Sets or clears the move of a slot. Ignored if the slot has no tasks. */
+  record PutMove(ServiceId service, Slot slot, Optional<Move> move) implements Change {}
 
   record PutInvitation(Invitation invitation) implements Change {}
 

@@ -1,5 +1,6 @@
 package dev.swarm.core.store;
 
+import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.PublicApi;
 import dev.swarm.core.model.Cluster;
 import dev.swarm.core.model.Config;
@@ -16,6 +17,7 @@ import java.util.Optional;
  * new value, in order. An object may occur more than once.
  *
  * @param massReceded whether {@link Snapshot#massDownAt} is earlier than before
+ * @param moves the services in which the move of a slot was set or cleared
  */
 @PublicApi
 public record Delta(
@@ -26,7 +28,13 @@ public record Delta(
     List<Changed<Network>> networks,
     List<Changed<Secret>> secrets,
     List<Changed<Config>> configs,
-    boolean massReceded) {
+    boolean massReceded,
+    List<ServiceId> moves) {
+  /** Creates a delta in which no move changed. */
+  public Delta(List<Changed<Cluster>> clusters, List<Changed<Node>> nodes, List<Changed<Service>> services, List<Changed<Task>> tasks, List<Changed<Network>> networks, List<Changed<Secret>> secrets, List<Changed<Config>> configs, boolean massReceded) {
+    this(clusters, nodes, services, tasks, networks, secrets, configs, massReceded, List.of());
+  }
+
 
   /** One object before and after; absent before means created, absent after means removed. */
   public record Changed<T>(Optional<T> before, Optional<T> after) {
@@ -37,7 +45,7 @@ public record Delta(
   }
 
   /**
-   * Whether the node was added or removed, or its state, role, address, spec or description
+   * Whether the node was added or removed, or its state, role, address, spec, drain or description
    * changed. These can affect its tasks or scheduling.
    */
   public static boolean concernsTasks(Changed<Node> changed) {
@@ -50,6 +58,7 @@ public record Delta(
         || before.role() != after.role()
         || !before.status().addr().equals(after.status().addr())
         || !before.spec().equals(after.spec())
+        || !before.drain().equals(after.drain())
         || !before.description().equals(after.description());
   }
 
@@ -67,6 +76,7 @@ public record Delta(
         && tasks.isEmpty()
         && networks.isEmpty()
         && secrets.isEmpty()
-        && configs.isEmpty();
+        && configs.isEmpty()
+ && moves.isEmpty();
   }
 }

@@ -17,6 +17,7 @@ import dev.swarm.core.model.TaskId;
  * @param running the number of runnable tasks that were last reported running
  * @param leaving per node, the number of assigned tasks that an update will replace
  * @param update the progress of the current rolling update
+ * @param moves the slots whose task is being moved or restarted
  */
 @PublicApi
 public record ServiceTasks(
@@ -29,7 +30,8 @@ public record ServiceTasks(
     int completed,
     int running,
     Table<NodeId, Integer> leaving,
-    UpdateProgress update) {
+    UpdateProgress update,
+ MoveIndex moves) {
   public static final ServiceTasks EMPTY =
       new ServiceTasks(
           Table.empty(),
@@ -62,6 +64,6 @@ public record ServiceTasks(
         completed,
         0,
         Table.empty(),
-        UpdateProgress.NONE);
+        UpdateProgress.NONE, MoveIndex.NONE);
   }
 }

@@ -1,5 +1,6 @@
 package dev.swarm.core.store;
 
+import java.util.Optional;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.TaskId;
@@ -18,6 +19,7 @@ final class ServiceTasksBuilder {
   int running;
   Table.Builder<NodeId, Integer> leaving;
   private UpdateProgress update;
+  private MoveIndex moves;
 
   /** The slots whose update progress must be derived again; may contain duplicates. */
   final List<Slot> stale = new ArrayList<>();
@@ -33,6 +35,7 @@ final class ServiceTasksBuilder {
     running = base.running();
     leaving = base.leaving().edit();
     update = base.update();
+    moves = base.moves();
   }
 
   SlotTasks slot(Slot slot) {
@@ -42,6 +45,7 @@ final class ServiceTasksBuilder {
 
   void putSlot(Slot slot, SlotTasks tasks) {
     boolean isNew = !slots.contains(slot);
+    moves = moves.with(slot, tasks.tasks().isEmpty() ? Optional.empty() : tasks.move());
     if (tasks.tasks().isEmpty()) {
       slots.remove(slot);
       resting.remove(slot);
@@ -93,6 +97,6 @@ final class ServiceTasksBuilder {
         completed,
         running,
         leaving.build(),
-        update);
+        update, moves);
   }
 }

@@ -94,7 +94,8 @@ final class SnapshotEditor {
             changedNetworks,
             secrets.changed(),
             configs.changed(),
-            after.massDownAt().isBefore(massDownBefore)));
+            after.massDownAt().isBefore(massDownBefore),
+ edit.movedServices()));
   }
 
   /**
@@ -228,6 +229,7 @@ final class SnapshotEditor {
       case Change.AssignTask assign -> edit.assign(assign);
       case Change.AttachTask attach -> edit.attach(attach);
       case Change.RemoveTask remove -> edit.remove(remove.id());
+      case Change.PutMove put -> edit.putMove(put);
       // Nothing reacts to token changes, so the delta omits them.
       case Change.PutInvitation put -> {
         Invitation old = invitations.get(put.invitation().id());

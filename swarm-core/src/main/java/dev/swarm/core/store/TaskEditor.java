@@ -1,5 +1,6 @@
 package dev.swarm.core.store;
 
+import java.util.ArrayList;
 import dev.swarm.core.model.Attempt;
 import dev.swarm.core.model.Cause;
 import dev.swarm.core.model.Meta;
@@ -47,6 +48,8 @@ final class TaskEditor {
   private final TaskStatus waits;
   // Interns equal attempts within one Raft entry, to save memory.
   private final Map<Attempt, Attempt> attempts = new HashMap<>();
+
+  private final List<ServiceId> movedServices = new ArrayList<>();
 
   TaskEditor(
       Instant at,
@@ -200,6 +203,19 @@ final class TaskEditor {
             attach.networks(),
             List.of(),
             Attempt.FIRST));
+  }
+
+  void putMove(Change.PutMove put) {
+    ServiceTasksBuilder edit = index.tasksOf(put.service());
+    edit.putSlot(put.slot(), edit.slot(put.slot()).withMove(put.move()));
+    if (movedServices.isEmpty() || !movedServices.getLast().equals(put.service())) {
+      movedServices.add(put.service());
+    }
+  }
+
+  /** Returns the services in which the move of a slot was set or cleared. */
+  List<ServiceId> movedServices() {
+    return movedServices;
   }
 
   void remove(TaskId id) {

@@ -1,5 +1,7 @@
 package dev.swarm.core.store;
 
+import dev.swarm.core.model.Drain;
+import dev.swarm.core.model.Move;
 import dev.swarm.core.model.Attachment;
 import dev.swarm.core.model.Attempt;
 import dev.swarm.core.model.Cause;
@@ -89,7 +91,7 @@ final class RandomChangeGenerator {
     NodeId node = new NodeId(alive("n" + dice.nextInt(NODES)));
     ServiceId service = new ServiceId(alive("s" + dice.nextInt(SERVICES)));
     Optional<Task> task = anyTask(dice);
-    return switch (dice.nextInt(15)) {
+    return switch (dice.nextInt(16)) {
       case 0 -> new Change.PutNode(node(node, dice));
       case 1 ->
           dice.nextInt(4) == 0
@@ -127,6 +129,7 @@ final class RandomChangeGenerator {
               task.map(Task::id).orElse(new TaskId("none")),
               state(dice),
               cause(dice, new NodeId("n0")));
+      case 15 -> task.map(found -> move(found, node, dice)).orElse(new Change.PutMove(service, new Slot.Replica(1), Optional.empty()));
       case 11 -> new Change.RemoveTask(task.map(Task::id).orElse(new TaskId("none")));
       default ->
           dice.nextBoolean()
@@ -215,6 +218,16 @@ final class RandomChangeGenerator {
     return description.build();
   }
 
+  private static Change move(Task task, NodeId target, Random dice) {
+    Move.Kind kind = Move.Kind.values()[dice.nextInt(Move.Kind.values().length)];
+    Move move = new Move(kind, task.id(), task.node(), target, dice.nextBoolean());
+    return new Change.PutMove(task.serviceId(), task.slot(), Optional.of(move).filter(_ -> dice.nextInt(4) > 0));
+  }
+
+  private static Drain drain(Random dice) {
+    return new Drain(START, START.plusMillis(dice.nextInt(100_000)), dice.nextBoolean(), dice.nextBoolean(), dice.nextBoolean());
+  }
+
   private static Node node(NodeId id, Random dice) {
     NodeSpec.Builder spec = NodeSpec.newBuilder();
     spec.setAvailabilityValue(dice.nextInt(3));
@@ -232,7 +245,8 @@ final class RandomChangeGenerator {
         Certificate.getDefaultInstance(),
         dice.nextBoolean() ? NodeRole.MANAGER : NodeRole.WORKER,
         attachments(dice),
-        issued(dice));
+        issued(dice),
+ spec.getAvailability() == NodeSpec.Availability.ACTIVE ? Optional.empty() : Optional.of(drain(dice)));
   }
 
   private static IssuedCertificates issued(Random dice) {

@@ -1,5 +1,7 @@
 package dev.swarm.core.control.node;
 
+import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.core.model.Drain;
 import dev.swarm.core.control.Checks;
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.control.cluster.Blacklist;
@@ -77,7 +79,10 @@ public final class NodeControl {
     if (refused.isPresent()) {
       return Verdict.reject(refused.get());
     }
-    Node made = old.withSpec(request.getSpec());
+    Node updated = old.withSpec(request.getSpec());
+    boolean startsDrain =
+        updated.isDrained() && !old.isDrained() && draft.featureLevel() >= FeatureLevel.TASK_MOVES;
+    Node made = startsDrain ? updated.withDrain(Drain.unpaced(context.now())) : updated;
     Meta touched = old.meta().touched(context.index(), context.now().toEpochMilli());
     return Verdict.accept(
         List.of(new Change.PutNode(made)),

@@ -1,0 +1,84 @@
+package dev.swarm.core.drain;
+
+import dev.swarm.core.control.Refuse;
+import dev.swarm.core.model.Drain;
+import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.core.model.Node;
+import dev.swarm.core.model.NodeId;
+import dev.swarm.core.orchestrator.DrainPolicy;
+import dev.swarm.core.plan.Decision;
+import dev.swarm.core.plan.Rejection;
+import dev.swarm.core.plan.Verdict;
+import dev.swarm.core.spec.Durations;
+import dev.swarm.core.store.Change;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.v1.DrainNodeRequest;
+import docker.swarmkit.v1.NodeSpec;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Optional;
+
+/** Handles requests to drain a node under each service's update policy. */
+public final class DrainControl {
+  private static final Duration DEADLINE_MAX = Duration.ofDays(7);
+
+  private DrainControl() {}
+
+  /** Returns why the request is invalid, whatever the drain's effect on the tasks would be. */
+  public static Optional<Rejection> check(Snapshot snapshot, DrainNodeRequest request) {
+    boolean negative = request.getDeadline().getSeconds() < 0 || request.getDeadline().getNanos() < 0;
+    if (negative || deadline(request).compareTo(DEADLINE_MAX) > 0) {
+      return Optional.of(Refuse.invalid("the deadline of a drain must be from 0s to 168h"));
+    }
+    if (request.getStopPinned() && request.getLeaveVolumes()) {
+      return Optional.of(
+          Refuse.invalid(
+              "--stop-pinned keeps tasks with their local volumes, and --leave-volumes moves them: use only one"));
+    }
+    if (!snapshot.nodes().contains(new NodeId(request.getNodeId()))) {
+      return Optional.of(Refuse.notFound("node", request.getNodeId()));
+    }
+    if (snapshot.featureLevel() < FeatureLevel.TASK_MOVES) {
+      return Optional.of(
+          Refuse.precondition(
+              "a graceful drain needs feature level %d, but the swarm is at level %d: upgrade all managers, or use 'swarm node update --availability drain'"
+                  .formatted(FeatureLevel.TASK_MOVES, snapshot.featureLevel())));
+    }
+    if (snapshot.holdsStill()) {
+      return Optional.of(
+          Refuse.precondition(
+              "cannot drain a node while orchestration is paused after a restore: run 'swarm restore --finish' first"));
+    }
+    return Optional.empty();
+  }
+
+  private static Duration deadline(DrainNodeRequest request) {
+    return request.hasDeadline() ? Durations.toJava(request.getDeadline()) : Drain.DEFAULT_DEADLINE;
+  }
+
+  /**
+   * Starts the drain, or replaces the options and the deadline of one in progress. The caller must
+   * have consulted {@code DrainRisks}. The result is the state that includes the change.
+   */
+  public static Decision<Snapshot> start(DrainNodeRequest request) {
+    return (draft, context) -> {
+      Optional<Rejection> wrong = check(draft, request);
+      if (wrong.isPresent()) {
+        return Verdict.reject(wrong.get());
+      }
+      Node node = draft.nodes().find(new NodeId(request.getNodeId())).orElseThrow();
+      Instant now = context.now();
+      Drain drain =
+          new Drain(
+              DrainPolicy.of(node).filter(old -> !old.isOverdue(now)).map(Drain::startedAt).orElse(now),
+              now.plus(deadline(request).truncatedTo(ChronoUnit.MILLIS)),
+              /* paced= */ true,
+              request.getAllowPending() || request.getStopPinned(),
+              request.getStopPinned());
+      NodeSpec spec = node.spec().toBuilder().setAvailability(NodeSpec.Availability.DRAIN).build();
+      return Verdict.accept(List.of(new Change.PutNode(node.withSpec(spec).withDrain(drain))), after -> after);
+    };
+  }
+}

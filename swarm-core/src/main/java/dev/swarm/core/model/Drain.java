@@ -1,0 +1,36 @@
+package dev.swarm.core.model;
+
+import dev.swarm.core.PublicApi;
+import java.time.Duration;
+import java.time.Instant;
+
+/**
+ * How a node is drained. The node keeps this record until it is active again.
+ *
+ * @param deadline when the tasks that remain on the node are shut down
+ * @param paced whether each service moves within its update parallelism. Otherwise, only
+ *     start-first tasks wait for their replacements, and all of them move concurrently
+ * @param stopUnplaceable whether tasks that fit on no other node are stopped as soon as the other
+ *     tasks have moved, instead of at the deadline
+ * @param keepVolumes whether replicas with a local volume on the node wait for the node to become
+ *     active again, instead of moving without their data
+ */
+@PublicApi
+public record Drain(
+    Instant startedAt,
+    Instant deadline,
+    boolean paced,
+    boolean stopUnplaceable,
+    boolean keepVolumes) {
+  /** The time from the start of a drain to its deadline, unless the request sets another. */
+  public static final Duration DEFAULT_DEADLINE = Duration.ofMinutes(5);
+
+  /** Returns the drain that begins when a node update sets the availability to drain. */
+  public static Drain unpaced(Instant now) {
+    return new Drain(now, now.plus(DEFAULT_DEADLINE), false, false, false);
+  }
+
+  public boolean isOverdue(Instant now) {
+    return !now.isBefore(deadline);
+  }
+}

@@ -1,0 +1,117 @@
+package dev.swarm.core.orchestrator;
+
+import dev.swarm.core.model.Cause;
+import dev.swarm.core.model.Drain;
+import dev.swarm.core.model.Move;
+import dev.swarm.core.model.Node;
+import dev.swarm.core.model.NodeId;
+import dev.swarm.core.model.Service;
+import dev.swarm.core.model.ServiceId;
+import dev.swarm.core.model.Slot;
+import dev.swarm.core.model.Task;
+import dev.swarm.core.model.TaskState;
+import dev.swarm.core.store.Delta.Changed;
+import dev.swarm.core.store.Snapshot;
+import java.time.Instant;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Decides when each task leaves a drained node. Replicas that can move go first, then replicas that
+ * fit on no other node, then global tasks, because each group may depend on the later ones.
+ */
+public final class DrainPolicy {
+  private DrainPolicy() {}
+
+  /** Whether the service's tasks keep running on drained nodes. */
+  public static boolean exempts(Service service) {
+    return false;
+  }
+
+  /** Returns the node's current drain; empty if it is not drained, or not gracefully. */
+  public static Optional<Drain> of(Node node) {
+    return node.isDrained() ? node.drain() : Optional.empty();
+  }
+
+  static Optional<Drain> of(Snapshot snapshot, NodeId node) {
+    return snapshot.nodes().find(node).flatMap(DrainPolicy::of);
+  }
+
+  /** Decides whether a live task on a drained node must stop now. */
+  static TaskReplacementVerdict verdict(
+      Snapshot snapshot, Task task, Service service, Node node, Instant now) {
+    Optional<Drain> drain = node.drain().filter(found -> mayWait(snapshot, task, service, node, found));
+    if (drain.isEmpty()) {
+      return new TaskReplacementVerdict.Evicted(new Cause.Drained(node.id()));
+    }
+    if (drain.get().isOverdue(now)) {
+      return new TaskReplacementVerdict.Evicted(new Cause.DrainDeadline(node.id()));
+    }
+    return task.slot() instanceof Slot.Replica
+        ? new TaskReplacementVerdict.Draining(drain.get().deadline())
+        : new TaskReplacementVerdict.Held(drain.get().deadline());
+  }
+
+  private static boolean mayWait(
+      Snapshot snapshot, Task task, Service service, Node node, Drain drain) {
+    if (node.isDown() || task.state() != TaskState.RUNNING || service.mode().isJob()) {
+      return false;
+    }
+    if (task.slot() instanceof Slot.OnNode) {
+      // An update cannot place a new task here, so the old one must not keep the update waiting.
+      return drain.paced()
+          && TaskMoves.isOnlyRunnable(snapshot, task)
+          && runsReplicas(snapshot, node.id());
+    }
+    return drain.paced()
+        || TaskMover.startsFirst(service, task)
+        || TaskMoves.moveOf(snapshot, task).filter(Move::isDrain).isPresent();
+  }
+
+  private static boolean runsReplicas(Snapshot snapshot, NodeId node) {
+    return snapshot.tasksOn(node).load().perService().keys().stream()
+        .anyMatch(service -> !service.isNone() && !snapshot.globals().contains(service));
+  }
+
+  /** Whether the change ended the last replica on a node whose global tasks waited for that. */
+  static boolean releasesGlobalTasks(Snapshot now, Changed<Task> changed) {
+    Task task = changed.latest();
+    boolean stillCounts = changed.after().isPresent() && task.isRunnable() && !task.state().isTerminal();
+    return !stillCounts
+        && changed.before().filter(Task::isRunnable).isPresent()
+        && of(now, task.node()).filter(Drain::paced).isPresent()
+        && !runsReplicas(now, task.node());
+  }
+
+  /**
+   * Whether the drain has done all that it can without stopping a task that fits on no other node:
+   * each remaining replica is such a task, or is queued behind one.
+   */
+  static boolean onlyUnplaceableLeft(Snapshot snapshot, NodeId node) {
+    Set<ServiceId> blocked = new HashSet<>();
+    Set<ServiceId> queued = new HashSet<>();
+    for (Task task : snapshot.tasksOnInOrder(node).toList()) {
+      Optional<MovingSlot> moving = MovingSlot.of(snapshot, task).filter(slot -> slot.move().isDrain());
+      if (moving.isEmpty() || !moving.get().move().started()) {
+        if (task.isRunnable() && task.occupiesNode() && task.slot() instanceof Slot.Replica) {
+          queued.add(task.serviceId());
+        }
+      } else if (moving.get().isUnplaceable()) {
+        blocked.add(task.serviceId());
+      } else if (!moving.get().replacementRuns()) {
+        return false;
+      }
+    }
+    return blocked.containsAll(queued);
+  }
+
+  /** Returns the services for which a change to {@code task} can change {@link #onlyUnplaceableLeft}. */
+  static Stream<ServiceId> servicesWaitingFor(Snapshot now, Task task) {
+    return now.slot(task.serviceId(), task.slot()).move().stream()
+        .map(Move::from)
+        .filter(node -> of(now, node).filter(Drain::stopUnplaceable).isPresent())
+        .flatMap(node -> now.tasksOn(node).load().perService().keys().stream().sorted());
+  }
+}

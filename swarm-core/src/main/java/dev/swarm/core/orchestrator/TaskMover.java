@@ -1,0 +1,316 @@
+package dev.swarm.core.orchestrator;
+
+import dev.swarm.core.model.Attempt;
+import dev.swarm.core.model.Cause;
+import dev.swarm.core.model.Drain;
+import dev.swarm.core.model.Move;
+import dev.swarm.core.model.NodeId;
+import dev.swarm.core.model.RestartDelay;
+import dev.swarm.core.model.Service;
+import dev.swarm.core.model.Slot;
+import dev.swarm.core.model.Task;
+import dev.swarm.core.model.TaskState;
+import dev.swarm.core.plan.Command;
+import dev.swarm.core.plan.Plan;
+import dev.swarm.core.spec.OnDisconnect;
+import dev.swarm.core.spec.UpdatePolicy;
+import dev.swarm.core.store.Change;
+import dev.swarm.core.store.MoveIndex;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.UpdateRules;
+import docker.swarmkit.v1.NodeSpec;
+import docker.swarmkit.v1.UpdateConfig.FailureAction;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Carries out the {@linkplain Move moves} of one service under its update order, parallelism and
+ * delay. Each step follows from the stored moves and tasks, so a new leader can resume them.
+ */
+final class TaskMover {
+  /** How long a restart waits for a node if it may not stop the old task to make room. */
+  static final Duration PLACEMENT_TIMEOUT = Duration.ofMinutes(1);
+
+  private final Snapshot snapshot;
+  private final Service service;
+  private final UpdatePolicy policy;
+  private final MoveIndex moves;
+  private final Instant now;
+  private final Plan.Builder plan;
+
+  /** The started moves that count towards the update parallelism. */
+  private int busy;
+
+  private boolean backlogDropped;
+
+  private TaskMover(Snapshot snapshot, Service service, Instant now, Plan.Builder plan) {
+    this.snapshot = snapshot;
+    this.service = service;
+    this.now = now;
+    this.plan = plan;
+    policy = policy(service);
+    moves = snapshot.tasksOf(service.id()).moves();
+  }
+
+  /** Adds the next steps to {@code plan}, which must be empty. */
+  static void advance(Snapshot snapshot, Service service, Instant now, Plan.Builder plan) {
+    new TaskMover(snapshot, service, now, plan).advance();
+  }
+
+  private void advance() {
+    List<MovingSlot> queuedDrains = new ArrayList<>();
+    for (Slot slot : moves.active().keys().stream().sorted().toList()) {
+      MovingSlot moving = moving(slot, moves.active().find(slot).orElseThrow());
+      if (plan.isFull()) {
+        return;
+      } else if (moving.move().started()) {
+        proceed(moving);
+      } else {
+        queuedDrains.add(moving);
+      }
+    }
+    if (!plan.isEmpty()) {
+      return; // the next pass sees which moves are still busy
+    }
+    if (service.isUpdating()) {
+      busy += snapshot.tasksOf(service.id()).update().busy(now);
+    }
+    queuedDrains.forEach(this::startDrain);
+    if (!isRolling(snapshot, service)) {
+      startBacklog();
+    }
+  }
+
+  static UpdatePolicy policy(Service service) {
+    return UpdatePolicy.parse(service.spec().hasUpdate(), service.spec().getUpdate());
+  }
+
+  /** Whether {@code old} keeps running until its replacement runs. */
+  static boolean startsFirst(Service service, Task old) {
+    return policy(service).startFirst() && OnDisconnect.of(old.template().service()).isEmpty();
+  }
+
+  /** Whether a rolling update is replacing the service's outdated tasks, or is about to. */
+  static boolean isRolling(Snapshot snapshot, Service service) {
+    return switch (UpdateRules.state(service)) {
+      case UPDATING, ROLLBACK_STARTED -> true;
+      case PAUSED, ROLLBACK_PAUSED -> false;
+      case UNKNOWN, COMPLETED, ROLLBACK_COMPLETED, UNRECOGNIZED ->
+          !snapshot.tasksOf(service.id()).outdated().isEmpty();
+    };
+  }
+
+  /** Returns how many of the service's slots a paced drain has yet to finish. */
+  static int pacedDrainMoves(Snapshot snapshot, Service service) {
+    int count = 0;
+    for (Move move : snapshot.tasksOf(service.id()).moves().active().values()) {
+      if (move.isDrain() && DrainPolicy.of(snapshot, move.from()).filter(Drain::paced).isPresent()) {
+        count++;
+      }
+    }
+    return count;
+  }
+
+  private MovingSlot moving(Slot slot, Move move) {
+    return MovingSlot.of(snapshot, service.id(), slot, move);
+  }
+
+  private Optional<Drain> drain(MovingSlot moving) {
+    return DrainPolicy.of(snapshot, moving.move().from()).filter(_ -> moving.move().isDrain());
+  }
+
+  private boolean hasFreeCapacity() {
+    return policy.parallelism() == 0 || busy < policy.parallelism();
+  }
+
+  private void startDrain(MovingSlot moving) {
+    if (plan.isFull()) {
+      return;
+    }
+    if (moving.old().isEmpty() || isObsolete(moving, moving.old().get())) {
+      clear(moving.slot(), moving.move());
+    } else if (hasFreeCapacity() || moving.replacement().isPresent() || !drain(moving).orElseThrow().paced()) {
+      start(moving, moving.old().get());
+    }
+  }
+
+  private void startBacklog() {
+    for (Map.Entry<Slot, Move> queued : moves.backlog().entries()) {
+      if (plan.isFull() || !hasFreeCapacity()) {
+        return;
+      }
+      MovingSlot moving = moving(queued.getKey(), queued.getValue());
+      if (moving.old().isEmpty() || isObsolete(moving, moving.old().get())) {
+        clear(moving.slot(), moving.move());
+      } else {
+        start(moving, moving.old().get());
+      }
+    }
+  }
+
+  private void start(MovingSlot moving, Task old) {
+    Move move = moving.move();
+    if (moving.replacement().isEmpty()) {
+      create(moving, move.target(), startsFirst(service, old), 0);
+    }
+    plan.add(new Command.Make(new Change.PutMove(service.id(), moving.slot(), Optional.of(move.start())), move.cause()));
+    busy++;
+  }
+
+  /** Whether the drain was cancelled, or a node failure or an update decides the task's fate. */
+  private boolean isObsolete(MovingSlot moving, Task old) {
+    return moving.move().isDrain()
+        ? drain(moving).isEmpty()
+        : snapshot.down().contains(old.node()) || isDueForUpdate(old);
+  }
+
+  private boolean isDueForUpdate(Task task) {
+    return !service.template().isCurrent(task) && isRolling(snapshot, service);
+  }
+
+  private void proceed(MovingSlot moving) {
+    if (!moving.move().isDrain() && moving.hasFailed()) {
+      fail(moving);
+    } else if (moving.old().isPresent()) {
+      busy++;
+      handOver(moving, moving.old().get());
+    } else {
+      awaitReplacement(moving);
+    }
+  }
+
+  /** Advances a move whose old task still runs. */
+  private void handOver(MovingSlot moving, Task old) {
+    if (moving.replacementRuns()) {
+      stop(moving, old);
+    } else if (isObsolete(moving, old)) {
+      end(moving);
+    } else if (moving.replacement().isEmpty() || moving.replacementLost() || moving.missesTarget()) {
+      if (moving.move().kind() == Move.Kind.REBALANCE) {
+        end(moving);
+      } else {
+        retry(moving, startsFirst(service, old));
+      }
+    } else if (moving.isUnplaceable()) {
+      makeRoom(moving, old, moving.replacement().get());
+    } else if (moving.replacement().get().isHeld()
+        && moving.replacement().get().state() == TaskState.READY) {
+      stop(moving, old); // the image is pulled; SlotReconciler starts the task after this one stops
+    }
+  }
+
+  /** Decides whether to stop the old task although no node can take its replacement. */
+  private void makeRoom(MovingSlot moving, Task old, Task replacement) {
+    if (moving.move().isDrain()) {
+      if (drain(moving).orElseThrow().stopUnplaceable()
+          && DrainPolicy.onlyUnplaceableLeft(snapshot, old.node())) {
+        stop(moving, old);
+      }
+      return;
+    }
+    Instant timeout = replacement.meta().createdAt().plus(PLACEMENT_TIMEOUT);
+    boolean paused =
+        snapshot.nodes().find(old.node()).filter(node -> node.spec().getAvailability() == NodeSpec.Availability.PAUSE).isPresent();
+    if (replacement.isHeld() && !paused) {
+      stop(moving, old); // it may hold the port or the resources that the replacement needs
+    } else if (now.isBefore(timeout)) {
+      plan.wakeAt(timeout);
+    } else {
+      fail(moving);
+    }
+  }
+
+  /** Advances a move whose old task has ended or is stopping. */
+  private void awaitReplacement(MovingSlot moving) {
+    Optional<Drain> drain = drain(moving).filter(found -> !found.isOverdue(now));
+    boolean abandoned =
+        moving.move().isDrain()
+            ? drain.isEmpty() || (drain.get().stopUnplaceable() && moving.isUnplaceable())
+            : moving.replacementLost();
+    drain.ifPresent(found -> plan.wakeAt(found.deadline()));
+    if (moving.missesTarget()) {
+      retry(moving, false);
+    } else if (abandoned || !snapshot.tasksOf(service.id()).runnable().contains(moving.slot())) {
+      end(moving);
+    } else if (moving.replacementRuns()) {
+      monitor(moving, moving.replacement().orElseThrow().runningSince());
+    } else {
+      busy++;
+    }
+  }
+
+  private void monitor(MovingSlot moving, Instant runningSince) {
+    Instant delayed = runningSince.plus(policy.delay());
+    Instant monitored = runningSince.plus(policy.monitor());
+    if (!policy.delay().isZero() && now.isBefore(delayed)) {
+      busy++;
+      plan.wakeAt(delayed);
+    } else if (!moving.move().isDrain() && now.isBefore(monitored)) {
+      plan.wakeAt(monitored);
+    } else {
+      end(moving);
+    }
+  }
+
+  /** Creates another replacement, for any node, after the restart backoff of a failed one. */
+  private void retry(MovingSlot moving, boolean startFirst) {
+    Optional<Task> failed = moving.endedReplacement().filter(task -> moving.hasFailed() && service.template().isCurrent(task));
+    Instant due = failed.map(task -> RestartDelay.againAt(task, now)).orElse(now);
+    if (due.isAfter(now)) {
+      plan.wakeAt(due);
+      return;
+    }
+    moving.replacement().ifPresent(this::cancel);
+    create(moving, NodeId.NONE, startFirst, failed.map(task -> RestartDelay.failuresAfter(task, now)).orElse(0));
+  }
+
+  private void create(MovingSlot moving, NodeId target, boolean startFirst, int failures) {
+    plan.add(
+        new Command.Create(
+            service.id(),
+            moving.slot(),
+            moving.slot() instanceof Slot.OnNode(NodeId node) ? node : target,
+            startFirst ? TaskState.RUNNING : TaskState.READY,
+            Attempt.after(false, failures, moving.move().cause()),
+            false));
+  }
+
+  private void stop(MovingSlot moving, Task old) {
+    plan.add(Command.callOff(old.id(), TaskState.SHUTDOWN, moving.move().cause()));
+  }
+
+  private void cancel(Task replacement) {
+    plan.add(Command.callOff(replacement.id(), TaskState.SHUTDOWN, Cause.Plain.MOVE_CANCELLED));
+  }
+
+  /** Ends a failed move and, unless the failure action is continue, the moves queued after it. */
+  private void fail(MovingSlot moving) {
+    if (policy.failureAction() != FailureAction.CONTINUE && !backlogDropped) {
+      backlogDropped = true;
+      for (Map.Entry<Slot, Move> queued : moves.backlog().entries()) {
+        if (plan.isFull()) {
+          return; // the failed move stays, so that the next pass drops the rest
+        }
+        clear(queued.getKey(), queued.getValue());
+      }
+    }
+    end(moving);
+  }
+
+  /** Ends a started move. If the old task stays, the replacement goes, unless an update needs it. */
+  private void end(MovingSlot moving) {
+    moving
+        .old()
+        .flatMap(old -> moving.replacement().filter(task -> !isDueForUpdate(old) || isDueForUpdate(task)))
+        .ifPresent(this::cancel);
+    clear(moving.slot(), moving.move());
+  }
+
+  private void clear(Slot slot, Move move) {
+    plan.add(new Command.Make(new Change.PutMove(service.id(), slot, Optional.empty()), move.cause()));
+  }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package dev.swarm.core.drain;
+
+import org.jspecify.annotations.NullMarked;
