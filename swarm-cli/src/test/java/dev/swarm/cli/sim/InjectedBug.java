@@ -63,6 +63,10 @@ enum InjectedBug {
   /** A node is judged by a new heartbeat period one heartbeat before it receives that period. */
   JUDGED_BY_NEW_PERIOD(
       SingleFaultScenario.FALSE_DOWN + " (" + SingleFaultScenario.Kind.PERIOD_CHANGE),
+  /** A new leader shuts down the tasks of a draining node without waiting for replacements. */
+  DRAIN_LOST_IN_ELECTION(DrainInvariant.NO_REPLACEMENT),
+  /** A new leader ignores the update parallelism in a drain that it takes over. */
+  DRAIN_UNPACED_AFTER_ELECTION(DrainInvariant.TOO_PARALLEL),
   /** Heartbeat timeouts never widen. */
   FIXED_TIMEOUTS(SingleFaultScenario.FALSE_DOWN + " (" + SingleFaultScenario.Kind.STARVATION),
   /** Widened heartbeat timeouts never return to normal. */
@@ -84,6 +88,9 @@ enum InjectedBug {
   }
 
   Simulation newSimulation(long seed) {
+    if (this == DRAIN_LOST_IN_ELECTION || this == DRAIN_UNPACED_AFTER_ELECTION) {
+      return Simulation.withDrains(seed, this);
+    }
     if (!violation.isEmpty()) {
       return Simulation.stateful(seed, this);
     }
@@ -125,6 +132,8 @@ enum InjectedBug {
           changed(sound, (now, _, plan) -> FailoverBugInjector.avoidingVolumes(now, plan));
       case UNEXPLAINED_MOVE ->
           changed(sound, (now, _, plan) -> FailoverBugInjector.hidingLeftVolumes(now, plan));
+      case DRAIN_LOST_IN_ELECTION -> DrainBugInjector.forgettingDrains(sound);
+      case DRAIN_UNPACED_AFTER_ELECTION -> DrainBugInjector.forgettingParallelism(sound);
       case EARLY_STOP_REPLY,
           JUDGED_BY_NEW_PERIOD,
           FIXED_TIMEOUTS,

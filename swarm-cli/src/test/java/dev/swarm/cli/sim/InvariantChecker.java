@@ -54,6 +54,7 @@ final class InvariantChecker {
                 new HealthyNodeStaysUpInvariant(simulation),
                 new RootCaRotationInvariant(simulation),
                 overlaps,
+                new DrainInvariant(simulation),
                 new RescheduleInvariant(simulation),
                 new VolumeAffinityInvariant(simulation)));
   }

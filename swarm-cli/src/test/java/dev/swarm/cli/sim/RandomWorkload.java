@@ -165,7 +165,7 @@ final class RandomWorkload {
                     .setSpec(spec)
                     .setRootCa(FakeCertificateAuthority.first())
                     .setFeatureLevel(
-                        simulation.statefulSpecs().isPresent() ? FeatureLevel.known() : 0)
+                        simulation.hasNewestFeatures() ? FeatureLevel.known() : 0)
                     .build())));
     for (SimWorkerHost host : simulation.hosts()) {
       changes.add(
@@ -202,6 +202,22 @@ final class RandomWorkload {
         Node.Status.NEW,
         Certificate.getDefaultInstance(),
         NodeRole.MANAGER);
+  }
+
+  /** Sends a request to the leader, if there is one, and ignores the outcome. */
+  void request(Decision<?> decision) {
+    leader().filter(_ -> initialized).ifPresent(leader -> submit(leader, decision, _ -> {}, _ -> {}));
+  }
+
+  void activate(NodeId id) {
+    leader()
+        .ifPresent(
+            leader ->
+                leader.control().snapshot().nodes().find(id).ifPresent(node -> activate(leader, node)));
+  }
+
+  private void activate(SimManager.Process leader, Node node) {
+    update(leader, node, node.spec().toBuilder().setAvailability(NodeSpec.Availability.ACTIVE).build());
   }
 
   void requestRole(NodeId id, NodeRole role) {
@@ -349,13 +365,7 @@ final class RandomWorkload {
                     .filter(node -> !node.isActive() && simulation.isHost(node.id()))
                     .sorted(java.util.Comparator.comparing(Node::id))
                     .forEach(
-                        node ->
-                            update(
-                                leader,
-                                node,
-                                node.spec().toBuilder()
-                                    .setAvailability(NodeSpec.Availability.ACTIVE)
-                                    .build())));
+node -> activate(leader, node)));
     boolean idle =
         simulation.invariants().newest().nodes().stream()
             .allMatch(node -> node.isActive() || !simulation.isHost(node.id()));

@@ -50,6 +50,7 @@ final class Simulation {
   private final Optional<LinearizabilityClients> clients;
   private final Optional<SingleFaultScenario> drill;
   private final Optional<StatefulSpecGenerator> statefulSpecs;
+  private final Optional<DrainWorkload> drains;
   private long idsDrawn;
   private boolean calm;
   private boolean drillBegun;
@@ -59,6 +60,7 @@ final class Simulation {
     USUAL,
     WITH_CLIENTS,
     STATEFUL,
+    WITH_DRAINS,
     LASTING
   }
 
@@ -81,6 +83,11 @@ final class Simulation {
    */
   static Simulation stateful(long seed, InjectedBug... bugs) {
     return new Simulation(seed, set(bugs), Optional.empty(), Kind.STATEFUL);
+  }
+
+  /** Creates a run in which the leader changes during drains, restarts and rebalances. */
+  static Simulation withDrains(long seed, InjectedBug... bugs) {
+    return new Simulation(seed, set(bugs), Optional.empty(), Kind.WITH_DRAINS);
   }
 
   /** Creates a run for {@link #soak}, with most kinds of fault enabled. */
@@ -115,7 +122,7 @@ final class Simulation {
     for (int i = 0; i < voters; i++) {
       managers.add(new SimManager(this, i, raft.join(i), simRandom.split()));
     }
-    int workers = kind == Kind.STATEFUL ? 2 + simRandom.below(4) : 1 + simRandom.below(5);
+    int workers = kind == Kind.STATEFUL || kind == Kind.WITH_DRAINS ? 2 + simRandom.below(4) : 1 + simRandom.below(5);
     for (int i = 0; i < workers; i++) {
       hosts.add(new SimWorkerHost(this, i, new NodeId(nextId()), simRandom.split()));
     }
@@ -137,6 +144,12 @@ final class Simulation {
                     this, simRandom.split(), drills[Math.floorMod(seed, drills.length)]))
             : Optional.empty();
     statefulSpecs = drill.map(_ -> new StatefulSpecGenerator(simRandom.split()));
+    drains = kind == Kind.WITH_DRAINS ? Optional.of(new DrainWorkload(this, simRandom.split())) : Optional.empty();
+  }
+
+  /** Whether the cluster has the newest feature level, instead of the first. */
+  boolean hasNewestFeatures() {
+    return statefulSpecs.isPresent() || drains.isPresent();
   }
 
   Optional<StatefulSpecGenerator> statefulSpecs() {
@@ -383,6 +396,7 @@ final class Simulation {
     calm = false;
     randomWorkload.begin();
     faultInjector.begin();
+    drains.ifPresent(DrainWorkload::begin);
     long until = time.nanoTime() + length.toNanos();
     while (time.nanoTime() < until) {
       events = 0;

@@ -30,6 +30,7 @@ class SimulationTest {
   private static final int WITH_CLIENTS_ONE_IN = 5;
 
   private static final int STATEFUL_SEEDS = 100;
+  private static final int DRAIN_SEEDS = 60;
 
   /** An injected bug must be detected within this many runs. */
   private static final int SEEDS_PER_BUG = 80;
@@ -76,6 +77,16 @@ class SimulationTest {
       return;
     }
     runAll(Integer.getInteger("sim.seeds", STATEFUL_SEEDS), Simulation::stateful);
+  }
+
+  @Test
+  void drainsAndMovesSurviveLeaderChanges() {
+    Long only = Long.getLong("sim.seed");
+    if (only != null) {
+      Simulation.withDrains(only).simulate();
+      return;
+    }
+    runAll(Integer.getInteger("sim.seeds", DRAIN_SEEDS), Simulation::withDrains);
   }
 
   private static void runAll(int seeds, LongFunction<Simulation> worlds) {

@@ -27,6 +27,7 @@ final class StateChangeFormatter {
                   a.status()
                       .map(s -> ", is " + s.state() + " '" + s.message() + "' " + s.err())
                       .orElse(""));
+      case Change.PutMove m -> "move in %s.%s: %s".formatted(m.service(), m.slot(), m.move());
       case Change.RemoveTask r -> "remove " + r.id();
       case Change.PutNode p ->
           "node %s: %s %s %s labels %s"
