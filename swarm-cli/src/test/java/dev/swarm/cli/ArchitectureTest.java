@@ -118,7 +118,9 @@ class ArchitectureTest {
                   "spec",
                   "store")),
           Map.entry("doctor", Set.of("kernel", "net")),
-          Map.entry("drain", Set.of("control", "model", "orchestrator", "placement", "plan", "spec", "store")),
+          Map.entry(
+              "drain",
+              Set.of("control", "model", "orchestrator", "placement", "plan", "spec", "store")),
           Map.entry("backup", Set.of()),
           Map.entry("bootstrap", Set.of()),
           Map.entry("template", Set.of()),

@@ -1,6 +1,5 @@
 package dev.swarm.cli.sim;
 
-import java.util.function.UnaryOperator;
 import dev.swarm.core.loop.Rules;
 import dev.swarm.core.model.Drain;
 import dev.swarm.core.model.Node;
@@ -15,6 +14,7 @@ import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** Implements the deliberately injected drain bugs that {@link InjectedBug} lists. */
@@ -32,7 +32,10 @@ final class DrainBugInjector extends DelegatingControlLoopRules {
   /** Returns rules under which a new leader shuts down the tasks of a draining node immediately. */
   static Rules forgettingDrains(Rules sound) {
     return new DrainBugInjector(
-        sound, node -> node.withSpec(node.spec().toBuilder().setAvailability(Availability.ACTIVE).build()).withSpec(node.spec()));
+        sound,
+        node ->
+            node.withSpec(node.spec().toBuilder().setAvailability(Availability.ACTIVE).build())
+                .withSpec(node.spec()));
   }
 
   /** Returns rules under which a new leader starts all queued moves of a drain concurrently. */
@@ -41,7 +44,13 @@ final class DrainBugInjector extends DelegatingControlLoopRules {
         sound,
         node -> {
           Drain drain = node.drain().orElseThrow();
-          return node.withDrain(new Drain(drain.startedAt(), drain.deadline(), false, drain.stopUnplaceable(), drain.keepVolumes()));
+          return node.withDrain(
+              new Drain(
+                  drain.startedAt(),
+                  drain.deadline(),
+                  false,
+                  drain.stopUnplaceable(),
+                  drain.keepVolumes()));
         });
   }
 
@@ -61,6 +70,7 @@ final class DrainBugInjector extends DelegatingControlLoopRules {
             .filter(node -> node.drain().filter(inherited::contains).isPresent())
             .<Change>map(node -> new Change.PutNode(distortion.apply(node)))
             .toList();
-    return super.reconcile(snapshot.apply(snapshot.index(), snapshot.at(), distorted).snapshot(), key, now);
+    return super.reconcile(
+        snapshot.apply(snapshot.index(), snapshot.at(), distorted).snapshot(), key, now);
   }
 }

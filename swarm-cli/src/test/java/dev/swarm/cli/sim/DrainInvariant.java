@@ -37,7 +37,11 @@ final class DrainInvariant implements InvariantChecker.Invariant {
     }
     for (Service service : after.services().values()) {
       // One entry may change the service before or after it changes a task.
-      if (before.services().find(service.id()).filter(old -> old.spec().equals(service.spec())).isPresent()) {
+      if (before
+          .services()
+          .find(service.id())
+          .filter(old -> old.spec().equals(service.spec()))
+          .isPresent()) {
         checkStops(before, after, service);
         checkParallelism(before, after, service);
       }
@@ -48,10 +52,18 @@ final class DrainInvariant implements InvariantChecker.Invariant {
   private static Optional<Drain> drainOf(Snapshot before, Snapshot after, NodeId id) {
     List<Optional<Drain>> drains =
         Stream.of(before, after)
-            .map(snapshot -> snapshot.nodes().find(id).filter(node -> node.isDrained() && !node.isDown()).flatMap(Node::drain))
+            .map(
+                snapshot ->
+                    snapshot
+                        .nodes()
+                        .find(id)
+                        .filter(node -> node.isDrained() && !node.isDown())
+                        .flatMap(Node::drain))
             .distinct()
             .toList();
-    return drains.size() == 1 ? drains.getFirst().filter(drain -> after.at().isBefore(drain.deadline())) : Optional.empty();
+    return drains.size() == 1
+        ? drains.getFirst().filter(drain -> after.at().isBefore(drain.deadline()))
+        : Optional.empty();
   }
 
   private void checkStops(Snapshot before, Snapshot after, Service service) {
@@ -67,9 +79,14 @@ final class DrainInvariant implements InvariantChecker.Invariant {
               && (cause instanceof Cause.Drained || cause instanceof Cause.DrainDeadline)
               && OnDisconnect.of(task.template().service()).isEmpty()
               && before.tasks().find(task.id()).filter(DrainInvariant::serves).isPresent()
-              && drainOf(before, after, task.node()).filter(drain -> !drain.stopUnplaceable()).isPresent();
-      if (stopped && after.tasksIn(service.id(), task.slot()).stream().noneMatch(other -> mayTakeOver(before, other, task))) {
-        simulation.reportViolation("task %s is stopped by a drain %s".formatted(task.id(), NO_REPLACEMENT));
+              && drainOf(before, after, task.node())
+                  .filter(drain -> !drain.stopUnplaceable())
+                  .isPresent();
+      if (stopped
+          && after.tasksIn(service.id(), task.slot()).stream()
+              .noneMatch(other -> mayTakeOver(before, other, task))) {
+        simulation.reportViolation(
+            "task %s is stopped by a drain %s".formatted(task.id(), NO_REPLACEMENT));
       }
     }
   }
@@ -81,7 +98,12 @@ final class DrainInvariant implements InvariantChecker.Invariant {
   /** A held replacement was created before the service changed to start-first. */
   private static boolean mayTakeOver(Snapshot before, Task other, Task old) {
     return !other.id().equals(old.id())
-        && before.tasks().find(other.id()).filter(earlier -> earlier.isRunnable() && (other.attempt().hasRun() || earlier.isHeld())).isPresent();
+        && before
+            .tasks()
+            .find(other.id())
+            .filter(
+                earlier -> earlier.isRunnable() && (other.attempt().hasRun() || earlier.isHeld()))
+            .isPresent();
   }
 
   private void checkParallelism(Snapshot before, Snapshot after, Service service) {
@@ -89,16 +111,21 @@ final class DrainInvariant implements InvariantChecker.Invariant {
     int begun = 0;
     for (Slot slot : after.tasksOf(service.id()).slots().keys()) {
       Optional<Move> earlier = before.slot(service.id(), slot).move();
-      Optional<Move> move = after.slot(service.id(), slot).move().filter(found -> found.isDrain() && found.started());
-      boolean alone = before.tasksIn(service.id(), slot).stream().filter(Task::isRunnable).count() == 1;
+      Optional<Move> move =
+          after.slot(service.id(), slot).move().filter(found -> found.isDrain() && found.started());
+      boolean alone =
+          before.tasksIn(service.id(), slot).stream().filter(Task::isRunnable).count() == 1;
       if (alone
           && earlier.filter(Move::started).isEmpty()
-          && move.flatMap(found -> drainOf(before, after, found.from())).filter(Drain::paced).isPresent()) {
+          && move.flatMap(found -> drainOf(before, after, found.from()))
+              .filter(Drain::paced)
+              .isPresent()) {
         begun++;
       }
     }
     if (limit > 0 && begun > limit) {
-      simulation.reportViolation("service %s %s: a drain begins %d moves".formatted(service.id(), TOO_PARALLEL, begun));
+      simulation.reportViolation(
+          "service %s %s: a drain begins %d moves".formatted(service.id(), TOO_PARALLEL, begun));
     }
   }
 }

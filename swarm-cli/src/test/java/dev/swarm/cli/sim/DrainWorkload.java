@@ -39,7 +39,8 @@ final class DrainWorkload {
 
   private void request() {
     NodeId node = simRandom.of(simulation.hosts()).nodeId();
-    boolean drained = simulation.invariants().newest().nodes().find(node).filter(Node::isDrained).isPresent();
+    boolean drained =
+        simulation.invariants().newest().nodes().find(node).filter(Node::isDrained).isPresent();
     if (drained) {
       simulation.workload().activate(node);
     } else if (simRandom.oneIn(3)) {
@@ -60,14 +61,20 @@ final class DrainWorkload {
     }
   }
 
-  /** Rebalances the node's replicas to {@code target}, and restarts the tasks that cannot go there. */
+  /**
+   * Rebalances the node's replicas to {@code target}, and restarts the tasks that cannot go there.
+   */
   private static Decision<Boolean> moveAll(NodeId node, NodeId target) {
     return (draft, _) ->
         Verdict.accept(
             draft
                 .tasksOnInOrder(node)
                 .filter(task -> TaskMoves.canMove(draft, task))
-                .map(task -> task.slot() instanceof Slot.Replica && !target.equals(node) ? TaskMoves.rebalance(task, target) : TaskMoves.restart(task))
+                .map(
+                    task ->
+                        task.slot() instanceof Slot.Replica && !target.equals(node)
+                            ? TaskMoves.rebalance(task, target)
+                            : TaskMoves.restart(task))
                 .toList(),
             _ -> true);
   }

@@ -164,8 +164,7 @@ final class RandomWorkload {
                 docker.swarmkit.v1.Cluster.newBuilder()
                     .setSpec(spec)
                     .setRootCa(FakeCertificateAuthority.first())
-                    .setFeatureLevel(
-                        simulation.hasNewestFeatures() ? FeatureLevel.known() : 0)
+                    .setFeatureLevel(simulation.hasNewestFeatures() ? FeatureLevel.known() : 0)
                     .build())));
     for (SimWorkerHost host : simulation.hosts()) {
       changes.add(
@@ -206,18 +205,28 @@ final class RandomWorkload {
 
   /** Sends a request to the leader, if there is one, and ignores the outcome. */
   void request(Decision<?> decision) {
-    leader().filter(_ -> initialized).ifPresent(leader -> submit(leader, decision, _ -> {}, _ -> {}));
+    leader()
+        .filter(_ -> initialized)
+        .ifPresent(leader -> submit(leader, decision, _ -> {}, _ -> {}));
   }
 
   void activate(NodeId id) {
     leader()
         .ifPresent(
             leader ->
-                leader.control().snapshot().nodes().find(id).ifPresent(node -> activate(leader, node)));
+                leader
+                    .control()
+                    .snapshot()
+                    .nodes()
+                    .find(id)
+                    .ifPresent(node -> activate(leader, node)));
   }
 
   private void activate(SimManager.Process leader, Node node) {
-    update(leader, node, node.spec().toBuilder().setAvailability(NodeSpec.Availability.ACTIVE).build());
+    update(
+        leader,
+        node,
+        node.spec().toBuilder().setAvailability(NodeSpec.Availability.ACTIVE).build());
   }
 
   void requestRole(NodeId id, NodeRole role) {
@@ -364,8 +373,7 @@ final class RandomWorkload {
                 leader.control().snapshot().nodes().stream()
                     .filter(node -> !node.isActive() && simulation.isHost(node.id()))
                     .sorted(java.util.Comparator.comparing(Node::id))
-                    .forEach(
-node -> activate(leader, node)));
+                    .forEach(node -> activate(leader, node)));
     boolean idle =
         simulation.invariants().newest().nodes().stream()
             .allMatch(node -> node.isActive() || !simulation.isHost(node.id()));

@@ -122,7 +122,10 @@ final class Simulation {
     for (int i = 0; i < voters; i++) {
       managers.add(new SimManager(this, i, raft.join(i), simRandom.split()));
     }
-    int workers = kind == Kind.STATEFUL || kind == Kind.WITH_DRAINS ? 2 + simRandom.below(4) : 1 + simRandom.below(5);
+    int workers =
+        kind == Kind.STATEFUL || kind == Kind.WITH_DRAINS
+            ? 2 + simRandom.below(4)
+            : 1 + simRandom.below(5);
     for (int i = 0; i < workers; i++) {
       hosts.add(new SimWorkerHost(this, i, new NodeId(nextId()), simRandom.split()));
     }
@@ -144,7 +147,10 @@ final class Simulation {
                     this, simRandom.split(), drills[Math.floorMod(seed, drills.length)]))
             : Optional.empty();
     statefulSpecs = drill.map(_ -> new StatefulSpecGenerator(simRandom.split()));
-    drains = kind == Kind.WITH_DRAINS ? Optional.of(new DrainWorkload(this, simRandom.split())) : Optional.empty();
+    drains =
+        kind == Kind.WITH_DRAINS
+            ? Optional.of(new DrainWorkload(this, simRandom.split()))
+            : Optional.empty();
   }
 
   /** Whether the cluster has the newest feature level, instead of the first. */

@@ -189,7 +189,7 @@ public final class ImageReader {
             record.getTaskIdsList().stream().map(TaskId::new).toList(),
             record.getRestartsEpochMillisList().stream().map(Instant::ofEpochMilli).toList(),
             record.getRestartVersion(),
- record.hasMove() ? Optional.of(MoveCodec.decode(record.getMove())) : Optional.empty()));
+            record.hasMove() ? Optional.of(MoveCodec.decode(record.getMove())) : Optional.empty()));
   }
 
   private static SnapshotImage.NodeHistory failures(NodeFailures record) {

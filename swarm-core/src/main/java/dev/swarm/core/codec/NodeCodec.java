@@ -1,11 +1,11 @@
 package dev.swarm.core.codec;
 
-import dev.swarm.log.v1.DrainRecord;
 import dev.swarm.core.model.Drain;
 import dev.swarm.core.model.IssuedCertificates;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.wire.FromWire;
 import dev.swarm.core.wire.ToWire;
+import dev.swarm.log.v1.DrainRecord;
 import dev.swarm.log.v1.ManagerCertificate;
 import dev.swarm.log.v1.NodeRecord;
 import java.time.Instant;

@@ -28,14 +28,16 @@ public final class DrainControl {
 
   /** Returns why the request is invalid, whatever the drain's effect on the tasks would be. */
   public static Optional<Rejection> check(Snapshot snapshot, DrainNodeRequest request) {
-    boolean negative = request.getDeadline().getSeconds() < 0 || request.getDeadline().getNanos() < 0;
+    boolean negative =
+        request.getDeadline().getSeconds() < 0 || request.getDeadline().getNanos() < 0;
     if (negative || deadline(request).compareTo(DEADLINE_MAX) > 0) {
       return Optional.of(Refuse.invalid("the deadline of a drain must be from 0s to 168h"));
     }
     if (request.getStopPinned() && request.getLeaveVolumes()) {
       return Optional.of(
           Refuse.invalid(
-              "--stop-pinned keeps tasks with their local volumes, and --leave-volumes moves them: use only one"));
+              "--stop-pinned keeps tasks with their local volumes, and --leave-volumes moves them:"
+                  + " use only one"));
     }
     if (!snapshot.nodes().contains(new NodeId(request.getNodeId()))) {
       return Optional.of(Refuse.notFound("node", request.getNodeId()));
@@ -49,7 +51,8 @@ public final class DrainControl {
     if (snapshot.holdsStill()) {
       return Optional.of(
           Refuse.precondition(
-              "cannot drain a node while orchestration is paused after a restore: run 'swarm restore --finish' first"));
+              "cannot drain a node while orchestration is paused after a restore: run 'swarm"
+                  + " restore --finish' first"));
     }
     return Optional.empty();
   }
@@ -72,13 +75,17 @@ public final class DrainControl {
       Instant now = context.now();
       Drain drain =
           new Drain(
-              DrainPolicy.of(node).filter(old -> !old.isOverdue(now)).map(Drain::startedAt).orElse(now),
+              DrainPolicy.of(node)
+                  .filter(old -> !old.isOverdue(now))
+                  .map(Drain::startedAt)
+                  .orElse(now),
               now.plus(deadline(request).truncatedTo(ChronoUnit.MILLIS)),
               /* paced= */ true,
               request.getAllowPending() || request.getStopPinned(),
               request.getStopPinned());
       NodeSpec spec = node.spec().toBuilder().setAvailability(NodeSpec.Availability.DRAIN).build();
-      return Verdict.accept(List.of(new Change.PutNode(node.withSpec(spec).withDrain(drain))), after -> after);
+      return Verdict.accept(
+          List.of(new Change.PutNode(node.withSpec(spec).withDrain(drain))), after -> after);
     };
   }
 }

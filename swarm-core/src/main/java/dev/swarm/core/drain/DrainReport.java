@@ -33,7 +33,9 @@ public final class DrainReport {
 
   private record Replica(String serviceName, ServiceId service, Slot slot) {
     static final Comparator<Replica> ORDER =
-        Comparator.comparing(Replica::serviceName).thenComparing(Replica::service).thenComparing(Replica::slot);
+        Comparator.comparing(Replica::serviceName)
+            .thenComparing(Replica::service)
+            .thenComparing(Replica::slot);
   }
 
   private DrainReport(Snapshot snapshot, Node node, Instant now) {
@@ -49,14 +51,22 @@ public final class DrainReport {
 
   private DrainStatus status() {
     DrainStatus.Builder status =
-        DrainStatus.newBuilder().setNodeId(node.id().value()).setHostname(node.name()).setDraining(node.isDrained());
+        DrainStatus.newBuilder()
+            .setNodeId(node.id().value())
+            .setHostname(node.name())
+            .setDraining(node.isDrained());
     if (!node.isDrained()) {
       return status.build();
     }
     drain.ifPresent(
-        found -> status.setStartedAt(Durations.toWire(found.startedAt())).setDeadline(Durations.toWire(found.deadline())));
+        found ->
+            status
+                .setStartedAt(Durations.toWire(found.startedAt()))
+                .setDeadline(Durations.toWire(found.deadline())));
     replicas().forEach((replica, task) -> status.addTasks(describe(replica, task)));
-    return status.setComplete(status.getTasksList().stream().allMatch(DrainedTask::getDone)).build();
+    return status
+        .setComplete(status.getTasksList().stream().allMatch(DrainedTask::getDone))
+        .build();
   }
 
   /** Returns the replicas that the drain concerns, each with its task on the node. */
@@ -66,12 +76,16 @@ public final class DrainReport {
         .tasksOnInOrder(node.id())
         .filter(task -> task.slot() instanceof Slot.Replica && (runsHere(task) || wasDrained(task)))
         .sorted(Comparator.comparing(this::runsHere).thenComparing(task -> task.meta().createdAt()))
-        .forEach(task -> replicas.put(new Replica(serviceName(task), task.serviceId(), task.slot()), task.id()));
+        .forEach(
+            task ->
+                replicas.put(
+                    new Replica(serviceName(task), task.serviceId(), task.slot()), task.id()));
     // A move outlasts its old task if the task history is short.
     for (Service service : snapshot.services().values()) {
       for (var entry : snapshot.tasksOf(service.id()).moves().active().entries()) {
         if (isOfThisDrain(entry.getValue())) {
-          replicas.putIfAbsent(new Replica(service.name(), service.id(), entry.getKey()), entry.getValue().task());
+          replicas.putIfAbsent(
+              new Replica(service.name(), service.id(), entry.getKey()), entry.getValue().task());
         }
       }
     }
@@ -79,7 +93,11 @@ public final class DrainReport {
   }
 
   private String serviceName(Task task) {
-    return snapshot.services().find(task.serviceId()).map(Service::name).orElse(task.template().service().getName());
+    return snapshot
+        .services()
+        .find(task.serviceId())
+        .map(Service::name)
+        .orElse(task.template().service().getName());
   }
 
   private boolean isOfThisDrain(Move move) {
@@ -102,17 +120,25 @@ public final class DrainReport {
     Optional<Task> old = snapshot.tasks().find(id);
     List<Task> tasks = snapshot.tasksIn(replica.service(), replica.slot());
     Optional<Task> replacement =
-        tasks.reversed().stream().filter(task -> task.isRunnable() && !task.node().equals(node.id())).findFirst();
+        tasks.reversed().stream()
+            .filter(task -> task.isRunnable() && !task.node().equals(node.id()))
+            .findFirst();
     DrainedTask.Builder report =
         DrainedTask.newBuilder()
             .setTaskId(id.value())
             .setServiceId(replica.service().value())
             .setName(replica.serviceName() + "." + replica.slot())
-            .setForced(old.filter(task -> task.attempt().cause() instanceof Cause.DrainDeadline).isPresent());
-    replacement.filter(Task::isDispatched).ifPresent(task -> report.setDestination(snapshot.nodeName(task.node())));
+            .setForced(
+                old.filter(task -> task.attempt().cause() instanceof Cause.DrainDeadline)
+                    .isPresent());
+    replacement
+        .filter(Task::isDispatched)
+        .ifPresent(task -> report.setDestination(snapshot.nodeName(task.node())));
     Optional<TaskMoves.Progress> moving = progress(replica);
     if (moving.isPresent()) {
-      report.setState(State.valueOf(moving.get().phase().name())).setMessage(moving.get().waitingFor());
+      report
+          .setState(State.valueOf(moving.get().phase().name()))
+          .setMessage(moving.get().waitingFor());
     } else if (old.filter(this::runsHere).isEmpty()) {
       describeOutcome(replacement, report.setDone(true));
     } else if (old.get().isRunnable()) {
@@ -131,7 +157,10 @@ public final class DrainReport {
         .filter(this::isOfThisDrain)
         .flatMap(
             move ->
-                snapshot.services().find(replica.service()).map(service -> TaskMoves.of(snapshot, service, replica.slot(), move, now)))
+                snapshot
+                    .services()
+                    .find(replica.service())
+                    .map(service -> TaskMoves.of(snapshot, service, replica.slot(), move, now)))
         .filter(progress -> progress.phase() != TaskMoves.Phase.MONITORING);
   }
 
@@ -154,6 +183,8 @@ public final class DrainReport {
         .setState(State.STOPPED)
         .setMessage(
             "stopped; the new task is %s%s"
-                .formatted(next.isDispatched() ? "not running yet" : "pending", error.isEmpty() ? "" : ": " + error));
+                .formatted(
+                    next.isDispatched() ? "not running yet" : "pending",
+                    error.isEmpty() ? "" : ": " + error));
   }
 }

@@ -62,7 +62,9 @@ public final class PlanSummary {
       case Command.Make(Change.RemoveTask _, Cause _) -> "deleted";
       case Command.Make(Change.PutService _, Cause _) -> "update status changed";
       case Command.Make(Change.PutMove put, Cause _) ->
-          put.move().map(move -> move.started() ? "move started" : "move queued").orElse("move ended");
+          put.move()
+              .map(move -> move.started() ? "move started" : "move queued")
+              .orElse("move ended");
       case Command.Make _, Command.Draw _ -> "changed";
     };
   }

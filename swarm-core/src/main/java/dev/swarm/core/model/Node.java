@@ -1,6 +1,5 @@
 package dev.swarm.core.model;
 
-import java.util.Optional;
 import dev.swarm.core.PublicApi;
 import dev.swarm.core.constraint.Subject;
 import docker.swarmkit.v1.Certificate;
@@ -11,6 +10,7 @@ import docker.swarmkit.v1.NodeSpec;
 import docker.swarmkit.v1.PluginDescription;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A machine in the cluster, either a manager or a worker.
@@ -63,8 +63,18 @@ public record Node(
   private static final String DEFAULT_TAG = ":latest";
 
   /** Creates a node without a graceful drain. */
-  public Node(NodeId id, Meta meta, NodeSpec spec, NodeDescription description, Status status, Certificate certificate, NodeRole role, List<Attachment> networks, IssuedCertificates issued) {
-    this(id, meta, spec, description, status, certificate, role, networks, issued, Optional.empty());
+  public Node(
+      NodeId id,
+      Meta meta,
+      NodeSpec spec,
+      NodeDescription description,
+      Status status,
+      Certificate certificate,
+      NodeRole role,
+      List<Attachment> networks,
+      IssuedCertificates issued) {
+    this(
+        id, meta, spec, description, status, certificate, role, networks, issued, Optional.empty());
   }
 
   /** Creates a node without network attachments. */
@@ -208,24 +218,39 @@ public record Node(
 
   /** Returns a copy with another spec. A spec that makes the node active ends its drain. */
   public Node withSpec(NodeSpec newSpec) {
-    Optional<Drain> kept = drain.filter(_ -> newSpec.getAvailability() != NodeSpec.Availability.ACTIVE);
-    return new Node(id, meta, newSpec, description, status, certificate, role, networks, issued, kept);
+    Optional<Drain> kept =
+        drain.filter(_ -> newSpec.getAvailability() != NodeSpec.Availability.ACTIVE);
+    return new Node(
+        id, meta, newSpec, description, status, certificate, role, networks, issued, kept);
   }
 
   public Node withDrain(Drain newDrain) {
-    return new Node(id, meta, spec, description, status, certificate, role, networks, issued, Optional.of(newDrain));
+    return new Node(
+        id,
+        meta,
+        spec,
+        description,
+        status,
+        certificate,
+        role,
+        networks,
+        issued,
+        Optional.of(newDrain));
   }
 
   public Node withStatus(Status newStatus) {
-    return new Node(id, meta, spec, description, newStatus, certificate, role, networks, issued, drain);
+    return new Node(
+        id, meta, spec, description, newStatus, certificate, role, networks, issued, drain);
   }
 
   public Node withDescription(NodeDescription newDescription) {
-    return new Node(id, meta, spec, newDescription, status, certificate, role, networks, issued, drain);
+    return new Node(
+        id, meta, spec, newDescription, status, certificate, role, networks, issued, drain);
   }
 
   public Node withCertificate(Certificate newCertificate) {
-    return new Node(id, meta, spec, description, status, newCertificate, role, networks, issued, drain);
+    return new Node(
+        id, meta, spec, description, status, newCertificate, role, networks, issued, drain);
   }
 
   /**
@@ -239,19 +264,31 @@ public record Node(
   }
 
   public Node withRole(NodeRole newRole) {
-    return new Node(id, meta, spec, description, status, certificate, newRole, networks, issued, drain);
+    return new Node(
+        id, meta, spec, description, status, certificate, newRole, networks, issued, drain);
   }
 
   public Node withNetworks(List<Attachment> newNetworks) {
     return new Node(
-        id, meta, spec, description, status, certificate, role, List.copyOf(newNetworks), issued, drain);
+        id,
+        meta,
+        spec,
+        description,
+        status,
+        certificate,
+        role,
+        List.copyOf(newNetworks),
+        issued,
+        drain);
   }
 
   public Node withIssued(IssuedCertificates nowIssued) {
-    return new Node(id, meta, spec, description, status, certificate, role, networks, nowIssued, drain);
+    return new Node(
+        id, meta, spec, description, status, certificate, role, networks, nowIssued, drain);
   }
 
   public Node withMeta(Meta newMeta) {
-    return new Node(id, newMeta, spec, description, status, certificate, role, networks, issued, drain);
+    return new Node(
+        id, newMeta, spec, description, status, certificate, role, networks, issued, drain);
   }
 }

@@ -27,7 +27,7 @@ public final class DrainPolicy {
 
   /** Whether the service's tasks keep running on drained nodes. */
   public static boolean exempts(Service service) {
-    return false;
+    return service.isSystem();
   }
 
   /** Returns the node's current drain; empty if it is not drained, or not gracefully. */
@@ -42,7 +42,8 @@ public final class DrainPolicy {
   /** Decides whether a live task on a drained node must stop now. */
   static TaskReplacementVerdict verdict(
       Snapshot snapshot, Task task, Service service, Node node, Instant now) {
-    Optional<Drain> drain = node.drain().filter(found -> mayWait(snapshot, task, service, node, found));
+    Optional<Drain> drain =
+        node.drain().filter(found -> mayWait(snapshot, task, service, node, found));
     if (drain.isEmpty()) {
       return new TaskReplacementVerdict.Evicted(new Cause.Drained(node.id()));
     }
@@ -78,7 +79,8 @@ public final class DrainPolicy {
   /** Whether the change ended the last replica on a node whose global tasks waited for that. */
   static boolean releasesGlobalTasks(Snapshot now, Changed<Task> changed) {
     Task task = changed.latest();
-    boolean stillCounts = changed.after().isPresent() && task.isRunnable() && !task.state().isTerminal();
+    boolean stillCounts =
+        changed.after().isPresent() && task.isRunnable() && !task.state().isTerminal();
     return !stillCounts
         && changed.before().filter(Task::isRunnable).isPresent()
         && of(now, task.node()).filter(Drain::paced).isPresent()
@@ -93,7 +95,8 @@ public final class DrainPolicy {
     Set<ServiceId> blocked = new HashSet<>();
     Set<ServiceId> queued = new HashSet<>();
     for (Task task : snapshot.tasksOnInOrder(node).toList()) {
-      Optional<MovingSlot> moving = MovingSlot.of(snapshot, task).filter(slot -> slot.move().isDrain());
+      Optional<MovingSlot> moving =
+          MovingSlot.of(snapshot, task).filter(slot -> slot.move().isDrain());
       if (moving.isEmpty() || !moving.get().move().started()) {
         if (task.isRunnable() && task.occupiesNode() && task.slot() instanceof Slot.Replica) {
           queued.add(task.serviceId());
@@ -107,7 +110,10 @@ public final class DrainPolicy {
     return blocked.containsAll(queued);
   }
 
-  /** Returns the services for which a change to {@code task} can change {@link #onlyUnplaceableLeft}. */
+  /**
+   * Returns the services for which a change to {@code task} can change {@link
+   * #onlyUnplaceableLeft}.
+   */
   static Stream<ServiceId> servicesWaitingFor(Snapshot now, Task task) {
     return now.slot(task.serviceId(), task.slot()).move().stream()
         .map(Move::from)

@@ -18,7 +18,12 @@ import java.util.Optional;
  * @param replacementLost whether the replacement's node is Down
  */
 record MovingSlot(
-    Slot slot, Move move, Optional<Task> old, Optional<Task> replacement, Task newest, boolean replacementLost) {
+    Slot slot,
+    Move move,
+    Optional<Task> old,
+    Optional<Task> replacement,
+    Task newest,
+    boolean replacementLost) {
   static MovingSlot of(Snapshot snapshot, ServiceId service, Slot slot, Move move) {
     List<Task> tasks = snapshot.tasksIn(service, slot);
     Task old = null;
@@ -36,32 +41,44 @@ record MovingSlot(
     }
     boolean lost = replacement != null && snapshot.down().contains(replacement.node());
     return new MovingSlot(
-        slot, move, Optional.ofNullable(old), Optional.ofNullable(replacement), tasks.getLast(), lost);
+        slot,
+        move,
+        Optional.ofNullable(old),
+        Optional.ofNullable(replacement),
+        tasks.getLast(),
+        lost);
   }
 
   /** Returns the task's slot, if the slot's move replaces this task. */
   static Optional<MovingSlot> of(Snapshot snapshot, Task task) {
-    return TaskMoves.moveOf(snapshot, task).map(move -> of(snapshot, task.serviceId(), task.slot(), move));
+    return TaskMoves.moveOf(snapshot, task)
+        .map(move -> of(snapshot, task.serviceId(), task.slot(), move));
   }
 
   /** Whether the replacement is running, and healthy if it has a health check. */
   boolean replacementRuns() {
-    return !replacementLost && replacement.filter(task -> task.state() == TaskState.RUNNING).isPresent();
+    return !replacementLost
+        && replacement.filter(task -> task.state() == TaskState.RUNNING).isPresent();
   }
 
   /** Whether the scheduler has found no node for the replacement. */
   boolean isUnplaceable() {
-    return replacement.filter(task -> task.isUnscheduled() && !task.status().err().isEmpty()).isPresent();
+    return replacement
+        .filter(task -> task.isUnscheduled() && !task.status().err().isEmpty())
+        .isPresent();
   }
 
   /** Whether the replacement is a replica that is bound to a target node which cannot take it. */
   boolean missesTarget() {
-    return slot instanceof Slot.Replica && isUnplaceable() && !replacement.orElseThrow().node().isNone();
+    return slot instanceof Slot.Replica
+        && isUnplaceable()
+        && !replacement.orElseThrow().node().isNone();
   }
 
   /** Returns the newest task if it was meant to replace the old one but has ended. */
   Optional<Task> endedReplacement() {
-    return Optional.of(newest).filter(task -> !task.id().equals(move.task()) && task.state().isTerminal());
+    return Optional.of(newest)
+        .filter(task -> !task.id().equals(move.task()) && task.state().isTerminal());
   }
 
   /** Whether a replacement exited by itself, even if it has been restarted or pruned since. */

@@ -82,6 +82,7 @@ public final class NodeWaits {
       case TaskReplacementVerdict.StrandedOnDownNode _ ->
           Optional.of(one(snapshot, service, task, Kind.NO_OTHER_NODE, Instant.MAX));
       case TaskReplacementVerdict.Stays _,
+          TaskReplacementVerdict.Draining _,
           TaskReplacementVerdict.Ended _,
           TaskReplacementVerdict.Evicted _ ->
           Optional.empty();

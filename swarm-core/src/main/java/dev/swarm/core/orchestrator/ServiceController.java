@@ -62,6 +62,10 @@ public final class ServiceController implements Controller<ServiceKey> {
     if (delta.nodes().stream().anyMatch(ServiceController::changesDrain)) {
       wakeUpdating(now, now.tasksOf().keys(), wake);
     }
+    // The state of the nodes decides whether a move gives up on a pending replacement.
+    if (delta.nodes().stream().anyMatch(Delta::concernsTasks)) {
+      wakeUpdating(now, now.waiting().keys(), wake);
+    }
     // An update treats slots on Down nodes differently.
     if (delta.massReceded() || delta.nodes().stream().anyMatch(ServiceController::changesDown)) {
       wakeUpdating(now, now.globals().keys(), wake);
@@ -87,7 +91,10 @@ public final class ServiceController implements Controller<ServiceKey> {
   }
 
   private static boolean changesDrain(Changed<Node> changed) {
-    return !changed.before().flatMap(DrainPolicy::of).equals(changed.after().flatMap(DrainPolicy::of));
+    return !changed
+        .before()
+        .flatMap(DrainPolicy::of)
+        .equals(changed.after().flatMap(DrainPolicy::of));
   }
 
   private static boolean changesDown(Changed<Node> changed) {

@@ -1,7 +1,7 @@
 package dev.swarm.core.orchestrator;
 
-import dev.swarm.core.model.Node;
 import dev.swarm.core.model.Cause;
+import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
@@ -189,7 +189,8 @@ public final class ServiceReconciler {
 
   /**
    * Sorts replicas in the order that a scale-down removes them: first those not running or on a
-   * Down or draining node, then those on nodes with the most tasks of the service, then the highest numbers.
+   * Down or draining node, then those on nodes with the most tasks of the service, then the highest
+   * numbers.
    */
   private static List<Slot> surplusFirst(
       Snapshot snapshot, Service service, Collection<Slot> slots) {
@@ -202,9 +203,7 @@ public final class ServiceReconciler {
           snapshot.tasksIn(service.id(), slot).stream().filter(Task::isRunnable).toList();
       boolean running =
           tasks.stream()
-              .anyMatch(
-                  task ->
-                      task.state() == TaskState.RUNNING && !isLeaving(snapshot, task));
+              .anyMatch(task -> task.state() == TaskState.RUNNING && !isLeaving(snapshot, task));
       NodeId node = tasks.isEmpty() ? NodeId.NONE : tasks.getLast().node();
       ranked.add(new Ranked(slot, running, seen.merge(node, 1, Integer::sum)));
     }

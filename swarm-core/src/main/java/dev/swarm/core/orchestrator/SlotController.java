@@ -192,12 +192,13 @@ public final class SlotController implements Controller<SlotKey> {
 
   /** The parts of a service that decide whether a task may stay on its node. */
   private record EvictionCriteria(
-      List<Constraint> constraints, String runtime, String rescheduleAfter) {
+      List<Constraint> constraints, String runtime, String rescheduleAfter, boolean system) {
     static EvictionCriteria of(Service service) {
       return new EvictionCriteria(
           service.template().policy().constraints(),
           service.template().policy().runtime(),
-          service.spec().getAnnotations().getLabelsOrDefault(RescheduleDelay.LABEL, ""));
+          service.spec().getAnnotations().getLabelsOrDefault(RescheduleDelay.LABEL, ""),
+          service.isSystem());
     }
   }
 

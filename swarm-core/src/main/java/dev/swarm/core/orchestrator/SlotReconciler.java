@@ -199,7 +199,7 @@ public final class SlotReconciler {
     Node node = snapshot.nodes().get(nodeId);
     return node != null
         && !node.isDown()
-        && node.isActive()
+        && (node.isActive() || service.isSystem())
         && Filters.select(node, service.template().policy());
   }
 

@@ -4,6 +4,7 @@ import dev.swarm.core.model.Attempt;
 import dev.swarm.core.model.Cause;
 import dev.swarm.core.model.Drain;
 import dev.swarm.core.model.Move;
+import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.RestartDelay;
 import dev.swarm.core.model.Service;
@@ -12,6 +13,7 @@ import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.plan.Command;
 import dev.swarm.core.plan.Plan;
+import dev.swarm.core.scheduler.Scheduler;
 import dev.swarm.core.spec.OnDisconnect;
 import dev.swarm.core.spec.UpdatePolicy;
 import dev.swarm.core.store.Change;
@@ -26,6 +28,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Carries out the {@linkplain Move moves} of one service under its update order, parallelism and
@@ -46,6 +50,7 @@ final class TaskMover {
   private int busy;
 
   private boolean backlogDropped;
+  private @Nullable Boolean schedulerHasWork;
 
   private TaskMover(Snapshot snapshot, Service service, Instant now, Plan.Builder plan) {
     this.snapshot = snapshot;
@@ -108,7 +113,8 @@ final class TaskMover {
   static int pacedDrainMoves(Snapshot snapshot, Service service) {
     int count = 0;
     for (Move move : snapshot.tasksOf(service.id()).moves().active().values()) {
-      if (move.isDrain() && DrainPolicy.of(snapshot, move.from()).filter(Drain::paced).isPresent()) {
+      if (move.isDrain()
+          && DrainPolicy.of(snapshot, move.from()).filter(Drain::paced).isPresent()) {
         count++;
       }
     }
@@ -133,7 +139,9 @@ final class TaskMover {
     }
     if (moving.old().isEmpty() || isObsolete(moving, moving.old().get())) {
       clear(moving.slot(), moving.move());
-    } else if (hasFreeCapacity() || moving.replacement().isPresent() || !drain(moving).orElseThrow().paced()) {
+    } else if (hasFreeCapacity()
+        || moving.replacement().isPresent()
+        || !drain(moving).orElseThrow().paced()) {
       start(moving, moving.old().get());
     }
   }
@@ -157,7 +165,10 @@ final class TaskMover {
     if (moving.replacement().isEmpty()) {
       create(moving, move.target(), startsFirst(service, old), 0);
     }
-    plan.add(new Command.Make(new Change.PutMove(service.id(), moving.slot(), Optional.of(move.start())), move.cause()));
+    plan.add(
+        new Command.Make(
+            new Change.PutMove(service.id(), moving.slot(), Optional.of(move.start())),
+            move.cause()));
     busy++;
   }
 
@@ -189,7 +200,11 @@ final class TaskMover {
       stop(moving, old);
     } else if (isObsolete(moving, old)) {
       end(moving);
-    } else if (moving.replacement().isEmpty() || moving.replacementLost() || moving.missesTarget()) {
+    } else if (mayStillBePlaced(moving)) {
+      return;
+    } else if (moving.replacement().isEmpty()
+        || moving.replacementLost()
+        || moving.missesTarget()) {
       if (moving.move().kind() == Move.Kind.REBALANCE) {
         end(moving);
       } else {
@@ -203,6 +218,36 @@ final class TaskMover {
     }
   }
 
+  /**
+   * Whether the replacement's scheduling error is temporary or out of date. After an election, for
+   * example, no node takes tasks until it has registered again.
+   */
+  private boolean mayStillBePlaced(MovingSlot moving) {
+    if (!moving.isUnplaceable()) {
+      return false;
+    }
+    NodeId target = moving.replacement().orElseThrow().node();
+    Stream<Node> candidates =
+        target.isNone()
+            ? snapshot.nodes().stream().filter(Node::isActive)
+            : snapshot.nodes().find(target).stream();
+    return candidates.anyMatch(TaskMover::isExpectedBack) || schedulerHasWork();
+  }
+
+  /** Whether the node will be either Ready or Down soon. */
+  private static boolean isExpectedBack(Node node) {
+    return !node.isReady() && !node.isDown() && !node.hostname().isEmpty();
+  }
+
+  private boolean schedulerHasWork() {
+    if (schedulerHasWork == null) {
+      schedulerHasWork =
+          Scheduler.reconcile(snapshot, service.id(), now).commands().stream()
+              .anyMatch(command -> command instanceof Command.Make(Change.AssignTask _, Cause _));
+    }
+    return schedulerHasWork;
+  }
+
   /** Decides whether to stop the old task although no node can take its replacement. */
   private void makeRoom(MovingSlot moving, Task old, Task replacement) {
     if (moving.move().isDrain()) {
@@ -214,7 +259,12 @@ final class TaskMover {
     }
     Instant timeout = replacement.meta().createdAt().plus(PLACEMENT_TIMEOUT);
     boolean paused =
-        snapshot.nodes().find(old.node()).filter(node -> node.spec().getAvailability() == NodeSpec.Availability.PAUSE).isPresent();
+        !service.isSystem()
+            && snapshot
+                .nodes()
+                .find(old.node())
+                .filter(node -> node.spec().getAvailability() == NodeSpec.Availability.PAUSE)
+                .isPresent();
     if (replacement.isHeld() && !paused) {
       stop(moving, old); // it may hold the port or the resources that the replacement needs
     } else if (now.isBefore(timeout)) {
@@ -227,12 +277,13 @@ final class TaskMover {
   /** Advances a move whose old task has ended or is stopping. */
   private void awaitReplacement(MovingSlot moving) {
     Optional<Drain> drain = drain(moving).filter(found -> !found.isOverdue(now));
+    boolean unplaceable = moving.isUnplaceable() && !mayStillBePlaced(moving);
     boolean abandoned =
         moving.move().isDrain()
-            ? drain.isEmpty() || (drain.get().stopUnplaceable() && moving.isUnplaceable())
+            ? drain.isEmpty() || (drain.get().stopUnplaceable() && unplaceable)
             : moving.replacementLost();
     drain.ifPresent(found -> plan.wakeAt(found.deadline()));
-    if (moving.missesTarget()) {
+    if (unplaceable && moving.missesTarget()) {
       retry(moving, false);
     } else if (abandoned || !snapshot.tasksOf(service.id()).runnable().contains(moving.slot())) {
       end(moving);
@@ -258,14 +309,21 @@ final class TaskMover {
 
   /** Creates another replacement, for any node, after the restart backoff of a failed one. */
   private void retry(MovingSlot moving, boolean startFirst) {
-    Optional<Task> failed = moving.endedReplacement().filter(task -> moving.hasFailed() && service.template().isCurrent(task));
+    Optional<Task> failed =
+        moving
+            .endedReplacement()
+            .filter(task -> moving.hasFailed() && service.template().isCurrent(task));
     Instant due = failed.map(task -> RestartDelay.againAt(task, now)).orElse(now);
     if (due.isAfter(now)) {
       plan.wakeAt(due);
       return;
     }
     moving.replacement().ifPresent(this::cancel);
-    create(moving, NodeId.NONE, startFirst, failed.map(task -> RestartDelay.failuresAfter(task, now)).orElse(0));
+    create(
+        moving,
+        NodeId.NONE,
+        startFirst,
+        failed.map(task -> RestartDelay.failuresAfter(task, now)).orElse(0));
   }
 
   private void create(MovingSlot moving, NodeId target, boolean startFirst, int failures) {
@@ -301,16 +359,21 @@ final class TaskMover {
     end(moving);
   }
 
-  /** Ends a started move. If the old task stays, the replacement goes, unless an update needs it. */
+  /**
+   * Ends a started move. If the old task stays, the replacement goes, unless an update needs it.
+   */
   private void end(MovingSlot moving) {
     moving
         .old()
-        .flatMap(old -> moving.replacement().filter(task -> !isDueForUpdate(old) || isDueForUpdate(task)))
+        .flatMap(
+            old ->
+                moving.replacement().filter(task -> !isDueForUpdate(old) || isDueForUpdate(task)))
         .ifPresent(this::cancel);
     clear(moving.slot(), moving.move());
   }
 
   private void clear(Slot slot, Move move) {
-    plan.add(new Command.Make(new Change.PutMove(service.id(), slot, Optional.empty()), move.cause()));
+    plan.add(
+        new Command.Make(new Change.PutMove(service.id(), slot, Optional.empty()), move.cause()));
   }
 }

@@ -54,10 +54,17 @@ public final class TaskMoves {
     return task.isRunnable()
         && task.occupiesNode()
         && !task.isHeld()
-        && snapshot.services().find(task.serviceId()).filter(service -> !service.mode().isJob()).isPresent()
+        && snapshot
+            .services()
+            .find(task.serviceId())
+            .filter(service -> !service.mode().isJob())
+            .isPresent()
         && isOnlyRunnable(snapshot, task)
         && earlier
-            .filter(move -> move.task().equals(task.id()) || (move.started() && task.state() != TaskState.RUNNING))
+            .filter(
+                move ->
+                    move.task().equals(task.id())
+                        || (move.started() && task.state() != TaskState.RUNNING))
             .isEmpty();
   }
 
@@ -91,7 +98,10 @@ public final class TaskMoves {
 
   /** Returns the move that replaces {@code task}, if any. */
   static Optional<Move> moveOf(Snapshot snapshot, Task task) {
-    return snapshot.slot(task.serviceId(), task.slot()).move().filter(move -> move.task().equals(task.id()));
+    return snapshot
+        .slot(task.serviceId(), task.slot())
+        .move()
+        .filter(move -> move.task().equals(task.id()));
   }
 
   static boolean isOnlyRunnable(Snapshot snapshot, Task task) {
@@ -117,30 +127,49 @@ public final class TaskMoves {
       String others =
           TaskMover.isRolling(snapshot, service)
               ? "the rolling update of " + service.name()
-              : "other tasks of %s (update parallelism %d)".formatted(service.name(), TaskMover.policy(service).parallelism());
+              : "other tasks of %s (update parallelism %d)"
+                  .formatted(service.name(), TaskMover.policy(service).parallelism());
       return new Progress(slot, move, Phase.QUEUED, "waiting for " + others);
     }
     MovingSlot moving = MovingSlot.of(snapshot, service.id(), slot, move);
     if (moving.replacement().isEmpty()) {
       String error = moving.endedReplacement().map(task -> task.status().err()).orElse("");
-      return new Progress(slot, move, Phase.PENDING, withDetail("waiting to retry a replacement that ended", error));
+      return new Progress(
+          slot,
+          move,
+          Phase.PENDING,
+          withDetail("waiting to retry a replacement that ended", error));
     }
     Task replacement = moving.replacement().get();
     if (!replacement.isDispatched()) {
-      return new Progress(slot, move, Phase.PENDING, withDetail("waiting for a node", replacement.status().err()));
+      return new Progress(
+          slot, move, Phase.PENDING, withDetail("waiting for a node", replacement.status().err()));
     }
     boolean oldStops =
-        snapshot.tasks().find(move.task()).filter(old -> old.occupiesNode() && !snapshot.down().contains(old.node())).isPresent()
+        snapshot
+                .tasks()
+                .find(move.task())
+                .filter(old -> old.occupiesNode() && !snapshot.down().contains(old.node()))
+                .isPresent()
             && moving.old().isEmpty();
-    if (moving.replacementRuns() ? oldStops || moving.old().isPresent() : oldStops && replacement.isHeld()) {
+    if (moving.replacementRuns()
+        ? oldStops || moving.old().isPresent()
+        : oldStops && replacement.isHeld()) {
       return new Progress(slot, move, Phase.STOPPING, "waiting for the old task to stop");
     }
     if (moving.replacementRuns()) {
-      boolean delayed = now.isBefore(replacement.runningSince().plus(TaskMover.policy(service).delay()));
-      return new Progress(slot, move, Phase.MONITORING, delayed ? "waiting for the update delay" : "monitoring the new task");
+      boolean delayed =
+          now.isBefore(replacement.runningSince().plus(TaskMover.policy(service).delay()));
+      return new Progress(
+          slot,
+          move,
+          Phase.MONITORING,
+          delayed ? "waiting for the update delay" : "monitoring the new task");
     }
     String goal = replacement.state() == TaskState.STARTING ? "become healthy" : "start";
-    String waitingFor = "waiting for the new task on %s to %s".formatted(snapshot.nodeName(replacement.node()), goal);
+    String waitingFor =
+        "waiting for the new task on %s to %s"
+            .formatted(snapshot.nodeName(replacement.node()), goal);
     int failures = replacement.attempt().failures();
     String detail = failures > 0 ? "attempt " + (failures + 1) : replacement.status().err();
     return new Progress(slot, move, Phase.STARTING, withDetail(waitingFor, detail));

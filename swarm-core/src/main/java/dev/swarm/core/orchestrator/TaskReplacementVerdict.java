@@ -21,8 +21,8 @@ sealed interface TaskReplacementVerdict {
   record Stays() implements TaskReplacementVerdict {}
 
   /**
-   * The task stays for now. Either its node is Down, and its reschedule delay or a mass-failure hold
-   * has not ended; or it is a global task on a draining node that still runs replicas.
+   * The task stays for now. Either its node is Down, and its reschedule delay or a mass-failure
+   * hold has not ended; or it is a global task on a draining node that still runs replicas.
    */
   record Held(Instant until) implements TaskReplacementVerdict {}
 
@@ -32,7 +32,9 @@ sealed interface TaskReplacementVerdict {
    */
   record StrandedOnDownNode(Cause why) implements TaskReplacementVerdict {}
 
-  /** The replica's node is draining. The task runs until it is moved, at most until the deadline. */
+  /**
+   * The replica's node is draining. The task runs until it is moved, at most until the deadline.
+   */
   record Draining(Instant deadline) implements TaskReplacementVerdict {}
 
   /** The task reached a terminal state on its own. */

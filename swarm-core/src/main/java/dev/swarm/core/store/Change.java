@@ -1,6 +1,5 @@
 package dev.swarm.core.store;
 
-import dev.swarm.core.model.Move;
 import dev.swarm.core.PublicApi;
 import dev.swarm.core.model.Attachment;
 import dev.swarm.core.model.Attempt;
@@ -9,6 +8,7 @@ import dev.swarm.core.model.Claim;
 import dev.swarm.core.model.Cluster;
 import dev.swarm.core.model.Config;
 import dev.swarm.core.model.Invitation;
+import dev.swarm.core.model.Move;
 import dev.swarm.core.model.Network;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;

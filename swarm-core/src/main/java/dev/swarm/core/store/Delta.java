@@ -1,6 +1,5 @@
 package dev.swarm.core.store;
 
-import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.PublicApi;
 import dev.swarm.core.model.Cluster;
 import dev.swarm.core.model.Config;
@@ -8,6 +7,7 @@ import dev.swarm.core.model.Network;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.Secret;
 import dev.swarm.core.model.Service;
+import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Task;
 import java.util.List;
 import java.util.Optional;
@@ -31,10 +31,17 @@ public record Delta(
     boolean massReceded,
     List<ServiceId> moves) {
   /** Creates a delta in which no move changed. */
-  public Delta(List<Changed<Cluster>> clusters, List<Changed<Node>> nodes, List<Changed<Service>> services, List<Changed<Task>> tasks, List<Changed<Network>> networks, List<Changed<Secret>> secrets, List<Changed<Config>> configs, boolean massReceded) {
+  public Delta(
+      List<Changed<Cluster>> clusters,
+      List<Changed<Node>> nodes,
+      List<Changed<Service>> services,
+      List<Changed<Task>> tasks,
+      List<Changed<Network>> networks,
+      List<Changed<Secret>> secrets,
+      List<Changed<Config>> configs,
+      boolean massReceded) {
     this(clusters, nodes, services, tasks, networks, secrets, configs, massReceded, List.of());
   }
-
 
   /** One object before and after; absent before means created, absent after means removed. */
   public record Changed<T>(Optional<T> before, Optional<T> after) {
@@ -77,6 +84,6 @@ public record Delta(
         && networks.isEmpty()
         && secrets.isEmpty()
         && configs.isEmpty()
- && moves.isEmpty();
+        && moves.isEmpty();
   }
 }

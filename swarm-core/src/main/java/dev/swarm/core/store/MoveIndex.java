@@ -28,7 +28,8 @@ public record MoveIndex(Table<Slot, Move> active, Table<Slot, Move> backlog) {
     Table.Builder<Slot, Move> nextBacklog = backlog.edit();
     nextActive.remove(slot);
     nextBacklog.remove(slot);
-    move.ifPresent(put -> (put.started() || put.isDrain() ? nextActive : nextBacklog).put(slot, put));
+    move.ifPresent(
+        put -> (put.started() || put.isDrain() ? nextActive : nextBacklog).put(slot, put));
     return new MoveIndex(nextActive.build(), nextBacklog.build());
   }
 }

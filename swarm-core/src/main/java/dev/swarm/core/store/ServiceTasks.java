@@ -31,7 +31,7 @@ public record ServiceTasks(
     int running,
     Table<NodeId, Integer> leaving,
     UpdateProgress update,
- MoveIndex moves) {
+    MoveIndex moves) {
   public static final ServiceTasks EMPTY =
       new ServiceTasks(
           Table.empty(),
@@ -64,6 +64,7 @@ public record ServiceTasks(
         completed,
         0,
         Table.empty(),
-        UpdateProgress.NONE, MoveIndex.NONE);
+        UpdateProgress.NONE,
+        MoveIndex.NONE);
   }
 }

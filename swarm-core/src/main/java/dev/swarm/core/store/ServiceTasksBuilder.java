@@ -1,11 +1,11 @@
 package dev.swarm.core.store;
 
-import java.util.Optional;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.TaskId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** A mutable builder for the index of one service's tasks. */
 final class ServiceTasksBuilder {
@@ -97,6 +97,7 @@ final class ServiceTasksBuilder {
         completed,
         running,
         leaving.build(),
-        update, moves);
+        update,
+        moves);
   }
 }

@@ -1,12 +1,12 @@
 package dev.swarm.core.store;
 
-import java.util.Optional;
-import dev.swarm.core.model.Move;
 import dev.swarm.core.PublicApi;
+import dev.swarm.core.model.Move;
 import dev.swarm.core.model.TaskId;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The current and past tasks of one service replica, and the times at which it restarted. Deleting
@@ -18,7 +18,8 @@ import java.util.List;
  * @param move the queued or ongoing replacement of the slot's task
  */
 @PublicApi
-public record SlotTasks(List<TaskId> tasks, List<Instant> restarts, long restartVersion, Optional<Move> move) {
+public record SlotTasks(
+    List<TaskId> tasks, List<Instant> restarts, long restartVersion, Optional<Move> move) {
   /** The most restart times kept per slot. A higher restart limit is never reached. */
   public static final int RESTARTS_MAX = 1000;
 

@@ -95,7 +95,7 @@ final class SnapshotEditor {
             secrets.changed(),
             configs.changed(),
             after.massDownAt().isBefore(massDownBefore),
- edit.movedServices()));
+            edit.movedServices()));
   }
 
   /**

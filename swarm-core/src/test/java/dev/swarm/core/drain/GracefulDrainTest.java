@@ -29,8 +29,8 @@ import dev.swarm.core.stage.ClusterFixture;
 import dev.swarm.core.store.UpdateRules;
 import dev.swarm.v1.DrainNodeRequest;
 import dev.swarm.v1.DrainStatus;
-import dev.swarm.v1.DrainedTask.State;
 import dev.swarm.v1.DrainedTask;
+import dev.swarm.v1.DrainedTask.State;
 import docker.swarmkit.v1.NodeSpec.Availability;
 import docker.swarmkit.v1.ServiceSpec;
 import docker.swarmkit.v1.UpdateConfig.UpdateOrder;
@@ -101,7 +101,8 @@ class GracefulDrainTest {
     reportNewest(web, TaskState.STARTING);
 
     assertEquals(List.of(a, b), nodesOf(web));
-    assertEquals("waiting for the new task on b to become healthy", status().getTasks(0).getMessage());
+    assertEquals(
+        "waiting for the new task on b to become healthy", status().getTasks(0).getMessage());
 
     cluster.failOver();
     reportNewest(web, TaskState.RUNNING);
@@ -118,7 +119,8 @@ class GracefulDrainTest {
   void nodeUpdateIgnoresParallelismAndStopsOtherTasksImmediately() {
     ServiceId web = cluster.running(startFirst(replicated("web", 2)));
     ServiceId plain = cluster.running(replicated("plain", 2));
-    ServiceId fenced = cluster.running(label(startFirst(replicated("one", 1)), OnDisconnect.LABEL, "stop=30s"));
+    ServiceId fenced =
+        cluster.running(label(startFirst(replicated("one", 1)), OnDisconnect.LABEL, "stop=30s"));
     ServiceId agent = cluster.running(startFirst(global("agent")));
     cluster.node("b");
 
@@ -136,7 +138,8 @@ class GracefulDrainTest {
     ServiceId web = cluster.running(startFirst(replicated("web", 1)));
     cluster.node("b");
 
-    String refusal = DrainControl.check(cluster.snapshot(), request().build()).orElseThrow().message();
+    String refusal =
+        DrainControl.check(cluster.snapshot(), request().build()).orElseThrow().message();
     setAvailability(Availability.DRAIN);
 
     assertTrue(refusal.contains("needs feature level 6"), refusal);
@@ -151,14 +154,20 @@ class GracefulDrainTest {
             request().setDeadline(Durations.toWire(Duration.ofDays(8))),
             request().setStopPinned(true).setLeaveVolumes(true),
             request().setNodeId(""))) {
-      assertEquals(Optional.of(Rejection.Kind.INVALID), DrainControl.check(cluster.snapshot(), request.build()).map(Rejection::kind));
+      assertEquals(
+          Optional.of(Rejection.Kind.INVALID),
+          DrainControl.check(cluster.snapshot(), request.build()).map(Rejection::kind));
     }
   }
 
   @Test
   void drainMovesStopFirstReplicasWithinParallelismAndDelay() {
     ServiceId web =
-        cluster.running(update(replicated("web", 3), config -> config.setParallelism(2).setDelay(Durations.toWire(Duration.ofSeconds(10)))));
+        cluster.running(
+            update(
+                replicated("web", 3),
+                config ->
+                    config.setParallelism(2).setDelay(Durations.toWire(Duration.ofSeconds(10)))));
     cluster.node("b");
 
     drain(request());
@@ -171,7 +180,8 @@ class GracefulDrainTest {
     cluster.advanceTime(Duration.ofSeconds(9));
 
     assertEquals(List.of(State.MOVED, State.MOVED, State.QUEUED), states());
-    assertEquals("waiting for other tasks of web (update parallelism 2)", status().getTasks(2).getMessage());
+    assertEquals(
+        "waiting for other tasks of web (update parallelism 2)", status().getTasks(2).getMessage());
 
     cluster.advanceTime(Duration.ofSeconds(1));
     cluster.run();
@@ -251,7 +261,8 @@ class GracefulDrainTest {
     drain(request());
     cluster.run();
     assertEquals(2, cluster.snapshot().tasksOf(web).running());
-    assertTrue(status().getTasks(0).getMessage().startsWith("waiting for a node: no suitable node"));
+    assertTrue(
+        status().getTasks(0).getMessage().startsWith("waiting for a node: no suitable node"));
 
     drain(request().setAllowPending(true));
     cluster.run();

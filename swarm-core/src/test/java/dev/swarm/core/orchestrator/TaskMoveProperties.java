@@ -37,7 +37,7 @@ class TaskMoveProperties {
   private static final int STEPS = 60;
 
   /** The fixture also checks at each step that no controller missed a change. */
-  @Property(tries = 150)
+  @Property(tries = 600)
   void movesEndWithOneTaskPerReplicaAndNoneOnDrainedNodes(@ForAll long seed) {
     Run run = new Run(new Random(seed));
     for (int i = 0; i < STEPS; i++) {
@@ -51,14 +51,19 @@ class TaskMoveProperties {
   private static final class Run {
     private final Random random;
     private final ClusterFixture cluster = new ClusterFixture();
-    private final List<NodeId> nodes = List.of(cluster.node("a"), cluster.node("b"), cluster.node("c"));
+    private final List<NodeId> nodes =
+        List.of(cluster.node("a"), cluster.node("b"), cluster.node("c"));
     private final List<ServiceId> services;
 
     Run(Random random) {
       this.random = random;
       cluster.historyLimit(random.nextInt(4));
       services =
-          Stream.of(replicated("web", 4), volume(replicated("db", 2), "data"), port(replicated("edge", 2), 80), global("agent"))
+          Stream.of(
+                  replicated("web", 4),
+                  volume(replicated("db", 2), "data"),
+                  port(replicated("edge", 2), 80),
+                  global("agent"))
               .map(spec -> cluster.running(withPolicy(spec)))
               .toList();
     }
@@ -85,10 +90,19 @@ class TaskMoveProperties {
       switch (random.nextInt(14)) {
         case 0, 1 -> drain(node);
         case 2 -> cluster.availability(node, any(List.of(Availability.ACTIVE, Availability.PAUSE)));
-        case 3 -> cluster.state(node, random.nextInt(3) == 0 ? Node.State.DOWN : Node.State.READY);
+        case 3 ->
+            cluster.state(
+                nodes.getFirst(),
+                any(
+                    List.of(
+                        Node.State.DOWN, Node.State.UNKNOWN, Node.State.READY, Node.State.READY)));
         case 4, 5 -> move(service, node);
-        case 6 -> cluster.update(service, withPolicy(random.nextBoolean() ? spec : image(spec, "v" + random.nextInt(2))));
-        case 7 -> cluster.update(service, spec.hasGlobal() ? spec : replicas(spec, random.nextInt(4)));
+        case 6 ->
+            cluster.update(
+                service,
+                withPolicy(random.nextBoolean() ? spec : image(spec, "v" + random.nextInt(2))));
+        case 7 ->
+            cluster.update(service, spec.hasGlobal() ? spec : replicas(spec, random.nextInt(4)));
         case 8 -> cluster.failOver();
         case 9 -> cluster.advanceTime(Duration.ofSeconds(random.nextInt(40)));
         case 10 ->
@@ -122,7 +136,9 @@ class TaskMoveProperties {
     /** Adds room for every replica, and waits out all deadlines and backoffs. */
     void heal() {
       nodes.forEach(node -> cluster.state(node, Node.State.READY));
-      nodes.stream().filter(node -> !cluster.node(node).isDrained()).forEach(node -> cluster.availability(node, Availability.ACTIVE));
+      nodes.stream()
+          .filter(node -> !cluster.node(node).isDrained())
+          .forEach(node -> cluster.availability(node, Availability.ACTIVE));
       List.of("d", "e", "f", "g", "h", "i").forEach(cluster::node);
       for (int i = 0; i < 20; i++) {
         cluster.run();
@@ -132,9 +148,17 @@ class TaskMoveProperties {
 
     void assertConverged(ServiceId service) {
       List<Task> live = cluster.liveTasks(service);
-      assertEquals(List.of(), TaskMoves.of(cluster.snapshot(), service, cluster.now()).stream().filter(_ -> !waitsForVolume(live)).toList());
-      assertTrue(live.stream().noneMatch(task -> task.occupiesNode() && cluster.node(task.node()).isDrained()), live::toString);
-      if (cluster.service(service).mode() instanceof ServiceMode.Replicated(int count) && !waitsForVolume(live)) {
+      assertEquals(
+          List.of(),
+          TaskMoves.of(cluster.snapshot(), service, cluster.now()).stream()
+              .filter(_ -> !waitsForVolume(live))
+              .toList());
+      assertTrue(
+          live.stream()
+              .noneMatch(task -> task.occupiesNode() && cluster.node(task.node()).isDrained()),
+          live::toString);
+      if (cluster.service(service).mode() instanceof ServiceMode.Replicated(int count)
+          && !waitsForVolume(live)) {
         assertEquals(count, live.size(), live::toString);
         assertEquals(count, cluster.snapshot().tasksOf(service).running(), live::toString);
       }

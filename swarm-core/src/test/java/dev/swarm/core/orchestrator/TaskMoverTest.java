@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.core.model.Cause;
+import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Task;
@@ -47,6 +48,13 @@ class TaskMoverTest {
     cluster.run();
     cluster.advanceTime(Duration.ofMinutes(1));
     assertEquals(List.of(), TaskMoves.of(cluster.snapshot(), service, cluster.now()));
+  }
+
+  private long survivors(List<Task> before) {
+    return before.stream()
+        .flatMap(old -> cluster.snapshot().tasks().find(old.id()).stream())
+        .filter(Task::isRunnable)
+        .count();
   }
 
   private void assertRestartedInPlace(ServiceId service, List<Task> before) {
@@ -106,6 +114,20 @@ class TaskMoverTest {
   }
 
   @Test
+  void moveWaitsForATargetThatHasNotRegisteredSinceTheElection() {
+    ServiceId web = cluster.running(web(1, UpdateOrder.STOP_FIRST));
+    NodeId b = cluster.node("b");
+    cluster.state(b, Node.State.UNKNOWN);
+    cluster.apply(TaskMoves.rebalance(cluster.only(cluster.liveTasks(web)), b));
+    cluster.run();
+
+    cluster.state(b, Node.State.READY);
+
+    finish(web);
+    assertEquals(b, cluster.only(cluster.liveTasks(web)).node());
+  }
+
+  @Test
   void failedStartFirstReplacementKeepsTheOldTasksAndDropsTheQueue() {
     ServiceId web = cluster.running(web(3, UpdateOrder.START_FIRST));
     List<Task> before = restartAll(web);
@@ -119,27 +141,34 @@ class TaskMoverTest {
   @Test
   void failureActionContinueRestartsTheRemainingTasks() {
     ServiceId web =
-        cluster.running(update(replicated("web", 3), config -> config.setParallelism(1).setFailureAction(FailureAction.CONTINUE)));
+        cluster.running(
+            update(
+                replicated("web", 3),
+                config -> config.setParallelism(1).setFailureAction(FailureAction.CONTINUE)));
     List<Task> before = restartAll(web);
 
     cluster.report(cluster.liveTasks(web).getLast().id(), TaskState.REJECTED);
 
     finish(web);
-    assertEquals(1, cluster.liveTasks(web).stream().filter(before::contains).count());
+    assertEquals(1, survivors(before));
   }
 
   @Test
   void crashDuringTheUpdateDelayDropsTheQueueEvenWithoutTaskHistory() {
     cluster.historyLimit(0);
     ServiceId web =
-        cluster.running(update(replicated("web", 3), config -> config.setParallelism(1).setDelay(Durations.toWire(Duration.ofSeconds(3)))));
+        cluster.running(
+            update(
+                replicated("web", 3),
+                config ->
+                    config.setParallelism(1).setDelay(Durations.toWire(Duration.ofSeconds(3)))));
     List<Task> before = restartAll(web);
     cluster.run();
 
     cluster.report(cluster.liveTasks(web).getLast().id(), TaskState.FAILED);
 
     finish(web);
-    assertEquals(2, cluster.liveTasks(web).stream().filter(before::contains).count());
+    assertEquals(2, survivors(before));
   }
 
   @Test
@@ -154,6 +183,8 @@ class TaskMoverTest {
     cluster.advanceTime(Duration.ofMinutes(1));
     finish(web);
     Cause updated = new Cause.SpecChanged(cluster.service(web).specVersion());
-    assertEquals(List.of(updated, updated, updated), cluster.liveTasks(web).stream().map(task -> task.attempt().cause()).toList());
+    assertEquals(
+        List.of(updated, updated, updated),
+        cluster.liveTasks(web).stream().map(task -> task.attempt().cause()).toList());
   }
 }

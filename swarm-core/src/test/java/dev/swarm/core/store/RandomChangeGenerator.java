@@ -1,14 +1,14 @@
 package dev.swarm.core.store;
 
-import dev.swarm.core.model.Drain;
-import dev.swarm.core.model.Move;
 import dev.swarm.core.model.Attachment;
 import dev.swarm.core.model.Attempt;
 import dev.swarm.core.model.Cause;
 import dev.swarm.core.model.Claim;
 import dev.swarm.core.model.Cluster;
+import dev.swarm.core.model.Drain;
 import dev.swarm.core.model.IssuedCertificates;
 import dev.swarm.core.model.Meta;
+import dev.swarm.core.model.Move;
 import dev.swarm.core.model.Network;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
@@ -129,7 +129,9 @@ final class RandomChangeGenerator {
               task.map(Task::id).orElse(new TaskId("none")),
               state(dice),
               cause(dice, new NodeId("n0")));
-      case 15 -> task.map(found -> move(found, node, dice)).orElse(new Change.PutMove(service, new Slot.Replica(1), Optional.empty()));
+      case 15 ->
+          task.map(found -> move(found, node, dice))
+              .orElse(new Change.PutMove(service, new Slot.Replica(1), Optional.empty()));
       case 11 -> new Change.RemoveTask(task.map(Task::id).orElse(new TaskId("none")));
       default ->
           dice.nextBoolean()
@@ -221,11 +223,17 @@ final class RandomChangeGenerator {
   private static Change move(Task task, NodeId target, Random dice) {
     Move.Kind kind = Move.Kind.values()[dice.nextInt(Move.Kind.values().length)];
     Move move = new Move(kind, task.id(), task.node(), target, dice.nextBoolean());
-    return new Change.PutMove(task.serviceId(), task.slot(), Optional.of(move).filter(_ -> dice.nextInt(4) > 0));
+    return new Change.PutMove(
+        task.serviceId(), task.slot(), Optional.of(move).filter(_ -> dice.nextInt(4) > 0));
   }
 
   private static Drain drain(Random dice) {
-    return new Drain(START, START.plusMillis(dice.nextInt(100_000)), dice.nextBoolean(), dice.nextBoolean(), dice.nextBoolean());
+    return new Drain(
+        START,
+        START.plusMillis(dice.nextInt(100_000)),
+        dice.nextBoolean(),
+        dice.nextBoolean(),
+        dice.nextBoolean());
   }
 
   private static Node node(NodeId id, Random dice) {
@@ -246,7 +254,9 @@ final class RandomChangeGenerator {
         dice.nextBoolean() ? NodeRole.MANAGER : NodeRole.WORKER,
         attachments(dice),
         issued(dice),
- spec.getAvailability() == NodeSpec.Availability.ACTIVE ? Optional.empty() : Optional.of(drain(dice)));
+        spec.getAvailability() == NodeSpec.Availability.ACTIVE
+            ? Optional.empty()
+            : Optional.of(drain(dice)));
   }
 
   private static IssuedCertificates issued(Random dice) {

@@ -1,12 +1,12 @@
 package dev.swarm.core.control.node;
 
-import dev.swarm.core.model.FeatureLevel;
-import dev.swarm.core.model.Drain;
 import dev.swarm.core.control.Checks;
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.control.cluster.Blacklist;
 import dev.swarm.core.control.cluster.FeatureLevels;
 import dev.swarm.core.model.Cluster;
+import dev.swarm.core.model.Drain;
+import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
