@@ -92,7 +92,7 @@ final class RollbackTarget {
   }
 
   private void remove(Service service) {
-    if (isSystem(service)) {
+    if (service.isSystem()) {
       warnings.add(
           ("system service %1$s is not in revision %2$d, but keeps running: remove it with 'swarm"
                   + " service rm --force %1$s'")
@@ -114,7 +114,7 @@ final class RollbackTarget {
     Service service = live.get();
     if (service.mode().isLike(ServiceMode.parse(spec))) {
       steps.add(new Step(withRuntimeValues(spec, service.spec()), live));
-    } else if (isSystem(service)) {
+    } else if (service.isSystem()) {
       problems.add(
           ("system service %1$s had another mode and must be replaced: remove it with 'swarm"
                   + " service rm --force %1$s' first")
@@ -184,15 +184,6 @@ final class RollbackTarget {
       changed.getTaskBuilder().getContainerBuilder().setPullOptions(container.getPullOptions());
     }
     return changed.build();
-  }
-
-  private static boolean isSystem(Service service) {
-    return service.spec().hasGlobal()
-        && service
-            .spec()
-            .getAnnotations()
-            .getLabelsOrDefault("dev.swarm.system", "")
-            .equals("true");
   }
 
   private static String registry(ContainerSpec container) {

@@ -12,6 +12,7 @@ import dev.swarm.core.control.network.NetworkControl;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.plan.Rejection;
+import dev.swarm.core.spec.SystemService;
 import dev.swarm.core.store.Change;
 import dev.swarm.v1.RecordRevisionRequest;
 import dev.swarm.v1.RevisionSummary;
@@ -167,13 +168,13 @@ class StackRevisionControlTest {
         "shipper",
         spec -> {
           spec.getGlobalBuilder();
-          spec.getAnnotationsBuilder().putLabels("dev.swarm.system", "true");
+          spec.getAnnotationsBuilder().putLabels(SystemService.LABEL, "true");
         });
     deploy("nginx:2", true);
 
     RollBackStackResponse rollback = stack.rollBack(1);
 
-    assertTrue(api.snapshot.serviceNamed("shipper").isPresent());
+    assertTrue(api.service("shipper").isSystem());
     assertTrue(rollback.getWarnings(0).contains("system service shipper"));
   }
 
