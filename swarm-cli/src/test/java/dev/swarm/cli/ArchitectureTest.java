@@ -138,6 +138,7 @@ class ArchitectureTest {
           "node", Set.of("cluster"),
           "cluster", Set.of(),
           "network", Set.of(),
+          "revision", Set.of("config", "secret", "service"),
           "secret", Set.of(),
           "config", Set.of());
 

@@ -114,7 +114,20 @@ final class ShellCompleter {
       return Stream.concat(
           command.flags().stream().map(flag -> "--" + flag.name()), Stream.of("--help", "--host"));
     }
-    return operands(command);
+    boolean secondIsNoObject =
+        command.operands().endsWith(" file|-") || command.operands().endsWith(" [REVISION]");
+    return secondIsNoObject && hasOperand(command, before) ? Stream.empty() : operands(command);
+  }
+
+  private static boolean hasOperand(Command command, List<String> words) {
+    boolean isFlagValue = false;
+    for (String word : words) {
+      if (!isFlagValue && !word.startsWith("-")) {
+        return true;
+      }
+      isFlagValue = flag(command, word).filter(flag -> flag.kind() != Flag.Kind.SWITCH).isPresent();
+    }
+    return false;
   }
 
   private static Optional<Flag> flag(Command command, String word) {

@@ -64,6 +64,14 @@ class ShellCompleterTest {
   }
 
   @Test
+  void offersNoObjectNamesForAFileOrRevisionOperand() throws IOException {
+    assertEquals(List.of("key"), after("secret", "rotate", "-d", ""));
+    assertEquals(List.of(), after("secret", "rotate", "key", ""));
+    assertEquals(List.of("shop"), after("stack", "rollback", "--timeout", "1m", ""));
+    assertEquals(List.of(), after("stack", "rollback", "shop", ""));
+  }
+
+  @Test
   void completesNamesOfExistingObjects() throws IOException {
     assertEquals(List.of("self", "one", "two"), after("node", "inspect", ""));
     assertEquals(List.of("two"), after("node", "promote", "t"));
