@@ -1,4 +1,4 @@
-# Traefik in front of a web service, and Postgres. On a manager:
+# Traefik in front of a web service, and Postgres. On a manager, with web-site.conf beside this file:
 #
 #   openssl rand -hex 24 | swarm secret create db_password -
 #   swarm node update --label-add db=true NODE     # the node that keeps the database
@@ -31,6 +31,9 @@ services:
     # Replace this image with your application. It reaches Postgres at db:5432.
     image: nginx:stable
     networks: [proxy, backend]
+    configs:
+      - source: site
+        target: /etc/nginx/conf.d/default.conf
     healthcheck:
       test: [CMD, curl, -fsS, -o, /dev/null, "http://127.0.0.1/"]
       interval: 3s
@@ -84,6 +87,11 @@ networks:
 
 volumes:
   db-data:
+
+configs:
+  site:
+    # After you edit this file, deploy again. Only the web service restarts.
+    file: web-site.conf
 
 secrets:
   db_password:

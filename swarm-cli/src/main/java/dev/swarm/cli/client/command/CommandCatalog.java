@@ -48,6 +48,7 @@ import dev.swarm.cli.client.command.stack.StackConfigCommand;
 import dev.swarm.cli.client.command.stack.StackDeployCommand;
 import dev.swarm.cli.client.command.stack.StackHistoryCommand;
 import dev.swarm.cli.client.command.stack.StackLsCommand;
+import dev.swarm.cli.client.command.stack.StackPlanCommand;
 import dev.swarm.cli.client.command.stack.StackPsCommand;
 import dev.swarm.cli.client.command.stack.StackRmCommand;
 import dev.swarm.cli.client.command.stack.StackRollbackCommand;
@@ -125,6 +126,7 @@ final class CommandCatalog {
           "network rm",
           "network prune",
           "stack deploy",
+          "stack plan",
           "stack ls",
           "stack ps",
           "stack services",
@@ -228,6 +230,7 @@ final class CommandCatalog {
           case "network rm", "network remove" -> NetworkRmCommand.command();
           case "network prune" -> NetworkPruneCommand.command();
           case "stack deploy", "stack up" -> StackDeployCommand.command();
+          case "stack plan" -> StackPlanCommand.command();
           case "stack ls", "stack list" -> StackLsCommand.command();
           case "stack ps" -> StackPsCommand.command();
           case "stack services" -> StackServicesCommand.command();

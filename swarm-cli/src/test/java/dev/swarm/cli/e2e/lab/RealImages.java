@@ -42,16 +42,17 @@ public final class RealImages {
       """
       add_with_libraries "$(command -v nginx)" "$(command -v curl)"
       ln -s "$(command -v nginx)" "$(command -v curl)" "$root/bin/"
-      mkdir -p "$root/etc/nginx" "$root/var/lib/nginx" "$root/www"
-      echo "$2" >"$root/www/index.html"
-      echo other >"$root/www/other.html"
+      html=$root/usr/share/nginx/html
+      mkdir -p "$root/etc/nginx/conf.d" "$root/var/lib/nginx" "$html"
+      echo "$2" >"$html/index.html"
+      echo other >"$html/other.html"
       cat >"$root/etc/nginx/nginx.conf" <<'END'
       daemon off;
       user app;
       pid /tmp/nginx.pid;
       error_log stderr;
       events {}
-      http { access_log off; server { listen 80; root /www; } }
+      http { access_log off; include /etc/nginx/conf.d/*.conf; }
       END
       """;
 
@@ -92,9 +93,17 @@ public final class RealImages {
     build(tag, hosts, TRAEFIK, "", "ENV PATH=/bin", "ENTRYPOINT [\"traefik\"]");
   }
 
-  /** Serves {@code page} at {@code /}, and the word "other" at {@code /other.html}. */
+  /**
+   * With the example stack's config, serves {@code page} at {@code /}, and the word "other" at
+   * {@code /other.html}.
+   */
   public static void nginx(String tag, String page, List<Host> hosts) {
     build(tag, hosts, NGINX, page, "ENV PATH=/bin", "CMD [\"nginx\"]");
+  }
+
+  /** Exits immediately, and logs that it cannot open {@code /missing.conf}. */
+  public static void brokenNginx(String tag, List<Host> hosts) {
+    build(tag, hosts, NGINX, "", "ENV PATH=/bin", "CMD [\"nginx\", \"-c\", \"/missing.conf\"]");
   }
 
   /** Initializes an empty data directory with the password in {@code POSTGRES_PASSWORD_FILE}. */

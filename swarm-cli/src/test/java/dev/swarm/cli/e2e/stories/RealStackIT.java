@@ -2,6 +2,7 @@ package dev.swarm.cli.e2e.stories;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.cli.e2e.lab.CommandResult;
 import dev.swarm.cli.e2e.lab.DaemonProcess;
@@ -33,8 +34,7 @@ import org.junit.jupiter.api.Test;
 @NeedsHosts
 @NeedsRealPrograms
 final class RealStackIT {
-  private static final Path STACK =
-      Path.of("").toAbsolutePath().resolveSibling("docs/examples/web-stack.yml");
+  private static final Path EXAMPLES = Path.of("").toAbsolutePath().resolveSibling("docs/examples");
   private static final String POSTGRES = "postgres:15";
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final Duration PARTITION = Duration.ofSeconds(6);
@@ -45,6 +45,8 @@ final class RealStackIT {
   private final Host spare = testEnvironment.host("worker1");
   private final List<Host> nodes = List.of(manager, dbNode, spare);
   private final SwarmDriver swarm = SwarmDriver.of(manager);
+  private final Path stackFile = manager.disk().resolve("web-stack.yml");
+  private final Path siteFile = manager.disk().resolve("web-site.conf");
 
   @AfterEach
   void closeLab() {
@@ -69,6 +71,11 @@ final class RealStackIT {
       database.assertWritableAndNeverRestarted();
 
       redeployWithNewCredentials();
+      assertEquals(Set.of("v1"), httpLoadController.servedMore().keySet());
+      database.assertWritableAndNeverRestarted();
+
+      editConfig();
+      rollBackBrokenImage();
       assertEquals(Set.of("v1"), httpLoadController.servedMore().keySet());
       database.assertWritableAndNeverRestarted();
 
@@ -120,6 +127,7 @@ final class RealStackIT {
     RealImages.traefik("traefik:v3.7", List.of(manager));
     RealImages.nginx("nginx:stable", "v1", nodes);
     RealImages.nginx("nginx:next", "v2", nodes);
+    RealImages.brokenNginx("nginx:broken", nodes);
     RealImages.postgres(POSTGRES, nodes);
   }
 
@@ -135,6 +143,8 @@ final class RealStackIT {
 
   private void deployStack() throws IOException {
     testEnvironment.journal().step("deploy");
+    Files.copy(EXAMPLES.resolve(stackFile.getFileName()), stackFile);
+    Files.copy(EXAMPLES.resolve(siteFile.getFileName()), siteFile);
     manager.daemon().swarmWithInput("correct-horse", "secret", "create", "db_password", "-").ok();
     allowDatabaseOn(dbNode);
     deploy("first-token");
@@ -165,7 +175,7 @@ final class RealStackIT {
             "--detach",
             "--with-registry-auth",
             "--resolve-image=never",
-            "--compose-file=" + STACK,
+            "--compose-file=" + stackFile,
             "shop");
     testEnvironment.journal().ran(deployed);
     deployed.ok();
@@ -177,6 +187,65 @@ final class RealStackIT {
     deploy("second-token");
     Poller.assertStaysTrue(
         "no task is replaced", Duration.ofSeconds(2), () -> taskIds().equals(before));
+  }
+
+  private void editConfig() throws IOException {
+    testEnvironment.journal().step("edit a config, preview and deploy");
+    assertEquals(0, stack("plan", stackFile).code());
+    String edited = Files.readString(siteFile).replace("listen 80;", "listen 80;\n    gzip on;");
+    Files.writeString(siteFile, edited);
+    CommandResult plan = stack("plan", stackFile);
+    assertEquals(2, plan.code(), plan::toString);
+    assertTrue(plan.out().contains("+ 3:     gzip on;"), plan::toString);
+    assertTrue(plan.out().contains("Tasks: 0 to start, 3 to restart, 0 to stop."), plan::toString);
+
+    List<String> before = taskIds();
+    stack("deploy", stackFile).ok();
+    assertEquals(2, taskIds().stream().filter(before::contains).count(), "proxy and db stay");
+    assertEquals(edited, siteFileOnAWorker());
+  }
+
+  /** Only the web service fails, but the proxy's label and the config must be restored too. */
+  private void rollBackBrokenImage() throws IOException {
+    testEnvironment.journal().step("a broken image rolls back the whole stack");
+    String site = Files.readString(siteFile);
+    Files.writeString(siteFile, site + "# release 2\n");
+    Path broken =
+        Files.writeString(
+            stackFile.resolveSibling("broken.yml"),
+            "services: {web: {image: nginx:broken}, proxy: {deploy: {labels: {release: two}}}}");
+    List<String> before = taskIds();
+    CommandResult failed =
+        stack(
+            "deploy", stackFile, "-c", broken.toString(), "--rollback-on-failure", "--timeout=2m");
+    assertEquals(1, failed.code(), failed::toString);
+    assertTrue(failed.err().contains("open() \"/missing.conf\" failed"), failed::toString);
+    assertTrue(
+        failed.err().matches("(?s).*Stack shop was rolled back .* shop_web.*exit \\(1\\)\n"),
+        failed::toString);
+    assertEquals(before, taskIds());
+    Files.writeString(siteFile, site);
+    stack("plan", stackFile).ok();
+  }
+
+  private CommandResult stack(String command, Path file, String... flags) {
+    List<String> words =
+        new ArrayList<>(List.of("stack", command, "--resolve-image=never", "-c", file.toString()));
+    words.addAll(List.of(flags));
+    words.add("shop");
+    return manager.swarm(words.toArray(String[]::new));
+  }
+
+  private String siteFileOnAWorker() {
+    String worker =
+        docker("service", "ps", "-f", "desired-state=running", "--format", "{{.Node}}", "shop_web")
+            .lines()
+            .filter(node -> !node.equals(manager.name()))
+            .findFirst()
+            .orElseThrow();
+    return manager
+        .swarm("exec", "--node", worker, "shop_web", "cat", "/etc/nginx/conf.d/default.conf")
+        .ok();
   }
 
   private void rollingUpdate() {

@@ -1,19 +1,27 @@
 package dev.swarm.cli.client.command.stack;
 
-import dev.swarm.cli.client.command.compose.ComposeProject;
-import dev.swarm.cli.client.command.compose.StackNamespace;
-import dev.swarm.cli.client.command.compose.StackServiceSpecBuilder;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
-import dev.swarm.cli.client.command.service.ConvergenceWaiter;
-import dev.swarm.cli.terminal.Flag;
+import dev.swarm.core.text.Printable;
 import java.io.IOException;
 import java.util.List;
+import java.util.OptionalLong;
 
 /** Implements {@code swarm stack deploy}. */
 public final class StackDeployCommand {
-  private StackDeployCommand() {}
+  private final CommandContext commandContext;
+  private final ParsedFlags parsedFlags;
+  private final StackDeployRequest request;
+  private final StackRevisionClient revisions;
+
+  private StackDeployCommand(
+      CommandContext commandContext, ParsedFlags parsedFlags, StackDeployRequest request) {
+    this.commandContext = commandContext;
+    this.parsedFlags = parsedFlags;
+    this.request = request;
+    this.revisions = new StackRevisionClient(commandContext, request.stack());
+  }
 
   public static Command command() {
     return Command.of(
@@ -22,50 +30,74 @@ public final class StackDeployCommand {
         1,
         1,
         "Deploy a stack, or update it",
-        List.of(
-            StackConfigCommand.filesFlag(),
-            Flag.toggle("detach", "Do not wait for the stack's services to converge")
-                .withLetter('d'),
-            Flag.toggle("prune", "Remove services that are no longer in the Compose files"),
-            Flag.toggle("quiet", "Wait without showing progress").withLetter('q'),
-            Flag.value(
-                    "resolve-image",
-                    "string",
-                    "When to query the registry for image digests (\"always\", \"changed\","
-                        + " \"never\") (default \"always\")")
-                .withChoices("always", "changed", "never"),
-            Flag.toggle(
-                "with-registry-auth", "Send this user's registry credentials to the nodes")),
+        StackDeployRequest.flags(),
         StackDeployCommand::run);
   }
 
   private static int run(
       CommandContext commandContext, ParsedFlags parsedFlags, List<String> operands)
       throws IOException {
-    StackNamespace stackNamespace = StackResourceFetcher.named(operands.getFirst());
-    String resolve =
-        parsedFlags.has("resolve-image") ? parsedFlags.text("resolve-image") : "always";
-    ComposeProject composeProject = StackConfigCommand.load(commandContext, parsedFlags, true);
-    composeProject.warnings().forEach(commandContext.err()::print);
-    new StackServiceSpecBuilder(composeProject, stackNamespace).check();
-    if (!commandContext.info().path("Swarm").path("ControlAvailable").asBoolean()) {
+    StackWaiter waiter = StackWaiter.of(commandContext, parsedFlags);
+    StackDeployRequest request =
+        StackDeployRequest.read(commandContext, parsedFlags, operands.getFirst());
+    return new StackDeployCommand(commandContext, parsedFlags, request).deploy(waiter);
+  }
+
+  private int deploy(StackWaiter waiter) throws IOException {
+    StackPlan plan = new StackPlanner(commandContext, request).plan();
+    OptionalLong baseline = revisions.recordBaseline();
+    boolean rollsBack = parsedFlags.on("rollback-on-failure");
+    if (rollsBack && !revisions.available()) {
       throw new IOException(
-          "this node is not a swarm manager. Use \"swarm init\" or \"swarm join\" to connect this"
-              + " node to swarm and try again");
+          ("cannot deploy stack %s with --rollback-on-failure: the managers keep no revisions of"
+                  + " it; upgrade all managers, or deploy without the flag")
+              .formatted(request.stack().name()));
     }
-    StackDeployer stackDeployer =
-        new StackDeployer(
-            commandContext,
-            composeProject,
-            stackNamespace,
-            resolve,
-            parsedFlags.on("with-registry-auth"));
-    if (parsedFlags.on("prune")) {
-      stackDeployer.prune();
+    StackDeployer deployer = new StackDeployer(commandContext, plan, waiter, request.withAuth());
+    List<String> failures = submit(deployer);
+    OptionalLong revision = revisions.recordDeploy();
+    if (failures.isEmpty() && parsedFlags.on("detach")) {
+      return 0;
     }
-    List<ConvergenceWaiter.WatchedService> services = stackDeployer.run();
-    return parsedFlags.on("detach")
-        ? 0
-        : ConvergenceWaiter.await(commandContext, services, parsedFlags.on("quiet"));
+    if (failures.isEmpty()) {
+      failures = deployer.await();
+    }
+    revisions.finish(revision, failures.isEmpty());
+    if (failures.isEmpty()) {
+      return 0;
+    }
+    if (rollsBack) {
+      rollBack(baseline, Printable.of(failures.getFirst().lines().findFirst().orElse("")));
+    }
+    return 1;
+  }
+
+  /** A rejected request leaves the stack half deployed, so it counts as a failed deploy. */
+  private List<String> submit(StackDeployer deployer) {
+    try {
+      return deployer.submit();
+    } catch (IOException e) {
+      CommandContext.report(commandContext.err(), e);
+      return List.of(String.valueOf(e.getMessage()));
+    }
+  }
+
+  private void rollBack(OptionalLong baseline, String cause) throws IOException {
+    String stack = request.stack().name();
+    if (baseline.isEmpty()) {
+      commandContext.warn(
+          ("Stack %s is new, so there is no revision to roll back to. Fix it and deploy again, or"
+                  + " remove it with 'swarm stack rm %s'.")
+              .formatted(stack, stack));
+      return;
+    }
+    StackRevisionClient.Rollback rollback = revisions.rollBack(baseline, false);
+    // A new waiter gives the rollback the full timeout.
+    boolean converged = StackWaiter.of(commandContext, parsedFlags).await(rollback.services()) == 0;
+    revisions.finish(rollback.recorded(), converged);
+    commandContext.warn(
+        "Stack %s was rolled back to revision %d%s. The deploy failed: %s"
+            .formatted(
+                stack, rollback.restored(), converged ? "" : ", but has not converged", cause));
   }
 }

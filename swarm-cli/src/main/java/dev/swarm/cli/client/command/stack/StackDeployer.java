@@ -2,245 +2,195 @@ package dev.swarm.cli.client.command.stack;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.swarm.cli.client.command.compose.ComposeProject;
-import dev.swarm.cli.client.command.compose.StackNamespace;
-import dev.swarm.cli.client.command.compose.StackResourceRequestBuilder;
-import dev.swarm.cli.client.command.compose.StackServiceSpecBuilder;
+import dev.swarm.cli.client.command.compose.ServiceDependencies.Condition;
 import dev.swarm.cli.client.command.framework.CommandContext;
-import dev.swarm.cli.client.command.secret.SecretOrConfigKind;
-import dev.swarm.cli.client.command.service.ApiObjectIdResolver;
-import dev.swarm.cli.client.command.service.ConvergenceWaiter;
-import dev.swarm.cli.client.command.service.ImageDigestResolver;
-import dev.swarm.cli.client.command.service.PortHostIpSupportValidator;
+import dev.swarm.cli.client.command.secret.SecretOrConfigApplier;
+import dev.swarm.cli.client.command.service.ConvergenceWaiter.Goal;
+import dev.swarm.cli.client.command.service.ConvergenceWaiter.WatchedService;
 import dev.swarm.cli.client.command.service.RegistryAuthHeaderBuilder;
 import dev.swarm.cli.client.command.service.ServiceUpdateCommand;
-import dev.swarm.cli.client.command.spec.JsonFieldEditor;
-import dev.swarm.cli.client.command.spec.PublishedPortParser;
 import dev.swarm.cli.http.DaemonErrorException;
 import dev.swarm.cli.http.RequestTarget;
-import dev.swarm.core.docker.ImageReference;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
 
-/**
- * Deploys a stack by creating or updating the networks, secrets, configs and services in its
- * Compose files. Deploying is idempotent.
- */
+/** Applies a {@link StackPlan} once. Applying the plan of an unchanged stack restarts nothing. */
 final class StackDeployer {
-  private static final Set<String> PREDEFINED = Set.of("default", "bridge", "host", "none");
+  private static final int UPDATE_ATTEMPTS_MAX = 3;
 
   private final CommandContext commandContext;
-  private final ComposeProject composeProject;
-  private final StackNamespace stackNamespace;
-  private final StackResourceFetcher selection;
-  private final String resolveImage;
+  private final StackPlan plan;
+  private final StackWaiter waiter;
   private final boolean withAuth;
 
-  /**
-   * Creates a deployer.
-   *
-   * @param resolveImage {@code always}, {@code changed} or {@code never}
-   * @param withAuth whether to send registry credentials
-   */
+  /** The IDs of the stored secrets and configs, by their IDs in the plan. */
+  private final Map<String, String> storedIds = new HashMap<>();
+
+  private final Map<String, WatchedService> submitted = new LinkedHashMap<>();
+
+  /** The strongest goal that each service has reached as a dependency. */
+  private final Map<String, Goal> reached = new HashMap<>();
+
   StackDeployer(
-      CommandContext commandContext,
-      ComposeProject composeProject,
-      StackNamespace stackNamespace,
-      String resolveImage,
-      boolean withAuth) {
+      CommandContext commandContext, StackPlan plan, StackWaiter waiter, boolean withAuth) {
     this.commandContext = commandContext;
-    this.composeProject = composeProject;
-    this.stackNamespace = stackNamespace;
-    this.selection = new StackResourceFetcher(commandContext, stackNamespace);
-    this.resolveImage = resolveImage;
+    this.plan = plan;
+    this.waiter = waiter;
     this.withAuth = withAuth;
   }
 
-  /** Removes the stack's services that are no longer in the Compose files. */
-  void prune() throws IOException {
-    List<JsonNode> gone = new ArrayList<>();
-    for (JsonNode service : selection.all("services")) {
-      if (!composeProject
-          .serviceNames()
-          .contains(stackNamespace.descope(StackRmCommand.name(service)))) {
-        gone.add(service);
-      }
-    }
-    StackRmCommand.removeAll(commandContext, "services", gone);
-  }
-
   /**
-   * Deploys the stack's networks, then its secrets and configs, then its services. Returns the
-   * services, so that the caller can wait for their tasks.
+   * Submits the plan's changes, and waits only for services that others depend on.
+   *
+   * @return the error messages of failed dependencies, after which nothing more was submitted
    */
-  List<ConvergenceWaiter.WatchedService> run() throws IOException {
-    StackResourceRequestBuilder objects =
-        new StackResourceRequestBuilder(composeProject, stackNamespace);
-    List<ObjectNode> secrets = objects.secrets();
-    List<ObjectNode> configs = objects.configs();
-    checkExternal(objects.externalNetworks());
-    createNetworks(objects.networks());
-    for (ObjectNode secret : secrets) {
-      store(SecretOrConfigKind.SECRET, secret);
-    }
-    for (ObjectNode config : configs) {
-      store(SecretOrConfigKind.CONFIG, config);
-    }
-    return deploy(
-        new StackServiceSpecBuilder(composeProject, stackNamespace)
-            .specs(new ApiObjectIdResolver(commandContext.api())));
-  }
-
-  private void checkExternal(List<String> names) throws IOException {
-    for (String name : names) {
-      if (PREDEFINED.contains(name)) {
-        continue;
-      }
-      String declared = "network \"" + name + "\" is declared as external, but ";
-      try {
-        String scope =
-            commandContext.api().get(RequestTarget.of("networks", name)).path("Scope").asText();
-        if (!scope.equals("swarm")) {
-          throw new IOException(
-              declared + "it is not in the right scope: \"" + scope + "\" instead of \"swarm\"");
-        }
-      } catch (DaemonErrorException e) {
-        throw e.notFound()
-            ? new IOException(
-                declared
-                    + "could not be found. You need to create a swarm-scoped network before the"
-                    + " stack is deployed",
-                e)
-            : e;
-      }
-    }
-  }
-
-  private void createNetworks(List<ObjectNode> networks) throws IOException {
-    Set<String> there = new TreeSet<>();
-    selection.all("networks").forEach(network -> there.add(StackRmCommand.name(network)));
-    for (ObjectNode network : networks) {
+  List<String> submit() throws IOException {
+    StackRmCommand.removeAll(commandContext, "services", plan.pruned());
+    for (ObjectNode network : plan.networks()) {
       String name = network.path("Name").asText();
-      if (!there.contains(name)) {
-        commandContext.line("Creating network " + name);
-        post(RequestTarget.of("networks", "create"), network, Map.of(), "create network " + name);
+      commandContext.line("Creating network " + name);
+      try {
+        commandContext.warn(
+            commandContext.api().post(RequestTarget.of("networks", "create"), network));
+      } catch (DaemonErrorException e) {
+        throw failure("create network " + name, e);
       }
+    }
+    SecretOrConfigApplier applier = new SecretOrConfigApplier(commandContext);
+    for (StackPlan.Payload payload : plan.payloads()) {
+      storedIds.put(payload.id(), applier.apply(payload.kind(), payload.spec()).id());
+    }
+    for (StackPlan.Stage stage : plan.stages()) {
+      List<String> failures = awaitDependencies(stage);
+      if (!failures.isEmpty()) {
+        commandContext.warn("Not deployed, because a dependency failed: " + unsubmitted());
+        return failures;
+      }
+      for (StackPlan.Service service : stage.services()) {
+        submitted.put(service.name(), submit(service));
+      }
+    }
+    return List.of();
+  }
+
+  /** Waits for the submitted services, and returns the error messages of those that failed. */
+  List<String> await() throws IOException {
+    return waiter.awaitDeployed(
+        submitted.values().stream().filter(service -> !hasReachedGoal(service)).toList());
+  }
+
+  private List<String> awaitDependencies(StackPlan.Stage stage) throws IOException {
+    List<WatchedService> awaited = new ArrayList<>();
+    for (WatchedService service : submitted.values()) {
+      Condition condition = stage.after().get(service.name());
+      if (condition != null && !hasReachedGoal(service.until(goal(condition)))) {
+        commandContext.line("Waiting for " + service.name() + " (" + condition.keyword() + ")");
+        awaited.add(service.until(goal(condition)));
+      }
+    }
+    List<String> failures = awaited.isEmpty() ? List.of() : waiter.awaitDependencies(awaited);
+    awaited.forEach(service -> reached.put(service.name(), service.goal()));
+    return failures;
+  }
+
+  /** A task with a health check counts as running only once it is healthy. */
+  private static Goal goal(Condition condition) {
+    return switch (condition) {
+      case SERVICE_STARTED -> Goal.STARTED;
+      case SERVICE_HEALTHY -> Goal.CONVERGED;
+      case SERVICE_COMPLETED_SUCCESSFULLY -> Goal.COMPLETED;
+    };
+  }
+
+  private boolean hasReachedGoal(WatchedService service) {
+    Goal goal = reached.get(service.name());
+    return goal != null && goal.compareTo(service.goal()) >= 0;
+  }
+
+  private String unsubmitted() {
+    return String.join(
+        ", ",
+        plan.services().stream()
+            .map(StackPlan.Service::name)
+            .filter(name -> !submitted.containsKey(name))
+            .toList());
+  }
+
+  private WatchedService submit(StackPlan.Service service) throws IOException {
+    ObjectNode spec = withStoredIds(service.spec());
+    String image = spec.at("/TaskTemplate/ContainerSpec/Image").asText();
+    Map<String, String> headers =
+        withAuth && !image.isEmpty()
+            ? RegistryAuthHeaderBuilder.header(
+                image, commandContext.clientEnvironment().environment())
+            : Map.of();
+    return service.current().isPresent()
+        ? update(service.name(), service.current().get(), spec, headers)
+        : create(service.name(), spec, headers);
+  }
+
+  private ObjectNode withStoredIds(ObjectNode planned) {
+    ObjectNode spec = planned.deepCopy();
+    JsonNode container = spec.at("/TaskTemplate/ContainerSpec");
+    container.path("Secrets").forEach(reference -> replaceId(reference, "SecretID"));
+    container.path("Configs").forEach(reference -> replaceId(reference, "ConfigID"));
+    replaceId(container.at("/Privileges/CredentialSpec"), "Config");
+    return spec;
+  }
+
+  private void replaceId(JsonNode owner, String field) {
+    String id = storedIds.get(owner.path(field).asText());
+    if (id != null && owner instanceof ObjectNode object) {
+      object.put(field, id);
     }
   }
 
-  /** Creates a secret or config, or updates its labels. The daemon rejects a change to its data. */
-  private void store(SecretOrConfigKind kind, ObjectNode spec) throws IOException {
-    String name = spec.path("Name").asText();
-    String what = kind.noun() + " " + name;
-    JsonNode old;
-    try {
-      old = commandContext.api().get(kind.one(name));
-    } catch (DaemonErrorException e) {
-      if (!e.notFound()) {
-        throw e;
-      }
-      commandContext.line("Creating " + what);
-      post(kind.creation(), spec, Map.of(), "create " + what);
-      return;
-    }
-    RequestTarget requestTarget =
-        RequestTarget.of(kind.noun() + "s", old.path("ID").asText(), "update")
-            .with("version", old.path("Version").path("Index").asText());
-    post(requestTarget, spec, Map.of(), "update " + what);
-  }
-
-  private List<ConvergenceWaiter.WatchedService> deploy(Map<String, ObjectNode> specs)
-      throws IOException {
-    Map<String, JsonNode> there = new HashMap<>();
-    selection.all("services").forEach(service -> there.put(StackRmCommand.name(service), service));
-    for (ObjectNode spec : specs.values()) {
-      PortHostIpSupportValidator.require(commandContext, spec);
-    }
-    List<ConvergenceWaiter.WatchedService> services = new ArrayList<>();
-    for (ObjectNode spec : specs.values()) {
-      String name = spec.path("Name").asText();
-      String image = "";
-      if (spec.path("TaskTemplate").path("ContainerSpec") instanceof ObjectNode container) {
-        image = container.path("Image").asText();
-        container.put("Image", ImageReference.normalized(image));
-      }
-      Map<String, String> headers =
-          withAuth && !image.isEmpty()
-              ? RegistryAuthHeaderBuilder.header(
-                  image, commandContext.clientEnvironment().environment())
-              : Map.of();
-      JsonNode old = there.get(name);
-      if (old == null) {
-        services.add(new ConvergenceWaiter.WatchedService(create(name, spec, headers), name));
-      } else {
-        update(name, old, spec, image, headers);
-        services.add(ConvergenceWaiter.WatchedService.updated(old, name));
-      }
-    }
-    return services;
-  }
-
-  private String create(String name, ObjectNode spec, Map<String, String> headers)
+  private WatchedService create(String name, ObjectNode spec, Map<String, String> headers)
       throws IOException {
     commandContext.line("Creating service " + name);
-    Optional<String> unpinned = pin(spec, !resolveImage.equals("never"));
-    JsonNode answer =
-        post(RequestTarget.of("services", "create"), spec, headers, "create service " + name);
-    unpinned.ifPresent(commandContext::warn);
-    return answer.path("ID").asText();
-  }
-
-  private void update(
-      String name, JsonNode old, ObjectNode spec, String image, Map<String, String> headers)
-      throws IOException {
-    String id = old.path("ID").asText();
-    commandContext.line("Updating service " + name + " (id: " + id + ")");
-    JsonNode oldSpec = old.path("Spec");
-    PublishedPortParser.markAllAddresses(spec.at("/EndpointSpec/Ports"), oldSpec);
-    JsonNode oldTask = oldSpec.path("TaskTemplate");
-    ObjectNode task = JsonFieldEditor.child(spec, "TaskTemplate");
-    boolean same =
-        !image.isEmpty()
-            && image.equals(oldSpec.path("Labels").path(StackNamespace.IMAGE_LABEL).asText());
-    if (same && !resolveImage.equals("always")) {
-      // Keep the previously pinned digest; otherwise every task would be replaced needlessly.
-      JsonFieldEditor.child(task, "ContainerSpec")
-          .put("Image", oldTask.path("ContainerSpec").path("Image").asText());
-    }
-    task.put("ForceUpdate", oldTask.path("ForceUpdate").asLong());
-    boolean asks = resolveImage.equals("always") || (resolveImage.equals("changed") && !same);
-    Optional<String> unpinned = pin(spec, asks);
-    post(ServiceUpdateCommand.target(old), spec, headers, "update service " + name);
-    unpinned.ifPresent(commandContext::warn);
-  }
-
-  private Optional<String> pin(ObjectNode spec, boolean asks) throws IOException {
-    return asks ? ImageDigestResolver.pin(commandContext, spec, withAuth) : Optional.empty();
-  }
-
-  private JsonNode post(
-      RequestTarget requestTarget, ObjectNode body, Map<String, String> headers, String what)
-      throws IOException {
     try {
-      JsonNode answer = commandContext.api().post(requestTarget, body, headers);
+      JsonNode answer =
+          commandContext.api().post(RequestTarget.of("services", "create"), spec, headers);
       commandContext.warn(answer);
-      return answer;
+      return new WatchedService(answer.path("ID").asText(), name);
     } catch (DaemonErrorException e) {
-      if (e.isVersionConflict()) {
-        throw new IOException(
-            "failed to "
-                + what
-                + ": another client changed the same object at the same time; deploy again",
-            e);
-      }
-      throw new IOException(
-          "failed to " + what + ": Error response from daemon: " + e.getMessage(), e);
+      throw failure("create service " + name, e);
     }
+  }
+
+  private WatchedService update(
+      String name, JsonNode planned, ObjectNode spec, Map<String, String> headers)
+      throws IOException {
+    String id = planned.path("ID").asText();
+    commandContext.line("Updating service " + name + " (id: " + id + ")");
+    JsonNode current = planned;
+    for (int attempt = 1; ; attempt++) {
+      try {
+        commandContext.warn(
+            commandContext.api().post(ServiceUpdateCommand.target(current), spec, headers));
+        return WatchedService.updated(current, name);
+      } catch (DaemonErrorException e) {
+        if (!e.isVersionConflict() || attempt == UPDATE_ATTEMPTS_MAX) {
+          throw failure("update service " + name, e);
+        }
+        // The version also changes when an earlier update ends, which leaves the plan valid.
+        current = commandContext.service(id);
+        if (!current.path("Spec").equals(planned.path("Spec"))) {
+          throw failure("update service " + name, e);
+        }
+      }
+    }
+  }
+
+  private static IOException failure(String operation, DaemonErrorException e) {
+    String cause =
+        e.isVersionConflict()
+            ? "another client changed the same object at the same time; deploy again"
+            : "Error response from daemon: " + e.getMessage();
+    return new IOException("failed to " + operation + ": " + cause, e);
   }
 }

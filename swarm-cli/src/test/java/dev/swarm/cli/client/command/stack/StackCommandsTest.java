@@ -75,7 +75,15 @@ class StackCommandsTest {
     String[] words = new String[more.length + 6];
     System.arraycopy(new String[] {"stack", "deploy", "-d", "-c", "-", "app"}, 0, words, 0, 6);
     System.arraycopy(more, 0, words, 6, more.length);
-    return new CommandRunner(folder, daemon()).withStdin(file).run(words);
+    Outcome outcome = new CommandRunner(folder, daemon()).withStdin(file).run(words);
+    // The fake daemon has only Docker's routes, so requests for extensions change nothing.
+    return new Outcome(
+        outcome.code(),
+        outcome.out(),
+        outcome.err(),
+        outcome.requests().stream()
+            .filter(request -> !request.path().matches("/stacks/.*|/\\w+/apply.*"))
+            .toList());
   }
 
   private Outcome run(String... words) throws IOException {
@@ -166,7 +174,8 @@ class StackCommandsTest {
   void redeployUpdatesExistingObjectsAndPrunesServices() throws IOException {
     answers.put("GET /services", "[" + WEB + "," + OLD + "]");
     answers.put("GET /networks", "[{'Id':'n1','Name':'app_default'}]");
-    answers.put("GET /configs/app_motd", "{'ID':'con1','Version':{'Index':4}}");
+    answers.put(
+        "GET /configs/app_motd", "{'ID':'con1','Version':{'Index':4},'Spec':{'Data':'aGVsbG8='}}");
     Outcome outcome = deploy(FILE, "-d", "--prune", "--resolve-image", "changed");
     assertEquals(0, outcome.code(), outcome.err());
     assertEquals(
@@ -183,10 +192,28 @@ class StackCommandsTest {
     assertTrue(changes.contains("\nPOST /services/s1/update?version=7 {"), changes);
     assertTrue(changes.contains("\"Image\":\"nginx:latest@sha256:1\""), changes);
     assertTrue(changes.contains("\"ForceUpdate\":3"), changes);
-    assertTrue(deploy(FILE, "-d").changes().contains("\"Image\":\"nginx:latest\""));
     String newer = FILE.replace("nginx", "nginx:2");
     assertTrue(
         deploy(newer, "-d", "--resolve-image=never").changes().contains("\"Image\":\"nginx:2\""));
+  }
+
+  @Test
+  void redeployKeepsTheDigestOnlyIfTheRegistryLookupFails() throws IOException {
+    answers.put("GET /services", "[" + WEB + "]");
+    answers.put("GET /distribution/nginx:latest/json", "refused");
+    Outcome outage = deploy(FILE);
+    assertTrue(outage.changes().contains("\"nginx:latest@sha256:1\""), outage.changes());
+    assertTrue(outage.err().contains("app_web keeps its current digest"), outage.err());
+    answers.put("GET /distribution/nginx:latest/json", "{'Descriptor':{'digest':'sha256:2'}}");
+    assertTrue(deploy(FILE).changes().contains("\"nginx:latest@sha256:2\""));
+  }
+
+  @Test
+  void rollbackOnFailureIsRejectedBeforeAnyChangeIfManagersKeepNoRevisions() throws IOException {
+    Outcome outcome = deploy(FILE, "--detach=false", "--rollback-on-failure");
+    assertEquals(1, outcome.code());
+    assertTrue(outcome.err().contains("the managers keep no revisions"), outcome.err());
+    assertEquals("", outcome.out());
   }
 
   @Test

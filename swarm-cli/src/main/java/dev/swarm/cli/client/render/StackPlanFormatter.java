@@ -1,0 +1,224 @@
+package dev.swarm.cli.client.render;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.swarm.cli.http.Json;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Formats the report of {@code swarm stack plan}: the changed objects, then a summary. */
+public final class StackPlanFormatter {
+  private static final int TASKS_MAX = 10;
+  private static final int LINES_MAX = 40;
+  private static final int WIDTH_MAX = 200;
+  private static final String INDENT = "    ";
+  private static final String HIDDEN = "(hidden)";
+  private static final Pattern DURATION =
+      Pattern.compile(
+          "\\.(Delay|Monitor|Window|Timeout|(Start)?Interval|(Start|StopGrace)Period)$");
+
+  private final JsonNode report;
+  private final TerminalTextBuilder out = new TerminalTextBuilder();
+
+  private StackPlanFormatter(JsonNode report) {
+    this.report = report;
+  }
+
+  public static String render(JsonNode report) {
+    return new StackPlanFormatter(report).page();
+  }
+
+  private String page() {
+    report.path("Networks").forEach(network -> object("network", network));
+    report.path("Secrets").forEach(secret -> object("secret", secret));
+    report.path("Configs").forEach(config -> object("config", config));
+    Map<String, List<JsonNode>> tasks = group(list("Tasks"), task -> text(task, "Service"));
+    Set<String> own = new HashSet<>();
+    for (JsonNode service : report.path("Services")) {
+      own.add(text(service, "Name"));
+      service(service, tasks.getOrDefault(text(service, "Name"), List.of()));
+    }
+    tasks.keySet().removeAll(own);
+    tasks.forEach(
+        (service, affected) -> {
+          out.line("! service " + service + ": not in this stack, but affected");
+          tasks(affected);
+        });
+    out.lineIf(!out.toString().isEmpty(), "");
+    summary();
+    return out.toString();
+  }
+
+  private void object(String kind, JsonNode object) {
+    if (text(object, "Action").equals("unchanged")) {
+      return;
+    }
+    heading(kind, object, text(object, "Action").replace('-', ' '));
+    JsonNode lines = object.path("Lines");
+    for (JsonNode line : lines.valueStream().limit(LINES_MAX).toList()) {
+      String text = line.has("Hidden") ? HIDDEN : cut(text(line, "Text"));
+      out.line(INDENT + sign(line) + " " + text(line, "Line") + ": " + text);
+    }
+    out.lineIf(
+        lines.size() > LINES_MAX, INDENT + "and " + (lines.size() - LINES_MAX) + " more lines");
+  }
+
+  private void service(JsonNode service, List<JsonNode> tasks) {
+    boolean job = service.path("RunsJob").asBoolean();
+    String action = text(service, "Action");
+    if (action.equals("unchanged") && !job && tasks.isEmpty()) {
+      return;
+    }
+    String after =
+        service
+            .path("After")
+            .propertyStream()
+            .map(each -> each.getKey() + " (" + each.getValue().asText() + ")")
+            .collect(Collectors.joining(", "));
+    heading(
+        "service",
+        service,
+        action
+            + (job ? action.equals("create") ? ", the job runs" : ", the job runs again" : "")
+            + (after.isEmpty() ? "" : ", after " + after));
+    service.path("Fields").forEach(this::field);
+    tasks(tasks);
+  }
+
+  private void heading(String kind, JsonNode object, String action) {
+    out.line(sign(object) + " " + kind + " " + text(object, "Name") + ": " + action);
+  }
+
+  private static String sign(JsonNode change) {
+    return switch (text(change, "Action")) {
+      case "create", "add" -> "+";
+      case "remove" -> "-";
+      case "unchanged" -> "=";
+      default -> "~";
+    };
+  }
+
+  private void field(JsonNode field) {
+    String path = text(field, "Path");
+    String values =
+        Stream.of("Before", "After")
+            .filter(field::has)
+            .map(side -> value(path, field.path(side)))
+            .collect(Collectors.joining(" -> "));
+    out.line(
+        "%s%s %s: %s"
+            .formatted(
+                INDENT,
+                sign(field),
+                path.replaceFirst("^TaskTemplate\\.", ""),
+                field.has("Hidden") ? HIDDEN : values));
+  }
+
+  private static String value(String path, JsonNode value) {
+    if (value.isNumber() && DURATION.matcher(path).find()) {
+      return HumanReadableUnitFormatter.goDuration(value.asLong());
+    }
+    if (value.isNumber() && path.endsWith(".Mode")) {
+      return "0" + Long.toOctalString(value.asLong());
+    }
+    return value.isTextual() && !value.asText().isEmpty() ? value.asText() : Json.text(value);
+  }
+
+  private void tasks(List<JsonNode> tasks) {
+    group(tasks, task -> text(task, "Action"))
+        .forEach((action, some) -> out.line(INDENT + action + "s " + names(some)));
+  }
+
+  private static String names(List<JsonNode> tasks) {
+    return tasks.stream()
+            .limit(TASKS_MAX)
+            .map(task -> text(task, "Task") + nodes(task))
+            .collect(Collectors.joining(", "))
+        + (tasks.size() > TASKS_MAX ? " and " + (tasks.size() - TASKS_MAX) + " more" : "");
+  }
+
+  /** Names the current node only, because the scheduler may break ties differently later. */
+  private static String nodes(JsonNode task) {
+    return text(task, "From").isEmpty() ? "" : " on " + text(task, "From");
+  }
+
+  private void summary() {
+    List<JsonNode> services = list("Services");
+    List<JsonNode> tasks = list("Tasks");
+    if (report.path("Changed").asBoolean()) {
+      out.line(
+          "Services: %d to create, %d to update, %d to remove, %d unchanged."
+              .formatted(
+                  count(services, "create"),
+                  count(services, "update"),
+                  count(services, "remove"),
+                  count(services, "unchanged")));
+      out.line(
+          "Tasks: %d to start, %d to restart, %d to stop."
+              .formatted(
+                  count(tasks, "start"),
+                  count(tasks, "restart") + count(tasks, "move"),
+                  count(tasks, "stop")));
+    } else {
+      out.line("No changes: stack " + text(report, "Stack") + " matches its Compose files.");
+    }
+    for (JsonNode left : report.path("VolumesLeft")) {
+      String volumes =
+          left.path("Volumes")
+              .valueStream()
+              .map(JsonNode::asText)
+              .collect(Collectors.joining(", "));
+      out.line(
+          "Warning: task %s would leave local volumes behind on %s: %s"
+              .formatted(text(left, "Task"), text(left, "Node"), volumes));
+    }
+    verdict();
+  }
+
+  private void verdict() {
+    for (JsonNode error : report.path("Errors")) {
+      out.line(
+          "Error: the manager would reject %s %s: %s"
+              .formatted(text(error, "Kind"), text(error, "Name"), text(error, "Message")));
+    }
+    group(list("Pending"), task -> text(task, "Reason"))
+        .forEach(
+            (reason, tasks) ->
+                out.line("Does not fit: " + names(tasks) + " would stay pending: " + reason));
+    if (report.path("Changed").asBoolean()) {
+      out.lineIf("Fit not checked: ", report.path("UnknownReason"));
+      out.lineIf(report.path("Fits").asBoolean(), "The result fits on the cluster.");
+    }
+  }
+
+  private List<JsonNode> list(String section) {
+    return report.path(section).valueStream().toList();
+  }
+
+  private static long count(List<JsonNode> changes, String action) {
+    return changes.stream().filter(change -> text(change, "Action").equals(action)).count();
+  }
+
+  private static Map<String, List<JsonNode>> group(
+      List<JsonNode> items, Function<JsonNode, String> key) {
+    Map<String, List<JsonNode>> groups = new LinkedHashMap<>();
+    items.forEach(
+        item -> groups.computeIfAbsent(key.apply(item), _ -> new ArrayList<>()).add(item));
+    return groups;
+  }
+
+  private static String cut(String text) {
+    return TextWidthCalculator.truncate(text, WIDTH_MAX);
+  }
+
+  private static String text(JsonNode object, String field) {
+    return object.path(field).asText();
+  }
+}

@@ -1,0 +1,267 @@
+package dev.swarm.cli.client.command.stack;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.swarm.cli.client.command.CommandRunner.Outcome;
+import dev.swarm.cli.client.command.service.ServiceUpdateCommand;
+import dev.swarm.cli.http.ApiClient;
+import dev.swarm.cli.http.Json;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs {@code stack plan} and {@code stack deploy} against an in-process cluster. */
+class StackDeployTest {
+  /** Shortens updates and restarts. */
+  private static final String FAST =
+      """
+      x-fast: &fast
+        update_config: {monitor: 1ms}
+        rollback_config: {monitor: 1ms}
+        restart_policy: {delay: 1ms}
+      """;
+
+  private static final String SHOP =
+      FAST
+          + """
+          services:
+            web:
+              image: web:1
+              environment: {MODE: a, DB: 'hunter2-one', API_TOKEN: t1}
+              configs: [site]
+              secrets: [key]
+              deploy: {<<: *fast, placement: {constraints: [node.role==worker]}}
+            db: {image: db, deploy: {<<: *fast, placement: {constraints: [node.role==manager]}}}
+          configs:
+            site: {content: "listen 80\\nroot /a\\n"}
+          secrets:
+            key: {content: hunter2-one}
+          """;
+
+  private static final String MIGRATED =
+      FAST
+          + """
+          services:
+            app:
+              image: app:1
+              depends_on: {migrate: {condition: service_completed_successfully}}
+              deploy: *fast
+            migrate:
+              image: job:1
+              depends_on: {db: {condition: service_healthy}}
+              deploy: {mode: replicated-job, restart_policy: {condition: none}}
+            db: {image: db, deploy: *fast}
+            proxy: {image: proxy, depends_on: [app], deploy: *fast}
+          """;
+
+  @TempDir static Path directory;
+  private static StackTestCluster cluster;
+
+  @BeforeAll
+  static void start() throws IOException {
+    cluster = new StackTestCluster(directory);
+  }
+
+  @AfterAll
+  static void stop() throws IOException {
+    cluster.close();
+  }
+
+  @Test
+  void planShowsFieldsTasksAndPrunedServicesButNoSecret() throws IOException {
+    assertEquals(2, cluster.stack("plan", "shop", SHOP).code());
+    cluster.deploy("shop", SHOP);
+    Outcome unchanged = cluster.stack("plan", "shop", SHOP);
+    assertEquals("No changes: stack shop matches its Compose files.\n", unchanged.out());
+    assertEquals(0, unchanged.code());
+
+    String edited =
+        SHOP.replace("web:1", "web:2")
+            .replace("MODE: a", "MODE: b")
+            .replace("t1", "t2")
+            .replace("hunter2-one", "hunter2-two")
+            .replace("root /a", "root /b")
+            .replaceAll("(?m)^  db:.*\n", "");
+    Outcome plan = cluster.stack("plan", "shop", edited, "--prune");
+    assertEquals(
+        """
+        ~ secret shop_key: new version
+        ~ config shop_site: new version
+            - 2: root /a
+            + 2: root /b
+        - service shop_db: remove
+            stops shop_db.1 on manager
+        ~ service shop_web: update
+            ~ ContainerSpec.Configs[site].ConfigID: ID -> (new config shop_site)
+            ~ ContainerSpec.Env[API_TOKEN]: (hidden)
+            ~ ContainerSpec.Env[DB]: (hidden)
+            ~ ContainerSpec.Env[MODE]: a -> b
+            ~ ContainerSpec.Image: web:1 -> web:2
+            ~ ContainerSpec.Secrets[key].SecretID: ID -> (new secret shop_key)
+            restarts shop_web.1 on worker
+
+        Services: 0 to create, 1 to update, 1 to remove, 0 unchanged.
+        Tasks: 0 to start, 1 to restart, 1 to stop.
+        The result fits on the cluster.
+        """,
+        plan.out().replaceAll("[a-z0-9]{25}", "ID"),
+        plan.err());
+    assertEquals(2, plan.code());
+    String json = cluster.stack("plan", "shop", edited, "--format", "json").out();
+    assertFalse(json.contains("hunter2") || json.contains("aHVudGVy"), json);
+    assertTrue(Json.parse(json).path("Fits").asBoolean(), json);
+  }
+
+  @Test
+  void planReportsTasksThatDoNotFitAndSpecsThatTheManagerRejects() {
+    Outcome large =
+        cluster.stack(
+            "plan",
+            "large",
+            "services: {a: {image: a, deploy: {resources: {reservations: {cpus: '9000'}}}}}");
+    assertTrue(large.out().contains("Does not fit: large_a.1 would stay pending: "), large.out());
+    assertEquals(2, large.code());
+    Outcome clash =
+        cluster.stack(
+            "plan",
+            "clash",
+            "services: {a: {image: a, ports: ['81:1']}, b: {image: a, ports: ['81:2']}}");
+    assertTrue(
+        clash.out().contains("Error: the manager would reject service clash_b"), clash.out());
+    assertEquals(1, clash.code());
+  }
+
+  @Test
+  void specThatAnotherClientOrderedDifferentlyIsNotRestarted() throws IOException {
+    String file =
+        FAST
+            + "services: {a: {image: a, ports: ['8001:2', '8002:1'], environment: [A=1, B=2],"
+            + " extra_hosts: {z: 10.0.0.1, y: 10.0.0.2}, deploy: {<<: *fast, replicas: 0}}}";
+    cluster.deploy("sorted", file);
+    JsonNode service = cluster.get("services", "sorted_a");
+    ObjectNode spec = service.path("Spec").deepCopy();
+    for (String list : List.of("Ports", "Env", "Hosts")) {
+      ArrayNode items = (ArrayNode) spec.findPath(list);
+      items.add(items.remove(0));
+    }
+    spec.withObject("/TaskTemplate/ContainerSpec").remove("Privileges");
+    try (ApiClient api = cluster.api()) {
+      api.post(ServiceUpdateCommand.target(service), spec);
+    }
+    assertEquals(0, cluster.run("", "service", "scale", "sorted_a=1").code());
+    Set<String> tasks = cluster.runningTasks("sorted");
+
+    String scaled = file.replace("replicas: 0", "replicas: 1");
+    assertEquals(0, cluster.stack("plan", "sorted", scaled).code());
+    cluster.deploy("sorted", scaled);
+    assertEquals(tasks, cluster.runningTasks("sorted"));
+    cluster.deploy("sorted", file.replace("replicas: 0", "replicas: 2"));
+    assertTrue(cluster.runningTasks("sorted").containsAll(tasks));
+  }
+
+  @Test
+  void orderedDeployRunsTheJobFirstAndStopsIfItFails() throws IOException {
+    cluster.deploy("order", MIGRATED, "--ordered");
+    assertEquals(
+        List.of(
+            "order_db started",
+            "order_migrate started",
+            "order_migrate completed",
+            "order_app started"),
+        cluster.events.stream().filter(e -> e.matches("order_(db|migrate|app) .*")).toList());
+    Outcome plan = cluster.stack("plan", "order", MIGRATED, "--ordered");
+    assertTrue(
+        plan.out()
+            .startsWith(
+                "= service order_migrate: unchanged, the job runs again, after order_db"
+                    + " (service_healthy)\n"),
+        plan.out());
+    assertEquals(0, plan.code());
+
+    String broken = MIGRATED.replace("job:1", "crash").replace("app:1", "app:2");
+    Outcome failed = cluster.stack("deploy", "order", broken, "--ordered", "--detach");
+    assertEquals(1, failed.code());
+    assertTrue(failed.err().contains("  | cannot parse app.conf"), failed.err());
+    assertTrue(
+        failed
+            .err()
+            .endsWith("Not deployed, because a dependency failed: order_app, order_proxy\n"),
+        failed.err());
+    assertEquals("app:1", image("order_app"));
+  }
+
+  @Test
+  void failedServiceRollsBackTheWholeStack() throws IOException {
+    cluster.deploy("back", SHOP);
+    JsonNode web = cluster.get("services", "back_web").path("Spec");
+    String broken =
+        SHOP.replace("root /a", "root /b")
+            .replace("image: db", "image: crash")
+            .replace("monitor: 1ms}\n  rollback", "monitor: 1h}\n  rollback")
+            .replace("services:\n", "services:\n  added: {image: added}\n");
+    Outcome outcome = cluster.stack("deploy", "back", broken, "--rollback-on-failure");
+    assertEquals(1, outcome.code());
+    assertTrue(outcome.err().contains("  | cannot parse app.conf"), outcome.err());
+    assertFalse(outcome.err().contains("\u001b"), outcome.err());
+    assertTrue(
+        outcome
+            .err()
+            .matches("(?s).*Stack back was rolled back to revision 1\\. .*back_db.*exit 3\n"),
+        outcome.err());
+    assertEquals(web, cluster.get("services", "back_web").path("Spec"));
+    assertEquals(0, cluster.stack("plan", "back", SHOP, "--prune").code());
+  }
+
+  @Test
+  void timeoutNamesTheTaskThatIsNotRunning() {
+    String file = "services: {a: {image: a, deploy: {placement: {constraints: [node.id==x]}}}}";
+    Outcome outcome =
+        cluster.stack("deploy", "late", file, "--timeout=4s", "--rollback-on-failure");
+    assertEquals(1, outcome.code());
+    assertTrue(
+        outcome.err().startsWith("timed out after 4s waiting for service late_a: task late_a.1: "),
+        outcome.err());
+    assertTrue(outcome.err().contains("Stack late is new, so there is no revision"), outcome.err());
+  }
+
+  @Test
+  void crashingNewServiceTriggersARollbackWithoutATimeout() {
+    String file = FAST + "services:\n  a: {image: a, deploy: *fast}\n";
+    cluster.deploy("loop", file);
+    Outcome outcome =
+        cluster.stack(
+            "deploy",
+            "loop",
+            file + "  b: {image: crash, deploy: *fast}\n",
+            "--rollback-on-failure",
+            "--timeout=0");
+    assertTrue(
+        outcome.err().contains("The deploy failed: tasks of service loop_b are failing repeatedly"),
+        outcome.err());
+    assertEquals(0, cluster.stack("plan", "loop", file, "--prune").code());
+  }
+
+  @Test
+  void waitFlagsConflictWithDetach() {
+    for (String flag : List.of("--timeout=1m", "--rollback-on-failure")) {
+      Outcome outcome = cluster.stack("deploy", "none", SHOP, "--detach", flag);
+      assertTrue(outcome.err().contains("conflicts with --detach"), outcome.err());
+      assertEquals("", outcome.out());
+    }
+    assertEquals(125, cluster.stack("plan", "none", SHOP, "--timeout=soon").code());
+  }
+
+  private static String image(String service) throws IOException {
+    return cluster.get("services", service).at("/Spec/TaskTemplate/ContainerSpec/Image").asText();
+  }
+}
