@@ -12,6 +12,7 @@ import dev.swarm.manager.tls.CallerAddress;
 import dev.swarm.manager.tls.ManagerPort;
 import dev.swarm.manager.tls.OpenCalls;
 import dev.swarm.manager.tls.PortLoops;
+import dev.swarm.v1.DrainsGrpc;
 import dev.swarm.v1.RevisionsGrpc;
 import dev.swarm.v1.WhatIfGrpc;
 import docker.swarmkit.v1.ControlGrpc;
@@ -55,6 +56,7 @@ final class GrpcServers implements AutoCloseable {
           ControlGrpc.SERVICE_NAME,
           WatchGrpc.SERVICE_NAME,
           LogsGrpc.SERVICE_NAME,
+          DrainsGrpc.SERVICE_NAME,
           WhatIfGrpc.SERVICE_NAME,
           RevisionsGrpc.SERVICE_NAME);
 

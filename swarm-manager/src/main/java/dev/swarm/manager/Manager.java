@@ -21,6 +21,7 @@ import dev.swarm.host.SystemClock;
 import dev.swarm.host.ThreadEventLoop;
 import dev.swarm.manager.api.ControlService;
 import dev.swarm.manager.api.ControlSettings;
+import dev.swarm.manager.api.DrainService;
 import dev.swarm.manager.api.HealthService;
 import dev.swarm.manager.api.Replies;
 import dev.swarm.manager.api.ResourceService;
@@ -340,6 +341,7 @@ public final class Manager implements AutoCloseable {
       services.add(
           new ManagersService(control, log.log(), log::keys, log::dial, blocking, roles::enter));
     }
+    WhatIfService whatIf = new WhatIfService(control, voters::status, clock, portCalls);
     services.addAll(
         List.of(
             new CaService(issuer),
@@ -357,7 +359,8 @@ public final class Manager implements AutoCloseable {
             new RecoveryService(control, log.log(), dispatcher::returned),
             new InvitationsService(control, secrets, clock),
             new RevisionsService(control, blocking),
-            new WhatIfService(control, voters::status, clock, portCalls),
+            whatIf,
+            new DrainService(control, whatIf, clock, portCalls),
             new ResourceService(control, Caller::currentNode),
             watch,
             health));

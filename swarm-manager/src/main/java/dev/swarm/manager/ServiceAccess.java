@@ -16,6 +16,7 @@ final class ServiceAccess {
           Map.entry("dev.swarm.v1.ClusterCheckup", Access.MANAGER),
           Map.entry("dev.swarm.v1.Recovery", Access.MANAGER),
           Map.entry("dev.swarm.v1.Revisions", Access.MANAGER),
+          Map.entry("dev.swarm.v1.Drains", Access.MANAGER),
           Map.entry("dev.swarm.v1.WhatIf", Access.MANAGER),
           Map.entry("dev.swarm.v1.Invitations", Access.MANAGER));
 

@@ -111,6 +111,7 @@ class GrpcAuthorizationTest {
           Exec/Run
           Logs/SubscribeLogs
           Watch/Watch
+          Drains/DrainNode Drains/GetDrainStatus
           Control/GetNode Control/ListNodes Control/UpdateNode Control/RemoveNode
           Control/GetTask Control/ListTasks Control/RemoveTask
           Control/GetService Control/ListServices Control/CreateService Control/UpdateService

@@ -63,7 +63,7 @@ public final class DrainControl {
 
   /**
    * Starts the drain, or replaces the options and the deadline of one in progress. The caller must
-   * have consulted {@code DrainRisks}. The result is the state that includes the change.
+   * have consulted {@link DrainRisks}. The result is the state that includes the change.
    */
   public static Decision<Snapshot> start(DrainNodeRequest request) {
     return (draft, context) -> {

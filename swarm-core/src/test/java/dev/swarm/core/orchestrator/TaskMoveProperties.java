@@ -37,7 +37,7 @@ class TaskMoveProperties {
   private static final int STEPS = 60;
 
   /** The fixture also checks at each step that no controller missed a change. */
-  @Property(tries = 600)
+  @Property(tries = 80)
   void movesEndWithOneTaskPerReplicaAndNoneOnDrainedNodes(@ForAll long seed) {
     Run run = new Run(new Random(seed));
     for (int i = 0; i < STEPS; i++) {

@@ -72,7 +72,8 @@ public final class Nodes extends SwarmObjects<Node> {
 
   /**
    * Sets whether a node accepts tasks: {@code ACTIVE} does, {@code PAUSE} keeps only its current
-   * tasks, and {@code DRAIN} has its tasks rescheduled.
+   * tasks, and {@code DRAIN} has its tasks rescheduled. {@link Drains} can also check and pace a
+   * drain.
    *
    * @see #awaitDrained
    */

@@ -120,6 +120,11 @@ public final class SwarmClient {
     return new Nodes(retryingManagerConnection);
   }
 
+  /** Returns the operations that drain nodes gracefully. */
+  public Drains drains() {
+    return new Drains(retryingManagerConnection);
+  }
+
   /** Returns the operations on networks. */
   public Networks networks() {
     return new Networks(retryingManagerConnection);

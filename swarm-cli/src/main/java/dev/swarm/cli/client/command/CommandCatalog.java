@@ -21,6 +21,7 @@ import dev.swarm.cli.client.command.network.NetworkLsCommand;
 import dev.swarm.cli.client.command.network.NetworkPruneCommand;
 import dev.swarm.cli.client.command.network.NetworkRmCommand;
 import dev.swarm.cli.client.command.node.NodeAddCommand;
+import dev.swarm.cli.client.command.node.NodeDrainCommand;
 import dev.swarm.cli.client.command.node.NodeInspectCommand;
 import dev.swarm.cli.client.command.node.NodeLsCommand;
 import dev.swarm.cli.client.command.node.NodePsCommand;
@@ -96,6 +97,7 @@ final class CommandCatalog {
           "node promote",
           "node demote",
           "node rm",
+          "node drain",
           "node readmit",
           "node upgrade-order",
           "service create",
@@ -196,6 +198,7 @@ final class CommandCatalog {
           case "node promote" -> NodeRoleCommands.promote();
           case "node demote" -> NodeRoleCommands.demote();
           case "node rm", "node remove" -> NodeRmCommand.command();
+          case "node drain" -> NodeDrainCommand.command();
           case "node readmit" -> NodeReadmitCommand.command();
           case "node upgrade-order" -> NodeUpgradeOrderCommand.command();
           case "service create" -> ServiceCreateCommand.command();

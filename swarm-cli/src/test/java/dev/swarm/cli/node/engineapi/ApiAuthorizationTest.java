@@ -55,6 +55,8 @@ class ApiAuthorizationTest {
           DELETE /nodes/{id}
           POST /nodes/{id}/update
           POST /nodes/{id}/readmit
+          POST /nodes/{id}/drain
+          GET /nodes/{id}/drain
           GET /services
           POST /services/create
           GET /services/{id}

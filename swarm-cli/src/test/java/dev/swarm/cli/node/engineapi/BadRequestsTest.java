@@ -69,6 +69,9 @@ class BadRequestsTest {
       DELETE /nodes/{id} | /nodes/NODE | | 400 | NODE
       POST /nodes/{id}/update | /nodes/NODE/update?version=1 | {"Role":"boss"} | 400 | "boss" is not one of
       POST /nodes/{id}/update | /nodes/nope/update?version=1 | {"Role":"worker","Availability":"active"} | 404 | node nope not found
+      POST /nodes/{id}/drain | /nodes/nope/drain | {} | 404 | node nope not found
+      POST /nodes/{id}/drain | /nodes/nope/drain | {"Deadline":"5m"} | 400 | Deadline
+      GET /nodes/{id}/drain | /nodes/nope/drain | | 404 | node nope not found
       POST /nodes/{id}/readmit | /nodes/nope/readmit | | 404 | node nope not found
       GET /services | /services?filters={"mode":"global"} | | 400 | invalid filter 'mode'
       POST /services/create | /services/create | {"Name":"a b","TaskTemplate":{"ContainerSpec":{"Image":"busybox"}}} | 400 | name

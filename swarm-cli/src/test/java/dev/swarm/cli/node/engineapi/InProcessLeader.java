@@ -11,6 +11,7 @@ import dev.swarm.host.ThreadEventLoop;
 import dev.swarm.manager.RandomIds;
 import dev.swarm.manager.api.ControlService;
 import dev.swarm.manager.api.ControlSettings;
+import dev.swarm.manager.api.DrainService;
 import dev.swarm.manager.api.Replies;
 import dev.swarm.manager.api.RevisionsService;
 import dev.swarm.manager.api.WatchService;
@@ -83,6 +84,7 @@ final class InProcessLeader implements AutoCloseable {
         .submit((snapshot, context) -> Verdict.accept(founding.changes(), _ -> true))
         .toCompletableFuture()
         .join();
+    WhatIfService whatIf = new WhatIfService(control, _ -> Optional.empty(), clock, Runnable::run);
     server =
         InProcessServerBuilder.forName(name)
             .directExecutor()
@@ -97,7 +99,8 @@ final class InProcessLeader implements AutoCloseable {
                         Runnable::run)))
             .addService(watch)
             .addService(new RevisionsService(control, Runnable::run))
-            .addService(new WhatIfService(control, _ -> Optional.empty(), clock, Runnable::run))
+            .addService(whatIf)
+            .addService(new DrainService(control, whatIf, clock, Runnable::run))
             .addService(
                 new InvitationsService(
                     control,

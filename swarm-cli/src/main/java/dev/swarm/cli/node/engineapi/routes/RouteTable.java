@@ -42,6 +42,7 @@ public final class RouteTable {
     BackupRestoreRoutes recovery = new BackupRestoreRoutes(node, client);
     JoinTokenRoutes invitations = new JoinTokenRoutes(client);
     NodeRoutes nodes = new NodeRoutes(client, new RoleChangeWaiter(client, clock));
+    DrainRoutes drains = new DrainRoutes(client);
     ServiceRoutes services = new ServiceRoutes(client, ids, advertisedApiVersions.engine());
     TaskRoutes tasks = new TaskRoutes(client);
     var secrets = new SecretOrConfigRoutes<>(new SecretOperations(client));
@@ -86,6 +87,8 @@ public final class RouteTable {
         Route.of("DELETE", "/nodes/{id}", nodes::remove),
         Route.of("POST", "/nodes/{id}/update", nodes::update),
         Route.extension("POST", "/nodes/{id}/readmit", nodes::readmit),
+        Route.extension("POST", "/nodes/{id}/drain", drains::start),
+        Route.extension("GET", "/nodes/{id}/drain", drains::status),
         Route.of("GET", "/services", services::list),
         Route.of("POST", "/services/create", services::create),
         Route.of("GET", "/services/{id}", services::inspect),

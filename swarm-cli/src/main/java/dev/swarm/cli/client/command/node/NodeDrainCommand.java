@@ -1,0 +1,128 @@
+package dev.swarm.cli.client.command.node;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.swarm.cli.client.command.flag.DurationParser;
+import dev.swarm.cli.client.command.flag.ParsedFlags;
+import dev.swarm.cli.client.command.flag.UsageError;
+import dev.swarm.cli.client.command.framework.Command;
+import dev.swarm.cli.client.command.framework.CommandContext;
+import dev.swarm.cli.client.render.InspectOutputFormatter;
+import dev.swarm.cli.http.Json;
+import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.terminal.Flag;
+import dev.swarm.core.text.Printable;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+
+/** Implements {@code swarm node drain}. Exits with 1 if it waits and the deadline stops a task. */
+public final class NodeDrainCommand {
+  private NodeDrainCommand() {}
+
+  public static Command command() {
+    return Command.of(
+        "node drain",
+        "NODE",
+        1,
+        1,
+        "Move a node's tasks to other nodes under each service's update policy",
+        List.of(
+            Flag.toggle("allow-pending", "Also stop tasks that fit on no other node"),
+            Flag.value(
+                "deadline",
+                "duration",
+                "Stop the tasks that have not moved after this time (default 5m)"),
+            Flag.value("format", "string", "\"json\" or a Go template").withLetter('f'),
+            Flag.toggle("leave-volumes", "Move tasks without the data in their local volumes"),
+            Flag.toggle("status", "Show the progress of a drain without starting one"),
+            Flag.toggle(
+                "stop-pinned",
+                "Stop tasks that are pinned to the node or have local volumes, until the node is"
+                    + " active again"),
+            Flag.toggle("wait", "Show progress until the drain is complete")),
+        NodeDrainCommand::run);
+  }
+
+  private static int run(CommandContext context, ParsedFlags flags, List<String> operands)
+      throws IOException {
+    ObjectNode request = request(flags);
+    if (flags.on("status") && !request.isEmpty()) {
+      throw UsageError.conflict(
+          "--status does not start a drain, so it can be combined only with --wait and --format");
+    }
+    RequestTarget target = NodeDrainWatcher.target(context.nodeReference(operands.getFirst()));
+    JsonNode status =
+        flags.on("status") ? context.api().get(target) : context.api().post(target, request);
+    String format = flags.text("format");
+    if (format.isEmpty()) {
+      status = follow(context, status, flags.on("wait"));
+    } else {
+      status = flags.on("wait") ? new NodeDrainWatcher(context, _ -> {}).await(status) : status;
+      context.print(
+          format.equals("json")
+              ? Json.text(status) + "\n"
+              : InspectOutputFormatter.render(List.of(status), format));
+    }
+    List<String> forced = NodeDrainWatcher.forced(status);
+    boolean immediate = request.path("Deadline").asLong(-1) == 0;
+    if (flags.on("wait") && !forced.isEmpty() && !immediate) {
+      throw new IOException(
+          "the deadline passed before these tasks had a running replacement: %s. Run 'swarm service ps' for the cause"
+              .formatted(String.join(", ", forced)));
+    }
+    return 0;
+  }
+
+  private static ObjectNode request(ParsedFlags flags) {
+    ObjectNode request = Json.object();
+    flags
+        .value("deadline", DurationParser::parseNanos)
+        .ifPresent(nanos -> request.put("Deadline", nanos));
+    if (flags.on("allow-pending")) {
+      request.put("AllowPending", true);
+    }
+    if (flags.on("leave-volumes")) {
+      request.put("LeaveVolumes", true);
+    }
+    if (flags.on("stop-pinned")) {
+      request.put("StopPinned", true);
+    }
+    return request;
+  }
+
+  /** Prints the drain's progress, and returns the last status. */
+  private static JsonNode follow(CommandContext context, JsonNode first, boolean wait)
+      throws IOException {
+    String node = Printable.of(first.path("Hostname").asText());
+    NodeDrainWatcher watcher = new NodeDrainWatcher(context, context::line);
+    if (!wait && !first.path("Draining").asBoolean()) {
+      context.line("Node %s is not draining.".formatted(node));
+      return first;
+    }
+    if (first.path("Draining").asBoolean() && !first.path("Complete").asBoolean()) {
+      context.line("Draining node %s%s.".formatted(node, timeLeft(context, first)));
+    }
+    watcher.show(first);
+    JsonNode last = wait ? watcher.await(first) : first;
+    context.line(
+        last.path("Complete").asBoolean()
+            ? "Node %s is drained. To use it again, run 'swarm node update --availability active %s'."
+                .formatted(node, node)
+            : "To follow the drain, run 'swarm node drain --status --wait %s'.".formatted(node));
+    return last;
+  }
+
+  private static String timeLeft(CommandContext context, JsonNode status) {
+    if (!status.hasNonNull("Deadline")) {
+      return "";
+    }
+    Duration left =
+        Duration.between(
+            context.clientEnvironment().clock().instant(),
+            Instant.parse(status.path("Deadline").asText()));
+    long seconds = Math.ceilDiv(left.toMillis(), 1000);
+    return seconds > 0 ? "; tasks that remain after %d s are stopped".formatted(seconds) : "";
+  }
+}

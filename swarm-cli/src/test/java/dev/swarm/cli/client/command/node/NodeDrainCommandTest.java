@@ -1,0 +1,93 @@
+package dev.swarm.cli.client.command.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.swarm.cli.FakeDaemon;
+import dev.swarm.cli.client.command.CommandRunner;
+import dev.swarm.cli.client.command.CommandRunner.Outcome;
+import dev.swarm.cli.http.Json;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Iterator;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+@Timeout(30)
+class NodeDrainCommandTest {
+  private static final String WAITING = status(false, false, "waiting for a node");
+  private static final String MOVED = status(true, false, "moved to b");
+  private static final String ACTIVE =
+      FakeDaemon.ok("{'NodeID':'n1','Hostname':'a','Draining':false}");
+
+  @TempDir private Path folder;
+
+  private static String status(boolean done, boolean forced, String message) {
+    return FakeDaemon.ok(
+        "{'NodeID':'n1','Hostname':'a','Draining':true,'Complete':%s,'Tasks':[{'Name':'web.1','Done':%s,'Forced':%s,'Message':'%s'}]}"
+            .formatted(done, done, forced, message));
+  }
+
+  private Outcome drain(String flags, String... answers) throws IOException {
+    Iterator<String> next = List.of(answers).iterator();
+    return new CommandRunner(folder, _ -> next.next()).run(("node drain a " + flags).split(" "));
+  }
+
+  @Test
+  void waitPrintsEachChangeOnceAndOutlastsAnElection() throws IOException {
+    Outcome outcome = drain("--wait", WAITING, WAITING, FakeDaemon.error(503, "no leader"), MOVED);
+
+    assertEquals(0, outcome.code(), outcome.err());
+    assertEquals(
+        """
+        Draining node a.
+        web.1: waiting for a node
+        web.1: moved to b
+        Node a is drained. To use it again, run 'swarm node update --availability active a'.
+        """,
+        outcome.out());
+  }
+
+  @Test
+  void flagsAreSentAndJsonPrintsOnlyTheLastStatus() throws IOException {
+    Outcome outcome =
+        drain("--deadline 2s --allow-pending --stop-pinned --wait --format json", WAITING, MOVED);
+
+    assertTrue(
+        outcome
+            .changes()
+            .contains("{\"Deadline\":2000000000,\"AllowPending\":true,\"StopPinned\":true}"),
+        outcome.changes());
+    assertTrue(Json.parse(outcome.out()).path("Complete").asBoolean(), outcome.out());
+  }
+
+  @Test
+  void waitFailsIfTheDeadlineStoppedATaskUnlessTheDeadlineIsZero() throws IOException {
+    String forced = status(true, true, "stopped");
+
+    Outcome outcome = drain("--wait", WAITING, forced);
+
+    assertEquals(1, outcome.code());
+    assertTrue(outcome.err().contains("had a running replacement: web.1"), outcome.err());
+    assertEquals(0, drain("--wait --deadline 0", WAITING, forced).code());
+  }
+
+  @Test
+  void waitFailsIfTheDrainIsCancelled() throws IOException {
+    Outcome outcome = drain("--wait", WAITING, ACTIVE);
+
+    assertEquals(1, outcome.code());
+    assertTrue(outcome.err().contains("its availability is not drain"), outcome.err());
+  }
+
+  @Test
+  void statusChangesNothing() throws IOException {
+    Outcome outcome = drain("--status", ACTIVE);
+
+    assertEquals("Node a is not draining.\n", outcome.out());
+    assertEquals("", outcome.changes());
+    assertTrue(drain("--status --allow-pending").err().contains("--status does not start a drain"));
+  }
+}

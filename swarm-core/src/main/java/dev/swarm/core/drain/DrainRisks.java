@@ -1,0 +1,127 @@
+package dev.swarm.core.drain;
+
+import dev.swarm.core.control.Refuse;
+import dev.swarm.core.model.NodeId;
+import dev.swarm.core.model.Service;
+import dev.swarm.core.placement.Filters;
+import dev.swarm.core.plan.Rejection;
+import dev.swarm.core.spec.Storage;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.v1.DrainNodeRequest;
+import dev.swarm.v1.PendingTask;
+import dev.swarm.v1.Prediction;
+import dev.swarm.v1.VolumeLeft;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Refuses a drain whose predicted effect on the tasks the request does not accept. */
+public final class DrainRisks {
+  private static final int NAMES_MAX = 3;
+
+  private final Snapshot snapshot;
+  private final DrainNodeRequest request;
+  private final NodeId node;
+  private final Map<String, Boolean> pinnedServices = new HashMap<>();
+
+  private DrainRisks(Snapshot snapshot, DrainNodeRequest request) {
+    this.snapshot = snapshot;
+    this.request = request;
+    node = new NodeId(request.getNodeId());
+  }
+
+  /** Whether the request accepts every effect, so that no prediction is needed. */
+  public static boolean areAccepted(DrainNodeRequest request) {
+    return request.getAllowPending() && acceptsVolumes(request);
+  }
+
+  private static boolean acceptsVolumes(DrainNodeRequest request) {
+    return request.getLeaveVolumes() || request.getStopPinned();
+  }
+
+  /**
+   * Returns the refusal, which names the affected tasks and the flags that accept the effect.
+   *
+   * @param prediction the simulated outcome of draining the request's node
+   */
+  public static Optional<Rejection> refusal(
+      Snapshot snapshot, DrainNodeRequest request, Prediction prediction) {
+    return new DrainRisks(snapshot, request).refusal(prediction);
+  }
+
+  private Optional<Rejection> refusal(Prediction prediction) {
+    List<String> problems = new ArrayList<>();
+    List<String> remedies = new ArrayList<>();
+    List<VolumeLeft> volumes =
+        acceptsVolumes(request) ? List.of() : prediction.getVolumesLeftList();
+    List<PendingTask> pending =
+        prediction.getPendingList().stream().filter(task -> !isAccepted(task)).toList();
+    if (!volumes.isEmpty()) {
+      List<String> names =
+          volumes.stream().flatMap(left -> left.getVolumesList().stream()).distinct().toList();
+      problems.add(
+          "%s would leave local %s %s behind"
+              .formatted(
+                  summary(volumes.stream().map(VolumeLeft::getTask).toList()),
+                  names.size() == 1 ? "volume" : "volumes",
+                  summary(names)));
+      remedies.add("--leave-volumes to move tasks without their data");
+    }
+    if (!pending.isEmpty()) {
+      problems.add(
+          "%s would stay pending: %s"
+              .formatted(
+                  summary(pending.stream().map(PendingTask::getTask).toList()),
+                  pending.getFirst().getReason()));
+      remedies.add("--allow-pending to stop tasks that fit nowhere else");
+    }
+    if (!volumes.isEmpty() || pending.stream().anyMatch(this::isPinned)) {
+      remedies.add(
+          "--stop-pinned to stop tasks that are tied to the node until it is active again");
+    }
+    if (prediction.getIncomplete()) {
+      problems = List.of("its effect cannot be predicted: " + prediction.getIncompleteReason());
+      remedies = List.of("--allow-pending with --leave-volumes or --stop-pinned to skip the check");
+    }
+    if (problems.isEmpty()) {
+      return Optional.empty();
+    }
+    // Only the problems are shortened, so that the remedies are always complete.
+    Rejection refused =
+        Refuse.precondition(
+            "cannot drain node %s: %s"
+                .formatted(snapshot.nodeName(node), String.join("; ", problems)));
+    return Optional.of(
+        new Rejection(refused.kind(), refused.message() + ". Use " + String.join("; ", remedies)));
+  }
+
+  private boolean isAccepted(PendingTask task) {
+    return request.getAllowPending()
+        || task.getAlreadyPending()
+        || task.getGlobal()
+        || (request.getStopPinned() && isPinned(task));
+  }
+
+  private boolean isPinned(PendingTask task) {
+    return pinnedServices.computeIfAbsent(
+        task.getService(), name -> snapshot.serviceNamed(name).filter(this::isPinned).isPresent());
+  }
+
+  /** Whether the service has a local volume, or its constraints match no other node. */
+  private boolean isPinned(Service service) {
+    return Storage.of(service.spec().getTask()) == Storage.LOCAL
+        || snapshot.nodes().stream()
+            .noneMatch(
+                other ->
+                    !other.id().equals(node) && Filters.select(other, service.template().policy()));
+  }
+
+  private static String summary(List<String> names) {
+    String first = String.join(", ", names.subList(0, Math.min(names.size(), NAMES_MAX)));
+    return names.size() > NAMES_MAX
+        ? "%s and %d more".formatted(first, names.size() - NAMES_MAX)
+        : first;
+  }
+}

@@ -1,0 +1,67 @@
+package dev.swarm.core.drain;
+
+import static dev.swarm.core.stage.ServiceSpecFixtures.constraint;
+import static dev.swarm.core.stage.ServiceSpecFixtures.cpus;
+import static dev.swarm.core.stage.ServiceSpecFixtures.global;
+import static dev.swarm.core.stage.ServiceSpecFixtures.replicated;
+import static dev.swarm.core.stage.ServiceSpecFixtures.volume;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.swarm.core.model.NodeId;
+import dev.swarm.core.plan.Rejection;
+import dev.swarm.core.stage.ClusterFixture;
+import dev.swarm.core.whatif.WhatIf;
+import dev.swarm.v1.DrainNodeRequest;
+import org.junit.jupiter.api.Test;
+
+class DrainRisksTest {
+  private final ClusterFixture cluster = new ClusterFixture();
+  private final NodeId a = cluster.node("a");
+
+  private DrainNodeRequest.Builder request() {
+    return DrainNodeRequest.newBuilder().setNodeId(a.value());
+  }
+
+  private String refusal(DrainNodeRequest.Builder request) {
+    return DrainRisks.refusal(
+            cluster.snapshot(), request.build(), WhatIf.drain(cluster.snapshot(), a, cluster.now()))
+        .map(Rejection::message)
+        .orElse("");
+  }
+
+  private static void assertContains(String expected, String actual) {
+    assertTrue(actual.contains(expected), actual);
+  }
+
+  @Test
+  void pendingTasksAndLocalVolumesEachNeedTheirOwnFlag() {
+    cluster.running(volume(replicated("db", 1), "pgdata"));
+    cluster.running(constraint(replicated("pinned", 5), "node.hostname==a"));
+    cluster.node("b");
+
+    assertContains(
+        "db.1 would leave local volume pgdata behind", refusal(request().setAllowPending(true)));
+    assertContains(
+        "pinned.1, pinned.2, pinned.3 and 2 more would stay pending: no suitable node",
+        refusal(request().setLeaveVolumes(true)));
+    assertEquals("", refusal(request().setAllowPending(true).setLeaveVolumes(true)));
+    assertEquals("", refusal(request().setStopPinned(true)));
+  }
+
+  @Test
+  void stopPinnedDoesNotAcceptALackOfRoom() {
+    cluster.running(cpus(replicated("big", 1), 4));
+    cluster.node("b", 1, spec -> spec);
+
+    assertContains("big.1 would stay pending", refusal(request().setStopPinned(true)));
+  }
+
+  @Test
+  void globalTasksAndTasksThatArePendingAnywayAreNoObstacle() {
+    cluster.running(volume(global("agent"), "state"));
+    cluster.running(constraint(replicated("nowhere", 1), "node.hostname==z"));
+
+    assertEquals("", refusal(request()));
+  }
+}

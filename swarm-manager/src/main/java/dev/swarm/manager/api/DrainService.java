@@ -1,0 +1,109 @@
+package dev.swarm.manager.api;
+
+import dev.swarm.core.control.Refuse;
+import dev.swarm.core.drain.DrainControl;
+import dev.swarm.core.drain.DrainReport;
+import dev.swarm.core.drain.DrainRisks;
+import dev.swarm.core.model.NodeId;
+import dev.swarm.core.plan.Rejection;
+import dev.swarm.core.plan.Rejection.RejectedException;
+import dev.swarm.core.plan.Requests;
+import dev.swarm.core.port.Clock;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.v1.DrainNodeRequest;
+import dev.swarm.v1.DrainStatus;
+import dev.swarm.v1.DrainsGrpc;
+import dev.swarm.v1.GetDrainStatusRequest;
+import dev.swarm.v1.Prediction;
+import dev.swarm.v1.WhatIfRequest;
+import io.grpc.Context;
+import io.grpc.stub.StreamObserver;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+
+/** Implements the Drains gRPC service. Predictions and reports run off the control loop. */
+public final class DrainService extends DrainsGrpc.DrainsImplBase {
+  private final Requests requests;
+  private final WhatIfService whatIf;
+  private final Clock clock;
+  private final Executor executor;
+
+  public DrainService(Requests requests, WhatIfService whatIf, Clock clock, Executor executor) {
+    this.requests = requests;
+    this.whatIf = whatIf;
+    this.clock = clock;
+    this.executor = executor;
+  }
+
+  @Override
+  public void drainNode(DrainNodeRequest request, StreamObserver<DrainStatus> observer) {
+    var _ =
+        requests
+            .read()
+            .whenCompleteAsync(
+                (snapshot, failure) -> {
+                  if (failure == null) {
+                    drainNode(snapshot, request, observer);
+                  } else {
+                    observer.onError(Replies.status(failure).asRuntimeException());
+                  }
+                },
+                Context.current().fixedContextExecutor(executor));
+  }
+
+  private void drainNode(
+      Snapshot snapshot, DrainNodeRequest request, StreamObserver<DrainStatus> observer) {
+    Optional<Rejection> invalid = DrainControl.check(snapshot, request);
+    if (invalid.isPresent() || DrainRisks.areAccepted(request)) {
+      startUnless(invalid, request, observer);
+      return;
+    }
+    whatIf.predict(
+        WhatIfRequest.newBuilder().addDrain(request.getNodeId()).build(),
+        new StreamObserver<>() {
+          @Override
+          public void onNext(Prediction prediction) {
+            startUnless(DrainRisks.refusal(snapshot, request, prediction), request, observer);
+          }
+
+          @Override
+          public void onError(Throwable failure) {
+            observer.onError(failure);
+          }
+
+          @Override
+          public void onCompleted() {}
+        });
+  }
+
+  private void startUnless(
+      Optional<Rejection> refusal, DrainNodeRequest request, StreamObserver<DrainStatus> observer) {
+    if (refusal.isPresent()) {
+      observer.onError(Replies.status(refusal.get()).asRuntimeException());
+    } else {
+      report(requests.submit(DrainControl.start(request)), request.getNodeId(), observer);
+    }
+  }
+
+  @Override
+  public void getDrainStatus(GetDrainStatusRequest request, StreamObserver<DrainStatus> observer) {
+    report(requests.read(), request.getNodeId(), observer);
+  }
+
+  private void report(
+      CompletionStage<Snapshot> state, String node, StreamObserver<DrainStatus> observer) {
+    Replies.answer(state.thenComposeAsync(snapshot -> report(snapshot, node), executor), observer);
+  }
+
+  private CompletionStage<DrainStatus> report(Snapshot snapshot, String id) {
+    return snapshot
+        .nodes()
+        .find(new NodeId(id))
+        .map(node -> CompletableFuture.completedStage(DrainReport.of(snapshot, node, clock.now())))
+        .orElseGet(
+            () ->
+                CompletableFuture.failedStage(new RejectedException(Refuse.notFound("node", id))));
+  }
+}

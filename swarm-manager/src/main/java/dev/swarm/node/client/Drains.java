@@ -1,0 +1,93 @@
+package dev.swarm.node.client;
+
+import dev.swarm.core.PublicApi;
+import dev.swarm.v1.DrainNodeRequest;
+import dev.swarm.v1.DrainStatus;
+import dev.swarm.v1.DrainsGrpc;
+import dev.swarm.v1.DrainsGrpc.DrainsBlockingStub;
+import dev.swarm.v1.GetDrainStatusRequest;
+import dev.swarm.worker.api.InvalidRequestException;
+import docker.swarmkit.v1.ControlGrpc.ControlBlockingStub;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Collectors;
+
+/**
+ * Drains nodes gracefully, like {@code swarm node drain}. {@link Nodes#setAvailability} ends a
+ * drain. Each method throws {@link NotFoundException} if the node does not exist.
+ *
+ * {@snippet :
+ * swarm.drains().start("host-2", DrainOptions.defaults().stopPinned());
+ * swarm.drains().await("host-2", ofMinutes(6));
+ * }
+ */
+@PublicApi
+public final class Drains {
+  private final RetryingManagerConnection connection;
+
+  Drains(RetryingManagerConnection connection) {
+    this.connection = connection;
+  }
+
+  /**
+   * Starts to move a node's tasks under each service's update policy. If the node is already
+   * draining, replaces the options and the deadline.
+   *
+   * @throws InvalidRequestException if a task fits on no other node or would leave a local volume
+   *     behind, and the options do not accept that
+   */
+  public DrainStatus start(String nameOrId, DrainOptions options) {
+    DrainNodeRequest request = options.requestFor(idOf(nameOrId));
+    return connection.call(control -> stub(control).drainNode(request));
+  }
+
+  /** Returns which replicas have left the node, and what the others wait for. */
+  public DrainStatus status(String nameOrId) {
+    return status(connection, idOf(nameOrId));
+  }
+
+  private static DrainStatus status(RetryingManagerConnection connection, String id) {
+    GetDrainStatusRequest request = GetDrainStatusRequest.newBuilder().setNodeId(id).build();
+    return connection.call(control -> stub(control).getDrainStatus(request));
+  }
+
+  /**
+   * Waits until a node's drain is complete. The result marks the tasks that the drain's deadline
+   * stopped as {@code forced}.
+   *
+   * @throws WaitTimeoutException if the timeout expires; the message says what the drain waits for
+   */
+  public DrainStatus await(String nameOrId, Duration timeout) {
+    String id = idOf(nameOrId);
+    AtomicReference<DrainStatus> last = new AtomicReference<>(DrainStatus.getDefaultInstance());
+    ConditionPoller.until(
+        connection,
+        timeout,
+        "node " + nameOrId + " to drain",
+        poll -> obstacle(last.updateAndGet(_ -> status(poll, id))));
+    return last.get();
+  }
+
+  private static Optional<String> obstacle(DrainStatus status) {
+    if (!status.getDraining()) {
+      return Optional.of("the node's availability is not drain");
+    }
+    return status.getComplete()
+        ? Optional.empty()
+        : Optional.of(
+            status.getTasksList().stream()
+                .filter(task -> !task.getDone())
+                .map(task -> task.getName() + " is " + task.getMessage())
+                .collect(Collectors.joining("; ")));
+  }
+
+  private String idOf(String nameOrId) {
+    return new Nodes(connection).get(nameOrId).getId();
+  }
+
+  private static DrainsBlockingStub stub(ControlBlockingStub control) {
+    return DrainsGrpc.newBlockingStub(control.getChannel())
+        .withDeadline(control.getCallOptions().getDeadline());
+  }
+}

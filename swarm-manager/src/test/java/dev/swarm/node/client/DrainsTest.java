@@ -1,0 +1,64 @@
+package dev.swarm.node.client;
+
+import static dev.swarm.node.client.InMemorySwarm.TIMEOUT;
+import static dev.swarm.node.client.Specs.container;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.swarm.v1.DrainStatus;
+import dev.swarm.v1.DrainedTask;
+import dev.swarm.worker.api.InvalidRequestException;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class DrainsTest {
+  private final InMemorySwarm swarm = new InMemorySwarm();
+  private final Drains drains = swarm.client.drains();
+
+  @AfterEach
+  void close() {
+    swarm.close();
+  }
+
+  @Test
+  void drainIsRefusedUntilAnotherNodeCanTakeTheTasks() {
+    swarm.addWorker("first");
+    swarm.client.services().create(container("web", "nginx").replicas(2)).awaitRunning(TIMEOUT);
+
+    String refusal =
+        String.valueOf(
+            assertThrows(
+                    InvalidRequestException.class,
+                    () -> drains.start("first", DrainOptions.defaults()))
+                .getMessage());
+    assertTrue(refusal.contains("web.1, web.2 would stay pending"), refusal);
+    assertFalse(drains.status("first").getDraining());
+
+    swarm.addWorker("second");
+    drains.start("first", DrainOptions.defaults());
+    DrainStatus status = drains.await("first", TIMEOUT);
+
+    assertEquals(
+        List.of("moved to second", "moved to second"),
+        status.getTasksList().stream().map(DrainedTask::getMessage).toList());
+  }
+
+  @Test
+  void invalidRequestsAndWaitsForAnActiveNodeFail() {
+    swarm.addWorker("first");
+    DrainOptions options = DrainOptions.defaults();
+
+    assertThrows(NotFoundException.class, () -> drains.start("nope", options));
+    assertThrows(
+        InvalidRequestException.class,
+        () -> drains.start("first", options.deadline(Duration.ofSeconds(-1))));
+    assertThrows(
+        InvalidRequestException.class,
+        () -> drains.start("first", options.stopPinned().leaveVolumes()));
+    assertThrows(WaitTimeoutException.class, () -> drains.await("first", Duration.ofMillis(1)));
+  }
+}
