@@ -433,6 +433,7 @@ class ArchitectureTest {
                         "com.fasterxml.jackson..",
                         "org.snakeyaml.engine..",
                         "dev.swarm.core.backup",
+                        "dev.swarm.core.constraint",
                         "dev.swarm.core.docker",
                         "dev.swarm.core.doctor",
                         "dev.swarm.core.net",

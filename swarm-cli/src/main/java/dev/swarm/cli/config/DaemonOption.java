@@ -58,6 +58,14 @@ public enum DaemonOption {
           "Docker configuration directory whose credentials this node may use to pull images for"
               + " any service"),
       false),
+  ALLOW_PRIVILEGE(
+      Flag.list(
+              "allow-privilege",
+              "NAME",
+              "Privilege that tasks may have on this node, repeatable: devices, gpus, security-opt"
+                  + " or privileged")
+          .withChoices("devices", "gpus", "security-opt", "privileged"),
+      false),
   RUNTIME(
       Flag.list("runtime", "NAME", "Additional runtime, repeatable: process")
           .withChoices("process"),

@@ -6,6 +6,7 @@ import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.OptionalInt;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -14,11 +15,25 @@ import java.util.regex.Pattern;
  * constraints. Values are case-insensitive; label keys are case-sensitive.
  *
  * @param key as the user wrote it
- * @param equal true for {@code ==}, false for {@code !=}
+ * @param equal whether an equal value matches: true for {@code ==}, {@code <=} and {@code >=}
+ * @param order which other versions match, if the operator is an ordered comparison
  */
 @PublicApi
-public record Constraint(String key, boolean equal, String value) {
-  private static final Pattern FORM = Pattern.compile("\\s*(\\S+?)\\s*(==|!=)\\s*(.*?)\\s*");
+public record Constraint(String key, boolean equal, String value, Order order) {
+  /** The only key that supports ordered comparison. */
+  public static final String ENGINE_VERSION = "node.engine.version";
+
+  /** The direction of an ordered comparison. */
+  public enum Order {
+    /** For {@code ==} and {@code !=}. */
+    NONE,
+    /** For {@code <} and {@code <=}. */
+    LOWER,
+    /** For {@code >} and {@code >=}. */
+    HIGHER
+  }
+
+  private static final Pattern FORM = Pattern.compile("\\s*(\\S+?)\\s*(==|!=|[<>]=?)\\s*(.*?)\\s*");
   private static final Pattern KEY = Pattern.compile("(?i)[a-z_][a-z0-9\\-_./]*");
   private static final Pattern VALUE = Pattern.compile("(?i)[a-z0-9:\\-_.*()?+\\[\\]\\\\^$|/ ]+");
   private static final String NODE_LABELS = "node.labels.";
@@ -31,6 +46,11 @@ public record Constraint(String key, boolean equal, String value) {
     MalformedConstraintException(String message) {
       super(message);
     }
+  }
+
+  /** Creates a constraint with {@code ==} or {@code !=}. */
+  public Constraint(String key, boolean equal, String value) {
+    this(key, equal, value, Order.NONE);
   }
 
   public static List<Constraint> parseAll(List<String> texts) throws MalformedConstraintException {
@@ -57,13 +77,30 @@ public record Constraint(String key, boolean equal, String value) {
       throw new MalformedConstraintException(
           "value '" + value + "' of constraint '" + text + "' is invalid");
     }
-    Constraint constraint = new Constraint(key, form.group(2).equals("=="), value);
+    String operator = form.group(2);
+    Order order =
+        operator.startsWith("<")
+            ? Order.LOWER
+            : operator.startsWith(">") ? Order.HIGHER : Order.NONE;
+    Constraint constraint =
+        new Constraint(key, operator.endsWith("=") && !operator.equals("!="), value, order);
     if (!constraint.isKnownKey()) {
       throw new MalformedConstraintException(
           "constraint '"
               + text
               + "' has an unknown key: use node.id, node.hostname, node.ip, node.role,"
-              + " node.platform.os, node.platform.arch, node.labels.NAME or engine.labels.NAME");
+              + " node.platform.os, node.platform.arch, node.engine.version, node.labels.NAME or"
+              + " engine.labels.NAME");
+    }
+    if (order != Order.NONE && !key.equalsIgnoreCase(ENGINE_VERSION)) {
+      throw new MalformedConstraintException(
+          "constraint '%s' needs the operator == or !=: only %s supports %s"
+              .formatted(text, ENGINE_VERSION, operator));
+    }
+    if (order != Order.NONE && !VersionNumbers.isValid(value)) {
+      throw new MalformedConstraintException(
+          "value '%s' of constraint '%s' must be a version such as 28 or 20.10.24"
+              .formatted(value, text));
     }
     return constraint;
   }
@@ -76,7 +113,8 @@ public record Constraint(String key, boolean equal, String value) {
           "node.ip",
           "node.role",
           "node.platform.os",
-          "node.platform.arch" ->
+          "node.platform.arch",
+          ENGINE_VERSION ->
           true;
       default ->
           (lower.startsWith(NODE_LABELS) && key.length() > NODE_LABELS.length())
@@ -96,6 +134,7 @@ public record Constraint(String key, boolean equal, String value) {
           compare(
               architecture(node.description().getPlatform().getArchitecture()),
               architecture(value));
+      case ENGINE_VERSION -> versionMatches(node.description().getEngine().getEngineVersion());
       default ->
           lower.startsWith(NODE_LABELS)
               ? compare(node.spec().getAnnotations().getLabelsOrDefault(label(NODE_LABELS), ""))
@@ -104,9 +143,40 @@ public record Constraint(String key, boolean equal, String value) {
     };
   }
 
+  /** Whether a node meets the constraint if its value for {@link #key} is {@code actual}. */
+  public boolean matchesValue(String actual) {
+    return switch (key.toLowerCase(Locale.ROOT)) {
+      case "node.ip" -> equal == ipMatches(actual);
+      case "node.platform.arch" -> compare(architecture(actual), architecture(value));
+      case ENGINE_VERSION -> versionMatches(actual);
+      default -> compare(actual);
+    };
+  }
+
+  private boolean versionMatches(String actual) {
+    OptionalInt sign = VersionNumbers.compare(actual, value);
+    if (sign.isEmpty()) {
+      return order == Order.NONE && compare(actual);
+    }
+    if (sign.getAsInt() == 0) {
+      return equal;
+    }
+    return switch (order) {
+      case NONE -> !equal;
+      case LOWER -> sign.getAsInt() < 0;
+      case HIGHER -> sign.getAsInt() > 0;
+    };
+  }
+
   /** Returns the constraint in command-line syntax. */
   public String text() {
-    return key + (equal ? "==" : "!=") + value;
+    String operator =
+        switch (order) {
+          case NONE -> equal ? "==" : "!=";
+          case LOWER -> equal ? "<=" : "<";
+          case HIGHER -> equal ? ">=" : ">";
+        };
+    return key + operator + value;
   }
 
   private String label(String prefix) {

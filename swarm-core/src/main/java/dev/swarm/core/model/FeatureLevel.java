@@ -30,6 +30,12 @@ public final class FeatureLevel {
   /** The format version that adds graceful drains, and task moves under the update policy. */
   public static final int TASK_MOVES = 6;
 
+  /** The format version that adds placement rules between services and by engine version. */
+  public static final int PLACEMENT = 6;
+
+  /** The format version that adds container options such as devices and privileged mode. */
+  public static final int CONTAINER_OPTIONS = 6;
+
   private static final int KNOWN = SAFE_FAILOVER;
 
   private FeatureLevel() {}

@@ -1,11 +1,15 @@
 package dev.swarm.core.model;
 
 import dev.swarm.core.PublicApi;
+import dev.swarm.core.spec.ContainerOption;
+import dev.swarm.core.spec.Privilege;
 import dev.swarm.core.spec.TaskPolicy;
 import docker.swarmkit.v1.Annotations;
 import docker.swarmkit.v1.Endpoint;
 import docker.swarmkit.v1.TaskSpec;
+import java.util.Map;
 import java.util.OptionalLong;
+import java.util.Set;
 
 /**
  * The configuration shared by all tasks of one service version.
@@ -15,7 +19,7 @@ import java.util.OptionalLong;
  * @param endpoint published ports and addresses, as allocated
  * @param policy the spec, parsed
  * @param jobIteration the job run that the tasks belong to; absent if the service is not a job
- * @param runtimeSpec the spec without the settings that {@link #runsLike} ignores
+ * @param runtimeSpec the settings that {@link #runsLike} compares
  */
 @PublicApi
 public record TaskTemplate(
@@ -44,7 +48,7 @@ public record TaskTemplate(
         endpoint,
         policy,
         jobIteration,
-        runtimeSettings(spec));
+        withContainerOptions(runtimeSettings(spec), service));
   }
 
   public static TaskTemplate of(
@@ -59,7 +63,7 @@ public record TaskTemplate(
         service,
         spec,
         endpoint,
-        TaskPolicy.parse(spec, endpoint),
+        TaskPolicy.parse(spec, endpoint).needing(privileges(spec, service)),
         OptionalLong.empty());
   }
 
@@ -111,6 +115,23 @@ public record TaskTemplate(
 
   private String registryAuth() {
     return spec.getContainer().getPullOptions().getRegistryAuth();
+  }
+
+  private static Set<Privilege> privileges(TaskSpec spec, Annotations service) {
+    return spec.hasContainer() ? ContainerOption.privilegesIn(service.getLabelsMap()) : Set.of();
+  }
+
+  /** Adds the service labels that configure the container, so that a change replaces the tasks. */
+  private static TaskSpec withContainerOptions(TaskSpec spec, Annotations service) {
+    Map<String, String> options = ContainerOption.replacingTasks(service.getLabelsMap());
+    if (options.isEmpty() || !spec.hasContainer()) {
+      return spec;
+    }
+    TaskSpec.Builder settings = spec.toBuilder();
+    // The prefix keeps them apart from container labels with the same keys.
+    options.forEach(
+        (key, value) -> settings.getContainerBuilder().putLabels("service label " + key, value));
+    return settings.build();
   }
 
   // A placement change alone restarts nothing: tasks that no longer fit their node are moved

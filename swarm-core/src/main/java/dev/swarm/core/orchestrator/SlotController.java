@@ -11,6 +11,7 @@ import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskId;
 import dev.swarm.core.orchestrator.ServiceController.ServiceKey;
 import dev.swarm.core.orchestrator.SlotController.SlotKey;
+import dev.swarm.core.placement.PlacementRuleChanges;
 import dev.swarm.core.plan.Controller;
 import dev.swarm.core.plan.Key;
 import dev.swarm.core.plan.Plan;
@@ -86,6 +87,8 @@ public final class SlotController implements Controller<SlotKey> {
         overLimit(now, changed.latest().id(), wake);
       }
     }
+    PlacementRuleChanges.forEachSlot(
+        now, delta, (service, slot) -> wake.accept(new SlotKey(service, slot)));
     long historyLimit = SlotReconciler.historyLimit(now.cluster());
     for (Changed<Task> changed : delta.tasks()) {
       if (concernsSlot(now, changed, historyLimit)) {

@@ -12,6 +12,7 @@ import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.placement.Filters;
+import dev.swarm.core.placement.Neighbors;
 import dev.swarm.core.plan.Command;
 import dev.swarm.core.plan.Plan;
 import dev.swarm.core.spec.Defaults;
@@ -200,7 +201,8 @@ public final class SlotReconciler {
     return node != null
         && !node.isDown()
         && (node.isActive() || service.isSystem())
-        && Filters.select(node, service.template().policy());
+        && Filters.select(node, service.template().policy())
+        && Neighbors.of(snapshot, service).allow(nodeId);
   }
 
   private void restart(Service service, Task ended, NodeId node) {

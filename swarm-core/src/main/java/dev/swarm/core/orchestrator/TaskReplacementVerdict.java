@@ -7,6 +7,7 @@ import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.placement.Filters;
+import dev.swarm.core.placement.PlacementRuleEnforcer;
 import dev.swarm.core.spec.OnDisconnect;
 import dev.swarm.core.spec.RescheduleDelay;
 import dev.swarm.core.spec.TaskPolicy;
@@ -68,6 +69,10 @@ sealed interface TaskReplacementVerdict {
     if (!Filters.select(node, current)) {
       Optional<String> unmet = Filters.unmet(node, current);
       return new Evicted(new Cause.ConstraintUnmet(node.id(), unmet.orElse("")));
+    }
+    Optional<String> broken = PlacementRuleEnforcer.brokenRule(snapshot, service, task, node);
+    if (broken.isPresent()) {
+      return new Evicted(new Cause.ConstraintUnmet(node.id(), broken.get()));
     }
     return node.isDown() ? down(snapshot, task, service, node, now) : FIT;
   }

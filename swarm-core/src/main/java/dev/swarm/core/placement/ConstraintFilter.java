@@ -12,8 +12,6 @@ import java.util.stream.Stream;
 
 /** A scheduler filter for nodes that meet the service's placement constraints. */
 final class ConstraintFilter implements Filter.Selecting {
-  private static final int NAMED_MAX = 3;
-
   @Override
   public boolean concerns(Needs needs) {
     return !needs.policy().constraints().isEmpty();
@@ -31,11 +29,18 @@ final class ConstraintFilter implements Filter.Selecting {
 
   private static int firstUnmet(Node node, List<Constraint> constraints) {
     for (int i = 0; i < constraints.size(); i++) {
-      if (!constraints.get(i).matches(node)) {
+      if (!constraints.get(i).matches(node) && !isUndecided(node, constraints.get(i))) {
         return i;
       }
     }
     return -1;
+  }
+
+  /** A daemon that starts before its engine knows no version yet. Its tasks must not be evicted. */
+  private static boolean isUndecided(Node node, Constraint constraint) {
+    return constraint.key().equalsIgnoreCase(Constraint.ENGINE_VERSION)
+        && node.description().getEngine().getEngineVersion().isEmpty()
+        && node.lacksItsEngine();
   }
 
   @Override

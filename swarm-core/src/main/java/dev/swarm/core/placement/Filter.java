@@ -1,7 +1,9 @@
 package dev.swarm.core.placement;
 
 import dev.swarm.core.model.Node;
+import dev.swarm.core.model.Slot;
 import dev.swarm.core.spec.TaskPolicy;
+import java.util.List;
 import java.util.Locale;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -11,6 +13,9 @@ import java.util.stream.Stream;
  * {@link Filters}.
  */
 public sealed interface Filter {
+  /** The most details that a rejection message lists. */
+  int NAMED_MAX = 3;
+
   /**
    * Whether the filter applies to tasks with these requirements. Called once per {@link Filters}
    * instance, not for each node.
@@ -32,7 +37,15 @@ public sealed interface Filter {
     return String.format(Locale.ROOT, sentence(), nodes, nodes == 1 ? "" : "s");
   }
 
-  /** A filter on a node's own attributes, independent of its tasks. */
+  /** Returns the suffix of a rejection message that lists the first few distinct reasons. */
+  static String details(Stream<String> reasons) {
+    List<String> all = reasons.distinct().sorted().toList();
+    int named = Math.min(all.size(), NAMED_MAX);
+    return (all.isEmpty() ? "" : ": " + String.join(", ", all.subList(0, named)))
+        + (all.size() > named ? " and " + (all.size() - named) + " more" : "");
+  }
+
+  /** A filter whose result for a node does not change while the service's tasks are assigned. */
   non-sealed interface OfNode extends Filter {
     boolean admits(Node node, Needs needs);
   }
@@ -40,6 +53,11 @@ public sealed interface Filter {
   /** A filter on a node's remaining capacity, re-evaluated after each assignment. */
   non-sealed interface OfRoom extends Filter {
     boolean admits(Room room, Needs needs);
+
+    /** Whether the node can take a task of the replica {@code slot}. */
+    default boolean admits(Room room, Needs needs, Slot slot) {
+      return admits(room, needs);
+    }
   }
 
   /**

@@ -3,8 +3,10 @@ package dev.swarm.core.placement;
 import dev.swarm.core.allocator.TaskNetworks;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.Service;
+import dev.swarm.core.model.Slot;
 import dev.swarm.core.spec.TaskPolicy;
 import dev.swarm.core.store.NodeTasks;
+import dev.swarm.core.store.Snapshot;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -22,13 +24,16 @@ public final class Filters {
           new ReadyFilter(),
           new ResponsiveEngineFilter(),
           new RuntimeFilter(),
+          new PrivilegeFilter(),
           new PluginFilter(),
           new ConstraintFilter(),
           new PlatformFilter(),
           new HostAddressFilter(),
           new NetworkReachabilityFilter(),
           new NetworkConflictFilter(),
-          new OverlayFailureFilter());
+          new OverlayFailureFilter(),
+          new CoLocationFilter(),
+          new ConflictFilter());
 
   private static final List<Filter.Selecting> SELECTING =
       OF_NODE.stream()
@@ -37,7 +42,11 @@ public final class Filters {
           .toList();
 
   private static final List<Filter.OfRoom> OF_ROOM =
-      List.of(new ResourceFilter(), new HostPortFilter(), new MaxReplicasFilter());
+      List.of(
+          new ResourceFilter(),
+          new HostPortFilter(),
+          new MaxReplicasFilter(),
+          new ReplicaConflictFilter());
 
   private final Needs needs;
   private final Filter.OfNode[] ofNode;
@@ -78,14 +87,15 @@ public final class Filters {
   }
 
   /** Whether one of {@code nodes} could take a task of the service, ignoring its networks. */
-  public static boolean couldTake(Collection<NodeTasks> nodes, Service service) {
+  public static boolean couldTake(Snapshot snapshot, Collection<NodeTasks> nodes, Service service) {
     Filters filters =
-        new Filters(new Needs(service.id(), service.template().policy(), TaskNetworks.NONE));
+        new Filters(Needs.of(snapshot, service, service.template().policy(), TaskNetworks.NONE));
     for (NodeTasks tasks : nodes) {
       Node node = tasks.node();
       if (node != null
           && filters.admit(node)
-          && filters.admit(new Room(node, tasks.load(), service.id()))) {
+          && (filters.needs.neighbors().ownPattern().isPresent() // depends on the task's slot
+              || filters.admit(new Room(node, tasks.load(), service.id())))) {
         return true;
       }
     }
@@ -117,6 +127,17 @@ public final class Filters {
   public boolean admit(Room room) {
     for (int i = 0; i < ofRoom.length; i++) {
       if (!ofRoom[i].admits(room, needs)) {
+        refusedRoom[i]++;
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** Whether the node can fit a task of the replica {@code slot}; if not, counts the rejection. */
+  public boolean admit(Room room, Slot slot) {
+    for (int i = 0; i < ofRoom.length; i++) {
+      if (!ofRoom[i].admits(room, needs, slot)) {
         refusedRoom[i]++;
         return false;
       }

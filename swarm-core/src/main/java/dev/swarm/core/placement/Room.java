@@ -15,6 +15,7 @@ public final class Room {
   private final Node node;
   private final NodeLoad load;
   private int ofService;
+  private boolean taken;
   private long nanoCpus;
   private long memoryBytes;
   private List<NodePort> portsTaken = List.of();
@@ -35,6 +36,11 @@ public final class Room {
   /** Returns the number of the service's runnable tasks on this node. */
   public int ofService() {
     return ofService;
+  }
+
+  /** Whether a task was assigned to the node in this pass. */
+  boolean hasTaken() {
+    return taken;
   }
 
   boolean hasResources(TaskPolicy policy) {
@@ -66,6 +72,7 @@ public final class Room {
   /** Reserves capacity for one more task and returns its generic resource claims. */
   public List<Claim> take(TaskPolicy policy) {
     ofService++;
+    taken = true;
     nanoCpus -= policy.nanoCpus();
     memoryBytes -= policy.memoryBytes();
     if (!policy.hostPorts().isEmpty()) {

@@ -54,7 +54,7 @@ final class BatchScheduler {
     this.plan = plan;
     networks = TaskNetworks.of(snapshot, first.template(), new AddressBook(snapshot));
     policy = Scheduler.policyOf(service, first);
-    needs = new Needs(service.id(), policy, networks);
+    needs = Needs.of(snapshot, service, policy, networks);
   }
 
   /**
@@ -66,6 +66,9 @@ final class BatchScheduler {
     BatchScheduler batch = new BatchScheduler(snapshot, service, tasks.getFirst(), now, plan);
     boolean local = Storage.of(tasks.getFirst().template().spec()) == Storage.LOCAL;
     List<Task> rest = local ? batch.returnToVolumes(tasks) : tasks;
+    if (!batch.placed && batch.needs.neighbors().ownPattern().isPresent()) {
+      batch.joinPredecessors(rest);
+    }
     if (batch.placed) {
       plan.more(); // the next pass sees the capacity that they used
     } else if (!rest.isEmpty()) {
@@ -101,6 +104,32 @@ final class BatchScheduler {
       }
     }
     return rest;
+  }
+
+  /**
+   * Places tasks on the nodes of the tasks that they replace. If a service conflicts with itself,
+   * such a node is open to that replica alone, so it is not a candidate for the whole batch.
+   */
+  private void joinPredecessors(List<Task> tasks) {
+    Filters filters = new Filters(needs);
+    for (Task task : tasks) {
+      Optional<Room> room =
+          snapshot.tasksIn(service.id(), task.slot()).stream()
+              .filter(Task::occupiesNode)
+              .flatMap(old -> snapshot.nodes().find(old.node()).stream())
+              .filter(node -> filters.admit(node))
+              .filter(node -> Scheduler.blocker(snapshot, task, node).isEmpty())
+              .map(node -> new Room(node, snapshot.tasksOn(node.id()).load(), service.id()))
+              .filter(free -> filters.admit(free, task.slot()))
+              .findFirst();
+      Optional<TaskNetworks.Places> places = room.flatMap(free -> networks.attach(free.node()));
+      if (places.isPresent()) {
+        Room free = room.orElseThrow();
+        Scheduler.assign(task, free.node(), places.get(), free.take(policy), NodeId.NONE, plan);
+        placed = true;
+        return; // the next pass sees this task
+      }
+    }
   }
 
   private void spread(Deque<Task> tasks) {

@@ -46,10 +46,15 @@ final class CandidateFinder {
   SpreadTree find(Needs needs, Filters filters) {
     List<String> labels = needs.policy().spreadLabels();
     boolean mayExcludeDocker = needs.networks().isOpen() && !snapshot.withoutGossip().isEmpty();
-    if (mayExcludeDocker || !labels.isEmpty()) {
-      // Grouping by label and excluding Docker Engine nodes both need the complete set of nodes
-      // that fit.
+    if (mayExcludeDocker || !labels.isEmpty() || needs.neighbors().hasFollowers()) {
+      // Each of these cases needs the complete set of nodes that fit.
       List<CandidateNode> fit = all().stream().filter(node -> node.fits(filters)).toList();
+      if (needs.neighbors().hasFollowers()) {
+        // If a restart or an update chose another node, the followers would have to move too.
+        fit.stream()
+            .filter(node -> !needs.neighbors().hasFollowersOn(node.node().id()))
+            .forEach(CandidateNode::loseTies);
+      }
       return SpreadTree.of(mayExcludeDocker ? mutuallyReachable(fit) : fit, labels);
     }
     long scanUpTo = INDEXED_FROM_NODES + (long) NODES_PER_SLOT * own.runnable().size();

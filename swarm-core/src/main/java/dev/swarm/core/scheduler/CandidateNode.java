@@ -60,6 +60,11 @@ final class CandidateNode {
     return node;
   }
 
+  /** Ranks this node after the other nodes that have as many tasks of the service. */
+  void loseTies() {
+    active += COUNT_MAX / 2;
+  }
+
   boolean isFailing() {
     return failing;
   }

@@ -7,6 +7,7 @@ import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.placement.Filters;
+import dev.swarm.core.placement.PlacementRuleChanges;
 import dev.swarm.core.spec.Storage;
 import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Delta.Changed;
@@ -58,7 +59,11 @@ public final class PlacementChanges {
     }
     delta.services().forEach(changed -> ifListed(changed.latest().id()));
     delta.tasks().forEach(this::onTask);
-    boolean all = AddressReleaseDetector.anyIn(delta) || EncryptionSupport.isExtendedBy(delta);
+    PlacementRuleChanges.nodesOfTargets(now, delta).forEach(this::addNode);
+    boolean all =
+        AddressReleaseDetector.anyIn(delta)
+            || EncryptionSupport.isExtendedBy(delta)
+            || PlacementRuleChanges.affectsAllNodes(now, delta);
     if (!all && changedNodes.isEmpty()) {
       return;
     }
@@ -108,7 +113,7 @@ public final class PlacementChanges {
     return service != null
         && (hasOutdatedTasks(id)
             || (volumesMayMove && Storage.of(service.spec().getTask()) == Storage.LOCAL)
-            || Filters.couldTake(changedNodes.values(), service));
+            || Filters.couldTake(now, changedNodes.values(), service));
   }
 
   /** Whether the service has tasks of an older spec, whose requirements may differ. */

@@ -15,6 +15,7 @@ import dev.swarm.core.model.TaskStatus;
 import dev.swarm.core.model.TaskTemplate;
 import dev.swarm.core.placement.Filters;
 import dev.swarm.core.placement.Needs;
+import dev.swarm.core.placement.Neighbors;
 import dev.swarm.core.placement.Room;
 import dev.swarm.core.plan.Command;
 import dev.swarm.core.plan.Plan;
@@ -160,6 +161,7 @@ public final class Scheduler {
     ordered.addAll(others);
     Set<NodeId> given = new HashSet<>();
     AddressBook book = new AddressBook(snapshot);
+    Neighbors neighbors = ordered.isEmpty() ? Neighbors.NONE : Neighbors.of(snapshot, service);
     Map<TaskTemplate, TaskNetworks> networksOf = new IdentityHashMap<>();
     for (Task task : ordered) {
       if (given.contains(task.node())) {
@@ -173,9 +175,9 @@ public final class Scheduler {
       TaskPolicy policy = policyOf(service, task);
       TaskNetworks networks =
           networksOf.computeIfAbsent(task.template(), key -> TaskNetworks.of(snapshot, key, book));
-      Filters filters = new Filters(new Needs(service.id(), policy, networks));
+      Filters filters = new Filters(new Needs(service.id(), policy, networks, neighbors));
       Room room = new Room(node, snapshot.tasksOn(node.id()).load(), service.id());
-      if (!filters.admit(node) || !filters.admit(room)) {
+      if (!filters.admit(node) || !filters.admit(room, task.slot())) {
         explain(task, filters.explain(List.of(node)), now, plan);
         continue;
       }

@@ -88,7 +88,7 @@ final class VolumeAffinity {
     Room room =
         rooms.computeIfAbsent(
             node.id(), id -> new Room(node, snapshot.tasksOn(id).load(), service.id()));
-    boolean fits = filters.admit(room);
+    boolean fits = filters.admit(room, task.slot());
     if (fits && task.isHeld()) {
       return new Choice.Return(room); // it is prepared there and started later
     }

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -28,7 +29,8 @@ import java.util.TreeMap;
  * @param maxReplicas per node; 0 means unlimited
  * @param hostPorts all published ports; the task binds them on a node without the routing mesh
  * @param fixedPorts the host-mode ports, which the task binds on any node
- * @param plugins the volume drivers, log drivers and mount types that the node must support
+ * @param plugins the volume drivers, log drivers, mount types and privileges that the node must
+ *     offer
  * @param runtime {@code container} or the kind of a generic runtime
  * @param usesHostAddresses whether a port is published on one host address
  */
@@ -132,6 +134,29 @@ public record TaskPolicy(
         hostPorts,
         fixedPorts,
         plugins,
+        runtime,
+        restart,
+        usesHostAddresses);
+  }
+
+  /** Returns a policy for tasks that also need a node that allows {@code privileges}. */
+  public TaskPolicy needing(Set<Privilege> privileges) {
+    if (privileges.isEmpty()) {
+      return this;
+    }
+    List<PluginDescription> needed = new ArrayList<>(plugins);
+    privileges.stream().sorted().forEach(p -> needed.add(plugin(Privilege.PLUGIN_TYPE, p.key())));
+    return new TaskPolicy(
+        nanoCpus,
+        memoryBytes,
+        generic,
+        constraints,
+        spreadLabels,
+        platforms,
+        maxReplicas,
+        hostPorts,
+        fixedPorts,
+        List.copyOf(needed),
         runtime,
         restart,
         usesHostAddresses);

@@ -14,6 +14,7 @@ import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskId;
+import dev.swarm.core.spec.PlacementRules;
 import dev.swarm.v1.StackRevision;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -44,6 +45,7 @@ import java.util.stream.Stream;
  * @param withoutGossip nodes that run the Swarm daemon with overlay support but without gossip
  * @param nodesByLoad the nodes, grouped by their number of runnable tasks
  * @param stackRevisions the revisions of each stack, oldest first
+ * @param placementRules the rules of the services that have {@code --conflicts} or {@code --with}
  */
 @PublicApi
 public record Snapshot(
@@ -73,7 +75,8 @@ public record Snapshot(
     Table<NodeId, NodeId> gossipOnly,
     Table<NodeId, NodeId> withoutGossip,
     Table<Integer, Table<NodeId, NodeId>> nodesByLoad,
-    Table<String, List<StackRevision>> stackRevisions) {
+    Table<String, List<StackRevision>> stackRevisions,
+    Table<ServiceId, PlacementRules> placementRules) {
 
   public static final Snapshot EMPTY =
       new Snapshot(
@@ -144,6 +147,7 @@ public record Snapshot(
         invitations,
         rotation,
         massDownAt,
+        Table.empty(),
         Table.empty(),
         Table.empty(),
         Table.empty(),

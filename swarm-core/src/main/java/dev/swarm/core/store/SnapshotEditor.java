@@ -15,6 +15,7 @@ import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskId;
+import dev.swarm.core.spec.PlacementRules;
 import dev.swarm.core.store.Delta.Changed;
 import dev.swarm.v1.DataKind;
 import docker.swarmkit.v1.NodeRole;
@@ -41,6 +42,7 @@ final class SnapshotEditor {
   private final Table.Builder<NodeId, NodeId> gossipOnly;
   private final Table.Builder<NodeId, NodeId> withoutGossip;
   private final Table.Builder<ServiceId, ServiceId> globals;
+  private final Table.Builder<ServiceId, PlacementRules> placementRules;
   private final AddressIndex addresses;
   private final Table.Builder<String, Invitation> invitations;
   private final GroupedTableBuilder<ServiceId, Slot, NodeId> volumeNodes;
@@ -69,6 +71,7 @@ final class SnapshotEditor {
     gossipOnly = base.gossipOnly().edit();
     withoutGossip = base.withoutGossip().edit();
     globals = base.globals().edit();
+    placementRules = base.placementRules().edit();
     invitations = base.invitations().edit();
     volumeNodes = new GroupedTableBuilder<>(base.volumeNodes());
     stackRevisions = new StackRevisionEditor(base.stackRevisions());
@@ -121,6 +124,7 @@ final class SnapshotEditor {
       services.put(service.id(), service);
       addresses.service(null, service);
       servicesByName.put(service.name(), service.id());
+      indexPlacementRules(service);
       if (service.mode().isGlobal()) {
         globals.put(service.id(), service.id());
       }
@@ -193,7 +197,8 @@ final class SnapshotEditor {
         gossipOnly.build(),
         withoutGossip.build(),
         tasks.nodesByLoad(),
-        stackRevisions.build());
+        stackRevisions.build(),
+        placementRules.build());
   }
 
   private void apply(Change change) {
@@ -358,8 +363,18 @@ final class SnapshotEditor {
     } else if (old != null && old.mode().isGlobal()) {
       globals.remove(made.id());
     }
+    indexPlacementRules(made);
     tasks.serviceChanged(made.id(), old, made);
     changedServices.add(changed(old, made));
+  }
+
+  private void indexPlacementRules(Service service) {
+    PlacementRules rules = PlacementRules.of(service.spec().getAnnotations());
+    if (rules.isEmpty()) {
+      placementRules.remove(service.id());
+    } else {
+      placementRules.put(service.id(), rules);
+    }
   }
 
   private void removeService(ServiceId id) {
@@ -367,6 +382,7 @@ final class SnapshotEditor {
     if (old != null) {
       servicesByName.remove(old.name());
       globals.remove(id);
+      placementRules.remove(id);
       volumeNodes.removeAll(id);
       addresses.service(old, null);
       tasks.serviceChanged(id, old, null);

@@ -6,6 +6,7 @@ import dev.swarm.core.model.TaskId;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.wire.ContainerOptionFallback;
 import dev.swarm.core.wire.ToWire;
 import docker.swarmkit.v1.Assignment;
 import docker.swarmkit.v1.AssignmentChange;
@@ -158,6 +159,7 @@ final class SentAssignmentsTracker {
     if (news) {
       docker.swarmkit.v1.Task wire =
           withDefaults(snapshot, ToWire.task(task, snapshot.networks()::find));
+      wire = ContainerOptionFallback.forNode(wire, snapshot.nodes().get(task.node()));
       Optional<String> problem = AgentMessageValidator.problem(wire);
       if (problem.isPresent()) {
         unsendable.accept(task.id(), problem.get());

@@ -3,7 +3,10 @@ package dev.swarm.node.client;
 import com.google.protobuf.Any;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.swarm.core.PublicApi;
+import dev.swarm.core.spec.ContainerOption;
 import dev.swarm.core.spec.Durations;
+import dev.swarm.core.spec.PlacementRules;
+import dev.swarm.core.spec.Privilege;
 import dev.swarm.v1.ProcessSpec;
 import docker.swarmkit.v1.ConfigReference;
 import docker.swarmkit.v1.ContainerSpec;
@@ -94,6 +97,63 @@ public final class ServiceBuilder {
       placement.addConstraints(expression);
     }
     return this;
+  }
+
+  /**
+   * Keeps the tasks off the nodes of matching services, and those services off the tasks' nodes.
+   *
+   * @param pattern a service name with the wildcards {@code *} and {@code ?}
+   */
+  public ServiceBuilder conflicts(String pattern) {
+    return addToLabel(PlacementRules.CONFLICTS_LABEL, pattern);
+  }
+
+  /** Runs the tasks only on nodes that have a task of another service. */
+  public ServiceBuilder with(String service) {
+    return addToLabel(PlacementRules.WITH_LABEL, service);
+  }
+
+  /** Sets the size of the containers' {@code /dev/shm}. Zero means the engine's default. */
+  public ServiceBuilder shmSize(long bytes) {
+    return option(ContainerOption.SHM_SIZE, ContainerOption.sizeText(bytes));
+  }
+
+  /** Sets whether the containers are privileged, which needs {@link Privilege#PRIVILEGED}. */
+  public ServiceBuilder privileged(boolean privileged) {
+    return option(ContainerOption.PRIVILEGED, privileged ? "true" : "");
+  }
+
+  /** Requests GPUs, such as {@code all} or {@code 2}, which needs {@link Privilege#GPUS}. */
+  public ServiceBuilder gpus(String request) {
+    return option(ContainerOption.GPUS, request);
+  }
+
+  /** Adds a host device, such as {@code /dev/fuse}, which needs {@link Privilege#DEVICES}. */
+  public ServiceBuilder device(String device) {
+    return addToOption(ContainerOption.DEVICES, device);
+  }
+
+  /**
+   * Adds a security option. All but {@code no-new-privileges} need {@link Privilege#SECURITY_OPT}.
+   */
+  public ServiceBuilder securityOption(String option) {
+    return addToOption(ContainerOption.SECURITY_OPT, option);
+  }
+
+  private ServiceBuilder addToLabel(String key, String entry) {
+    String old = spec.getAnnotations().getLabelsOrDefault(key, "");
+    List<String> entries = old.isEmpty() ? List.of() : List.of(old.split(",", -1));
+    return label(key, String.join(",", put(entries, entry, entry::equals)));
+  }
+
+  private ServiceBuilder addToOption(ContainerOption option, String entry) {
+    List<String> old = option.split(spec.getAnnotations().getLabelsOrDefault(option.label(), ""));
+    return option(option, option.join(put(old, entry, entry::equals)));
+  }
+
+  private ServiceBuilder option(ContainerOption option, String value) {
+    container(_ -> spec.getAnnotationsBuilder().removeLabels(option.label()));
+    return value.isEmpty() ? this : label(option.label(), value);
   }
 
   /** Reserves CPUs and memory on each task's node. Zero reserves nothing. */

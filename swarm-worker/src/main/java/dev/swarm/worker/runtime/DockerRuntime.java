@@ -1,10 +1,12 @@
 package dev.swarm.worker.runtime;
 
 import dev.swarm.core.PublicApi;
+import dev.swarm.core.spec.Privilege;
 import dev.swarm.worker.engine.Engine;
 import dev.swarm.worker.engine.docker.ImagePulls;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 
 /**
@@ -24,6 +26,7 @@ public final class DockerRuntime {
   private final boolean publishIpv6;
   private final Optional<Path> registryConfig;
   private final boolean preferLocalImages;
+  private final Set<Privilege> privileges;
   private final ImagePulls pulls;
   private final UnaryOperator<Engine> decorator;
 
@@ -35,6 +38,7 @@ public final class DockerRuntime {
     publishIpv6 = builder.publishIpv6;
     registryConfig = builder.registryConfig;
     preferLocalImages = builder.preferLocalImages;
+    privileges = builder.privileges;
     pulls = builder.pulls;
     decorator = builder.decorator;
   }
@@ -85,6 +89,10 @@ public final class DockerRuntime {
     return preferLocalImages;
   }
 
+  Set<Privilege> privileges() {
+    return privileges;
+  }
+
   ImagePulls pulls() {
     return pulls;
   }
@@ -102,6 +110,7 @@ public final class DockerRuntime {
     private boolean publishIpv6;
     private Optional<Path> registryConfig = Optional.empty();
     private boolean preferLocalImages;
+    private Set<Privilege> privileges = Set.of();
     private ImagePulls pulls = ImagePulls.UNWATCHED;
     private UnaryOperator<Engine> decorator = UnaryOperator.identity();
 
@@ -156,6 +165,12 @@ public final class DockerRuntime {
      */
     public Builder preferLocalImages(boolean enabled) {
       preferLocalImages = enabled;
+      return this;
+    }
+
+    /** The privileges that tasks may have on this node. None by default. */
+    public Builder allowPrivileges(Set<Privilege> allowed) {
+      privileges = Set.copyOf(allowed);
       return this;
     }
 

@@ -102,7 +102,8 @@ public final class NodeRuntime implements AutoCloseable {
         docker.preferLocalImages(),
         networks.map(own -> own.plane()::ownAddress),
         docker.pulls(),
-        docker.registryConfig().map(dir -> new NodeCredentials(dir, System.getenv())));
+        docker.registryConfig().map(dir -> new NodeCredentials(dir, System.getenv())),
+        docker.privileges());
   }
 
   /**

@@ -38,6 +38,7 @@ final class SwarmNodeBuilderFactory {
             .engine()
             .map(DockerRuntime::builder)
             .orElseGet(DockerRuntime::withoutEngine)
+            .allowPrivileges(options.privileges())
             .gossip(options.gossips())
             .publishIpv6(options.publishesIpv6())
             .preferLocalImages("1".equals(System.getenv(DockerEngine.PREFER_OFFLINE_IMAGE)));

@@ -4,9 +4,11 @@ import dev.swarm.cli.node.bootstrap.BootstrapOptions;
 import dev.swarm.cli.node.engineapi.EngineApiServer.ListenAddresses;
 import dev.swarm.cli.node.metrics.NodeMetrics;
 import dev.swarm.cli.node.tasksocket.TaskApiSocketFile;
+import dev.swarm.core.spec.Privilege;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param enginePlugins the engine's plugin directory, if overlay networks are enabled
  * @param servesTasks whether tasks that mount the engine's socket get the swarm API
  * @param registryConfig the Docker configuration directory with this node's registry credentials
+ * @param privileges the privileges that tasks may have on this node
  * @param gossips whether the node exchanges endpoints with Docker Engine nodes
  * @param publishesIpv6 whether published ports also accept IPv6 clients
  * @param allowsExec whether managers may run commands in this node's tasks
@@ -32,6 +35,7 @@ public record DaemonOptions(
     Optional<Path> enginePlugins,
     boolean servesTasks,
     Optional<Path> registryConfig,
+    Set<Privilege> privileges,
     boolean gossips,
     boolean publishesIpv6,
     boolean allowsExec,

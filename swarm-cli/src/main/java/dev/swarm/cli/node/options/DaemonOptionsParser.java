@@ -2,6 +2,7 @@ package dev.swarm.cli.node.options;
 
 import static dev.swarm.cli.config.DaemonOption.ADDRESS_POOL;
 import static dev.swarm.cli.config.DaemonOption.ADVERTISE_ADDR;
+import static dev.swarm.cli.config.DaemonOption.ALLOW_PRIVILEGE;
 import static dev.swarm.cli.config.DaemonOption.DATA_DIR;
 import static dev.swarm.cli.config.DaemonOption.ENGINE;
 import static dev.swarm.cli.config.DaemonOption.ENGINE_PLUGINS;
@@ -31,14 +32,17 @@ import dev.swarm.cli.node.engineapi.EngineApiServer.ListenAddresses;
 import dev.swarm.cli.node.metrics.MetricsAddressParser;
 import dev.swarm.cli.node.options.DaemonOptions.MetricsEndpoint;
 import dev.swarm.cli.node.tasksocket.TaskApiSocketFile;
+import dev.swarm.core.spec.Privilege;
 import dev.swarm.worker.address.NodeAddresses;
 import dev.swarm.worker.api.SwarmException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
@@ -89,6 +93,7 @@ public final class DaemonOptionsParser {
         engine.flatMap(_ -> unlessNone(ENGINE_PLUGINS)).map(Path::of),
         !daemonSettings.isOn(NO_TASK_SOCKET) && TaskApiSocketFile.isSupported(),
         registryConfig(engine.isPresent()),
+        privileges(engine.isPresent()),
         !daemonSettings.isOn(NO_GOSSIP),
         daemonSettings.isOn(PUBLISH_IPV6),
         !daemonSettings.isOn(NO_EXEC),
@@ -126,6 +131,26 @@ public final class DaemonOptionsParser {
               + " is not a directory: specify the directory that contains config.json");
     }
     return Optional.of(Path.of(directory).toAbsolutePath());
+  }
+
+  private Set<Privilege> privileges(boolean hasEngine) {
+    Set<Privilege> allowed = EnumSet.noneOf(Privilege.class);
+    for (String value : daemonSettings.list(ALLOW_PRIVILEGE)) {
+      for (String key : value.split(",", -1)) {
+        allowed.add(
+            Privilege.withKey(key.strip())
+                .orElseThrow(
+                    () ->
+                        invalid(
+                            "--allow-privilege must be devices, gpus, security-opt or privileged,"
+                                + " not "
+                                + value)));
+      }
+    }
+    if (!hasEngine && !allowed.isEmpty()) {
+      throw invalid("--allow-privilege has no effect with --engine none");
+    }
+    return allowed;
   }
 
   private void validateSimpleOptions() {

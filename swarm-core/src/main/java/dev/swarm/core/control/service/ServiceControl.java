@@ -11,6 +11,7 @@ import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Verdict;
+import dev.swarm.core.spec.ContainerOption;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.spec.HostAddresses;
 import dev.swarm.core.spec.ServiceMode;
@@ -177,6 +178,8 @@ public final class ServiceControl {
     boolean sameTasks =
         !old.mode().isJob()
             && spec.getTask().equals(old.spec().getTask())
+            && ContainerOption.replacingTasks(spec.getAnnotations().getLabelsMap())
+                .equals(ContainerOption.replacingTasks(old.spec().getAnnotations().getLabelsMap()))
             && endpoint.equals(old.endpoint());
     Service made =
         old.withSpec(spec, endpoint, sameTasks ? old.specVersion() : context.index(), previous);
@@ -226,7 +229,9 @@ public final class ServiceControl {
   private static PortAllocation allocatePorts(
       ServiceId self, ServiceSpec spec, List<PortConfig> before, Snapshot draft) {
     Optional<Rejection> refused =
-        References.check(spec, draft).or(() -> withoutIngress(spec, draft));
+        References.check(spec, draft)
+            .or(() -> withoutIngress(spec, draft))
+            .or(() -> SchedulingLabelValidator.check(spec, draft));
     if (refused.isPresent() || spec.getEndpoint().getPortsCount() == 0) {
       return new PortAllocation(List.of(), refused);
     }

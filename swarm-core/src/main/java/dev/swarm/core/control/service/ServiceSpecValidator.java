@@ -45,6 +45,7 @@ final class ServiceSpecValidator {
         .or(() -> spec.check(ServiceSpec::getRollback, config -> update("rollback", config)))
         .or(() -> endpoint(spec.at(ServiceSpec::getEndpoint)))
         .or(() -> HostAddressValidator.check(spec))
+        .or(() -> SchedulingLabelValidator.check(spec))
         .or(() -> ProcessServiceValidator.check(spec));
   }
 

@@ -116,6 +116,7 @@ final class ContainerCreateRequest {
     strings(host, "DnsOptions", spec.getDnsConfig().getOptionsList());
     strings(host, "ExtraHosts", extraHosts(spec.getHostsList()));
     strings(host, "SecurityOpt", SecurityOptionsConverter.of(spec.getPrivileges()));
+    ContainerOptionsConverter.addTo(host, task);
     resources(host, task.getSpec().getResources(), spec);
     ArrayNode mounts = MountConverter.of(spec.getMountsList(), files);
     if (!mounts.isEmpty()) {

@@ -3,6 +3,7 @@ package dev.swarm.worker.engine.docker;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.core.PublicApi;
 import dev.swarm.core.port.Clock;
+import dev.swarm.core.spec.Privilege;
 import dev.swarm.v1.ExecStart;
 import dev.swarm.worker.engine.Dependencies;
 import dev.swarm.worker.engine.Engine;
@@ -25,6 +26,7 @@ import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -66,6 +68,7 @@ public final class DockerEngine implements Engine {
   private final boolean spansNodes;
   private final ContainerStateWatcher watch;
   private final ImagePuller puller;
+  private final AllowedPrivileges privileges;
   private final ConcurrentHashMap<String, TaskHandle> handles = new ConcurrentHashMap<>();
   private volatile Optional<EngineOffer> known = Optional.empty();
 
@@ -120,6 +123,22 @@ public final class DockerEngine implements Engine {
       Optional<OwnAddresses> addresses,
       ImagePulls pulls,
       Optional<NodeCredentials> nodeCredentials) {
+    this(
+        engine, nodeId, secrets, clock, preferLocalImages, addresses, pulls, nodeCredentials, Set.of());
+  }
+
+  /** Creates an engine that runs tasks that need {@code privileges}, instead of rejecting them. */
+  public DockerEngine(
+      URI engine,
+      Supplier<String> nodeId,
+      SecretFiles secrets,
+      Clock clock,
+      boolean preferLocalImages,
+      Optional<OwnAddresses> addresses,
+      ImagePulls pulls,
+      Optional<NodeCredentials> nodeCredentials,
+      Set<Privilege> privileges) {
+    this.privileges = new AllowedPrivileges(privileges);
     this.api = new EngineApi(engine);
     this.nodeId = nodeId;
     this.files = new SecretMountPreparer(api, secrets);
@@ -161,7 +180,8 @@ public final class DockerEngine implements Engine {
     JsonNode info = api.get("/info");
     // Podman has no managed plugins and answers 404.
     JsonNode plugins = api.find("/plugins").orElseGet(EngineApi.JSON::missingNode);
-    return EngineDescriptionMapper.of(info, plugins, spansNodes)
+    return privileges
+        .advertise(EngineDescriptionMapper.of(info, plugins, spansNodes))
         .withConditions(disk.conditions(info));
   }
 
@@ -200,6 +220,7 @@ public final class DockerEngine implements Engine {
     return async(
         () -> {
           // Reject an invalid spec before pulling any image.
+          privileges.check(task);
           ContainerCreateRequest.of(task, List.of(), TaskNetworkMapper.of(task));
           CompletableFuture<ResolvedTaskImages> pulled = puller.pull(task);
           CompletableFuture.anyOf(pulled, taskHandle.cancelled).join();
@@ -276,6 +297,7 @@ public final class DockerEngine implements Engine {
       boolean fresh = taskHandle.fresh;
       taskHandle.fresh = false;
       if (fresh || containers.inspect(id).isNew()) {
+        privileges.check(task); // an earlier run of the daemon may have created the container
         try {
           containers.start(id);
         } catch (ApiException e) {

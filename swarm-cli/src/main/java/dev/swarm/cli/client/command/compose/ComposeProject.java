@@ -20,11 +20,18 @@ public final class ComposeProject {
   private final Mapping tree;
   private final Map<String, String> variables;
   private final List<String> warnings;
+  private final Map<String, Map<String, String>> optionLabels = new LinkedHashMap<>();
 
-  private ComposeProject(Mapping tree, Map<String, String> variables, List<String> warnings) {
+  private ComposeProject(
+      Mapping tree, Map<String, String> variables, Path folder, ComposeWarnings composeWarnings) {
     this.tree = tree;
     this.variables = variables;
-    this.warnings = warnings;
+    for (String name : serviceNames()) {
+      optionLabels.put(
+          name,
+          ComposeContainerOptionConverter.labels(services().child(name), folder, composeWarnings));
+    }
+    this.warnings = composeWarnings.texts();
   }
 
   /**
@@ -58,7 +65,7 @@ public final class ComposeProject {
       merged =
           Optional.of(merged.map(base -> ComposeFileMerger.merge(base, resolved)).orElse(resolved));
     }
-    return new ComposeProject(merged.orElseThrow(), variables, composeWarnings.texts());
+    return new ComposeProject(merged.orElseThrow(), variables, folder, composeWarnings);
   }
 
   /** Returns the file's directory, or the working directory for standard input. */
@@ -95,6 +102,11 @@ public final class ComposeProject {
 
   Mapping services() {
     return tree.child("services");
+  }
+
+  /** Returns the labels for a service's container options, such as {@code shm_size}. */
+  Map<String, String> optionLabels(String service) {
+    return optionLabels.getOrDefault(service, Map.of());
   }
 
   Map<String, String> variables() {

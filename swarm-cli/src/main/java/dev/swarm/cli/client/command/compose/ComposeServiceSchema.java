@@ -61,7 +61,7 @@ final class ComposeServiceSchema {
                   .field("cpus", CPUS)
                   .field("memory", BYTES)
                   .field("generic_resources", list(GENERIC))
-                  .unsupported("devices"));
+                  .unchecked("devices"));
 
   private static final YamlMappingSchema RESTART =
       new YamlMappingSchema()
@@ -171,6 +171,7 @@ final class ComposeServiceSchema {
                   .field("file", TEXT)
                   .field("registry", TEXT))
           .ignored("depends_on", "annotations", "pull_policy", "attach")
+          .unchecked("shm_size", "devices", "gpus", "security_opt", "privileged")
           .deprecated("container_name", "Setting the container name is not supported.")
           .deprecated(
               "expose",
@@ -185,7 +186,6 @@ final class ComposeServiceSchema {
               "cgroupns_mode",
               "cgroup",
               "cgroup_parent",
-              "devices",
               "domainname",
               "external_links",
               "ipc",
@@ -193,15 +193,11 @@ final class ComposeServiceSchema {
               "mac_address",
               "network_mode",
               "pid",
-              "privileged",
-              "security_opt",
-              "shm_size",
               "userns_mode",
               "platform",
               "profiles",
               "develop",
               "device_cgroup_rules",
-              "gpus",
               "label_file",
               "models",
               "oom_kill_disable",

@@ -71,6 +71,7 @@ public final class StackServiceSpecBuilder {
     Mapping deploy = service.child("deploy");
     ObjectNode spec = Json.object().put("Name", stackNamespace.scope(name));
     stackNamespace.label(spec, deploy.map("labels"));
+    JsonFieldEditor.setMap(spec, "Labels", composeProject.optionLabels(name));
     JsonFieldEditor.child(spec, "Labels")
         .put(StackNamespace.IMAGE_LABEL, service.text("image").orElse(""));
     ObjectNode task = spec.putObject("TaskTemplate");

@@ -40,6 +40,11 @@ final class YamlMappingSchema implements ComposeSchema {
     return this;
   }
 
+  /** Declares keys whose values are kept as written, and validated after the files are merged. */
+  YamlMappingSchema unchecked(String... names) {
+    return ignored(names);
+  }
+
   /** Declares Compose keys that swarm mode does not support. They cause a warning but are kept. */
   YamlMappingSchema unsupported(String... names) {
     for (String name : names) {

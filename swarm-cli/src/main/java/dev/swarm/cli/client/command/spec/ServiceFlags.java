@@ -25,7 +25,7 @@ public final class ServiceFlags {
             list(
                 "constraint",
                 "list",
-                "Placement constraints (\"node.labels.zone==a\", \"node.role!=manager\")"),
+                "Placement constraints (\"node.labels.zone==a\", \"node.engine.version>=28\")"),
             list("container-label", "list", "Container labels (\"key=value\")"),
             list("dns", "list", "Set custom DNS servers"),
             list("dns-option", "list", "Set DNS options"),
@@ -64,6 +64,7 @@ public final class ServiceFlags {
                 "list",
                 "Kernel parameters of the containers (\"net.core.somaxconn=1024\")"),
             list("ulimit", "ulimit", "Ulimits of the container (\"nofile=1024:2048\")")));
+    flags.addAll(SchedulingLabelFlags.create());
     return flags;
   }
 
@@ -114,6 +115,7 @@ public final class ServiceFlags {
             list("sysctl-rm", "list", "Remove a kernel parameter"),
             list("ulimit-add", "ulimit", "Add or update a ulimit (\"nofile=1024:2048\")"),
             list("ulimit-rm", "list", "Remove a limit (\"nofile\")")));
+    flags.addAll(SchedulingLabelFlags.update());
     return flags;
   }
 
@@ -225,6 +227,7 @@ public final class ServiceFlags {
             value("user", "string", "User to run as (<name|uid>[:<group|gid>])").withLetter('u'),
             toggle("with-registry-auth", "Send this user's registry credentials to the nodes"),
             value("workdir", "string", "Working directory of the task").withLetter('w')));
+    flags.addAll(SchedulingLabelFlags.common());
     flags.addAll(policy("update", "pause", "continue", "rollback"));
     flags.addAll(policy("rollback", "pause", "continue"));
     return flags;

@@ -62,6 +62,7 @@ public final class ServiceSpecBuilder {
         spec, "Labels", TextSplitter.map(parsedFlags.values("label", FlagValueParsers::label)));
     ServicePolicyFlagApplier.onDisconnect(parsedFlags, spec);
     ServicePolicyFlagApplier.rescheduleAfter(parsedFlags, spec);
+    SchedulingLabelFlags.apply(parsedFlags, spec);
     ObjectNode template = spec.putObject("TaskTemplate");
     switch (parsedFlags.text("runtime")) {
       case "", "container" -> container(template.putObject("ContainerSpec"));

@@ -10,6 +10,7 @@ import dev.swarm.cli.node.engineapi.proxy.LocalEngineClient;
 import dev.swarm.core.control.service.AttachmentWarnings;
 import dev.swarm.core.control.service.HostAddressWarning;
 import dev.swarm.core.control.service.LocalVolumeWarning;
+import dev.swarm.core.control.service.SchedulingWarnings;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.port.IdSource;
 import dev.swarm.core.spec.ServiceMode;
@@ -166,6 +167,7 @@ final class ServiceRoutes {
     List<String> warnings = new ArrayList<>(AttachmentWarnings.of(service.getSpec(), networks));
     LocalVolumeWarning.of(service.getSpec(), this::nodes).ifPresent(warnings::add);
     HostAddressWarning.of(service, this::nodes).ifPresent(warnings::add);
+    warnings.addAll(SchedulingWarnings.of(service.getSpec(), this::nodes, this::exists));
     reply.putNull("Warnings");
     if (!warnings.isEmpty()) {
       warnings.forEach(reply.putArray("Warnings")::add);
@@ -188,6 +190,17 @@ final class ServiceRoutes {
           .toList();
     } catch (StatusRuntimeException | ApiErrorException e) {
       return List.of();
+    }
+  }
+
+  /** Whether a service has this name. Returns true on error, which suppresses the warning. */
+  private boolean exists(String name) {
+    ListServicesRequest.Builder request = ListServicesRequest.newBuilder();
+    request.getFiltersBuilder().addNames(name);
+    try {
+      return swarm.control().listServices(request.build()).getServicesCount() > 0;
+    } catch (StatusRuntimeException | ApiErrorException e) {
+      return true;
     }
   }
 

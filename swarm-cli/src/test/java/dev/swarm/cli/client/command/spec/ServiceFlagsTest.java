@@ -79,6 +79,13 @@ class ServiceFlagsTest {
     return Stream.of(
         c("--cap-add net_admin,x", C + "/CapabilityAdd", "['CAP_NET_ADMIN,X']"),
         c("--cap-add ALL --cap-add CAP_CHOWN --cap-drop chown", C + "/CapabilityAdd", "['ALL']"),
+        c("--conflicts db* --conflicts a,b", "/Labels", "{'dev.swarm.conflicts':'db*,a,b'}"),
+        c("--with db", "/Labels", "{'dev.swarm.with':'db'}"),
+        c("--shm-size 0.5g", "/Labels", "{'dev.swarm.shm-size':'512m'}"),
+        c("--device /dev/a --device /dev/b:r", "/Labels", "{'dev.swarm.devices':'/dev/a,/dev/b:r'}"),
+        c("--gpus 2 --gpus device=7", "/Labels", "{'dev.swarm.gpus':'2;device=7'}"),
+        c("--security-opt label:disable", "/Labels", "{'dev.swarm.security-opt':'label=disable'}"),
+        c("--privileged", "/Labels", "{'dev.swarm.privileged':'true'}"),
         c("--cap-drop chown", C + "/CapabilityDrop", "['CAP_CHOWN']"),
         c(
             "--config c1",
@@ -251,6 +258,32 @@ class ServiceFlagsTest {
             C,
             "{'CapabilityAdd':['CAP_NET_RAW'],'CapabilityDrop':['CAP_KILL']}",
             "{'CapabilityAdd':['CAP_NET_RAW'],'CapabilityDrop':['CAP_CHOWN']}"),
+        c(
+            "--conflicts-add c --conflicts-rm a",
+            "/Labels",
+            "{'dev.swarm.conflicts':'b,c'}",
+            "{'dev.swarm.conflicts':'a, b'}"),
+        c(
+            "--with-add b --with-rm a",
+            "/Labels",
+            "{'dev.swarm.with':'b'}",
+            "{'dev.swarm.with':'a'}"),
+        c(
+            "--device-add /dev/c --device-rm /dev/a",
+            "/Labels",
+            "{'dev.swarm.devices':'/dev/ab,/dev/c'}",
+            "{'dev.swarm.devices':'/dev/a:/dev/x,/dev/ab'}"),
+        c(
+            "--security-opt-add no-new-privileges --security-opt-rm seccomp",
+            "/Labels",
+            "{'dev.swarm.security-opt':'no-new-privileges=true'}",
+            "{'dev.swarm.security-opt':'seccomp=unconfined'}"),
+        c(
+            "--shm-size 0 --gpus none --privileged=false",
+            "/Labels",
+            "{'a':'b'}",
+            "{'a':'b','dev.swarm.shm-size':'1g','dev.swarm.shm-size.deferred':'1g',"
+                + "'dev.swarm.gpus':'all','dev.swarm.privileged':'true'}"),
         c("--cap-drop net_raw", C, "{}", "{'CapabilityAdd':['CAP_NET_RAW']}"),
         c(
             "--config-add c2 --config-rm c1",

@@ -1,0 +1,165 @@
+package dev.swarm.cli.client.command.spec;
+
+import static dev.swarm.cli.terminal.Flag.list;
+import static dev.swarm.cli.terminal.Flag.toggle;
+import static dev.swarm.cli.terminal.Flag.value;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.swarm.cli.terminal.Flag;
+import dev.swarm.cli.client.command.flag.NumberParser;
+import dev.swarm.cli.client.command.flag.ParsedFlags;
+import dev.swarm.core.spec.ContainerOption;
+import dev.swarm.core.spec.DeviceMapping;
+import dev.swarm.core.spec.GpuRequest;
+import dev.swarm.core.spec.PlacementRules;
+import java.nio.file.Path;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * Declares and applies the service flags for placement rules and container options, which are
+ * stored as service labels.
+ */
+final class SchedulingLabelFlags {
+  private static final String NO_GPUS = "none";
+  private static final String OPT_IN = "; the node must allow it";
+
+  private final ParsedFlags parsedFlags;
+  private final ObjectNode spec;
+
+  private SchedulingLabelFlags(ParsedFlags parsedFlags, ObjectNode spec) {
+    this.parsedFlags = parsedFlags;
+    this.spec = spec;
+  }
+
+  static List<Flag> common() {
+    return List.of(
+        list("gpus", "gpu-request", "GPUs for each task (\"all\", \"2\", \"none\")" + OPT_IN)
+            .notEmpty(),
+        toggle("privileged", "Run privileged containers" + OPT_IN),
+        value("shm-size", "bytes", "Size of /dev/shm (\"256m\", 0 for the engine's default)"));
+  }
+
+  static List<Flag> create() {
+    return List.of(
+        list("conflicts", "glob", "Never share a node with matching services (\"db*\")").notEmpty(),
+        list("device", "list", "Host device for the containers (\"/dev/fuse\")" + OPT_IN)
+            .notEmpty(),
+        list(
+                "security-opt",
+                "list",
+                "Security option (\"no-new-privileges\"); the node must allow any other")
+            .notEmpty(),
+        list("with", "service", "Run only on nodes that have a task of this service").notEmpty());
+  }
+
+  static List<Flag> update() {
+    return Stream.of(
+            list("conflicts-add", "glob", "Never share a node with matching services (\"db*\")"),
+            list("conflicts-rm", "glob", "Remove a --conflicts pattern"),
+            list("device-add", "list", "Add a host device (\"/dev/fuse\")" + OPT_IN),
+            list("device-rm", "list", "Remove a device by its path on the host"),
+            list("security-opt-add", "list", "Add a security option (\"no-new-privileges\")"),
+            list("security-opt-rm", "list", "Remove a security option by its key (\"seccomp\")"),
+            list("with-add", "service", "Run only on nodes that have a task of this service"),
+            list("with-rm", "service", "Remove a --with rule"))
+        .map(Flag::notEmpty)
+        .toList();
+  }
+
+  /** Writes the flags of {@code service create} or {@code service update} into the labels. */
+  static void apply(ParsedFlags parsedFlags, ObjectNode spec) {
+    SchedulingLabelFlags flags = new SchedulingLabelFlags(parsedFlags, spec);
+    flags.rule("conflicts", PlacementRules.CONFLICTS_LABEL);
+    flags.rule("with", PlacementRules.WITH_LABEL);
+    flags.edit("device", ContainerOption.DEVICES, SchedulingLabelFlags::device);
+    flags.edit(
+        "security-opt",
+        ContainerOption.SECURITY_OPT,
+        text -> SeccompProfileReader.securityOption(text, Path.of("")));
+    parsedFlags
+        .value("shm-size", NumberParser::bytes)
+        .ifPresent(bytes -> flags.set(ContainerOption.SHM_SIZE, ContainerOption.sizeText(bytes)));
+    if (parsedFlags.has("privileged")) {
+      flags.set(ContainerOption.PRIVILEGED, parsedFlags.on("privileged") ? "true" : "");
+    }
+    if (parsedFlags.has("gpus")) {
+      List<String> requests =
+          parsedFlags.all("gpus").equals(List.of(NO_GPUS))
+              ? List.of()
+              : parsedFlags.values("gpus", SchedulingLabelFlags::gpus);
+      flags.set(ContainerOption.GPUS, ContainerOption.GPUS.join(requests));
+    }
+  }
+
+  private static String device(String text) {
+    DeviceMapping.parse(text);
+    return text;
+  }
+
+  private static String gpus(String text) {
+    GpuRequest.parse(text);
+    return text;
+  }
+
+  private void rule(String flag, String label) {
+    if (isGiven(flag)) {
+      Set<String> entries = new LinkedHashSet<>(names(List.of(current(label))));
+      names(removed(flag)).forEach(entries::remove);
+      entries.addAll(names(parsedFlags.all(adding(flag))));
+      set(label, String.join(",", entries));
+    }
+  }
+
+  private static List<String> names(List<String> lists) {
+    return lists.stream()
+        .flatMap(list -> Stream.of(list.split(",")))
+        .map(String::strip)
+        .filter(name -> !name.isEmpty())
+        .toList();
+  }
+
+  private void edit(String flag, ContainerOption option, Function<String, String> reader) {
+    if (isGiven(flag)) {
+      Set<String> entries = new LinkedHashSet<>(option.split(current(option.label())));
+      removed(flag).forEach(start -> entries.removeIf(entry -> startsWithFields(entry, start)));
+      entries.addAll(parsedFlags.values(adding(flag), reader));
+      set(option, option.join(List.copyOf(entries)));
+    }
+  }
+
+  /** Whether {@code start} is the whole entry or its first fields, which = and : separate. */
+  private static boolean startsWithFields(String entry, String start) {
+    return (entry.replace('=', ':') + ":").startsWith(start.replace('=', ':') + ":");
+  }
+
+  private boolean isGiven(String flag) {
+    return parsedFlags.hasAny(flag, flag + "-add", flag + "-rm");
+  }
+
+  private String adding(String flag) {
+    return parsedFlags.isDeclared(flag) ? flag : flag + "-add";
+  }
+
+  private List<String> removed(String flag) {
+    return parsedFlags.hasAny(flag + "-rm") ? parsedFlags.all(flag + "-rm") : List.of();
+  }
+
+  private String current(String label) {
+    return spec.path("Labels").path(label).asText();
+  }
+
+  private void set(ContainerOption option, String value) {
+    set(option.deferredLabel(), "");
+    set(option.label(), value);
+  }
+
+  private void set(String label, String value) {
+    JsonFieldEditor.editMap(
+        spec, "Labels", List.of(label), value.isEmpty() ? Map.of() : Map.of(label, value));
+  }
+}

@@ -1,0 +1,104 @@
+package dev.swarm.core.control.service;
+
+import dev.swarm.core.constraint.Constraint;
+import dev.swarm.core.control.Checks;
+import dev.swarm.core.control.Refuse;
+import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.core.model.Service;
+import dev.swarm.core.plan.Rejection;
+import dev.swarm.core.spec.ContainerOption;
+import dev.swarm.core.spec.PlacementRules;
+import dev.swarm.core.store.Snapshot;
+import docker.swarmkit.v1.ServiceSpec;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+/** Validates the labels that hold a service's placement rules and container options. */
+final class SchedulingLabelValidator {
+  private static final List<String> RULE_LABELS =
+      List.of(PlacementRules.CONFLICTS_LABEL, PlacementRules.WITH_LABEL);
+  private static final List<ContainerOption> OPTIONS = List.of(ContainerOption.values());
+
+  private SchedulingLabelValidator() {}
+
+  /** Validates the values of the labels that the request adds or changes. */
+  static Optional<Rejection> check(SpecFieldChange<ServiceSpec> spec) {
+    return Checks.each(RULE_LABELS, label -> rule(spec, label))
+        .or(() -> Checks.each(OPTIONS, option -> option(spec, option)));
+  }
+
+  /** Validates the added or changed settings against the cluster's services and feature level. */
+  static Optional<Rejection> check(ServiceSpec requested, Snapshot snapshot) {
+    SpecFieldChange<ServiceSpec> spec =
+        new SpecFieldChange<>(
+            requested,
+            snapshot.serviceNamed(requested.getAnnotations().getName()).map(Service::spec));
+    return supported(spec, snapshot.featureLevel())
+        .or(
+            () ->
+                spec.check(
+                    service -> PlacementRules.of(service.getAnnotations()),
+                    _ -> PlacementRuleValidator.check(requested.getAnnotations(), snapshot)));
+  }
+
+  private static Optional<Rejection> rule(SpecFieldChange<ServiceSpec> spec, String label) {
+    return value(spec, label)
+        .check(_ -> refuse(PlacementRules.problem(spec.requested().getAnnotations(), label)));
+  }
+
+  private static Optional<Rejection> option(
+      SpecFieldChange<ServiceSpec> spec, ContainerOption option) {
+    return value(spec, option.label())
+        .check(
+            text ->
+                refuse(option.problem(text))
+                    .or(
+                        () ->
+                            Checks.refuseIf(
+                                !text.isEmpty() && !spec.requested().getTask().hasContainer(),
+                                "the label %s needs a container, and this service has another runtime"
+                                    .formatted(option.label()))));
+  }
+
+  /** Managers of a lower level would ignore the labels, and cannot parse the constraint. */
+  private static Optional<Rejection> supported(SpecFieldChange<ServiceSpec> spec, int level) {
+    return Checks.each(RULE_LABELS, label -> needs(spec, label, FeatureLevel.PLACEMENT, level))
+        .or(
+            () ->
+                Checks.each(
+                    OPTIONS,
+                    option -> needs(spec, option.label(), FeatureLevel.CONTAINER_OPTIONS, level)))
+        .or(
+            () ->
+                spec.checkEach(
+                    service -> service.getTask().getPlacement().getConstraintsList(),
+                    text ->
+                        text.strip().toLowerCase(Locale.ROOT).startsWith(Constraint.ENGINE_VERSION)
+                            ? needs("the constraint " + text, FeatureLevel.PLACEMENT, level)
+                            : Checks.OK));
+  }
+
+  private static Optional<Rejection> needs(
+      SpecFieldChange<ServiceSpec> spec, String label, int needed, int level) {
+    return value(spec, label)
+        .check(text -> text.isEmpty() ? Checks.OK : needs("the label " + label, needed, level));
+  }
+
+  private static Optional<Rejection> needs(String setting, int needed, int level) {
+    return level >= needed
+        ? Checks.OK
+        : Optional.of(
+            Refuse.precondition(
+                "%s requires feature level %d, and the cluster has level %d: upgrade all managers"
+                    .formatted(setting, needed, level)));
+  }
+
+  private static SpecFieldChange<String> value(SpecFieldChange<ServiceSpec> spec, String label) {
+    return spec.at(service -> service.getAnnotations().getLabelsOrDefault(label, ""));
+  }
+
+  private static Optional<Rejection> refuse(Optional<String> problem) {
+    return problem.flatMap(message -> Checks.refuseIf(true, message));
+  }
+}

@@ -1,0 +1,52 @@
+package dev.swarm.core.spec;
+
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** A security option of a container, in the syntax of {@code docker run --security-opt}. */
+public record SecurityOption(String key, String value) {
+  /** The only option that cannot widen a task's privileges. */
+  public static final SecurityOption NO_NEW_PRIVILEGES =
+      new SecurityOption("no-new-privileges", "true");
+
+  /** Unmasks the paths below /proc and /sys. The Engine API has separate fields for this option. */
+  public static final SecurityOption UNMASKED_PATHS =
+      new SecurityOption("systempaths", "unconfined");
+
+  private static final Pattern FORM = Pattern.compile("([a-z-]+)(?:[=:](.+))?");
+  private static final Pattern SWITCH = Pattern.compile("true|false");
+  private static final Map<String, Pattern> VALUES =
+      Map.of(
+          "no-new-privileges", SWITCH,
+          "writable-cgroups", SWITCH,
+          "systempaths", Pattern.compile("unconfined"),
+          "apparmor", Pattern.compile("[\\w./-]{1,255}"),
+          "seccomp", Pattern.compile("unconfined|builtin|\\{[^;]*}"),
+          "label", Pattern.compile("disable|(?:user|role|type|level|filetype):[\\w.:,-]{1,255}"));
+
+  /**
+   * Parses {@code KEY=VALUE} or {@code KEY:VALUE}. A seccomp profile must be one line of JSON.
+   *
+   * @throws IllegalArgumentException for an unknown key or an invalid value
+   */
+  public static SecurityOption parse(String text) {
+    Matcher form = FORM.matcher(text);
+    if (form.matches()) {
+      Pattern valid = VALUES.get(form.group(1));
+      String value = form.group(2) != null ? form.group(2) : valid == SWITCH ? "true" : "";
+      if (valid != null && valid.matcher(value).matches()) {
+        return new SecurityOption(form.group(1), value);
+      }
+    }
+    throw new IllegalArgumentException(
+        "a security option must be no-new-privileges, apparmor=PROFILE, seccomp=unconfined,"
+            + " seccomp=PROFILE, label=disable, label=type:TYPE (or user, role, level),"
+            + " systempaths=unconfined or writable-cgroups");
+  }
+
+  /** Returns the option as the Engine API takes it. */
+  public String text() {
+    return key + "=" + value;
+  }
+}

@@ -1,0 +1,57 @@
+package dev.swarm.core.wire;
+
+import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.core.model.Node;
+import dev.swarm.core.spec.ContainerOption;
+import dev.swarm.core.spec.SecurityOption;
+import docker.swarmkit.v1.ContainerSpec;
+import docker.swarmkit.v1.Mount;
+import docker.swarmkit.v1.Task;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Expresses the container options that need no opt-in with SwarmKit's own fields, for Docker Engine
+ * nodes and older daemons, which ignore the labels.
+ */
+public final class ContainerOptionFallback {
+  private static final String SHM = "/dev/shm";
+
+  private ContainerOptionFallback() {}
+
+  /** Returns the task to send to {@code node}. */
+  public static Task forNode(Task task, @Nullable Node node) {
+    if (node == null
+        || node.description().getFeatureLevel() >= FeatureLevel.CONTAINER_OPTIONS
+        || !task.getSpec().hasContainer()) {
+      return task;
+    }
+    Map<String, String> labels = task.getServiceAnnotations().getLabelsMap();
+    long shmBytes = ContainerOption.shmBytesIn(labels);
+    boolean noNewPrivileges =
+        ContainerOption.SECURITY_OPT.in(labels).stream()
+            .map(SecurityOption::parse)
+            .anyMatch(SecurityOption.NO_NEW_PRIVILEGES::equals);
+    if (shmBytes == 0 && !noNewPrivileges) {
+      return task;
+    }
+    Task.Builder adapted = task.toBuilder();
+    ContainerSpec.Builder container = adapted.getSpecBuilder().getContainerBuilder();
+    if (shmBytes > 0 && container.getMountsList().stream().noneMatch(m -> isShm(m.getTarget()))) {
+      container
+          .addMountsBuilder()
+          .setType(Mount.Type.TMPFS)
+          .setTarget(SHM)
+          .getTmpfsOptionsBuilder()
+          .setSizeBytes(shmBytes);
+    }
+    if (noNewPrivileges) {
+      container.getPrivilegesBuilder().setNoNewPrivileges(true);
+    }
+    return adapted.build();
+  }
+
+  private static boolean isShm(String target) {
+    return target.equals(SHM) || target.equals(SHM + "/");
+  }
+}

@@ -1,0 +1,43 @@
+package dev.swarm.worker.engine.docker;
+
+import dev.swarm.core.spec.ContainerOption;
+import dev.swarm.core.spec.Privilege;
+import dev.swarm.worker.engine.EngineException;
+import dev.swarm.worker.engine.EngineOffer;
+import docker.swarmkit.v1.EngineDescription;
+import docker.swarmkit.v1.Task;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** The privileges that the node's operator allows tasks to have. */
+record AllowedPrivileges(Set<Privilege> allowed) {
+  AllowedPrivileges {
+    allowed = Set.copyOf(allowed);
+  }
+
+  /** Returns a copy of {@code offer} that tells the scheduler what this node allows. */
+  EngineOffer advertise(EngineOffer offer) {
+    EngineDescription.Builder engine = offer.engine().toBuilder();
+    allowed.stream()
+        .sorted()
+        .forEach(one -> engine.addPluginsBuilder().setType(Privilege.PLUGIN_TYPE).setName(one.key()));
+    return new EngineOffer(offer.platform(), offer.resources(), engine.build());
+  }
+
+  /**
+   * Rejects a task that needs more. The scheduler's filter is not enough: it may have used an
+   * outdated description of this node.
+   */
+  void check(Task task) {
+    String missing =
+        ContainerOption.privilegesIn(task.getServiceAnnotations().getLabelsMap()).stream()
+            .filter(privilege -> !allowed.contains(privilege))
+            .map(Privilege::key)
+            .collect(Collectors.joining(","));
+    if (!missing.isEmpty()) {
+      throw new EngineException(
+          "this node does not allow the task's privileges: start its daemon with --%s %s"
+              .formatted(Privilege.DAEMON_OPTION, missing));
+    }
+  }
+}
