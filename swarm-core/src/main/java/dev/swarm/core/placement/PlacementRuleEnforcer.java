@@ -32,9 +32,12 @@ public final class PlacementRuleEnforcer {
       return Optional.empty();
     }
     if (!task.occupiesNode()) {
-      // A global service skips the node instead of keeping a pending task for it.
-      Neighbors neighbors =
-          task.slot() instanceof Slot.OnNode ? Neighbors.of(snapshot, service) : Neighbors.NONE;
+      // A global service skips the node instead of keeping a pending task for it. While the slot's
+      // old task stays, an update would only create the pending task again.
+      boolean skips =
+          task.slot() instanceof Slot.OnNode
+              && snapshot.tasksOn(node.id()).load().activeOf(service.id()) == 0;
+      Neighbors neighbors = skips ? Neighbors.of(snapshot, service) : Neighbors.NONE;
       return neighbors.conflictOn(node.id()).or(() -> neighbors.missingOn(node.id()));
     }
     PlacementRules rules = Neighbors.rulesOf(snapshot, service.id());
@@ -61,9 +64,9 @@ public final class PlacementRuleEnforcer {
     return a.serviceId().equals(b.serviceId()) && a.slot().equals(b.slot());
   }
 
-  private static boolean avoids(Snapshot snapshot, Task task, Task other) {
-    return Neighbors.rulesOf(snapshot, task.serviceId())
-        .patternMatching(Neighbors.serviceOf(snapshot, other))
+  private static boolean avoids(Snapshot snapshot, Task holder, Task avoided) {
+    return Neighbors.rulesOf(snapshot, holder.serviceId())
+        .patternMatching(Neighbors.serviceOf(snapshot, avoided))
         .isPresent();
   }
 

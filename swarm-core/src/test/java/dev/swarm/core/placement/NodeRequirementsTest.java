@@ -100,7 +100,12 @@ class NodeRequirementsTest {
 
     describe(d -> d.getEngineBuilder().setEngineVersion("28.5.1"));
     describe(
-        d -> d.clearEngine().getEngineBuilder().addPluginsBuilder().setType("Runtime").setName(Node.ENGINE_AWAY));
+        d ->
+            d.clearEngine()
+                .getEngineBuilder()
+                .addPluginsBuilder()
+                .setType("Runtime")
+                .setName(Node.ENGINE_AWAY));
 
     assertEquals(TaskState.RUNNING, task(web).state());
   }

@@ -168,7 +168,8 @@ class PlacementRulesProperties {
       String prefix = stack.isEmpty() ? "" : "(" + stack + "_)?";
       return Stream.of(label(task, PlacementRules.CONFLICTS_LABEL).split(","))
           .filter(glob -> !glob.isEmpty())
-          .anyMatch(glob -> nameOf(other).matches(prefix + glob.replace('?', '.').replace("*", ".*")));
+          .anyMatch(
+              glob -> nameOf(other).matches(prefix + glob.replace('?', '.').replace("*", ".*")));
     }
 
     private static String nameOf(Task task) {

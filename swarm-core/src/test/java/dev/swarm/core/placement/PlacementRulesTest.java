@@ -95,7 +95,8 @@ class PlacementRulesTest {
   void addedRuleMovesOnlyTheTasksThatBreakIt() {
     ServiceId web = cluster.running(replicated("web", 2));
     Task db = task(cluster.running(on(first, replicated("db", 1))));
-    Task kept = cluster.only(cluster.liveTasks(web).stream().filter(t -> t.node().equals(second)).toList());
+    Task kept =
+        cluster.only(cluster.liveTasks(web).stream().filter(t -> t.node().equals(second)).toList());
 
     cluster.update(web, conflicts(replicated("web", 2), "db"));
     cluster.run();
@@ -129,7 +130,8 @@ class PlacementRulesTest {
     cluster.run();
 
     assertEquals(List.of(first, second), nodes(web));
-    assertTrue(cluster.liveTasks(web).stream().allMatch(cluster.service(web).template()::isCurrent));
+    assertTrue(
+        cluster.liveTasks(web).stream().allMatch(cluster.service(web).template()::isCurrent));
   }
 
   @Test

@@ -67,7 +67,8 @@ final class ContainerOptionsIT {
       swarm.awaitReplicas("s_device", 2);
       swarm.awaitReplicas("s_root", 2);
       for (Host host : List.of(older, newer, stock)) {
-        assertTrue(run(host, "s_shm", "busybox grep /dev/shm /proc/mounts").contains("size=102400k"));
+        assertTrue(
+            run(host, "s_shm", "busybox grep /dev/shm /proc/mounts").contains("size=102400k"));
         assertEquals("1", status(host, "s_shm", "NoNewPrivs"));
       }
       for (Host host : List.of(older, newer)) {

@@ -24,7 +24,8 @@ class SchedulingLabelValidatorTest {
   }
 
   private void assertRejected(String reason, ServiceSpec spec) {
-    String error = api.reject(ServiceControl.create(ControlApiFixture.createRequest(spec))).message();
+    String error =
+        api.reject(ServiceControl.create(ControlApiFixture.createRequest(spec))).message();
     assertTrue(error.contains(reason), error);
   }
 
@@ -97,7 +98,8 @@ class SchedulingLabelValidatorTest {
   void serviceThatCannotRunYetGetsWarnings() {
     assertEquals(
         List.of(
-            "the tasks of service web stay pending until a node's daemon has --allow-privilege gpus",
+            "the tasks of service web stay pending until a node's daemon has --allow-privilege"
+                + " gpus",
             "service web runs no tasks until service db, which --with names, exists"),
         SchedulingWarnings.of(
             ServiceSpecFixtures.label(spec("web", "with", "cache,db"), "dev.swarm.gpus", "all"),

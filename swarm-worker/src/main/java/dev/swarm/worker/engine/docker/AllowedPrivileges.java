@@ -20,7 +20,8 @@ record AllowedPrivileges(Set<Privilege> allowed) {
     EngineDescription.Builder engine = offer.engine().toBuilder();
     allowed.stream()
         .sorted()
-        .forEach(one -> engine.addPluginsBuilder().setType(Privilege.PLUGIN_TYPE).setName(one.key()));
+        .forEach(
+            one -> engine.addPluginsBuilder().setType(Privilege.PLUGIN_TYPE).setName(one.key()));
     return new EngineOffer(offer.platform(), offer.resources(), engine.build());
   }
 

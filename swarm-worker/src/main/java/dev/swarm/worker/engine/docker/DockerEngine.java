@@ -124,7 +124,15 @@ public final class DockerEngine implements Engine {
       ImagePulls pulls,
       Optional<NodeCredentials> nodeCredentials) {
     this(
-        engine, nodeId, secrets, clock, preferLocalImages, addresses, pulls, nodeCredentials, Set.of());
+        engine,
+        nodeId,
+        secrets,
+        clock,
+        preferLocalImages,
+        addresses,
+        pulls,
+        nodeCredentials,
+        Set.of());
   }
 
   /** Creates an engine that runs tasks that need {@code privileges}, instead of rejecting them. */

@@ -28,7 +28,10 @@ import java.util.function.Function;
  */
 final class ComposeContainerOptionConverter {
   private static final YamlMappingSchema DEVICE =
-      new YamlMappingSchema().field("source", TEXT).field("target", TEXT).field("permissions", TEXT);
+      new YamlMappingSchema()
+          .field("source", TEXT)
+          .field("target", TEXT)
+          .field("permissions", TEXT);
   private static final YamlMappingSchema GPU_REQUEST =
       new YamlMappingSchema()
           .field("driver", TEXT)
@@ -130,7 +133,9 @@ final class ComposeContainerOptionConverter {
     Mapping request = GPU_REQUEST.read(value, warnings);
     List<String> capabilities = request.texts("capabilities");
     if (!capabilities.isEmpty() && capabilities.stream().noneMatch(GPU_CAPABILITIES::contains)) {
-      throw value.place().error("only GPUs can be reserved, not " + String.join(", ", capabilities));
+      throw value
+          .place()
+          .error("only GPUs can be reserved, not " + String.join(", ", capabilities));
     }
     List<String> ids = request.texts("device_ids");
     if (!ids.isEmpty() && request.get("count").isPresent()) {
@@ -138,7 +143,8 @@ final class ComposeContainerOptionConverter {
     }
     List<String> fields = new ArrayList<>();
     field(fields, "driver", request.text("driver").stream().toList());
-    field(fields, "count", ids.isEmpty() ? List.of(request.text("count").orElse("all")) : List.of());
+    field(
+        fields, "count", ids.isEmpty() ? List.of(request.text("count").orElse("all")) : List.of());
     field(fields, "device", ids);
     field(fields, "capabilities", capabilities);
     List<String> options = new ArrayList<>();

@@ -5,9 +5,9 @@ import static dev.swarm.cli.terminal.Flag.toggle;
 import static dev.swarm.cli.terminal.Flag.value;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.swarm.cli.terminal.Flag;
 import dev.swarm.cli.client.command.flag.NumberParser;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
+import dev.swarm.cli.terminal.Flag;
 import dev.swarm.core.spec.ContainerOption;
 import dev.swarm.core.spec.DeviceMapping;
 import dev.swarm.core.spec.GpuRequest;

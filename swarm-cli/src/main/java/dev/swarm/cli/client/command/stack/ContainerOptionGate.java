@@ -50,7 +50,8 @@ final class ContainerOptionGate {
 
   private static Cluster read(CommandContext context, StackNamespace stack) throws IOException {
     int level = context.swarm().path("FeatureLevel").asInt();
-    return new Cluster(level, context.api().get(RequestTarget.of("nodes")), !wasDeployed(context, stack));
+    return new Cluster(
+        level, context.api().get(RequestTarget.of("nodes")), !wasDeployed(context, stack));
   }
 
   /** Whether a version that applies the keys has deployed the stack, which records a revision. */
@@ -129,7 +130,9 @@ final class ContainerOptionGate {
       for (ContainerOption option : options) {
         if (facts.featureLevel() < FeatureLevel.CONTAINER_OPTIONS) {
           labels.remove(option.label());
-          ignore(option, "it needs Swarm managers with feature level " + FeatureLevel.CONTAINER_OPTIONS);
+          ignore(
+              option,
+              "it needs Swarm managers with feature level " + FeatureLevel.CONTAINER_OPTIONS);
         } else {
           grant(option);
           defer(option);
@@ -150,9 +153,13 @@ final class ContainerOptionGate {
                   Privilege.DAEMON_OPTION,
                   needed.stream().map(Privilege::key).collect(Collectors.joining(",")));
       if (!nodes.anyAllows(needed)) {
-        ignore(option, "no available node that meets its constraints has the daemon option " + setting);
+        ignore(
+            option,
+            "no available node that meets its constraints has the daemon option " + setting);
       } else if (needsEveryNode() && !nodes.allAllow(needed)) {
-        ignore(option, "set " + setting + " on all of its nodes, or constrain it to those that have it");
+        ignore(
+            option,
+            "set " + setting + " on all of its nodes, or constrain it to those that have it");
       } else {
         granted.addAll(needed);
         return;
@@ -161,7 +168,9 @@ final class ContainerOptionGate {
       JsonFieldEditor.setText(labels, option.label(), option.join(kept));
     }
 
-    /** A global service would stay pending on the other nodes, and a move would leave data behind. */
+    /**
+     * A global service would stay pending on the other nodes, and a move would leave data behind.
+     */
     private boolean needsEveryNode() {
       return spec.path("Mode").has("Global")
           || spec.path("Mode").has("GlobalJob")
@@ -177,7 +186,8 @@ final class ContainerOptionGate {
     /** Keeps the tasks that were created while the key was ignored. */
     private void defer(ContainerOption option) {
       String value = labels.path(option.label()).asText();
-      if (value.isEmpty() || !ContainerOption.privilegesIn(Map.of(option.label(), value)).isEmpty()) {
+      if (value.isEmpty()
+          || !ContainerOption.privilegesIn(Map.of(option.label(), value)).isEmpty()) {
         return;
       }
       boolean first = exists && facts.keysWereIgnored() && !before.containsKey(option.label());

@@ -82,7 +82,10 @@ class ServiceFlagsTest {
         c("--conflicts db* --conflicts a,b", "/Labels", "{'dev.swarm.conflicts':'db*,a,b'}"),
         c("--with db", "/Labels", "{'dev.swarm.with':'db'}"),
         c("--shm-size 0.5g", "/Labels", "{'dev.swarm.shm-size':'512m'}"),
-        c("--device /dev/a --device /dev/b:r", "/Labels", "{'dev.swarm.devices':'/dev/a,/dev/b:r'}"),
+        c(
+            "--device /dev/a --device /dev/b:r",
+            "/Labels",
+            "{'dev.swarm.devices':'/dev/a,/dev/b:r'}"),
         c("--gpus 2 --gpus device=7", "/Labels", "{'dev.swarm.gpus':'2;device=7'}"),
         c("--security-opt label:disable", "/Labels", "{'dev.swarm.security-opt':'label=disable'}"),
         c("--privileged", "/Labels", "{'dev.swarm.privileged':'true'}"),
