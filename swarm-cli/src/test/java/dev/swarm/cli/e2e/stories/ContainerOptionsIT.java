@@ -2,6 +2,7 @@ package dev.swarm.cli.e2e.stories;
 
 import static dev.swarm.cli.e2e.lab.SwarmDriver.LIMIT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.cli.e2e.lab.CommandResult;
@@ -40,6 +41,7 @@ final class ContainerOptionsIT {
         root:
           <<: *idle
           privileged: true
+          restart: "no"
           deploy: {mode: global, labels: {dev.swarm.with: device}, placement: {constraints: [node.hostname!=stock0]}}
       """;
 
@@ -65,7 +67,6 @@ final class ContainerOptionsIT {
       assertTrue(deployed.err().contains("ignoring the GPU reservation"), deployed::toString);
       swarm.awaitReplicas("s_shm", 3);
       swarm.awaitReplicas("s_device", 2);
-      swarm.awaitReplicas("s_root", 2);
       for (Host host : List.of(older, newer, stock)) {
         assertTrue(
             run(host, "s_shm", "busybox grep /dev/shm /proc/mounts").contains("size=102400k"));
@@ -73,8 +74,16 @@ final class ContainerOptionsIT {
       }
       for (Host host : List.of(older, newer)) {
         assertEquals("4", run(host, "s_device", "busybox head -c 4 /dev/mine | busybox wc -c"));
-        assertTrue(isPrivileged(host, "s_root") && !isPrivileged(host, "s_device"));
+        assertFalse(isPrivileged(host, "s_device"));
       }
+      Poller.await("a privileged task", LIMIT, () -> !containers(newer, "s_root", "-q").isEmpty());
+      assertTrue(isPrivileged(newer, "s_root"));
+      // Engine 20.10 cannot start a privileged container on a test machine that lacks a capability.
+      Poller.await(
+          "a privileged container", LIMIT, () -> !containers(older, "s_root", "-aq").isEmpty());
+      String created = containers(older, "s_root", "-aq");
+      assertEquals(
+          "true", older.docker("inspect", "-f", "{{.HostConfig.Privileged}}", created).line());
 
       lab.journal().step("update with the docker CLI");
       older
@@ -102,8 +111,11 @@ final class ContainerOptionsIT {
   }
 
   private static String run(Host host, String service, String script) {
+    return host.docker("exec", containers(host, service, "-q"), "sh", "-c", script).ok().strip();
+  }
+
+  private static String containers(Host host, String service, String flags) {
     String label = "label=com.docker.swarm.service.name=" + service;
-    String container = host.docker("ps", "-q", "--filter", label).line();
-    return host.docker("exec", container, "sh", "-c", script).ok().strip();
+    return host.docker("ps", flags, "--filter", label).ok().strip();
   }
 }

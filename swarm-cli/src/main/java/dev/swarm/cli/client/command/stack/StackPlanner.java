@@ -126,6 +126,7 @@ final class StackPlanner {
         new StackServiceSpecBuilder(request.project(), stack)
             .specs(new PlannedIdResolver(new ApiObjectIdResolver(commandContext.api()), payloads));
     StackServicePlanner planner = new StackServicePlanner(commandContext, request);
+    ContainerOptionGate gate = new ContainerOptionGate(commandContext, stack);
     List<StackPlan.Stage> stages = new ArrayList<>();
     for (ServiceDependencies.Stage stage : request.stages()) {
       Map<String, Condition> after = new LinkedHashMap<>();
@@ -134,6 +135,7 @@ final class StackPlanner {
       for (Map.Entry<String, ObjectNode> spec : specs.entrySet()) {
         if (stage.services().contains(spec.getKey())) {
           JsonNode old = current.get(stack.scope(spec.getKey()));
+          gate.apply(spec.getValue(), Optional.ofNullable(old).map(found -> found.path("Spec")));
           services.add(planner.plan(spec.getValue(), Optional.ofNullable(old)));
         }
       }
