@@ -151,6 +151,24 @@ public final class Services extends SwarmObjects<Service> {
         connection, LogSelector.newBuilder().addServiceIds(get(nameOrId).getId()).build(), query);
   }
 
+  /**
+   * Reads the output of all services that a stack has now, like {@code swarm stack logs}. Each
+   * task's lines are in order; lines of different tasks are interleaved.
+   *
+   * @throws NotFoundException if the stack has no services
+   */
+  public Feed<LogLine> stackLogs(String stack, LogQuery query) {
+    // An empty label value would match every stack.
+    List<Service> services =
+        stack.isEmpty() ? List.of() : list(Map.of("com.docker.stack.namespace", stack));
+    if (services.isEmpty()) {
+      throw new NotFoundException("nothing found in stack: " + stack, null);
+    }
+    LogSelector.Builder selector = LogSelector.newBuilder();
+    services.forEach(service -> selector.addServiceIds(service.getId()));
+    return LogLineSource.open(connection, selector.build(), query);
+  }
+
   private Rollout write(
       String nameOrId,
       UpdateServiceRequest.Rollback rollback,

@@ -33,11 +33,14 @@ final class ServiceLogFormatter {
 
   private final CommandContext commandContext;
   private final ParsedFlags parsedFlags;
+  private final int nameWidth;
   private final int slotDigits;
   private final ObjectNameCache objectNameCache;
   private final Map<String, String> taskPrefixes = new HashMap<>();
 
-  ServiceLogFormatter(CommandContext commandContext, ParsedFlags parsedFlags, int slotDigits) {
+  /** Creates a formatter that pads service names and slot numbers to the given widths. */
+  ServiceLogFormatter(CommandContext commandContext, ParsedFlags parsedFlags, int nameWidth, int slotDigits) {
+    this.nameWidth = nameWidth;
     this.commandContext = commandContext;
     this.parsedFlags = parsedFlags;
     this.slotDigits = slotDigits;
@@ -59,7 +62,7 @@ final class ServiceLogFormatter {
     return out.toByteArray();
   }
 
-  private static int space(byte[] line, int from) throws IOException {
+  static int space(byte[] line, int from) throws IOException {
     for (int i = from; i < line.length; i++) {
       if (line[i] == ' ') {
         return i;
@@ -102,6 +105,7 @@ final class ServiceLogFormatter {
     }
     speaker.append('@').append(Printable.of(node));
     speaker.repeat(' ', Math.max(0, slotDigits - Long.toString(slot.asLong()).length()));
+    speaker.repeat(' ', Math.max(0, nameWidth - service.length()));
     taskPrefixes.put(task, speaker.toString());
     return speaker.toString();
   }

@@ -25,24 +25,7 @@ public final class ServiceLogsCommand {
         1,
         1,
         "Fetch the logs of a service or task",
-        List.of(
-            Flag.toggle("details", "Show the extra details that the logging driver adds"),
-            Flag.toggle("follow", "Keep streaming new log lines").withLetter('f'),
-            Flag.toggle("no-resolve", "Show IDs instead of names"),
-            Flag.toggle("no-task-ids", "Omit task IDs"),
-            Flag.toggle("no-trunc", "Do not truncate the output"),
-            Flag.toggle("raw", "Print log lines without formatting"),
-            Flag.value(
-                "since",
-                "string",
-                "Show logs since a timestamp or a relative time (\"2026-01-02T13:23:37Z\","
-                    + " \"42m\")"),
-            Flag.value(
-                    "tail",
-                    "string",
-                    "Number of lines to show from the end of the logs (default all)")
-                .withLetter('n'),
-            Flag.toggle("timestamps", "Show timestamps").withLetter('t')),
+        ServiceLogPrinter.flags(),
         ServiceLogsCommand::run);
   }
 
@@ -61,7 +44,7 @@ public final class ServiceLogsCommand {
     }
     JsonNode spec = service.path("Spec");
     long replicas = spec.path("Mode").path("Replicated").path("Replicas").asLong(1);
-    print(commandContext, parsedFlags, "services", reference, spec.path("TaskTemplate"), replicas);
+    new ServiceLogPrinter(commandContext, parsedFlags).print("services", reference, spec.path("TaskTemplate"), replicas);
     return 0;
   }
 
@@ -76,72 +59,10 @@ public final class ServiceLogsCommand {
       }
       throw new IOException("no such task or service: " + reference, e);
     }
-    print(
-        commandContext,
-        parsedFlags,
-        "tasks",
+    new ServiceLogPrinter(commandContext, parsedFlags).print("tasks",
         reference,
         task.path("Spec"),
         task.path("Slot").asLong());
     return 0;
-  }
-
-  private static void print(
-      CommandContext commandContext,
-      ParsedFlags parsedFlags,
-      String kind,
-      String reference,
-      JsonNode template,
-      long slots)
-      throws IOException {
-    boolean raw = parsedFlags.on("raw");
-    boolean tty = template.path("ContainerSpec").path("TTY").asBoolean();
-    if (tty && !raw) {
-      throw new IOException("logs of tasks that use a TTY can only be shown with --raw");
-    }
-    RequestTarget requestTarget = target(commandContext, parsedFlags, kind, reference);
-    try (InputStream stream = commandContext.api().stream(requestTarget)) {
-      if (tty) {
-        stream.transferTo(commandContext.out());
-        commandContext.out().flush();
-        return;
-      }
-      ServiceLogFormatter lines =
-          new ServiceLogFormatter(commandContext, parsedFlags, Long.toString(slots).length());
-      for (Optional<LogFrame> frame = LogFrame.read(stream, LogFrame.BYTES_MAX);
-          frame.isPresent();
-          frame = LogFrame.read(stream, LogFrame.BYTES_MAX)) {
-        boolean error = frame.get().stream() == LogFrame.Stream.ERR;
-        PrintStream to = error ? commandContext.err() : commandContext.out();
-        byte[] bytes = frame.get().bytes();
-        to.write(raw ? bytes : lines.format(bytes));
-        to.flush();
-      }
-    }
-  }
-
-  private static RequestTarget target(
-      CommandContext commandContext, ParsedFlags parsedFlags, String kind, String reference) {
-    RequestTarget requestTarget =
-        RequestTarget.of(kind, reference, "logs")
-            .with("stdout", "1")
-            .with("stderr", "1")
-            .with("tail", parsedFlags.text("tail").isEmpty() ? "all" : parsedFlags.text("tail"));
-    if (parsedFlags.on("follow")) {
-      requestTarget = requestTarget.with("follow", "1");
-    }
-    if (parsedFlags.on("timestamps")) {
-      requestTarget = requestTarget.with("timestamps", "1");
-    }
-    if (parsedFlags.on("details") || !parsedFlags.on("raw")) {
-      requestTarget = requestTarget.with("details", "1");
-    }
-    Optional<String> since =
-        parsedFlags.value(
-            "since",
-            text ->
-                ServiceLogFormatter.since(
-                    text, commandContext.clientEnvironment().clock().instant()));
-    return since.isPresent() ? requestTarget.with("since", since.get()) : requestTarget;
   }
 }

@@ -4,6 +4,7 @@ import com.google.protobuf.Timestamp;
 import dev.swarm.cli.node.engineapi.http.ApiErrorException;
 import dev.swarm.cli.node.engineapi.http.ApiExchange;
 import dev.swarm.cli.node.engineapi.http.UnixTimestampCodec;
+import docker.swarmkit.v1.ListServicesRequest;
 import docker.swarmkit.v1.LogSelector;
 import docker.swarmkit.v1.LogStream;
 import docker.swarmkit.v1.LogSubscriptionOptions;
@@ -16,9 +17,10 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Instant;
 
-/** Serves {@code /services/{id}/logs} and {@code /tasks/{id}/logs}. */
+/** Serves the logs of services, tasks and stacks. */
 final class LogRoutes {
   private static final int MULTIPLEXED_TYPE_SINCE = 42;
+  private static final String STACK_LABEL = "com.docker.stack.namespace";
 
   private final LeaderGrpcClient swarm;
   private final Context serving;
@@ -42,6 +44,25 @@ final class LogRoutes {
     var options = options(apiExchange);
     Task task = swarm.task(apiExchange.variable("id"));
     stream(apiExchange, task.getSpec(), LogSelector.newBuilder().addTaskIds(task.getId()), options);
+  }
+
+  /** Streams the logs of the stack's current services. Always multiplexed, even with a TTY. */
+  void ofStack(ApiExchange apiExchange) throws IOException {
+    var options = options(apiExchange);
+    String stack = apiExchange.variable("name");
+    if (stack.isBlank()) {
+      throw ApiErrorException.missingName("stack");
+    }
+    var request = ListServicesRequest.newBuilder();
+    request.getFiltersBuilder().putLabels(STACK_LABEL, stack);
+    LogSelector.Builder selector = LogSelector.newBuilder();
+    for (Service service : swarm.control().listServices(request.build()).getServicesList()) {
+      selector.addServiceIds(service.getId());
+    }
+    if (selector.getServiceIdsCount() == 0) {
+      throw ApiErrorException.notFound("nothing found in stack: " + stack);
+    }
+    stream(apiExchange, TaskSpec.getDefaultInstance(), selector, options);
   }
 
   private void stream(

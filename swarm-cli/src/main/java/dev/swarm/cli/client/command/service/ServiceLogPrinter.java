@@ -1,0 +1,136 @@
+package dev.swarm.cli.client.command.service;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.swarm.cli.client.command.flag.ParsedFlags;
+import dev.swarm.cli.client.command.framework.CommandContext;
+import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.terminal.Flag;
+import dev.swarm.core.docker.LogFrame;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+
+/** Fetches and prints the logs of a task, a service or a stack. */
+public final class ServiceLogPrinter {
+  private static final long SORTED_BYTES_MAX = 32 << 20;
+
+  private final CommandContext commandContext;
+  private final ParsedFlags parsedFlags;
+
+  /** Creates a printer for a command that declares {@link #flags}. */
+  public ServiceLogPrinter(CommandContext commandContext, ParsedFlags parsedFlags) {
+    this.commandContext = commandContext;
+    this.parsedFlags = parsedFlags;
+  }
+
+  public static List<Flag> flags() {
+    return List.of(
+            Flag.toggle("details", "Show the extra details that the logging driver adds"),
+            Flag.toggle("follow", "Keep streaming new log lines").withLetter('f'),
+            Flag.toggle("no-resolve", "Show IDs instead of names"),
+            Flag.toggle("no-task-ids", "Omit task IDs"),
+            Flag.toggle("no-trunc", "Do not truncate the output"),
+            Flag.toggle("raw", "Print log lines without formatting"),
+            Flag.value(
+                "since",
+                "string",
+                "Show logs since a timestamp or a relative time (\"2026-01-02T13:23:37Z\","
+                    + " \"42m\")"),
+            Flag.value(
+                    "tail",
+                    "string",
+                    "Number of lines to show from the end of the logs (default all)")
+                .withLetter('n'),
+            Flag.toggle("timestamps", "Show timestamps").withLetter('t'));
+  }
+
+  /** Prints the lines of a service or task as they arrive. */
+  void print(String kind, String reference, JsonNode template, long slots) throws IOException {
+    boolean tty = template.path("ContainerSpec").path("TTY").asBoolean();
+    if (tty && !parsedFlags.on("raw")) {
+      throw new IOException("logs of tasks that use a TTY can only be shown with --raw");
+    }
+    try (InputStream stream = open(kind, reference, parsedFlags.on("timestamps"))) {
+      if (tty) {
+        stream.transferTo(commandContext.out());
+        commandContext.out().flush();
+      } else {
+        copy(stream, formatter(0, slots), false);
+      }
+    }
+  }
+
+  /** Prints the lines of a stack's services: sorted by time or, with --follow, as they arrive. */
+  public void printStack(String stack, JsonNode services) throws IOException {
+    int nameWidth = 0;
+    long slots = 1;
+    for (JsonNode service : services) {
+      JsonNode spec = service.path("Spec");
+      nameWidth = Math.max(nameWidth, spec.path("Name").asText().length());
+      slots = Math.max(slots, spec.path("Mode").path("Replicated").path("Replicas").asLong());
+    }
+    boolean sorted = !parsedFlags.on("follow");
+    try (InputStream stream = open("stacks", stack, sorted || parsedFlags.on("timestamps"))) {
+      copy(stream, formatter(nameWidth, slots), sorted);
+    }
+  }
+
+  private ServiceLogFormatter formatter(int nameWidth, long slots) {
+    return new ServiceLogFormatter(
+        commandContext, parsedFlags, nameWidth, Long.toString(slots).length());
+  }
+
+  /** Prints a multiplexed stream. To be {@code sorted}, its lines must begin with timestamps. */
+  private void copy(InputStream stream, ServiceLogFormatter formatter, boolean sorted)
+      throws IOException {
+    try (LogLineSorter lines = new LogLineSorter(sorted ? SORTED_BYTES_MAX : 0)) {
+      for (Optional<LogFrame> frame = LogFrame.read(stream, LogFrame.BYTES_MAX);
+          frame.isPresent();
+          frame = LogFrame.read(stream, LogFrame.BYTES_MAX)) {
+        byte[] line = frame.get().bytes();
+        String timestamp = "";
+        if (sorted) {
+          int end = ServiceLogFormatter.space(line, 0);
+          timestamp = new String(line, 0, end, StandardCharsets.US_ASCII);
+          if (!parsedFlags.on("timestamps")) {
+            line = Arrays.copyOfRange(line, end + 1, line.length);
+          }
+        }
+        boolean error = frame.get().stream() == LogFrame.Stream.ERR;
+        lines.add(
+            timestamp,
+            error ? commandContext.err() : commandContext.out(),
+            parsedFlags.on("raw") ? line : formatter.format(line));
+      }
+    }
+  }
+
+  private InputStream open(String kind, String reference, boolean timestamps) throws IOException {
+    RequestTarget requestTarget =
+        RequestTarget.of(kind, reference, "logs")
+            .with("stdout", "1")
+            .with("stderr", "1")
+            .with("tail", parsedFlags.text("tail").isEmpty() ? "all" : parsedFlags.text("tail"));
+    if (parsedFlags.on("follow")) {
+      requestTarget = requestTarget.with("follow", "1");
+    }
+    if (timestamps) {
+      requestTarget = requestTarget.with("timestamps", "1");
+    }
+    if (parsedFlags.on("details") || !parsedFlags.on("raw")) {
+      requestTarget = requestTarget.with("details", "1");
+    }
+    Optional<String> since =
+        parsedFlags.value(
+            "since",
+            text ->
+                ServiceLogFormatter.since(
+                    text, commandContext.clientEnvironment().clock().instant()));
+    return commandContext
+        .api()
+        .stream(since.isPresent() ? requestTarget.with("since", since.get()) : requestTarget);
+  }
+}
