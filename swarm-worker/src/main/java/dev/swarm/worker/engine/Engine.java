@@ -6,6 +6,7 @@ import docker.swarmkit.v1.LogMessage;
 import docker.swarmkit.v1.Task;
 import docker.swarmkit.v1.TaskSpec;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
@@ -86,6 +87,17 @@ public interface Engine extends AutoCloseable {
   default CompletionStage<TaskCommand> exec(Task task, ExecStart start) {
     return CompletableFuture.failedFuture(
         new EngineException("the task's runtime does not support exec"));
+  }
+
+  /**
+   * Reads the CPU and memory counters of running tasks, for {@code swarm stats}. Should complete
+   * within 3 s. The default measures nothing.
+   *
+   * @param tasks only tasks that this engine {@linkplain #runs runs}
+   * @return the readings by task ID; omits the tasks that cannot be measured
+   */
+  default CompletionStage<Map<String, UsageReading>> usage(List<Task> tasks) {
+    return CompletableFuture.completedFuture(Map.of());
   }
 
   /** Lists the IDs of this node's tasks that exist in the engine. Must complete within 30 s. */

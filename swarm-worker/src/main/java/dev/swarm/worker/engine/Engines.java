@@ -8,7 +8,9 @@ import docker.swarmkit.v1.Task;
 import docker.swarmkit.v1.TaskSpec;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -106,6 +108,18 @@ public final class Engines implements Engine {
           public void cancel() {}
         });
     subscriber.onComplete();
+  }
+
+  @Override
+  public CompletionStage<Map<String, UsageReading>> usage(List<Task> tasks) {
+    return all(engine ->
+            engine.usage(tasks.stream().filter(task -> engine.runs(task.getSpec())).toList()))
+        .thenApply(
+            parts -> {
+              Map<String, UsageReading> readings = new HashMap<>();
+              parts.forEach(readings::putAll);
+              return readings;
+            });
   }
 
   @Override

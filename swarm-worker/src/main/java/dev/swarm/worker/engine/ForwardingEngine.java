@@ -5,6 +5,7 @@ import docker.swarmkit.v1.LogMessage;
 import docker.swarmkit.v1.Task;
 import docker.swarmkit.v1.TaskSpec;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
 
@@ -64,6 +65,11 @@ public abstract class ForwardingEngine implements Engine {
   @Override
   public void logs(Task task, LogOptions options, Flow.Subscriber<LogMessage> subscriber) {
     engine.logs(task, options, subscriber);
+  }
+
+  @Override
+  public CompletionStage<Map<String, UsageReading>> usage(List<Task> tasks) {
+    return engine.usage(tasks);
   }
 
   @Override

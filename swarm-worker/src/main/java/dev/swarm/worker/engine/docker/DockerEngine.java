@@ -14,6 +14,7 @@ import dev.swarm.worker.engine.LogOptions;
 import dev.swarm.worker.engine.Machine;
 import dev.swarm.worker.engine.TaskCommand;
 import dev.swarm.worker.engine.Unit;
+import dev.swarm.worker.engine.UsageReading;
 import dev.swarm.worker.network.Latecomers;
 import dev.swarm.worker.secret.FileMount;
 import dev.swarm.worker.secret.SecretFiles;
@@ -25,6 +26,7 @@ import docker.swarmkit.v1.TaskSpec;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -69,6 +71,7 @@ public final class DockerEngine implements Engine {
   private final ContainerStateWatcher watch;
   private final ImagePuller puller;
   private final AllowedPrivileges privileges;
+  private final ContainerUsageReader usageReader;
   private final ConcurrentHashMap<String, TaskHandle> handles = new ConcurrentHashMap<>();
   private volatile Optional<EngineOffer> known = Optional.empty();
 
@@ -161,6 +164,7 @@ public final class DockerEngine implements Engine {
         new EngineNetworkManager(api, nodeId, addresses.orElse(network -> Optional.empty()));
     this.watch = new ContainerStateWatcher(api, containers, availability, executor);
     this.puller = new ImagePuller(api, executor, clock, preferLocalImages, pulls, nodeCredentials);
+    this.usageReader = new ContainerUsageReader(api, engineCallRunner, clock, this::find);
     watch.start();
   }
 
@@ -413,6 +417,11 @@ public final class DockerEngine implements Engine {
             subscriber.onError(e);
           }
         });
+  }
+
+  @Override
+  public CompletionStage<Map<String, UsageReading>> usage(List<Task> tasks) {
+    return usageReader.read(tasks);
   }
 
   @Override

@@ -9,6 +9,7 @@ import dev.swarm.worker.engine.Exit;
 import dev.swarm.worker.engine.LogOptions;
 import dev.swarm.worker.engine.Machine;
 import dev.swarm.worker.engine.Unit;
+import dev.swarm.worker.engine.UsageReading;
 import docker.swarmkit.v1.ContainerStatus;
 import docker.swarmkit.v1.EngineDescription;
 import docker.swarmkit.v1.LogMessage;
@@ -20,6 +21,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -184,6 +186,12 @@ public final class ProcessEngine implements Engine {
             Thread.currentThread().interrupt();
           }
         });
+  }
+
+  @Override
+  public CompletionStage<Map<String, UsageReading>> usage(List<Task> tasks) {
+    ProcessUsageReader reader = new ProcessUsageReader(settings.directory(), host.clock());
+    return CompletableFuture.supplyAsync(() -> reader.read(tasks), executor);
   }
 
   @Override

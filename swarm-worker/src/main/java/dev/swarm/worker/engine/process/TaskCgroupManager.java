@@ -114,7 +114,7 @@ record TaskCgroupManager(Optional<Path> supervisors) {
   }
 
   /** Lists the PIDs in the cgroup and in any nested cgroups that the task created. */
-  private static List<String> list(Path group) throws IOException {
+  static List<String> list(Path group) throws IOException {
     List<String> all = new ArrayList<>();
     for (Path each : withGroupsBelow(group)) {
       try {

@@ -1,0 +1,22 @@
+package dev.swarm.core.stats;
+
+import dev.swarm.v1.NodeStats;
+import dev.swarm.v1.ResourceAmount;
+import java.util.Map;
+
+/**
+ * The result of asking one node for the usage of its tasks.
+ *
+ * @param message why the node gave no data; empty if it answered
+ * @param usage by task ID, as the node sent it
+ */
+public record NodeSample(
+    NodeStats.Status status, String message, Map<String, ResourceAmount> usage) {
+  public static NodeSample of(Map<String, ResourceAmount> usage) {
+    return new NodeSample(NodeStats.Status.OK, "", usage);
+  }
+
+  public static NodeSample missing(NodeStats.Status status, String message) {
+    return new NodeSample(status, message, Map.of());
+  }
+}

@@ -1,0 +1,82 @@
+package dev.swarm.manager.stats;
+
+import dev.swarm.core.plan.Rejection;
+import dev.swarm.core.plan.Requests;
+import dev.swarm.core.port.Clock;
+import dev.swarm.core.stats.StatsQuery;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.wire.UsageSampling;
+import dev.swarm.manager.api.Replies;
+import dev.swarm.manager.dispatcher.AgentRequests;
+import dev.swarm.v1.GetStatsRequest;
+import dev.swarm.v1.StatsGrpc;
+import dev.swarm.v1.StatsReport;
+import io.grpc.stub.StreamObserver;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
+
+/** The leader's gRPC service for {@code swarm stats}. It writes nothing to the Raft log. */
+public final class StatsService extends StatsGrpc.StatsImplBase {
+  /** A sample takes 1 to 3 s, so this covers well over 1,000 nodes within the time limit. */
+  private static final int NODES_CONCURRENT_MAX = 512;
+
+  private static final int REPORTS_CONCURRENT_MAX = 8;
+  private static final Duration TIME_LIMIT = Duration.ofSeconds(9);
+
+  private final Requests requests;
+  private final UsageFanOut fanOut;
+  private final Clock clock;
+  private final Executor blocking;
+  private final Semaphore reports = new Semaphore(REPORTS_CONCURRENT_MAX);
+
+  /** Creates the service. {@code blocking} must provide a thread for each task. */
+  public StatsService(Requests requests, AgentRequests agents, Clock clock, Executor blocking) {
+    this.requests = requests;
+    this.clock = clock;
+    this.blocking = blocking;
+    fanOut =
+        new UsageFanOut(
+            (node, request, timeout) -> agents.ask(node, UsageSampling.METHOD, request, timeout),
+            clock,
+            NODES_CONCURRENT_MAX,
+            TIME_LIMIT);
+  }
+
+  @Override
+  public void getStats(GetStatsRequest request, StreamObserver<StatsReport> observer) {
+    Replies.answer(
+        requests.read().thenApplyAsync(state -> report(state, request), blocking), observer);
+  }
+
+  private StatsReport report(Snapshot state, GetStatsRequest request) {
+    Optional<Rejection> invalid = StatsQuery.check(state, request);
+    if (invalid.isPresent()) {
+      throw rejected(invalid.get());
+    }
+    if (!reports.tryAcquire()) {
+      throw unavailable("too many usage reports are in progress; try again in a few seconds");
+    }
+    try {
+      StatsQuery query = new StatsQuery(state, request);
+      return query.report(
+          fanOut.collect(query.targets()), clock.now().truncatedTo(ChronoUnit.MILLIS));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw unavailable("the leader is stopping; try again");
+    } finally {
+      reports.release();
+    }
+  }
+
+  private static CompletionException unavailable(String why) {
+    return rejected(new Rejection(Rejection.Kind.UNAVAILABLE, "cannot measure usage: " + why));
+  }
+
+  private static CompletionException rejected(Rejection rejection) {
+    return new CompletionException(new Rejection.RejectedException(rejection));
+  }
+}
