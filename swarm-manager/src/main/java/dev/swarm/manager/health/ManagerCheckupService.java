@@ -8,6 +8,7 @@ import dev.swarm.v1.ManagerCheckupGrpc;
 import dev.swarm.v1.TellFeatureLevelRequest;
 import dev.swarm.v1.TellFeatureLevelResponse;
 import io.grpc.stub.StreamObserver;
+import java.util.function.LongSupplier;
 
 /**
  * The gRPC service through which other managers fetch this manager's health and the newest Raft log
@@ -15,15 +16,17 @@ import io.grpc.stub.StreamObserver;
  */
 public final class ManagerCheckupService extends ManagerCheckupGrpc.ManagerCheckupImplBase {
   private final OwnCheckup own;
+  private final LongSupplier appliedIndex;
 
-  public ManagerCheckupService(OwnCheckup own) {
+  public ManagerCheckupService(OwnCheckup own, LongSupplier appliedIndex) {
     this.own = own;
+    this.appliedIndex = appliedIndex;
   }
 
   @Override
   public void checkManager(
       CheckManagerRequest request, StreamObserver<CheckManagerResponse> observer) {
-    Replies.answer(own.check(), observer);
+    Replies.answer(own.check().thenApply(check -> check.toBuilder().setAppliedIndex(appliedIndex.getAsLong()).build()), observer);
   }
 
   @Override

@@ -1,5 +1,6 @@
 package dev.swarm.worker.engine.process;
 
+import dev.swarm.worker.engine.BootId;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -16,8 +17,6 @@ import java.util.concurrent.CompletableFuture;
  * @param startStamp the boot ID and start time; empty if the system does not provide them
  */
 record ProcessIdentity(long pid, String startStamp) {
-  private static final Path BOOT = Path.of("/proc/sys/kernel/random/boot_id");
-
   /** Parses a PID file that holds a PID, the boot ID and the {@code /proc/pid/stat} line. */
   static Optional<ProcessIdentity> read(Path file) {
     try {
@@ -48,7 +47,7 @@ record ProcessIdentity(long pid, String startStamp) {
    * and no other process has reused the PID.
    */
   boolean mayLeadGroup() {
-    boolean sameBoot = startStamp.isEmpty() || startStamp.startsWith(boot() + " ");
+    boolean sameBoot = startStamp.isEmpty() || startStamp.startsWith(BootId.read() + " ");
     return sameBoot && (isAlive() || ProcessHandle.of(pid).isEmpty());
   }
 
@@ -66,17 +65,9 @@ record ProcessIdentity(long pid, String startStamp) {
       String stat =
           Files.readString(
               Path.of("/proc", Long.toString(pid), "stat"), StandardCharsets.ISO_8859_1);
-      return boot() + " " + startTime(stat);
+      return BootId.read() + " " + startTime(stat);
     } catch (IOException e) {
       return "gone";
-    }
-  }
-
-  private static String boot() {
-    try {
-      return Files.readString(BOOT).strip();
-    } catch (IOException e) {
-      return "";
     }
   }
 

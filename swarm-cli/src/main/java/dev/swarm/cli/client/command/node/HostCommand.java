@@ -1,0 +1,213 @@
+package dev.swarm.cli.client.command.node;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.swarm.cli.http.Json;
+import dev.swarm.core.text.Printable;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Runs a shell command for a node, on its host over SSH or on this machine. The node's name and
+ * labels reach the command only as environment variables, so no shell parses them.
+ */
+final class HostCommand {
+  /** A line of output with which a command announces a reboot. */
+  private static final String REBOOT_LINE = "swarm: reboot";
+
+  private static final String STARTED_LINE = "swarm: started ";
+  private static final List<String> VARIABLES =
+      List.of(
+          "SWARM_NODE_ID",
+          "SWARM_NODE_HOSTNAME",
+          "SWARM_NODE_ADDR",
+          "SWARM_NODE_ROLE",
+          "SWARM_NODE_LABELS");
+
+  /** Reads one line for each variable, and then the command, from standard input. */
+  static final String REMOTE_SCRIPT =
+      "exec sh -c 'for v in "
+          + String.join(" ", VARIABLES)
+          + "; do IFS= read -r \"$v\"; export \"$v\"; done; c=$(cat); echo \""
+          + STARTED_LINE
+          + "$(cat /proc/sys/kernel/random/boot_id 2>/dev/null)\"; exec sh -c \"$c\" </dev/null'";
+
+  private static final int LINE_BYTES_MAX = 64 << 10;
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
+
+  /**
+   * How to connect to a node's host.
+   *
+   * @param user empty for ssh's default
+   * @param identity a private key file; empty for ssh's default
+   * @param byHostname whether to connect to the node's hostname instead of its address
+   */
+  record Ssh(String user, Optional<Integer> port, String identity, boolean byHostname) {}
+
+  /**
+   * What is known about a command so far.
+   *
+   * @param started false if ssh did not get as far as the command
+   * @param bootId the host's boot ID before the command; empty if unknown
+   * @param reboot whether the command announced a reboot
+   */
+  record Progress(boolean started, String bootId, boolean reboot) {}
+
+  record Result(Progress progress, int exitCode) {}
+
+  private final Optional<Ssh> ssh;
+  private final Map<String, String> environment;
+
+  /**
+   * Creates a runner.
+   *
+   * @param ssh empty to run commands on this machine
+   * @param environment for local commands, as it was before the launcher script changed it
+   */
+  HostCommand(Optional<Ssh> ssh, Map<String, String> environment) {
+    this.environment = environment;
+    this.ssh = ssh;
+  }
+
+  boolean isRemote() {
+    return ssh.isPresent();
+  }
+
+  /**
+   * Runs {@code command} and waits until it exits.
+   *
+   * @param output receives each line of standard output and standard error
+   * @param changes is called when the command has started remotely or announces a reboot
+   * @throws IOException if no process can be started
+   */
+  Result run(JsonNode node, String command, Consumer<String> output, Consumer<Progress> changes)
+      throws IOException, InterruptedException {
+    Process process = ssh.isPresent() ? remote(ssh.get(), node, command) : local(node, command);
+    Progress[] progress = {new Progress(ssh.isEmpty(), "", false)};
+    try {
+      readLines(
+          process,
+          line -> {
+            Progress before = progress[0];
+            if (!before.started() && line.contains(STARTED_LINE)) {
+              String id = line.substring(line.indexOf(STARTED_LINE) + STARTED_LINE.length());
+              progress[0] = new Progress(true, id.matches("[\\w-]{1,64}") ? id : "", false);
+            } else if (before.started() && line.strip().equals(REBOOT_LINE)) {
+              progress[0] = new Progress(true, before.bootId(), true);
+            } else {
+              output.accept(line);
+            }
+            if (!progress[0].equals(before)) {
+              changes.accept(progress[0]);
+            }
+          });
+      return new Result(progress[0], process.waitFor());
+    } finally {
+      process.destroy();
+    }
+  }
+
+  private Process local(JsonNode node, String command) throws IOException {
+    ProcessBuilder builder = new ProcessBuilder("sh", "-c", command).redirectErrorStream(true);
+    builder.environment().clear();
+    builder.environment().putAll(environment);
+    builder.environment().putAll(variables(node));
+    Process process = builder.start();
+    process.getOutputStream().close();
+    return process;
+  }
+
+  private static Process remote(Ssh ssh, JsonNode node, String command) throws IOException {
+    List<String> words = target(ssh, node).command(ssh.identity(), REMOTE_SCRIPT);
+    Process process;
+    try {
+      process = new ProcessBuilder(words).redirectErrorStream(true).start();
+    } catch (IOException e) {
+      throw new IOException("cannot run ssh on this machine: install openssh-client", e);
+    }
+    try (OutputStream in = process.getOutputStream()) {
+      in.write(input(node, command));
+    } catch (IOException e) {
+      // ssh has exited, and its output gives the reason.
+    }
+    return process;
+  }
+
+  static byte[] input(JsonNode node, String command) {
+    return (String.join("\n", variables(node).values()) + "\n" + command)
+        .getBytes(StandardCharsets.UTF_8);
+  }
+
+  /** A node chooses its own hostname, so it is validated like any other SSH destination. */
+  private static SshTarget target(Ssh ssh, JsonNode node) throws IOException {
+    String host =
+        ssh.byHostname()
+            ? node.path("Description").path("Hostname").asText()
+            : node.path("Status").path("Addr").asText();
+    try {
+      SshTarget parsed = SshTarget.parse("ssh://" + (host.contains(":") ? "[" + host + "]" : host));
+      if (parsed.host().equals(host)) {
+        return new SshTarget(ssh.user(), host, ssh.port());
+      }
+    } catch (IllegalArgumentException e) {
+      // Reported below.
+    }
+    throw new IOException("cannot connect to \"" + host + "\": it is not a host name or address");
+  }
+
+  /** Returns the values in the order of {@link #VARIABLES}, each without control characters. */
+  private static Map<String, String> variables(JsonNode node) {
+    JsonNode labels = node.path("Spec").path("Labels");
+    List<String> values =
+        List.of(
+            Printable.of(node.path("ID").asText()),
+            Printable.of(node.path("Description").path("Hostname").asText()),
+            Printable.of(node.path("Status").path("Addr").asText()),
+            Printable.of(node.path("Spec").path("Role").asText()),
+            labels.isObject() ? Json.text(labels) : "{}");
+    Map<String, String> variables = new LinkedHashMap<>();
+    for (int i = 0; i < values.size(); i++) {
+      variables.put(VARIABLES.get(i), values.get(i));
+    }
+    return variables;
+  }
+
+  /** Polls, because a background child of the command may keep the pipe open indefinitely. */
+  private static void readLines(Process process, Consumer<String> lines)
+      throws IOException, InterruptedException {
+    InputStream out = process.getInputStream();
+    ByteArrayOutputStream line = new ByteArrayOutputStream();
+    boolean exited = false;
+    while (true) {
+      byte[] bytes = out.readNBytes(out.available());
+      for (byte each : bytes) {
+        if (each != '\n' && each != '\r') {
+          line.write(each);
+        }
+        if (each == '\n' || each == '\r' || line.size() >= LINE_BYTES_MAX) {
+          emit(line, lines);
+        }
+      }
+      if (exited) {
+        emit(line, lines);
+        return;
+      }
+      exited = process.waitFor(bytes.length == 0 ? POLL_INTERVAL : Duration.ZERO);
+    }
+  }
+
+  private static void emit(ByteArrayOutputStream line, Consumer<String> lines) {
+    if (line.size() > 0) {
+      lines.accept(line.toString(StandardCharsets.UTF_8));
+      line.reset();
+    }
+  }
+}

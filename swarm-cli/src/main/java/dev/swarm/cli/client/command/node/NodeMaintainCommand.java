@@ -1,0 +1,206 @@
+package dev.swarm.cli.client.command.node;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.swarm.cli.client.command.flag.DurationParser;
+import dev.swarm.cli.client.command.flag.InvalidValueException;
+import dev.swarm.cli.client.command.flag.ParsedFlags;
+import dev.swarm.cli.client.command.flag.UsageError;
+import dev.swarm.cli.client.command.framework.Command;
+import dev.swarm.cli.client.command.framework.CommandContext;
+import dev.swarm.cli.client.render.MaintenanceFormatter;
+import dev.swarm.cli.http.Json;
+import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.terminal.Flag;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Implements {@code swarm node maintain}, which drains one node at a time and runs the operator's
+ * command for it. The command never leaves this client, except over SSH.
+ */
+public final class NodeMaintainCommand {
+  private static final RequestTarget MAINTENANCE = RequestTarget.of("swarm", "maintenance");
+  private static final int PORT_MAX = 65_535;
+
+  private final CommandContext commandContext;
+  private final ParsedFlags flags;
+
+  private NodeMaintainCommand(CommandContext commandContext, ParsedFlags flags) {
+    this.commandContext = commandContext;
+    this.flags = flags;
+  }
+
+  public static Command command() {
+    return Command.of(
+        "node maintain",
+        "[NODE...]",
+        0,
+        Command.ANY,
+        "Drain nodes one at a time and run a command on each, such as an upgrade",
+        List.of(
+            Flag.toggle("abort", "End the unfinished run"),
+            Flag.toggle("all", "Maintain every node"),
+            Flag.toggle("allow-pending", "Drain even if a task has no room on another node"),
+            Flag.toggle("allow-quorum-loss", "Maintain a manager that the quorum depends on"),
+            Flag.value("deadline", "duration", "Time after which a drain stops the remaining tasks")
+                .withDefault("5m"),
+            Flag.value("format", "string", "Print the result as \"json\" or \"table\"")
+                .withChoices("json", "table"),
+            Flag.value("identity", "file", "Private key file for SSH").notEmpty(),
+            Flag.toggle("local", "Run the command on this machine instead of over SSH"),
+            Flag.value("monitor", "duration", "Time for which health must be stable after each node")
+                .withDefault("15s"),
+            Flag.toggle("reboot", "The command reboots the host: wait for that reboot"),
+            Flag.toggle("resume", "Continue the unfinished run"),
+            Flag.value(
+                    "run",
+                    "command",
+                    "Shell command for each node, which the SWARM_NODE_* variables describe")
+                .notEmpty(),
+            Flag.toggle("skip", "With --resume, leave out the node at which the run stopped"),
+            Flag.value("ssh-host", "string", "Connect to each node's \"address\" or \"hostname\"")
+                .withChoices("address", "hostname")
+                .withDefault("\"address\""),
+            Flag.value("ssh-port", "port", "Port for SSH"),
+            Flag.value("ssh-user", "string", "User for SSH").notEmpty(),
+            Flag.toggle("status", "Show the progress of the latest run"),
+            Flag.value("timeout", "duration", "Limit of each wait, such as for a reboot")
+                .withDefault("10m")),
+        (commandContext, flags, nodes) -> new NodeMaintainCommand(commandContext, flags).run(nodes));
+  }
+
+  private int run(List<String> nodes) throws IOException {
+    long modes = Stream.of("all", "resume", "status", "abort").filter(flags::on).count();
+    if (modes + (nodes.isEmpty() ? 0 : 1) != 1) {
+      throw UsageError.conflict(
+          "'swarm node maintain' takes exactly one of NODE..., --all, --resume, --status and --abort");
+    }
+    if (flags.on("status") || flags.on("abort")) {
+      return report(flags.on("abort") ? "abort" : "status");
+    }
+    if (flags.text("run").isBlank()) {
+      throw UsageError.conflict(
+          "'swarm node maintain' needs --run COMMAND, also with --resume: the swarm does not store"
+              + " the command");
+    }
+    if (flags.on("skip") && !flags.on("resume")) {
+      throw UsageError.conflict("--skip needs --resume");
+    }
+    HostCommand host = new HostCommand(ssh(), commandContext.clientEnvironment().environment());
+    ObjectNode body = Json.object();
+    body.set("Options", options());
+    return drive(host, flags.on("resume") ? resume(body) : start(body, nodes));
+  }
+
+  private int report(String mode) throws IOException {
+    for (String name : flags.names()) {
+      if (!name.equals(mode) && !name.equals("format") && !name.equals("host")) {
+        throw UsageError.conflict("--" + mode + " cannot be combined with --" + name);
+      }
+    }
+    JsonNode status =
+        mode.equals("abort")
+            ? commandContext.api().post(RequestTarget.of("swarm", "maintenance", "abort"), null)
+            : commandContext.api().get(MAINTENANCE);
+    commandContext.print(isJson() ? Json.text(status) + "\n" : MaintenanceFormatter.render(status));
+    return 0;
+  }
+
+  private JsonNode start(ObjectNode body, List<String> nodes) throws IOException {
+    ArrayNode references = body.put("All", flags.on("all")).putArray("Nodes");
+    for (String node : nodes) {
+      references.add(commandContext.nodeReference(node));
+    }
+    return commandContext.api().post(MAINTENANCE, body);
+  }
+
+  private JsonNode resume(ObjectNode body) throws IOException {
+    if (flags.on("skip")) {
+      body.put(
+          "SkipNodeID", commandContext.api().get(MAINTENANCE).path("Current").path("ID").asText());
+    }
+    return commandContext.api().post(RequestTarget.of("swarm", "maintenance", "resume"), body);
+  }
+
+  private int drive(HostCommand host, JsonNode first) throws IOException {
+    PrintStream progress = isJson() ? commandContext.err() : commandContext.out();
+    if (first.has("Current")) {
+      progress.print(
+          MaintenanceFormatter.plan(first)
+              + "\nIf this client ends, continue on any manager with --resume.\n");
+    }
+    JsonNode status;
+    try {
+      status = new MaintenanceDriver(commandContext, host, flags.text("run"), progress, first).run();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IOException("interrupted", e);
+    }
+    boolean completed = status.path("State").asText().equals("completed");
+    if (isJson()) {
+      commandContext.line(Json.text(status));
+    }
+    (completed ? progress : commandContext.err()).print(MaintenanceFormatter.summary(status) + "\n");
+    return completed ? 0 : 1;
+  }
+
+  private Optional<HostCommand.Ssh> ssh() {
+    if (!flags.on("local")) {
+      return Optional.of(
+          new HostCommand.Ssh(
+              flags.value("ssh-user", NodeMaintainCommand::user).orElse(""),
+              flags.value("ssh-port", NodeMaintainCommand::port),
+              flags.text("identity"),
+              flags.text("ssh-host").equals("hostname")));
+    }
+    if (flags.hasAny("identity", "ssh-host", "ssh-port", "ssh-user")) {
+      throw UsageError.conflict("--local cannot be combined with --identity or the --ssh-* flags");
+    }
+    return Optional.empty();
+  }
+
+  private static String user(String text) {
+    if (!text.matches("\\w[\\w.@-]*")) {
+      throw new InvalidValueException("a user name", text);
+    }
+    return text;
+  }
+
+  private static int port(String text) {
+    if (!text.matches("[1-9]\\d{0,4}") || Integer.parseInt(text) > PORT_MAX) {
+      throw new InvalidValueException("a port from 1 to " + PORT_MAX, text);
+    }
+    return Integer.parseInt(text);
+  }
+
+  /** Includes only the given flags, so that a resumed run keeps its other settings. */
+  private ObjectNode options() {
+    ObjectNode options = Json.object();
+    putSwitch(options, "Reboot", "reboot");
+    putSwitch(options, "AllowQuorumLoss", "allow-quorum-loss");
+    putSwitch(options, "AllowPending", "allow-pending");
+    putDuration(options, "DrainDeadline", "deadline");
+    putDuration(options, "Timeout", "timeout");
+    putDuration(options, "Monitor", "monitor");
+    return options;
+  }
+
+  private void putSwitch(ObjectNode options, String field, String flag) {
+    if (flags.has(flag)) {
+      options.put(field, flags.on(flag));
+    }
+  }
+
+  private void putDuration(ObjectNode options, String field, String flag) {
+    flags.value(flag, DurationParser::parseNanos).ifPresent(nanos -> options.put(field, nanos));
+  }
+
+  private boolean isJson() {
+    return flags.text("format").equals("json");
+  }
+}

@@ -1,0 +1,167 @@
+package dev.swarm.cli.client.command.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.swarm.cli.FakeDaemon;
+import dev.swarm.cli.client.command.CommandRunner;
+import dev.swarm.cli.client.command.CommandRunner.Outcome;
+import dev.swarm.cli.http.Json;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+@Timeout(60)
+final class NodeMaintainCommandTest {
+  private static final String PRINT_NODE =
+      "printf '%s\\n' \"$SWARM_NODE_HOSTNAME\" \"$SWARM_NODE_LABELS\"";
+  private static final String COMPLETED =
+      FakeDaemon.ok("{'State':'completed','Nodes':[{'ID':'n1','Name':'w1','Phase':'done'}]}");
+
+  @TempDir Path folder;
+  private String hostname = "w1";
+
+  private static String running(String phase) {
+    return FakeDaemon.ok(
+        "{'State':'running','ClientID':'c1','Options':{'Timeout':5000000000},"
+            + "'Current':{'ID':'n1','Name':'w1','Phase':'"
+            + phase
+            + "'}}");
+  }
+
+  private ObjectNode node() {
+    ObjectNode node = Json.object().put("ID", "n1");
+    node.putObject("Description").put("Hostname", hostname);
+    node.putObject("Spec").putObject("Labels").put("note", hostname + "\nsecond line");
+    return node;
+  }
+
+  /** Answers the maintenance requests in order, repeating the last reply. */
+  private Outcome run(List<String> replies, String... words) throws IOException {
+    Queue<String> left = new ConcurrentLinkedQueue<>(replies);
+    return new CommandRunner(
+            folder,
+            request ->
+                request.path().startsWith("/nodes/")
+                    ? FakeDaemon.reply("200 OK", Json.text(node()))
+                    : left.size() > 1 ? left.remove() : left.element())
+        .run(words);
+  }
+
+  @Test
+  void commandRunsOnceDespiteAnOutageAndIsNeverSentToTheDaemon() throws IOException {
+    Outcome outcome =
+        run(
+            List.of(
+                running("command"), FakeDaemon.error(503, "no leader"), running("command"), COMPLETED),
+            "node", "maintain", "w1", "--local", "--run", "echo s3cret; exit 7");
+
+    assertEquals(0, outcome.code(), outcome::toString);
+    assertEquals(1, outcome.out().lines().filter("w1 | s3cret"::equals).count(), outcome.out());
+    assertTrue(outcome.out().endsWith("w1: done\nMaintained 1 node.\n"), outcome.out());
+    assertTrue(outcome.changes().contains("\"Result\":\"exited\",\"ExitCode\":7"));
+    assertFalse(outcome.requests().toString().contains("s3cret"));
+  }
+
+  @Test
+  void rebootAnnouncementIsReportedBeforeTheCommandEnds() throws IOException {
+    Outcome outcome =
+        run(
+            List.of(running("command"), COMPLETED),
+            "node", "maintain", "--all", "--local", "--run", "echo 'swarm: reboot'");
+
+    assertTrue(
+        outcome.changes().contains("\"Reboot\":true,\"Result\":\"running\""), outcome::changes);
+  }
+
+  @Test
+  void stoppedRunExitsWithOneAndKeepsJsonAloneOnStandardOutput() throws IOException {
+    Outcome outcome =
+        run(
+            List.of(running("command"), FakeDaemon.ok("{'State':'stopped','Message':'it broke'}")),
+            "node", "maintain", "--resume", "--local", "--format", "json", "--run", "echo noise");
+
+    assertEquals(1, outcome.code());
+    assertEquals("{\"State\":\"stopped\",\"Message\":\"it broke\"}\n", outcome.out());
+    assertTrue(outcome.err().contains("It broke.\nContinue with"), outcome.err());
+  }
+
+  @Test
+  void outageBeyondTheTimeoutSaysHowToResume() throws IOException {
+    Outcome outcome =
+        run(
+            List.of(running("rebooting"), FakeDaemon.error(503, "no leader")),
+            "node", "maintain", "--all", "--local", "--run", "true");
+
+    assertEquals(1, outcome.code());
+    assertTrue(outcome.err().contains("--resume"), outcome.err());
+  }
+
+  @Test
+  void shellSyntaxInANodeNameOrLabelStaysTextLocallyAndInTheRemoteScript() throws Exception {
+    Path trace = folder.resolve("trace");
+    hostname = "a'\";touch %s;$(touch %s) `touch %s` \\n".formatted(trace, trace, trace);
+    String labels = Json.text(node().path("Spec").path("Labels"));
+
+    Outcome local =
+        run(
+            List.of(running("command"), COMPLETED),
+            "node", "maintain", "--all", "--local", "--run", PRINT_NODE);
+    assertTrue(local.out().contains("w1 | " + hostname + "\nw1 | " + labels + "\n"), local.out());
+
+    Process loginShell = new ProcessBuilder("sh", "-c", HostCommand.REMOTE_SCRIPT).start();
+    try (OutputStream in = loginShell.getOutputStream()) {
+      in.write(HostCommand.input(node(), PRINT_NODE));
+    }
+    String remote = new String(loginShell.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    assertEquals(List.of(hostname, labels), remote.lines().skip(1).toList());
+    assertFalse(Files.exists(trace));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"-oBatchMode=yes", "user@localhost", "localhost/", "a b", ""})
+  void hostnameThatIsNotAPlainHostIsNeverPassedToSsh(String name) {
+    hostname = name;
+    var ssh = new HostCommand.Ssh("", Optional.empty(), "", true);
+    HostCommand host = new HostCommand(Optional.of(ssh), Map.of());
+
+    IOException refused =
+        assertThrows(IOException.class, () -> host.run(node(), "true", _ -> {}, _ -> {}));
+    assertTrue(String.valueOf(refused.getMessage()).endsWith("is not a host name or address"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "--run true, exactly one of",
+    "--all w1 --run true, exactly one of",
+    "--resume, needs --run",
+    "--all --skip --run true, --skip needs --resume",
+    "--abort --run true, cannot be combined",
+    "--all --local --ssh-port 22 --run true, cannot be combined",
+    "--all --ssh-port 70000 --run true, a port from 1",
+    "--all --ssh-user=-x --run true, a user name",
+    "--all --timeout soon --run true, --timeout takes"
+  })
+  void invalidCommandLineSendsNoRequest(String flags, String error) throws IOException {
+    Outcome outcome = run(List.of(COMPLETED), ("node maintain " + flags).split(" "));
+
+    assertTrue(outcome.code() != 0 && outcome.err().contains(error), outcome::toString);
+    assertEquals(List.of(), outcome.requests());
+  }
+}

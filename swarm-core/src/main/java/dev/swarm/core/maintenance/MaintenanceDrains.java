@@ -1,0 +1,59 @@
+package dev.swarm.core.maintenance;
+
+import dev.swarm.core.drain.DrainControl;
+import dev.swarm.core.drain.DrainReport;
+import dev.swarm.core.drain.DrainRisks;
+import dev.swarm.core.model.Node;
+import dev.swarm.core.model.NodeId;
+import dev.swarm.core.plan.Rejection;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.whatif.WhatIf;
+import dev.swarm.v1.DrainNodeRequest;
+import dev.swarm.v1.DrainedTask;
+import dev.swarm.v1.MaintenanceRun;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.Optional;
+
+/** The drain of a run's current node. Pinned tasks stop, and start there again afterwards. */
+final class MaintenanceDrains {
+  private MaintenanceDrains() {}
+
+  static DrainNodeRequest request(MaintenanceRun run) {
+    return DrainNodeRequest.newBuilder()
+        .setNodeId(run.getCurrent().getNodeId())
+        .setDeadline(run.getOptions().getDrainDeadline())
+        .setAllowPending(run.getOptions().getAllowPending())
+        .setStopPinned(true)
+        .build();
+  }
+
+  /** Returns why the node must not be drained. Simulates the drain, which is expensive. */
+  static Optional<String> refusal(Snapshot state, MaintenanceRun run, Instant now) {
+    DrainNodeRequest request = request(run);
+    Optional<Rejection> refusal = DrainControl.check(state, request);
+    if (refusal.isEmpty() && !DrainRisks.areAccepted(request)) {
+      NodeId node = new NodeId(request.getNodeId());
+      refusal = DrainRisks.refusal(state, request, WhatIf.drain(state, node, now));
+    }
+    return refusal.map(Rejection::message);
+  }
+
+  /** Returns what the drain is waiting for; empty once the host can be shut down. */
+  static Optional<String> obstacle(Snapshot state, Node node, Instant now) {
+    return DrainReport.of(state, node, now).getTasksList().stream()
+        .filter(task -> !task.getDone())
+        .min(Comparator.comparing(task -> task.getState() == DrainedTask.State.QUEUED))
+        .map(task -> task.getName() + ", " + task.getMessage())
+        .or(() -> stoppingTask(state, node));
+  }
+
+  /** A drain does not wait for global tasks, but they too should get their grace period. */
+  private static Optional<String> stoppingTask(Snapshot state, Node node) {
+    return state
+        .tasksOnInOrder(node.id())
+        .filter(task -> !node.isDown() && !task.isRunnable() && task.occupiesNode())
+        .findFirst()
+        .map(task -> "a task of " + task.template().service().getName() + " is stopping");
+  }
+}

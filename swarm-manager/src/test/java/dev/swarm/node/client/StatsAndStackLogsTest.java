@@ -1,0 +1,73 @@
+package dev.swarm.node.client;
+
+import static dev.swarm.node.client.InMemorySwarm.TIMEOUT;
+import static dev.swarm.node.client.Specs.container;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import dev.swarm.v1.NodeStats;
+import dev.swarm.v1.StatsReport;
+import docker.swarmkit.v1.Task;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.Set;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@Timeout(120)
+final class StatsAndStackLogsTest {
+  private final InMemorySwarm swarm = new InMemorySwarm();
+  private final SwarmClient client = swarm.client;
+
+  @AfterEach
+  void close() {
+    swarm.close();
+  }
+
+  @Test
+  void engineWithoutUsageIsReportedAsUnmeasuredInsteadOfZero() {
+    swarm.addWorker("w1");
+    client.services().create(container("web", "nginx").reserve(0.5, 0)).awaitRunning(TIMEOUT);
+
+    StatsReport report = client.stats().ofService("web");
+
+    assertEquals(NodeStats.Status.OK, report.getNodes(0).getStatus());
+    assertEquals(0, report.getNodes(0).getSampledTasks());
+    assertFalse(report.getServices(0).hasUsage());
+    assertEquals(500_000_000, report.getServices(0).getReserved().getNanoCpus());
+    assertEquals("web.1", report.getTasks(0).getName());
+    assertThrows(NotFoundException.class, () -> client.stats().ofNode("nope"));
+  }
+
+  @Test
+  void stackLogsIncludeEveryServiceOfTheStack() {
+    swarm.addWorker("w1");
+    Set<String> tasks = Set.of(start("shop_web", "shop"), start("shop_db", "shop"));
+    start("blog_web", "blog");
+
+    Set<String> seen = new HashSet<>();
+    try (Feed<LogLine> feed = client.services().stackLogs("shop", LogQuery.all().follow())) {
+      Iterator<LogLine> lines = feed.iterator();
+      while (!seen.containsAll(tasks)) {
+        // The three tasks take lines from one queue in turn.
+        swarm.output.addAll(Set.of("a", "b", "c"));
+        seen.add(lines.next().taskId());
+      }
+    }
+
+    assertEquals(tasks, seen);
+    assertThrows(NotFoundException.class, () -> client.services().stackLogs("", LogQuery.all()));
+  }
+
+  private String start(String name, String stack) {
+    Task task =
+        client
+            .services()
+            .create(container(name, "nginx").label("com.docker.stack.namespace", stack))
+            .awaitRunning(TIMEOUT)
+            .getFirst();
+    return task.getId();
+  }
+}
