@@ -118,6 +118,8 @@ class ArchitectureTest {
                   "spec",
                   "store")),
           Map.entry("doctor", Set.of("kernel", "net")),
+          Map.entry("maintenance", Set.of("drain", "health", "model", "plan", "spec", "store", "whatif", "wire")),
+          Map.entry("stats", Set.of("model", "plan", "spec", "store", "text")),
           Map.entry(
               "drain",
               Set.of("control", "model", "orchestrator", "placement", "plan", "spec", "store")),

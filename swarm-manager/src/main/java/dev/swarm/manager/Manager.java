@@ -56,6 +56,8 @@ import dev.swarm.manager.health.ManagerCheckupService;
 import dev.swarm.manager.health.OwnCheckup;
 import dev.swarm.manager.loop.ControlLoop;
 import dev.swarm.manager.loop.Faults;
+import dev.swarm.manager.maintenance.LeaderMaintenanceFacts;
+import dev.swarm.manager.maintenance.MaintenanceService;
 import dev.swarm.manager.members.LeaderChannel;
 import dev.swarm.manager.members.LeaderGate;
 import dev.swarm.manager.members.LevelFile;
@@ -71,6 +73,7 @@ import dev.swarm.manager.raft.RatisLog;
 import dev.swarm.manager.servicelogs.LogBroker;
 import dev.swarm.manager.servicelogs.LogBrokerService;
 import dev.swarm.manager.servicelogs.LogsService;
+import dev.swarm.manager.stats.StatsService;
 import dev.swarm.manager.tls.Authority;
 import dev.swarm.manager.tls.Caller;
 import dev.swarm.manager.tls.OpenCalls;
@@ -353,7 +356,9 @@ public final class Manager implements AutoCloseable {
             new LogsService(broker, Replies::status),
             new ExecService(execs),
             measured.reads(new ControlService(measured.requests(control), controlSettings())),
-            new ManagerCheckupService(ownCheckup),
+            new ManagerCheckupService(ownCheckup, () -> control.snapshot().index()),
+            new StatsService(control, dispatcher.requests(), clock, blocking),
+            new MaintenanceService(control, () -> new LeaderMaintenanceFacts(log.log(), log::dial, checkup, dispatcher.heard()), clock, ids, portCalls),
             new ClusterCheckupService(
                 log.log(), dispatcher.heard()::all, dispatcher::silences, this::setAside),
             new RecoveryService(control, log.log(), dispatcher::returned),

@@ -15,6 +15,8 @@ final class ServiceAccess {
           Map.entry("dev.swarm.v1.Managers", Access.MANAGER),
           Map.entry("dev.swarm.v1.ClusterCheckup", Access.MANAGER),
           Map.entry("dev.swarm.v1.Recovery", Access.MANAGER),
+          Map.entry("dev.swarm.v1.Maintenance", Access.MANAGER),
+          Map.entry("dev.swarm.v1.Stats", Access.MANAGER),
           Map.entry("dev.swarm.v1.Revisions", Access.MANAGER),
           Map.entry("dev.swarm.v1.Drains", Access.MANAGER),
           Map.entry("dev.swarm.v1.WhatIf", Access.MANAGER),

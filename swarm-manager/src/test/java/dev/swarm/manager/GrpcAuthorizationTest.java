@@ -110,6 +110,9 @@ class GrpcAuthorizationTest {
           WhatIf/Predict
           Exec/Run
           Logs/SubscribeLogs
+          Stats/GetStats
+          Maintenance/StartMaintenance Maintenance/AdvanceMaintenance Maintenance/ResumeMaintenance
+          Maintenance/AbortMaintenance Maintenance/GetMaintenance
           Watch/Watch
           Drains/DrainNode Drains/GetDrainStatus
           Control/GetNode Control/ListNodes Control/UpdateNode Control/RemoveNode

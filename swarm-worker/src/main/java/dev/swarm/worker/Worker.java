@@ -9,6 +9,7 @@ import dev.swarm.core.port.EventLoop;
 import dev.swarm.core.port.Promises;
 import dev.swarm.core.port.Reason;
 import dev.swarm.core.wire.ExecProtocol;
+import dev.swarm.core.wire.UsageSampling;
 import dev.swarm.host.SystemClock;
 import dev.swarm.host.ThreadEventLoop;
 import dev.swarm.v1.AgentRequest;
@@ -17,6 +18,7 @@ import dev.swarm.v1.NodeUpdate;
 import dev.swarm.worker.assignment.AssignmentSet;
 import dev.swarm.worker.assignment.Outcome;
 import dev.swarm.worker.disk.MemoryDisk;
+import dev.swarm.worker.engine.BootId;
 import dev.swarm.worker.engine.Engine;
 import dev.swarm.worker.engine.EngineOffer;
 import dev.swarm.worker.engine.GuardedEngine;
@@ -36,6 +38,7 @@ import dev.swarm.worker.session.Generation;
 import dev.swarm.worker.session.LinkFactory;
 import dev.swarm.worker.session.Managers;
 import dev.swarm.worker.session.RequestHandlers;
+import dev.swarm.worker.stats.UsageSampler;
 import dev.swarm.worker.task.TaskSet;
 import dev.swarm.worker.task.ToldTasks;
 import dev.swarm.worker.template.TemplatingEngine;
@@ -109,6 +112,7 @@ public final class Worker implements AutoCloseable {
   private final Supplier<NodeTLSInfo> tlsInfo;
   private final Supplier<String> dataPathAddr;
   private final String program;
+  private final String bootId = BootId.read();
   private final Managers managers;
   private final TaskSet tasks;
   private final StatusReporter reporter;
@@ -183,6 +187,8 @@ public final class Worker implements AutoCloseable {
                                 b.reachedAt,
                                 this::tasksWithCurrentStatus)));
     logs = new LogPublisher(engine, loop, nodeId, tasks::tasks, this::stateOf);
+    requests.register(
+        UsageSampling.METHOD, new UsageSampler(need(b.engine, "engine"), loop, tasks::tasks)::sample);
     ExecHandler execs =
         new ExecHandler(b.exec, need(b.engine, "engine"), tasks::tasks, Thread::startVirtualThread);
     requests.registerWithLink(ExecProtocol.INVITE, execs::accept);
@@ -372,6 +378,7 @@ public final class Worker implements AutoCloseable {
         .setDataPathAddr(dataPathAddr.get())
         .addAllHostNetworks(networks.map(NetworkFollower::hostNetworks).orElse(List.of()))
         .setProgram(program)
+        .setBootId(bootId)
         .setFeatureLevel(FeatureLevel.known())
         .build();
   }

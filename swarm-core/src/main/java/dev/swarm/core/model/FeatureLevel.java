@@ -24,6 +24,9 @@ public final class FeatureLevel {
   /** The format version that adds publishing a port on one host address. */
   public static final int HOST_ADDRESSES = 6;
 
+  /** The format version that adds the progress of rolling host maintenance. */
+  public static final int HOST_MAINTENANCE = 6;
+
   /** The format version that adds stack revisions and versions of secrets and configs. */
   public static final int REVISIONS = 6;
 

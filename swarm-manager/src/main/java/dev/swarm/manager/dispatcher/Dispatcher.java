@@ -3,6 +3,7 @@ package dev.swarm.manager.dispatcher;
 import dev.swarm.core.control.cluster.HeartbeatPeriods;
 import dev.swarm.core.control.node.NodeDecisions;
 import dev.swarm.core.control.node.Returned;
+import dev.swarm.core.maintenance.MaintenanceRecord;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Task;
@@ -273,6 +274,9 @@ public final class Dispatcher implements CommitListener {
       return;
     }
     failureDetector.registers(node);
+    if (request.getSessionId().isEmpty() && MaintenanceRecord.watches(control.snapshot(), node)) {
+      var _ = control.submit(MaintenanceRecord.agentStarted(node));
+    }
     control
         .submit(NodeDecisions.register(node, description, addr))
         .whenComplete(

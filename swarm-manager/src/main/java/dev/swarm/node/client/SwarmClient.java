@@ -152,6 +152,16 @@ public final class SwarmClient {
     return new WhatIfQuery(retryingManagerConnection);
   }
 
+  /** Returns the operations that measure CPU and memory usage. */
+  public Stats stats() {
+    return new Stats(retryingManagerConnection);
+  }
+
+  /** Returns the operations for rolling host maintenance. */
+  public Maintenance maintenance() {
+    return new Maintenance(retryingManagerConnection);
+  }
+
   /** Returns the cluster object: its settings and root CA certificate, without private keys. */
   public Cluster cluster() {
     return retryingManagerConnection

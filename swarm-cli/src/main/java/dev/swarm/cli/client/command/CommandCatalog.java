@@ -24,6 +24,7 @@ import dev.swarm.cli.client.command.node.NodeAddCommand;
 import dev.swarm.cli.client.command.node.NodeDrainCommand;
 import dev.swarm.cli.client.command.node.NodeInspectCommand;
 import dev.swarm.cli.client.command.node.NodeLsCommand;
+import dev.swarm.cli.client.command.node.NodeMaintainCommand;
 import dev.swarm.cli.client.command.node.NodePsCommand;
 import dev.swarm.cli.client.command.node.NodeReadmitCommand;
 import dev.swarm.cli.client.command.node.NodeRmCommand;
@@ -48,6 +49,7 @@ import dev.swarm.cli.client.command.service.ServiceUpdateCommand;
 import dev.swarm.cli.client.command.stack.StackConfigCommand;
 import dev.swarm.cli.client.command.stack.StackDeployCommand;
 import dev.swarm.cli.client.command.stack.StackHistoryCommand;
+import dev.swarm.cli.client.command.stack.StackLogsCommand;
 import dev.swarm.cli.client.command.stack.StackLsCommand;
 import dev.swarm.cli.client.command.stack.StackPlanCommand;
 import dev.swarm.cli.client.command.stack.StackPsCommand;
@@ -57,6 +59,7 @@ import dev.swarm.cli.client.command.stack.StackServicesCommand;
 import dev.swarm.cli.client.command.system.DoctorCommand;
 import dev.swarm.cli.client.command.system.HealthCommand;
 import dev.swarm.cli.client.command.system.InfoCommand;
+import dev.swarm.cli.client.command.system.StatsCommand;
 import dev.swarm.cli.client.command.system.VersionCommand;
 import dev.swarm.cli.client.command.system.WhatIfCommand;
 import dev.swarm.cli.client.command.task.TaskInspectCommand;
@@ -81,6 +84,7 @@ final class CommandCatalog {
           "leave",
           "info",
           "health",
+          "stats",
           "whatif",
           "doctor",
           "backup",
@@ -99,6 +103,7 @@ final class CommandCatalog {
           "node rm",
           "node drain",
           "node readmit",
+          "node maintain",
           "node upgrade-order",
           "service create",
           "service ls",
@@ -132,6 +137,7 @@ final class CommandCatalog {
           "stack ls",
           "stack ps",
           "stack services",
+          "stack logs",
           "stack history",
           "stack rollback",
           "stack rm",
@@ -154,7 +160,7 @@ final class CommandCatalog {
           new HelpSection(
               "Workloads",
               List.of("stack", "service", "task", "exec", "network", "secret", "config")),
-          new HelpSection("Monitoring", List.of("health", "whatif", "info", "dashboard")),
+          new HelpSection("Monitoring", List.of("health", "stats", "whatif", "info", "dashboard")),
           new HelpSection("Security", List.of("ca", "unlock", "unlock-key")),
           new HelpSection("Backup", List.of("backup", "restore")),
           new HelpSection(
@@ -182,6 +188,7 @@ final class CommandCatalog {
           case "leave" -> LeaveCommand.command();
           case "info" -> InfoCommand.command();
           case "health" -> HealthCommand.command();
+          case "stats" -> StatsCommand.command();
           case "whatif" -> WhatIfCommand.command();
           case "doctor" -> DoctorCommand.command();
           case "backup" -> BackupCommand.command();
@@ -200,6 +207,7 @@ final class CommandCatalog {
           case "node rm", "node remove" -> NodeRmCommand.command();
           case "node drain" -> NodeDrainCommand.command();
           case "node readmit" -> NodeReadmitCommand.command();
+          case "node maintain" -> NodeMaintainCommand.command();
           case "node upgrade-order" -> NodeUpgradeOrderCommand.command();
           case "service create" -> ServiceCreateCommand.command();
           case "service ls", "service list" -> ServiceLsCommand.command();
@@ -237,6 +245,7 @@ final class CommandCatalog {
           case "stack ls", "stack list" -> StackLsCommand.command();
           case "stack ps" -> StackPsCommand.command();
           case "stack services" -> StackServicesCommand.command();
+          case "stack logs" -> StackLogsCommand.command();
           case "stack history" -> StackHistoryCommand.command();
           case "stack rollback" -> StackRollbackCommand.command();
           case "stack rm", "stack remove", "stack down" -> StackRmCommand.command();

@@ -143,6 +143,9 @@ final class ShellCompleter {
     if (flag.label().equals("service=replicas")) {
       return names(ObjectType.SERVICE).map(name -> name + "=");
     }
+    if (flag.label().equals("service")) {
+      return names(ObjectType.SERVICE);
+    }
     ObjectType objectType = flag.label().equals("node") ? ObjectType.NODE : FLAGS.get(flag.name());
     return objectType == null ? flag.choices().stream() : names(objectType);
   }

@@ -41,6 +41,13 @@ class ApiAuthorizationTest {
           """
           GET /swarm
           GET /swarm/health
+          GET /swarm/stats
+          GET /swarm/maintenance
+          POST /swarm/maintenance
+          POST /swarm/maintenance/advance
+          POST /swarm/maintenance/resume
+          POST /swarm/maintenance/abort
+          GET /stacks/{name}/logs
           POST /swarm/whatif
           GET /swarm/join-tokens
           POST /swarm/join-tokens

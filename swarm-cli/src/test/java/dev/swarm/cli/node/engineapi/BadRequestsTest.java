@@ -35,6 +35,15 @@ class BadRequestsTest {
       """
       GET /swarm | /v1.9/swarm | | 400 | client version 1.9 is too old
       GET /swarm/health | /v1.9/swarm/health | | 400 | client version 1.9 is too old
+      GET /swarm/stats | /swarm/stats?service=nope | | 404 | service nope not found
+      GET /swarm/stats | /swarm/stats?tasks=maybe | | 400 | invalid value for tasks
+      GET /swarm/maintenance | /v1.9/swarm/maintenance | | 400 | client version 1.9 is too old
+      POST /swarm/maintenance | /swarm/maintenance | {"Nodes":["nope"]} | 404 | node nope not found
+      POST /swarm/maintenance | /swarm/maintenance | {"All":true,"Options":{"Timeout":-1}} | 400 | Options.Timeout
+      POST /swarm/maintenance/advance | /swarm/maintenance/advance | {} | 400 | ClientID: must be set
+      POST /swarm/maintenance/resume | /swarm/maintenance/resume | {"Options":{"Reboot":"yes"}} | 400 | Options.Reboot
+      POST /swarm/maintenance/abort | /v1.9/swarm/maintenance/abort | | 400 | client version 1.9 is too old
+      GET /stacks/{name}/logs | /stacks/nope/logs?stdout=1 | | 404 | nothing found in stack: nope
       POST /swarm/whatif | /swarm/whatif | {} | 400 | the what-if request is empty
       POST /swarm/whatif | /swarm/whatif | {"Lose":["nope"]} | 404 | node nope not found
       POST /swarm/whatif | /swarm/whatif | {"Scale":{"taken":null}} | 400 | expected a whole number

@@ -25,8 +25,8 @@ public final class StatsCommand {
         "Show the CPU and memory usage of services and nodes",
         List.of(
             Flag.value("format", "string", "\"json\" or a Go template").withLetter('f'),
-            Flag.list("node", "list", "Count only the tasks on this node"),
-            Flag.list("service", "list", "Count only the tasks of this service"),
+            Flag.list("node", "node", "Count only the tasks on this node"),
+            Flag.list("service", "service", "Count only the tasks of this service"),
             Flag.toggle("tasks", "Also list each task")),
         StatsCommand::run);
   }

@@ -31,10 +31,12 @@ import docker.swarmkit.v1.Task;
 import io.grpc.Channel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.grpc.stub.AbstractStub;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -61,6 +63,15 @@ final class LeaderGrpcClient {
     return ControlGrpc.newBlockingStub(leader.get())
         .withDeadlineAfter(CALL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
         // A list of many tasks is larger than gRPC's 4 MiB.
+        .withMaxInboundMessageSize(Integer.MAX_VALUE);
+  }
+
+  /** Returns a stub for another of the leader's services, with the settings of {@link #control}. */
+  <S extends AbstractStub<S>> S stub(Function<Channel, S> factory) {
+    ControlBlockingStub control = control();
+    return factory
+        .apply(control.getChannel())
+        .withDeadline(control.getCallOptions().getDeadline())
         .withMaxInboundMessageSize(Integer.MAX_VALUE);
   }
 

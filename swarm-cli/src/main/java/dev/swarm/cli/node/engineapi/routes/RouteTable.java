@@ -39,6 +39,7 @@ public final class RouteTable {
         new SystemRoutes(advertisedApiVersions, node, client, advertisedApiVersions.engine(), open);
     SwarmRoutes swarm = new SwarmRoutes(client, node);
     HealthRoutes health = new HealthRoutes(node);
+    MaintenanceRoutes maintenance = new MaintenanceRoutes(client);
     BackupRestoreRoutes recovery = new BackupRestoreRoutes(node, client);
     JoinTokenRoutes invitations = new JoinTokenRoutes(client);
     NodeRoutes nodes = new NodeRoutes(client, new RoleChangeWaiter(client, clock));
@@ -65,6 +66,12 @@ public final class RouteTable {
         Route.of("GET", "/events", events::stream),
         Route.of("GET", "/swarm", swarm::inspect),
         Route.extension("GET", "/swarm/health", health::report),
+        Route.extension("GET", "/swarm/stats", new StatsRoutes(client)::report),
+        Route.extension("GET", "/swarm/maintenance", maintenance::inspect),
+        Route.extension("POST", "/swarm/maintenance", maintenance::start),
+        Route.extension("POST", "/swarm/maintenance/advance", maintenance::advance),
+        Route.extension("POST", "/swarm/maintenance/resume", maintenance::resume),
+        Route.extension("POST", "/swarm/maintenance/abort", maintenance::abort),
         Route.extension("POST", "/swarm/whatif", new WhatIfRoute(client)::predict),
         Route.extension("GET", "/swarm/join-tokens", invitations::list),
         Route.extension("POST", "/swarm/join-tokens", invitations::create),
@@ -98,6 +105,7 @@ public final class RouteTable {
         Route.of("GET", "/tasks", tasks::list),
         Route.of("GET", "/tasks/{id}", tasks::inspect),
         Route.of("GET", "/tasks/{id}/logs", logs::ofTask),
+        Route.extension("GET", "/stacks/{name}/logs", logs::ofStack),
         Route.of("GET", "/secrets", secrets::list).since(SECRETS_SINCE),
         Route.of("POST", "/secrets/create", secrets::create).since(SECRETS_SINCE),
         Route.of("GET", "/secrets/{id}", secrets::inspect).since(SECRETS_SINCE),
