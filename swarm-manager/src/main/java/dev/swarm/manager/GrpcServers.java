@@ -13,7 +13,9 @@ import dev.swarm.manager.tls.ManagerPort;
 import dev.swarm.manager.tls.OpenCalls;
 import dev.swarm.manager.tls.PortLoops;
 import dev.swarm.v1.DrainsGrpc;
+import dev.swarm.v1.MaintenanceGrpc;
 import dev.swarm.v1.RevisionsGrpc;
+import dev.swarm.v1.StatsGrpc;
 import dev.swarm.v1.WhatIfGrpc;
 import docker.swarmkit.v1.ControlGrpc;
 import docker.swarmkit.v1.LogsGrpc;
@@ -57,6 +59,8 @@ final class GrpcServers implements AutoCloseable {
           WatchGrpc.SERVICE_NAME,
           LogsGrpc.SERVICE_NAME,
           DrainsGrpc.SERVICE_NAME,
+          MaintenanceGrpc.SERVICE_NAME,
+          StatsGrpc.SERVICE_NAME,
           WhatIfGrpc.SERVICE_NAME,
           RevisionsGrpc.SERVICE_NAME);
 
