@@ -118,7 +118,9 @@ class ArchitectureTest {
                   "spec",
                   "store")),
           Map.entry("doctor", Set.of("kernel", "net")),
-          Map.entry("maintenance", Set.of("drain", "health", "model", "plan", "spec", "store", "whatif", "wire")),
+          Map.entry(
+              "maintenance",
+              Set.of("drain", "health", "model", "plan", "spec", "store", "whatif", "wire")),
           Map.entry("stats", Set.of("model", "plan", "spec", "store", "text")),
           Map.entry(
               "drain",

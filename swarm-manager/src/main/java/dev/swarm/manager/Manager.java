@@ -358,7 +358,12 @@ public final class Manager implements AutoCloseable {
             measured.reads(new ControlService(measured.requests(control), controlSettings())),
             new ManagerCheckupService(ownCheckup, () -> control.snapshot().index()),
             new StatsService(control, dispatcher.requests(), clock, blocking),
-            new MaintenanceService(control, () -> new LeaderMaintenanceFacts(log.log(), log::dial, checkup, dispatcher.heard()), clock, ids, portCalls),
+            new MaintenanceService(
+                control,
+                () -> new LeaderMaintenanceFacts(log.log(), log::dial, checkup, dispatcher.heard()),
+                clock,
+                ids,
+                portCalls),
             new ClusterCheckupService(
                 log.log(), dispatcher.heard()::all, dispatcher::silences, this::setAside),
             new RecoveryService(control, log.log(), dispatcher::returned),

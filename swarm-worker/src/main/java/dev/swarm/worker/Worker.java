@@ -188,7 +188,8 @@ public final class Worker implements AutoCloseable {
                                 this::tasksWithCurrentStatus)));
     logs = new LogPublisher(engine, loop, nodeId, tasks::tasks, this::stateOf);
     requests.register(
-        UsageSampling.METHOD, new UsageSampler(need(b.engine, "engine"), loop, tasks::tasks)::sample);
+        UsageSampling.METHOD,
+        new UsageSampler(need(b.engine, "engine"), loop, tasks::tasks)::sample);
     ExecHandler execs =
         new ExecHandler(b.exec, need(b.engine, "engine"), tasks::tasks, Thread::startVirtualThread);
     requests.registerWithLink(ExecProtocol.INVITE, execs::accept);

@@ -33,8 +33,7 @@ public final class MaintenanceRecord {
    * Commits a step and its effect in one Raft entry. Replies false, and changes nothing, if the
    * stored run is no longer {@code before}.
    */
-  public static Decision<Boolean> commit(
-      MaintenanceRun before, MaintenanceStep step) {
+  public static Decision<Boolean> commit(MaintenanceRun before, MaintenanceStep step) {
     return (draft, context) -> {
       if (!of(draft).equals(before)) {
         return Verdict.accept(List.of(), _ -> false);
@@ -47,7 +46,8 @@ public final class MaintenanceRecord {
         case RESTORE_AVAILABILITY ->
             node.flatMap(found -> restore(found, before.getCurrent())).ifPresent(changes::add);
         case DRAIN -> {
-          switch (DrainControl.start(MaintenanceDrains.request(step.run())).decide(draft, context)) {
+          switch (DrainControl.start(MaintenanceDrains.request(step.run()))
+              .decide(draft, context)) {
             case Verdict.Accepted<?> accepted -> changes.addAll(accepted.changes());
             case Verdict.Rejected<?> rejected -> {
               return Verdict.reject(rejected.rejection());

@@ -148,7 +148,8 @@ public record MaintenanceRules(Snapshot state, MaintenanceFacts facts, Instant n
         "the maintenance was aborted at node "
             + currentName(state, run)
             + (staysDrained
-                ? ", which stays drained until you change it with 'swarm node update --availability'"
+                ? ", which stays drained until you change it with 'swarm node update"
+                    + " --availability'"
                 : "");
     return MaintenanceStep.to(
             run.toBuilder()

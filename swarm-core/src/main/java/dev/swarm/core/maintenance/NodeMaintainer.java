@@ -138,7 +138,9 @@ record NodeMaintainer(
       return to(enter(Phase.RETURNING));
     }
     return await(
-        node.isReady() ? "the announced reboot" : "the node to return from its reboot" + lockHint());
+        node.isReady()
+            ? "the announced reboot"
+            : "the node to return from its reboot" + lockHint());
   }
 
   private MaintenanceStep awaitReturn() {
@@ -168,7 +170,13 @@ record NodeMaintainer(
 
   private String lockHint() {
     boolean autolock =
-        state.cluster().orElseThrow().object().getSpec().getEncryptionConfig().getAutoLockManagers();
+        state
+            .cluster()
+            .orElseThrow()
+            .object()
+            .getSpec()
+            .getEncryptionConfig()
+            .getAutoLockManagers();
     return autolock && node.role() == NodeRole.MANAGER ? " (run 'swarm unlock' on the node)" : "";
   }
 

@@ -16,7 +16,9 @@ final class RebootDetector {
     NODE_BOOT_ID,
     /** Docker Engine reports none, but the client reads it from the host. */
     CLIENT_BOOT_ID,
-    /** An upgrade of the engine also restarts the agent, so only a start after the command counts. */
+    /**
+     * An upgrade of the engine also restarts the agent, so only a start after the command counts.
+     */
     AGENT_START
   }
 

@@ -1,4 +1,6 @@
-/** The decisions of rolling host maintenance: the order of the nodes, and when to continue or stop. */
+/**
+ * The decisions of rolling host maintenance: the order of the nodes, and when to continue or stop.
+ */
 @NullMarked
 package dev.swarm.core.maintenance;
 

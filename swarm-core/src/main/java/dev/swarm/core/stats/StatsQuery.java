@@ -62,7 +62,9 @@ public final class StatsQuery {
         .or(
             () ->
                 unknown(
-                    "node", request.getNodeIdsList(), id -> state.nodes().contains(new NodeId(id))));
+                    "node",
+                    request.getNodeIdsList(),
+                    id -> state.nodes().contains(new NodeId(id))));
   }
 
   private static Optional<Rejection> unknown(

@@ -63,7 +63,12 @@ final class MaintenanceFixture implements MaintenanceFacts {
             .map(
                 id ->
                     new ManagerHealth(
-                        id, id, id, id.equals(leader), answer.filter(_ -> !unresponsive.contains(id)), ""))
+                        id,
+                        id,
+                        id,
+                        id.equals(leader),
+                        answer.filter(_ -> !unresponsive.contains(id)),
+                        ""))
             .toList();
     return HealthFacts.of(
         cluster.now(),

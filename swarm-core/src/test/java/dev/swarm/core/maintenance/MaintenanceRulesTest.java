@@ -346,7 +346,8 @@ final class MaintenanceRulesTest {
     return cluster.running(
         with(
             replicated("pinned", 1),
-            spec -> spec.getTaskBuilder().getPlacementBuilder().addConstraints("node.id==" + node)));
+            spec ->
+                spec.getTaskBuilder().getPlacementBuilder().addConstraints("node.id==" + node)));
   }
 
   private List<NodeId> runningOn(ServiceId service) {

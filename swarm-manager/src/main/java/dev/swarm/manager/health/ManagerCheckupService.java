@@ -26,7 +26,11 @@ public final class ManagerCheckupService extends ManagerCheckupGrpc.ManagerCheck
   @Override
   public void checkManager(
       CheckManagerRequest request, StreamObserver<CheckManagerResponse> observer) {
-    Replies.answer(own.check().thenApply(check -> check.toBuilder().setAppliedIndex(appliedIndex.getAsLong()).build()), observer);
+    Replies.answer(
+        own.check()
+            .thenApply(
+                check -> check.toBuilder().setAppliedIndex(appliedIndex.getAsLong()).build()),
+        observer);
   }
 
   @Override

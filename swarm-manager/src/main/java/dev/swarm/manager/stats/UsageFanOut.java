@@ -44,7 +44,8 @@ record UsageFanOut(Agents agents, Clock clock, int concurrency, Duration timeLim
         samples.put(
             node.getKey(),
             NodeSample.missing(
-                Status.FAILED, "the time limit passed before the node was asked; select fewer nodes"));
+                Status.FAILED,
+                "the time limit passed before the node was asked; select fewer nodes"));
         permits.release();
         continue;
       }

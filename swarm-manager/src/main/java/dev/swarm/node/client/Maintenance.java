@@ -85,7 +85,8 @@ public final class Maintenance {
 
   /** Returns the progress of the latest run. Its state is {@code NONE} if there has been none. */
   public MaintenanceStatus status() {
-    return call(connection, stub -> stub.getMaintenance(GetMaintenanceRequest.getDefaultInstance()));
+    return call(
+        connection, stub -> stub.getMaintenance(GetMaintenanceRequest.getDefaultInstance()));
   }
 
   private MaintenanceStatus start(

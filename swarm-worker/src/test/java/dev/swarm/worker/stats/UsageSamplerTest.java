@@ -62,7 +62,8 @@ final class UsageSamplerTest {
             return usage.apply(tasks);
           }
         };
-    List<Task> assigned = Stream.of("a", "b").map(id -> Task.newBuilder().setId(id).build()).toList();
+    List<Task> assigned =
+        Stream.of("a", "b").map(id -> Task.newBuilder().setId(id).build()).toList();
     var request = SampleUsageRequest.newBuilder().addTaskIds("a").addTaskIds("unknown").build();
     var response = new UsageSampler(engine, time, () -> assigned).sample(request);
     time.pass(UsageSampler.TIME_LIMIT.plusSeconds(1));

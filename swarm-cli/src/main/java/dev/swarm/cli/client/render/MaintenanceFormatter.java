@@ -95,6 +95,7 @@ public final class MaintenanceFormatter {
 
   private static String sentence(String message) {
     return message.isEmpty()
- ? message : Character.toUpperCase(message.charAt(0)) + message.substring(1) + ".";
+        ? message
+        : Character.toUpperCase(message.charAt(0)) + message.substring(1) + ".";
   }
 }

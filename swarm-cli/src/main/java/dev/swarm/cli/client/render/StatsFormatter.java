@@ -78,7 +78,8 @@ public final class StatsFormatter {
     StringBuilder text = new StringBuilder(byReason.isEmpty() ? "" : "\n");
     byReason.forEach(
         (reason, names) ->
-            text.append(Printable.of("Missing data from " + String.join(", ", names) + ": " + reason))
+            text.append(
+                    Printable.of("Missing data from " + String.join(", ", names) + ": " + reason))
                 .append('\n'));
     return text.toString();
   }

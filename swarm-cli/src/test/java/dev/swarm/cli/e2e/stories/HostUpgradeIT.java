@@ -122,7 +122,8 @@ final class HostUpgradeIT {
     Files.deleteIfExists(host.log("sshd"));
     SshHost.start(host);
     StringBuilder settings =
-        new StringBuilder("UserKnownHostsFile /dev/null\nStrictHostKeyChecking no\nLogLevel ERROR\n");
+        new StringBuilder(
+            "UserKnownHostsFile /dev/null\nStrictHostKeyChecking no\nLogLevel ERROR\n");
     all.forEach(each -> settings.append("IdentityFile " + each.disk().resolve("key") + "\n"));
     Path file = Files.writeString(host.disk().resolve("ssh_config"), settings);
     host.run("mount", "--bind", file.toString(), "/etc/ssh/ssh_config").ok();
@@ -175,7 +176,8 @@ final class HostUpgradeIT {
   }
 
   private static void assertUsageOfNativeNodes(Host manager) throws IOException {
-    for (JsonNode node : Json.parse(manager.swarm("stats", "--format", "json").ok()).path("Nodes")) {
+    for (JsonNode node :
+        Json.parse(manager.swarm("stats", "--format", "json").ok()).path("Nodes")) {
       if (node.path("Tasks").asInt() == 0) {
         continue;
       }

@@ -22,7 +22,8 @@ final class ContainerUsageReaderTest {
         Optional.of(
             new UsageReading(Instant.parse("2026-01-02T03:04:05.5Z"), Duration.ofSeconds(3), 700));
 
-    assertEquals(expected, parse(STATS.formatted("\"total_inactive_file\":300,\"inactive_file\":1")));
+    assertEquals(
+        expected, parse(STATS.formatted("\"total_inactive_file\":300,\"inactive_file\":1")));
     assertEquals(expected, parse(STATS.formatted("\"inactive_file\":300")));
   }
 

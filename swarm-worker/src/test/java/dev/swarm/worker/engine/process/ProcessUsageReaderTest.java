@@ -63,6 +63,7 @@ final class ProcessUsageReaderTest {
   void commandNameWithSpacesAndParenthesesDoesNotShiftTheFields() {
     assertEquals(
         4321,
-        ProcessUsageReader.ticks("7 (a) b (c) S 1 7 7 0 -1 4194304 9 9 9 9 4000 300 20 1 20 0 1\n"));
+        ProcessUsageReader.ticks(
+            "7 (a) b (c) S 1 7 7 0 -1 4194304 9 9 9 9 4000 300 20 1 20 0 1\n"));
   }
 }

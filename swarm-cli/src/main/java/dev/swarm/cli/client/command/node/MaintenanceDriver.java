@@ -132,7 +132,8 @@ final class MaintenanceDriver {
           throw new IOException(
               "cannot continue the maintenance: "
                   + Reason.of(e)
-                  + "\nTo continue on any manager, run 'swarm node maintain --resume --run COMMAND'",
+                  + "\n"
+                  + "To continue on any manager, run 'swarm node maintain --resume --run COMMAND'",
               e);
         }
         say(status.path("Current"), "waiting for the manager: " + Reason.of(e));
@@ -142,7 +143,8 @@ final class MaintenanceDriver {
   }
 
   private void showOutput(String line) {
-    print(Printable.of(status.path("Current").path("Name").asText()) + " | " + Printable.lines(line));
+    print(
+        Printable.of(status.path("Current").path("Name").asText()) + " | " + Printable.lines(line));
   }
 
   private void say(JsonNode node, String text) {

@@ -53,7 +53,8 @@ public final class NodeMaintainCommand {
                 .withChoices("json", "table"),
             Flag.value("identity", "file", "Private key file for SSH").notEmpty(),
             Flag.toggle("local", "Run the command on this machine instead of over SSH"),
-            Flag.value("monitor", "duration", "Time for which health must be stable after each node")
+            Flag.value(
+                    "monitor", "duration", "Time for which health must be stable after each node")
                 .withDefault("15s"),
             Flag.toggle("reboot", "The command reboots the host: wait for that reboot"),
             Flag.toggle("resume", "Continue the unfinished run"),
@@ -71,14 +72,16 @@ public final class NodeMaintainCommand {
             Flag.toggle("status", "Show the progress of the latest run"),
             Flag.value("timeout", "duration", "Limit of each wait, such as for a reboot")
                 .withDefault("10m")),
-        (commandContext, flags, nodes) -> new NodeMaintainCommand(commandContext, flags).run(nodes));
+        (commandContext, flags, nodes) ->
+            new NodeMaintainCommand(commandContext, flags).run(nodes));
   }
 
   private int run(List<String> nodes) throws IOException {
     long modes = Stream.of("all", "resume", "status", "abort").filter(flags::on).count();
     if (modes + (nodes.isEmpty() ? 0 : 1) != 1) {
       throw UsageError.conflict(
-          "'swarm node maintain' takes exactly one of NODE..., --all, --resume, --status and --abort");
+          "'swarm node maintain' takes exactly one of NODE..., --all, --resume, --status and"
+              + " --abort");
     }
     if (flags.on("status") || flags.on("abort")) {
       return report(flags.on("abort") ? "abort" : "status");
@@ -136,7 +139,8 @@ public final class NodeMaintainCommand {
     }
     JsonNode status;
     try {
-      status = new MaintenanceDriver(commandContext, host, flags.text("run"), progress, first).run();
+      status =
+          new MaintenanceDriver(commandContext, host, flags.text("run"), progress, first).run();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IOException("interrupted", e);
@@ -145,7 +149,8 @@ public final class NodeMaintainCommand {
     if (isJson()) {
       commandContext.line(Json.text(status));
     }
-    (completed ? progress : commandContext.err()).print(MaintenanceFormatter.summary(status) + "\n");
+    (completed ? progress : commandContext.err())
+        .print(MaintenanceFormatter.summary(status) + "\n");
     return completed ? 0 : 1;
   }
 

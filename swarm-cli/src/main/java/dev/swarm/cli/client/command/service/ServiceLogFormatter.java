@@ -39,7 +39,8 @@ final class ServiceLogFormatter {
   private final Map<String, String> taskPrefixes = new HashMap<>();
 
   /** Creates a formatter that pads service names and slot numbers to the given widths. */
-  ServiceLogFormatter(CommandContext commandContext, ParsedFlags parsedFlags, int nameWidth, int slotDigits) {
+  ServiceLogFormatter(
+      CommandContext commandContext, ParsedFlags parsedFlags, int nameWidth, int slotDigits) {
     this.nameWidth = nameWidth;
     this.commandContext = commandContext;
     this.parsedFlags = parsedFlags;

@@ -28,23 +28,21 @@ public final class ServiceLogPrinter {
 
   public static List<Flag> flags() {
     return List.of(
-            Flag.toggle("details", "Show the extra details that the logging driver adds"),
-            Flag.toggle("follow", "Keep streaming new log lines").withLetter('f'),
-            Flag.toggle("no-resolve", "Show IDs instead of names"),
-            Flag.toggle("no-task-ids", "Omit task IDs"),
-            Flag.toggle("no-trunc", "Do not truncate the output"),
-            Flag.toggle("raw", "Print log lines without formatting"),
-            Flag.value(
-                "since",
-                "string",
-                "Show logs since a timestamp or a relative time (\"2026-01-02T13:23:37Z\","
-                    + " \"42m\")"),
-            Flag.value(
-                    "tail",
-                    "string",
-                    "Number of lines to show from the end of the logs (default all)")
-                .withLetter('n'),
-            Flag.toggle("timestamps", "Show timestamps").withLetter('t'));
+        Flag.toggle("details", "Show the extra details that the logging driver adds"),
+        Flag.toggle("follow", "Keep streaming new log lines").withLetter('f'),
+        Flag.toggle("no-resolve", "Show IDs instead of names"),
+        Flag.toggle("no-task-ids", "Omit task IDs"),
+        Flag.toggle("no-trunc", "Do not truncate the output"),
+        Flag.toggle("raw", "Print log lines without formatting"),
+        Flag.value(
+            "since",
+            "string",
+            "Show logs since a timestamp or a relative time (\"2026-01-02T13:23:37Z\","
+                + " \"42m\")"),
+        Flag.value(
+                "tail", "string", "Number of lines to show from the end of the logs (default all)")
+            .withLetter('n'),
+        Flag.toggle("timestamps", "Show timestamps").withLetter('t'));
   }
 
   /** Prints the lines of a service or task as they arrive. */
@@ -129,8 +127,7 @@ public final class ServiceLogPrinter {
             text ->
                 ServiceLogFormatter.since(
                     text, commandContext.clientEnvironment().clock().instant()));
-    return commandContext
-        .api()
-        .stream(since.isPresent() ? requestTarget.with("since", since.get()) : requestTarget);
+    return commandContext.api().stream(
+        since.isPresent() ? requestTarget.with("since", since.get()) : requestTarget);
   }
 }

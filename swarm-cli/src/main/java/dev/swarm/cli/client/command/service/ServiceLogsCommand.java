@@ -6,13 +6,8 @@ import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.http.DaemonErrorException;
 import dev.swarm.cli.http.RequestTarget;
-import dev.swarm.cli.terminal.Flag;
-import dev.swarm.core.docker.LogFrame;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.PrintStream;
 import java.util.List;
-import java.util.Optional;
 
 /** Implements {@code swarm service logs}, for a service or a single task. */
 public final class ServiceLogsCommand {
@@ -44,7 +39,8 @@ public final class ServiceLogsCommand {
     }
     JsonNode spec = service.path("Spec");
     long replicas = spec.path("Mode").path("Replicated").path("Replicas").asLong(1);
-    new ServiceLogPrinter(commandContext, parsedFlags).print("services", reference, spec.path("TaskTemplate"), replicas);
+    new ServiceLogPrinter(commandContext, parsedFlags)
+        .print("services", reference, spec.path("TaskTemplate"), replicas);
     return 0;
   }
 
@@ -59,10 +55,8 @@ public final class ServiceLogsCommand {
       }
       throw new IOException("no such task or service: " + reference, e);
     }
-    new ServiceLogPrinter(commandContext, parsedFlags).print("tasks",
-        reference,
-        task.path("Spec"),
-        task.path("Slot").asLong());
+    new ServiceLogPrinter(commandContext, parsedFlags)
+        .print("tasks", reference, task.path("Spec"), task.path("Slot").asLong());
     return 0;
   }
 }

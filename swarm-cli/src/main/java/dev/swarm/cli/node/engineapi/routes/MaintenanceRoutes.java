@@ -34,7 +34,8 @@ final class MaintenanceRoutes {
   }
 
   void advance(ApiExchange apiExchange) throws IOException {
-    var request = apiExchange.body(MaintenanceJsonMappings.ADVANCE, AdvanceMaintenanceRequest.class);
+    var request =
+        apiExchange.body(MaintenanceJsonMappings.ADVANCE, AdvanceMaintenanceRequest.class);
     reply(apiExchange, leader().advanceMaintenance(request));
   }
 

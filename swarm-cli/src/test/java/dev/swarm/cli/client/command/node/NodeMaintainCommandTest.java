@@ -69,8 +69,16 @@ final class NodeMaintainCommandTest {
     Outcome outcome =
         run(
             List.of(
-                running("command"), FakeDaemon.error(503, "no leader"), running("command"), COMPLETED),
-            "node", "maintain", "w1", "--local", "--run", "echo s3cret; exit 7");
+                running("command"),
+                FakeDaemon.error(503, "no leader"),
+                running("command"),
+                COMPLETED),
+            "node",
+            "maintain",
+            "w1",
+            "--local",
+            "--run",
+            "echo s3cret; exit 7");
 
     assertEquals(0, outcome.code(), outcome::toString);
     assertEquals(1, outcome.out().lines().filter("w1 | s3cret"::equals).count(), outcome.out());
@@ -84,7 +92,12 @@ final class NodeMaintainCommandTest {
     Outcome outcome =
         run(
             List.of(running("command"), COMPLETED),
-            "node", "maintain", "--all", "--local", "--run", "echo 'swarm: reboot'");
+            "node",
+            "maintain",
+            "--all",
+            "--local",
+            "--run",
+            "echo 'swarm: reboot'");
 
     assertTrue(
         outcome.changes().contains("\"Reboot\":true,\"Result\":\"running\""), outcome::changes);
@@ -95,7 +108,14 @@ final class NodeMaintainCommandTest {
     Outcome outcome =
         run(
             List.of(running("command"), FakeDaemon.ok("{'State':'stopped','Message':'it broke'}")),
-            "node", "maintain", "--resume", "--local", "--format", "json", "--run", "echo noise");
+            "node",
+            "maintain",
+            "--resume",
+            "--local",
+            "--format",
+            "json",
+            "--run",
+            "echo noise");
 
     assertEquals(1, outcome.code());
     assertEquals("{\"State\":\"stopped\",\"Message\":\"it broke\"}\n", outcome.out());
@@ -107,7 +127,12 @@ final class NodeMaintainCommandTest {
     Outcome outcome =
         run(
             List.of(running("rebooting"), FakeDaemon.error(503, "no leader")),
-            "node", "maintain", "--all", "--local", "--run", "true");
+            "node",
+            "maintain",
+            "--all",
+            "--local",
+            "--run",
+            "true");
 
     assertEquals(1, outcome.code());
     assertTrue(outcome.err().contains("--resume"), outcome.err());
@@ -122,7 +147,12 @@ final class NodeMaintainCommandTest {
     Outcome local =
         run(
             List.of(running("command"), COMPLETED),
-            "node", "maintain", "--all", "--local", "--run", PRINT_NODE);
+            "node",
+            "maintain",
+            "--all",
+            "--local",
+            "--run",
+            PRINT_NODE);
     assertTrue(local.out().contains("w1 | " + hostname + "\nw1 | " + labels + "\n"), local.out());
 
     Process loginShell = new ProcessBuilder("sh", "-c", HostCommand.REMOTE_SCRIPT).start();
