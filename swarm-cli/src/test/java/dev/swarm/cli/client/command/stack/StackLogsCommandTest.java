@@ -24,9 +24,9 @@ final class StackLogsCommandTest {
   }
 
   private static String line(String time, String service, String text) {
-    String details = "com.docker.swarm.service.id=%s,com.docker.swarm.task.id=%s";
-    return frame(
-        LogFrame.Stream.OUT, time + " " + details.formatted(service, service) + " " + text + "\n");
+    String details =
+        "com.docker.swarm.service.id=%s,com.docker.swarm.task.id=%s".formatted(service, service);
+    return frame(LogFrame.Stream.OUT, time + " " + details + " " + text + "\n");
   }
 
   private String answer(FakeDaemon.Request request) {
