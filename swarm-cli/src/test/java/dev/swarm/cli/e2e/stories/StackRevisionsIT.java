@@ -1,0 +1,114 @@
+package dev.swarm.cli.e2e.stories;
+
+import static dev.swarm.cli.e2e.lab.SwarmDriver.LIMIT;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.swarm.cli.e2e.lab.CommandResult;
+import dev.swarm.cli.e2e.lab.EngineKind;
+import dev.swarm.cli.e2e.lab.Host;
+import dev.swarm.cli.e2e.lab.NeedsHosts;
+import dev.swarm.cli.e2e.lab.Poller;
+import dev.swarm.cli.e2e.lab.SwarmDriver;
+import dev.swarm.cli.e2e.lab.TestEnvironment;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Edits, rotates and rolls back a stack's files on a native node and a Docker Engine worker. */
+@NeedsHosts
+final class StackRevisionsIT {
+  private static final String STACK =
+      """
+      version: "3.8"
+      services:
+        web:
+          image: busybox
+          command: sleep 1000
+          stop_grace_period: 0s
+          configs: [site]
+          secrets: [key]
+          deploy:
+            mode: global
+            update_config: {parallelism: 0, monitor: 1s}
+      configs:
+        site: {file: site.txt, template_driver: golang}
+      secrets:
+        key: {file: key.txt}
+      """;
+
+  private final TestEnvironment environment = TestEnvironment.open("stack-revisions");
+  private final Host manager = environment.host("manager0");
+  private final Host stock = environment.host("stock0");
+
+  @AfterEach
+  void closeLab() {
+    environment.close();
+  }
+
+  @Test
+  void versionsKeepTheirNameAndPathThroughEditRotationAndRollback() throws IOException {
+    stock.engine().of(EngineKind.NEWER);
+    SwarmDriver.init(manager).joinDockerEngine(stock);
+    String file = write("stack.yml", STACK).toString();
+    String[] deploy = {"stack", "deploy", "--resolve-image", "never", "-c", file, "app"};
+    write("key.txt", "old");
+    write("site.txt", "one {{ secret \"key\" }}");
+
+    environment.journal().step("take over a stack from the docker CLI");
+    manager.daemon().docker(deploy).ok();
+    awaitFiles("one old");
+    List<String> containers = stock.engine().tasks();
+    manager.swarm(deploy).ok();
+    assertEquals(containers, stock.engine().tasks());
+
+    environment.journal().step("edit the config");
+    write("site.txt", "two {{ secret \"key\" }}");
+    manager.swarm(deploy).ok();
+    awaitFiles("two old");
+
+    environment.journal().step("rotate the secret");
+    manager.swarm("secret", "rotate", "app_key", write("key.txt", "new").toString()).ok();
+    awaitFiles("two new");
+
+    environment.journal().step("the docker CLI finds the current versions");
+    containers = stock.engine().tasks();
+    manager.daemon().docker(deploy).ok();
+    manager.swarm(deploy).ok();
+    assertEquals(containers, stock.engine().tasks());
+
+    environment.journal().step("roll back after a restart of the manager");
+    manager.daemon().stop();
+    manager.daemon().start();
+    Poller.await("history", LIMIT, () -> manager.swarm("stack", "history", "app").succeeded());
+    CommandResult rollback = manager.swarm("stack", "rollback", "app", "1");
+    rollback.ok();
+    assertTrue(rollback.err().contains("keeps its current value"), rollback::toString);
+    awaitFiles("one new");
+
+    environment.journal().step("docker stack rm removes every version");
+    manager.daemon().docker("stack", "rm", "app").ok();
+    assertEquals("", manager.swarm("secret", "ls", "-q", "-f", "name=app_key@").ok());
+    assertEquals("", manager.swarm("config", "ls", "-q", "-f", "name=app_site@").ok());
+  }
+
+  private Path write(String name, String text) throws IOException {
+    return Files.writeString(manager.disk().resolve(name), text);
+  }
+
+  private void awaitFiles(String site) {
+    for (Host node : List.of(manager, stock)) {
+      Poller.await(
+          node + " has '" + site + "'",
+          LIMIT,
+          () -> {
+            List<String> ids = node.docker("ps", "-q", "-f", "name=app_web").ok().lines().toList();
+            return ids.size() == 1
+                && node.docker("exec", ids.getFirst(), "cat", "/site").out().equals(site);
+          });
+    }
+  }
+}
