@@ -101,8 +101,20 @@ class ArchitectureTest {
                   "orchestrator",
                   "plan",
                   "port",
+                  "rebalance",
                   "retry",
                   "scheduler",
+                  "store")),
+          Map.entry(
+              "rebalance",
+              Set.of(
+                  "allocator",
+                  "control",
+                  "model",
+                  "orchestrator",
+                  "placement",
+                  "plan",
+                  "spec",
                   "store")),
           Map.entry("health", Set.of("model", "net", "orchestrator", "pki", "spec", "store")),
           Map.entry(

@@ -26,6 +26,7 @@ import dev.swarm.manager.api.HealthService;
 import dev.swarm.manager.api.Replies;
 import dev.swarm.manager.api.ResourceService;
 import dev.swarm.manager.api.RevisionsService;
+import dev.swarm.manager.api.TaskMovesService;
 import dev.swarm.manager.api.WatchService;
 import dev.swarm.manager.api.WhatIfService;
 import dev.swarm.manager.backup.RecoveryService;
@@ -371,6 +372,7 @@ public final class Manager implements AutoCloseable {
             new RevisionsService(control, blocking),
             whatIf,
             new DrainService(control, whatIf, clock, portCalls),
+            new TaskMovesService(control, clock, blocking),
             new ResourceService(control, Caller::currentNode),
             watch,
             health));

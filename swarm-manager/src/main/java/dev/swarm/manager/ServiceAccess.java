@@ -19,6 +19,7 @@ final class ServiceAccess {
           Map.entry("dev.swarm.v1.Stats", Access.MANAGER),
           Map.entry("dev.swarm.v1.Revisions", Access.MANAGER),
           Map.entry("dev.swarm.v1.Drains", Access.MANAGER),
+          Map.entry("dev.swarm.v1.TaskMoves", Access.MANAGER),
           Map.entry("dev.swarm.v1.WhatIf", Access.MANAGER),
           Map.entry("dev.swarm.v1.Invitations", Access.MANAGER));
 

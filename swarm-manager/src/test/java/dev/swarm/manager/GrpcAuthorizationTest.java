@@ -109,6 +109,7 @@ class GrpcAuthorizationTest {
           Revisions/RollBackStack
           WhatIf/Predict
           Exec/Run
+          TaskMoves/Rebalance TaskMoves/RestartService TaskMoves/ListMoves
           Logs/SubscribeLogs
           Stats/GetStats
           Maintenance/StartMaintenance Maintenance/AdvanceMaintenance Maintenance/ResumeMaintenance

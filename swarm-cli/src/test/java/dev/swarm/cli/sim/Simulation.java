@@ -350,6 +350,19 @@ final class Simulation {
     return simulationTrace.hash();
   }
 
+  /** Runs {@code scenario} in an idle cluster without random faults, then requires convergence. */
+  void simulate(Runnable scenario) {
+    runWithTrace(
+        () -> {
+          calm = true;
+          begin();
+          settle();
+          drillBegun = true;
+          scenario.run();
+          settle();
+        });
+  }
+
   /**
    * Runs one fault phase per duration, and removes all services after each phase.
    *

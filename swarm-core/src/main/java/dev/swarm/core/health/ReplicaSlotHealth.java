@@ -66,7 +66,7 @@ final class ReplicaSlotHealth {
     if (slot instanceof Slot.OnNode onNode) {
       // A global service is not short of replicas because a node is unavailable.
       Node node = state.nodes().get(onNode.node());
-      if (node == null || node.isDown() || node.isDrained()) {
+      if (node == null || node.isDown() || (node.isDrained() && !service.isSystem())) {
         return false;
       }
     }

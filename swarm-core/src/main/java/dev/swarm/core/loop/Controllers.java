@@ -10,6 +10,7 @@ import dev.swarm.core.orchestrator.SlotController;
 import dev.swarm.core.plan.Controller;
 import dev.swarm.core.plan.Key;
 import dev.swarm.core.plan.Plan;
+import dev.swarm.core.rebalance.AutoRebalanceController;
 import dev.swarm.core.scheduler.WaitingController;
 import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Snapshot;
@@ -35,6 +36,7 @@ public final class Controllers implements Rules {
               new SlotController(),
               new WaitingController(),
               new RescheduleController(),
+              new AutoRebalanceController(),
               new AttachmentController()));
 
   private final List<Controller<?>> list;
@@ -89,7 +91,7 @@ public final class Controllers implements Rules {
       throw new IllegalArgumentException(
           "no controller is registered for the reconcile key " + key);
     }
-    return reconcile(controller, snapshot, key, now);
+    return SystemServicePriority.apply(snapshot, reconcile(controller, snapshot, key, now), now);
   }
 
   private static <K extends Key> Plan reconcile(

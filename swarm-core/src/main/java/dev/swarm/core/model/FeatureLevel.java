@@ -39,6 +39,9 @@ public final class FeatureLevel {
   /** The format version that adds container options such as devices and privileged mode. */
   public static final int CONTAINER_OPTIONS = 6;
 
+  /** The format version that adds system services. */
+  public static final int SYSTEM_SERVICES = 6;
+
   private static final int KNOWN = SAFE_FAILOVER;
 
   private FeatureLevel() {}

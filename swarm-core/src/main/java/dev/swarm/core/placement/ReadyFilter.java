@@ -2,7 +2,10 @@ package dev.swarm.core.placement;
 
 import dev.swarm.core.model.Node;
 
-/** Passes nodes whose state is Ready and whose availability is Active. */
+/**
+ * Passes nodes whose state is Ready and whose availability is Active. System services ignore
+ * availability.
+ */
 final class ReadyFilter implements Filter.OfNode {
   @Override
   public boolean concerns(Needs needs) {
@@ -11,7 +14,7 @@ final class ReadyFilter implements Filter.OfNode {
 
   @Override
   public boolean admits(Node node, Needs needs) {
-    return node.isReady() && node.isActive();
+    return node.isReady() && (node.isActive() || needs.system());
   }
 
   @Override

@@ -175,7 +175,8 @@ public final class Scheduler {
       TaskPolicy policy = policyOf(service, task);
       TaskNetworks networks =
           networksOf.computeIfAbsent(task.template(), key -> TaskNetworks.of(snapshot, key, book));
-      Filters filters = new Filters(new Needs(service.id(), policy, networks, neighbors));
+      Filters filters =
+          new Filters(new Needs(service.id(), policy, networks, neighbors, service.isSystem()));
       Room room = new Room(node, snapshot.tasksOn(node.id()).load(), service.id());
       if (!filters.admit(node) || !filters.admit(room, task.slot())) {
         explain(task, filters.explain(List.of(node)), now, plan);

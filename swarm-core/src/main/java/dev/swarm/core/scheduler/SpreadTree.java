@@ -1,13 +1,11 @@
 package dev.swarm.core.scheduler;
 
-import dev.swarm.core.constraint.Constraint;
-import dev.swarm.core.model.Node;
+import dev.swarm.core.placement.SpreadGroups;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.TreeMap;
@@ -18,9 +16,6 @@ import java.util.TreeMap;
  * plain queue.
  */
 final class SpreadTree {
-  private static final String NODE_LABELS = "node.labels.";
-  private static final String ENGINE_LABELS = "engine.labels.";
-
   private final CandidateQueue queue;
   private final PriorityQueue<SpreadTree> branches;
   private final String value;
@@ -47,7 +42,8 @@ final class SpreadTree {
     TreeMap<String, List<CandidateNode>> byValue = new TreeMap<>();
     for (CandidateNode candidateNode : candidates) {
       byValue
-          .computeIfAbsent(valueOf(candidateNode.node(), labels.getFirst()), v -> new ArrayList<>())
+          .computeIfAbsent(
+              SpreadGroups.valueOf(candidateNode.node(), labels.getFirst()), v -> new ArrayList<>())
           .add(candidateNode);
     }
     List<String> rest = labels.subList(1, labels.size());
@@ -129,35 +125,5 @@ final class SpreadTree {
         }
       }
     }
-  }
-
-  private static String valueOf(Node node, String descriptor) {
-    String lower = descriptor.toLowerCase(Locale.ROOT);
-    switch (lower) {
-      case "node.id" -> {
-        return node.id().value();
-      }
-      case "node.hostname" -> {
-        return node.hostname();
-      }
-      case "node.platform.os" -> {
-        return node.description().getPlatform().getOs();
-      }
-      case "node.platform.arch" -> {
-        return Constraint.architecture(node.description().getPlatform().getArchitecture());
-      }
-      default -> {}
-    }
-    if (lower.startsWith(NODE_LABELS)) {
-      return node.spec()
-          .getAnnotations()
-          .getLabelsOrDefault(descriptor.substring(NODE_LABELS.length()), "");
-    }
-    if (lower.startsWith(ENGINE_LABELS)) {
-      return node.description()
-          .getEngine()
-          .getLabelsOrDefault(descriptor.substring(ENGINE_LABELS.length()), "");
-    }
-    return ""; // an unknown descriptor puts all nodes in one branch
   }
 }

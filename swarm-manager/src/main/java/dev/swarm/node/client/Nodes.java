@@ -1,6 +1,7 @@
 package dev.swarm.node.client;
 
 import dev.swarm.core.PublicApi;
+import dev.swarm.core.spec.SystemService;
 import dev.swarm.worker.api.ConflictException;
 import dev.swarm.worker.api.InvalidRequestException;
 import docker.swarmkit.v1.ControlGrpc.ControlBlockingStub;
@@ -12,13 +13,16 @@ import docker.swarmkit.v1.NodeSpec;
 import docker.swarmkit.v1.NodeStatus;
 import docker.swarmkit.v1.RaftMemberStatus;
 import docker.swarmkit.v1.RemoveNodeRequest;
+import docker.swarmkit.v1.Service;
 import docker.swarmkit.v1.Task;
 import docker.swarmkit.v1.UpdateNodeRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /**
  * The operations on nodes. A node's name is its hostname, which need not be unique, and its labels
@@ -151,8 +155,8 @@ public final class Nodes extends SwarmObjects<Node> {
   }
 
   /**
-   * Waits until all service tasks on a node have stopped. To wait for their replacements, use
-   * {@link Services#rollout}.
+   * Waits until all service tasks on a node have stopped, except those of system services. To wait
+   * for their replacements, use {@link Services#rollout}.
    *
    * @throws WaitTimeoutException if the timeout expires; the message lists the remaining tasks
    */
@@ -163,12 +167,19 @@ public final class Nodes extends SwarmObjects<Node> {
         timeout,
         "node " + nameOrId + " to drain",
         poll -> {
+          Set<String> system =
+              new Services(poll)
+                  .list(Map.of(SystemService.LABEL, "true")).stream()
+                      .filter(service -> SystemService.isSet(service.getSpec()))
+                      .map(Service::getId)
+                      .collect(Collectors.toSet());
           List<Task> left =
               new Tasks(poll)
                   .matching(filters -> filters.addNodeIds(id)).stream()
                       .filter(
                           task ->
                               !task.getServiceId().isEmpty() && !TaskErrorFormatter.hasEnded(task))
+                      .filter(task -> !system.contains(task.getServiceId()))
                       .toList();
           if (left.isEmpty()) {
             return Optional.empty();

@@ -3,10 +3,12 @@ package dev.swarm.node.client;
 import com.google.protobuf.Any;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.swarm.core.PublicApi;
+import dev.swarm.core.spec.AutoRebalance;
 import dev.swarm.core.spec.ContainerOption;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.spec.PlacementRules;
 import dev.swarm.core.spec.Privilege;
+import dev.swarm.core.spec.SystemService;
 import dev.swarm.v1.ProcessSpec;
 import docker.swarmkit.v1.ConfigReference;
 import docker.swarmkit.v1.ContainerSpec;
@@ -67,6 +69,19 @@ public final class ServiceBuilder {
   public ServiceBuilder global() {
     spec.setGlobal(GlobalService.getDefaultInstance());
     return this;
+  }
+
+  /**
+   * Makes this a system service: a global service that also runs on paused and drained nodes, is
+   * placed first, and is removed only by {@link Services#forceRemove}.
+   */
+  public ServiceBuilder system() {
+    return global().label(SystemService.LABEL, "true");
+  }
+
+  /** Moves replicas to a new or returning node once it has been stable for {@code delay}. */
+  public ServiceBuilder rebalanceAfter(Duration delay) {
+    return label(AutoRebalance.LABEL, delay.toSeconds() + "s");
   }
 
   /**

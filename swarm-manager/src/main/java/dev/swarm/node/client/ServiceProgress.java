@@ -2,6 +2,7 @@ package dev.swarm.node.client;
 
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.spec.ServiceMode;
+import dev.swarm.core.spec.SystemService;
 import docker.swarmkit.v1.Node;
 import docker.swarmkit.v1.NodeSpec;
 import docker.swarmkit.v1.NodeStatus;
@@ -55,7 +56,8 @@ record ServiceProgress(
                     node ->
                         !node.hasDescription()
                             || node.getStatus().getState() == NodeStatus.State.DOWN
-                            || node.getSpec().getAvailability() == NodeSpec.Availability.DRAIN)
+                            || (node.getSpec().getAvailability() == NodeSpec.Availability.DRAIN
+                                && !SystemService.isSet(service.getSpec())))
                 .map(Node::getId)
                 .collect(Collectors.toSet());
     return new ServiceProgress(service, tasks, upToDate, unavailable);

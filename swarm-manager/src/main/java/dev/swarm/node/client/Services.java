@@ -123,12 +123,23 @@ public final class Services extends SwarmObjects<Service> {
    * Removes a service. Its tasks stop after this method returns.
    *
    * @throws NotFoundException if the service does not exist
+   * @throws InvalidRequestException if it is a system service
    */
   public void remove(String nameOrId) {
-    removeOnce(
-        nameOrId,
-        (control, id) ->
-            control.removeService(RemoveServiceRequest.newBuilder().setServiceId(id).build()));
+    remove(nameOrId, RemoveServiceRequest.newBuilder());
+  }
+
+  private void remove(String nameOrId, RemoveServiceRequest.Builder request) {
+    removeOnce(nameOrId, (control, id) -> control.removeService(request.setServiceId(id).build()));
+  }
+
+  /**
+   * Removes a service, even if it is a {@linkplain ServiceBuilder#system system service}.
+   *
+   * @throws NotFoundException if the service does not exist
+   */
+  public void forceRemove(String nameOrId) {
+    remove(nameOrId, RemoveServiceRequest.newBuilder().setForce(true));
   }
 
   /**

@@ -115,6 +115,11 @@ public final class SwarmClient {
     return ExecSession.open(retryingManagerConnection, request);
   }
 
+  /** Returns the operations that rebalance and restart services. */
+  public Moves moves() {
+    return new Moves(retryingManagerConnection);
+  }
+
   /** Returns the operations on nodes. */
   public Nodes nodes() {
     return new Nodes(retryingManagerConnection);

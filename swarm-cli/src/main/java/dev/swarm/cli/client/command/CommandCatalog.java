@@ -37,11 +37,13 @@ import dev.swarm.cli.client.command.secret.SecretOrConfigKind;
 import dev.swarm.cli.client.command.secret.SecretOrConfigLsCommand;
 import dev.swarm.cli.client.command.secret.SecretOrConfigRmCommand;
 import dev.swarm.cli.client.command.secret.SecretOrConfigRotateCommand;
+import dev.swarm.cli.client.command.service.RebalanceCommand;
 import dev.swarm.cli.client.command.service.ServiceCreateCommand;
 import dev.swarm.cli.client.command.service.ServiceInspectCommand;
 import dev.swarm.cli.client.command.service.ServiceLogsCommand;
 import dev.swarm.cli.client.command.service.ServiceLsCommand;
 import dev.swarm.cli.client.command.service.ServicePsCommand;
+import dev.swarm.cli.client.command.service.ServiceRestartCommand;
 import dev.swarm.cli.client.command.service.ServiceRmCommand;
 import dev.swarm.cli.client.command.service.ServiceRollbackCommand;
 import dev.swarm.cli.client.command.service.ServiceScaleCommand;
@@ -90,6 +92,7 @@ final class CommandCatalog {
           "backup",
           "restore",
           "update",
+          "rebalance",
           "ca",
           "unlock",
           "unlock-key",
@@ -112,6 +115,7 @@ final class CommandCatalog {
           "service update",
           "service scale",
           "service rollback",
+          "service restart",
           "service logs",
           "service rm",
           "task ls",
@@ -159,7 +163,8 @@ final class CommandCatalog {
               "Cluster", List.of("init", "join", "join-token", "leave", "update", "node")),
           new HelpSection(
               "Workloads",
-              List.of("stack", "service", "task", "exec", "network", "secret", "config")),
+              List.of(
+                  "stack", "service", "task", "exec", "rebalance", "network", "secret", "config")),
           new HelpSection("Monitoring", List.of("health", "stats", "whatif", "info", "dashboard")),
           new HelpSection("Security", List.of("ca", "unlock", "unlock-key")),
           new HelpSection("Backup", List.of("backup", "restore")),
@@ -216,6 +221,8 @@ final class CommandCatalog {
           case "service update" -> ServiceUpdateCommand.command();
           case "service scale" -> ServiceScaleCommand.command();
           case "service rollback" -> ServiceRollbackCommand.command();
+          case "service restart" -> ServiceRestartCommand.command();
+          case "rebalance" -> RebalanceCommand.command();
           case "service logs" -> ServiceLogsCommand.command();
           case "service rm", "service remove" -> ServiceRmCommand.command();
           case "task ls", "task list" -> TaskLsCommand.command();

@@ -151,6 +151,9 @@ final class ShellCompleter {
   }
 
   private Stream<String> operands(Command command) {
+    if (command.path().equals("rebalance")) {
+      return names(ObjectType.SERVICE);
+    }
     if (command.path().equals("service scale")) {
       return names(ObjectType.SERVICE).map(name -> name + "=");
     }

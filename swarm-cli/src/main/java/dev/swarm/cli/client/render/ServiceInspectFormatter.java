@@ -1,6 +1,7 @@
 package dev.swarm.cli.client.render;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.swarm.core.spec.SystemService;
 import java.math.BigDecimal;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -46,6 +47,7 @@ public final class ServiceInspectFormatter {
     String mode = ServiceTableFormatter.mode(spec.path("Mode"));
     terminalTextBuilder
         .line("Service Mode:\t" + TableValueFormatter.capitalize(mode))
+        .lineIf(" System:\t", spec.path("Labels").path(SystemService.LABEL))
         .lineIf(" Replicas:\t", spec.path("Mode").path("Replicated").path("Replicas"))
         .lineIf(
             " Total Completions:\t",

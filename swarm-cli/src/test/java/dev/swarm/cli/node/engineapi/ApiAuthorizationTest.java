@@ -70,6 +70,9 @@ class ApiAuthorizationTest {
           DELETE /services/{id}
           POST /services/{id}/update
           GET /services/{id}/logs
+          POST /swarm/rebalance
+          POST /services/{id}/restart
+          GET /services/{id}/moves
           GET /tasks
           GET /tasks/{id}
           GET /tasks/{id}/logs

@@ -95,6 +95,11 @@ class BadRequestsTest {
       POST /services/{id}/update | /services/nope/update?version=1 | {"TaskTemplate":{"ContainerSpec":{"Image":"b"}}} | 404 | service nope not found
       POST /services/{id}/update | /services/taken/update?version=new | {"TaskTemplate":{"ContainerSpec":{"Image":"b"}}} | 400 | invalid service version 'new'
       POST /services/{id}/update | /services/taken/update?version=1&rollback=all | {"TaskTemplate":{"ContainerSpec":{"Image":"b"}}} | 400 | unrecognized rollback option all
+      DELETE /services/{id} | /services/taken?force=perhaps | | 400 | invalid value for force
+      POST /swarm/rebalance | /swarm/rebalance | {"Services":["nope"]} | 404 | service nope not found
+      POST /swarm/rebalance | /swarm/rebalance | {"DryRun":"yes"} | 400 | DryRun
+      POST /services/{id}/restart | /services/taken/restart?node=nope | | 404 | node nope not found
+      GET /services/{id}/moves | /services/taken/moves?since=-1 | | 400 | invalid value for since
       GET /services/{id}/logs | /services/taken/logs | | 400 | at least one of 'stdout' or 'stderr'
       GET /services/{id}/logs | /services/nope/logs?stdout=1 | | 404 | service nope not found
       GET /tasks | /tasks?filters={"desired-state":["flying"]} | | 400 | invalid desired-state filter: 'flying'

@@ -14,6 +14,7 @@ import dev.swarm.manager.api.ControlSettings;
 import dev.swarm.manager.api.DrainService;
 import dev.swarm.manager.api.Replies;
 import dev.swarm.manager.api.RevisionsService;
+import dev.swarm.manager.api.TaskMovesService;
 import dev.swarm.manager.api.WatchService;
 import dev.swarm.manager.api.WhatIfService;
 import dev.swarm.manager.ca.ClusterBootstrap;
@@ -98,6 +99,7 @@ final class InProcessLeader implements AutoCloseable {
                         List::of,
                         Runnable::run)))
             .addService(watch)
+            .addService(new TaskMovesService(control, clock, Runnable::run))
             .addService(new RevisionsService(control, Runnable::run))
             .addService(whatIf)
             .addService(new DrainService(control, whatIf, clock, Runnable::run))

@@ -15,6 +15,7 @@ import dev.swarm.core.spec.ContainerOption;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.spec.HostAddresses;
 import dev.swarm.core.spec.ServiceMode;
+import dev.swarm.core.spec.SystemService;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.wire.ToWire;
@@ -215,12 +216,17 @@ public final class ServiceControl {
   /** Removes a service immediately; its tasks are shut down afterwards. */
   public static Decision<RemoveServiceResponse> remove(RemoveServiceRequest request) {
     ServiceId id = new ServiceId(request.getServiceId());
-    return (draft, context) ->
-        draft.services().contains(id)
-            ? Verdict.accept(
-                List.of(new Change.RemoveService(id)),
-                snapshot -> RemoveServiceResponse.getDefaultInstance())
-            : Verdict.reject(Refuse.notFound(KIND, id.value()));
+    return (draft, context) -> {
+      Service service = draft.services().get(id);
+      if (service == null) {
+        return Verdict.reject(Refuse.notFound(KIND, id.value()));
+      }
+      return service.isSystem() && !request.getForce()
+          ? Verdict.reject(Refuse.precondition(SystemService.removalRefusal(service.name())))
+          : Verdict.accept(
+              List.of(new Change.RemoveService(id)),
+              snapshot -> RemoveServiceResponse.getDefaultInstance());
+    };
   }
 
   /** The ports allocated for a spec, or the rejection if it conflicts with the cluster state. */
@@ -231,6 +237,7 @@ public final class ServiceControl {
     Optional<Rejection> refused =
         References.check(spec, draft)
             .or(() -> withoutIngress(spec, draft))
+            .or(() -> MaintenanceLabelValidator.supported(self, spec, draft))
             .or(() -> SchedulingLabelValidator.check(spec, draft));
     if (refused.isPresent() || spec.getEndpoint().getPortsCount() == 0) {
       return new PortAllocation(List.of(), refused);

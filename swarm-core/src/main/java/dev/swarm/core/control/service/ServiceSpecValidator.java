@@ -39,6 +39,7 @@ final class ServiceSpecValidator {
         .or(() -> Checks.size(requested, SPEC_BYTES_MAX, "spec of the service"))
         .or(() -> annotations(spec.at(ServiceSpec::getAnnotations)))
         .or(() -> mode(requested))
+        .or(() -> MaintenanceLabelValidator.check(spec))
         .or(() -> TaskSpecValidator.check(spec.at(ServiceSpec::getTask)))
         .or(() -> spec.check(TemplateInputs::of, TemplateInputs::check))
         .or(() -> spec.check(ServiceSpec::getUpdate, config -> update("update", config)))

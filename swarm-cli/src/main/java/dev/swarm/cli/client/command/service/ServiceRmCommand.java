@@ -4,6 +4,7 @@ import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.terminal.Flag;
 import java.io.IOException;
 import java.util.List;
 
@@ -18,7 +19,7 @@ public final class ServiceRmCommand {
         1,
         Command.ANY,
         "Remove one or more services",
-        List.of(),
+        List.of(Flag.toggle("force", "Also remove system services").withLetter('f')),
         ServiceRmCommand::run);
   }
 
@@ -28,7 +29,8 @@ public final class ServiceRmCommand {
     return commandContext.forEach(
         operands,
         reference -> {
-          commandContext.api().delete(RequestTarget.of("services", reference));
+          RequestTarget target = RequestTarget.of("services", reference);
+          commandContext.api().delete(parsedFlags.on("force") ? target.with("force", "1") : target);
           commandContext.line(reference);
         });
   }

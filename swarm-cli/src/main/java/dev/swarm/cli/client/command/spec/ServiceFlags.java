@@ -183,6 +183,8 @@ public final class ServiceFlags {
                 "number",
                 "OOM score adjustment; the kernel kills higher scores first (-1000 to 1000)"),
             toggle("read-only", "Mount the container's root filesystem as read only"),
+            MaintenanceFlags.REBALANCE_AFTER,
+            MaintenanceFlags.SYSTEM,
             value("replicas", "number", "Number of tasks (default " + Defaults.REPLICAS + ")"),
             value(
                 "replicas-max-per-node",

@@ -62,6 +62,7 @@ public final class ServiceSpecBuilder {
         spec, "Labels", TextSplitter.map(parsedFlags.values("label", FlagValueParsers::label)));
     ServicePolicyFlagApplier.onDisconnect(parsedFlags, spec);
     ServicePolicyFlagApplier.rescheduleAfter(parsedFlags, spec);
+    MaintenanceFlags.apply(parsedFlags, spec);
     SchedulingLabelFlags.apply(parsedFlags, spec);
     ObjectNode template = spec.putObject("TaskTemplate");
     switch (parsedFlags.text("runtime")) {
@@ -247,7 +248,8 @@ public final class ServiceSpecBuilder {
   private void mode(ObjectNode mode) {
     Optional<Long> replicas = parsedFlags.value("replicas", NumberParser::uint);
     Optional<Long> concurrent = parsedFlags.value("max-concurrent", NumberParser::uint);
-    String wanted = parsedFlags.text("mode").isEmpty() ? "replicated" : parsedFlags.text("mode");
+    String implied = parsedFlags.on("system") ? "global" : "replicated";
+    String wanted = parsedFlags.text("mode").isEmpty() ? implied : parsedFlags.text("mode");
     switch (wanted) {
       case "replicated" -> {
         reject(concurrent.isPresent(), JOBS_ONLY);

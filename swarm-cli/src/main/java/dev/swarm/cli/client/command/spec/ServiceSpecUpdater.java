@@ -69,6 +69,7 @@ public final class ServiceSpecUpdater {
         TextSplitter.map(parsedFlags.values("label-add", FlagValueParsers::label)));
     ServicePolicyFlagApplier.onDisconnect(parsedFlags, spec);
     ServicePolicyFlagApplier.rescheduleAfter(parsedFlags, spec);
+    MaintenanceFlags.apply(parsedFlags, spec);
     SchedulingLabelFlags.apply(parsedFlags, spec);
     if (!onDisconnect.equals(spec.path("Labels").path(OnDisconnect.LABEL))) {
       // A task keeps the labels that it was created with, so the change needs new tasks.

@@ -45,6 +45,7 @@ public final class RouteTable {
     NodeRoutes nodes = new NodeRoutes(client, new RoleChangeWaiter(client, clock));
     DrainRoutes drains = new DrainRoutes(client);
     ServiceRoutes services = new ServiceRoutes(client, ids, advertisedApiVersions.engine());
+    TaskMoveRoutes moves = new TaskMoveRoutes(client);
     TaskRoutes tasks = new TaskRoutes(client);
     var secrets = new SecretOrConfigRoutes<>(new SecretOperations(client));
     var configs = new SecretOrConfigRoutes<>(new ConfigOperations(client));
@@ -102,6 +103,9 @@ public final class RouteTable {
         Route.of("DELETE", "/services/{id}", services::remove),
         Route.of("POST", "/services/{id}/update", services::update),
         Route.of("GET", "/services/{id}/logs", logs::ofService),
+        Route.extension("POST", "/swarm/rebalance", moves::rebalance),
+        Route.extension("POST", "/services/{id}/restart", moves::restart),
+        Route.extension("GET", "/services/{id}/moves", moves::progress),
         Route.of("GET", "/tasks", tasks::list),
         Route.of("GET", "/tasks/{id}", tasks::inspect),
         Route.of("GET", "/tasks/{id}/logs", logs::ofTask),

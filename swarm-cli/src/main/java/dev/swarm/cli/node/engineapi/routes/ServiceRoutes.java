@@ -205,8 +205,9 @@ final class ServiceRoutes {
   }
 
   void remove(ApiExchange apiExchange) throws IOException {
-    String id = swarm.service(apiExchange.variable("id"), false).getId();
-    swarm.control().removeService(RemoveServiceRequest.newBuilder().setServiceId(id).build());
+    var request = RemoveServiceRequest.newBuilder().setForce(apiExchange.strictFlag("force"));
+    request.setServiceId(swarm.service(apiExchange.variable("id"), false).getId());
+    swarm.control().removeService(request.build());
     apiExchange.reply(200);
   }
 

@@ -130,6 +130,8 @@ class ServiceFlagsTest {
             "-l a=b --on-disconnect stop=30s",
             "/Labels",
             "{'a':'b','dev.swarm.on-disconnect':'stop=30s'}"),
+        c("--rebalance-after 5m", "/Labels", "{'dev.swarm.rebalance-after':'5m'}"),
+        c("--system", "/Labels", "{'dev.swarm.system':'true'}"),
         c("--reschedule-after never", "/Labels", "{'dev.swarm.reschedule-after':'never'}"),
         c("-l a=b --label c", "/Labels", "{'a':'b','c':''}"),
         c(
@@ -372,6 +374,12 @@ class ServiceFlagsTest {
             "{'a':'1'}",
             "{'a':'1','dev.swarm.reschedule-after':'never'}"),
         c("--reschedule-after 10m", "/TaskTemplate/ForceUpdate", "3", "3"),
+        c(
+            "--rebalance-after never",
+            "/Labels",
+            "{'a':'1'}",
+            "{'a':'1','dev.swarm.rebalance-after':'5m'}"),
+        c("--system=false", "/Labels", "{'a':'1'}", "{'a':'1','dev.swarm.system':'true'}"),
         c("--label-add a=2 --label-rm b", "/Labels", "{'a':'2'}", "{'a':'1','b':'1'}"),
         c(
             "--limit-cpu 1 --limit-memory 1k",

@@ -1,0 +1,94 @@
+package dev.swarm.cli.client.command.service;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.swarm.cli.client.command.flag.ParsedFlags;
+import dev.swarm.cli.client.command.framework.Command;
+import dev.swarm.cli.client.command.framework.CommandContext;
+import dev.swarm.cli.client.render.ColumnAligner;
+import dev.swarm.cli.http.Json;
+import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.terminal.Flag;
+import dev.swarm.core.text.Printable;
+import java.io.IOException;
+import java.util.List;
+
+/** Implements {@code swarm rebalance}. */
+public final class RebalanceCommand {
+  private RebalanceCommand() {}
+
+  public static Command command() {
+    return Command.of(
+        "rebalance",
+        "[SERVICE...]",
+        0,
+        Command.ANY,
+        "Even out replicas across the nodes, with the fewest moves",
+        List.of(
+            Flag.toggle("detach", "Do not wait until the tasks have moved").withLetter('d'),
+            Flag.toggle("dry-run", "Show the moves without making them"),
+            Flag.value("format", "string", "Output format (\"table\", \"json\")")
+                .withChoices("table", "json"),
+            Flag.toggle("quiet", "Wait without showing progress").withLetter('q')),
+        RebalanceCommand::run);
+  }
+
+  private static int run(
+      CommandContext commandContext, ParsedFlags parsedFlags, List<String> operands)
+      throws IOException {
+    boolean json = parsedFlags.text("format").equals("json");
+    boolean dryRun = parsedFlags.on("dry-run");
+    boolean waits = !dryRun && !parsedFlags.on("detach");
+    ObjectNode request = Json.object().put("DryRun", dryRun);
+    request.set("Services", Json.strings(operands));
+    ObjectNode report = Json.object();
+    ArrayNode moves = report.putArray("Moves");
+    List<String> problems = List.of();
+    JsonNode plan;
+    // Finished moves may free the capacity that another service needs, so plan again.
+    do {
+      plan = commandContext.api().post(RequestTarget.of("swarm", "rebalance"), request);
+      plan.path("Moves").forEach(moves::add);
+      if (!json && !plan.path("Moves").isEmpty()) {
+        commandContext.print(table(plan.path("Moves")));
+      }
+      if (waits) {
+        problems = TaskMoveWaiter.await(commandContext, plan, json || parsedFlags.on("quiet"));
+      }
+    } while (waits && problems.isEmpty() && !plan.path("Moves").isEmpty());
+    JsonNode skipped = plan.path("Skipped");
+    if (json) {
+      report.set("Skipped", skipped);
+      report.set("Problems", Json.strings(problems));
+      commandContext.line(Json.text(report));
+      return problems.isEmpty() ? 0 : 1;
+    }
+    for (JsonNode each : skipped) {
+      commandContext.line(
+          Printable.of(
+              "Skipped " + each.path("Service").asText() + ": " + each.path("Reason").asText()));
+    }
+    if (problems.isEmpty()) {
+      String verb = dryRun ? "Would move " : waits ? "Moved " : "Moving ";
+      commandContext.line(moves.isEmpty() ? "No tasks to move." : verb + tasks(moves.size()) + ".");
+    }
+    return TaskMoveWaiter.report(commandContext, problems);
+  }
+
+  private static String table(JsonNode moves) {
+    StringBuilder table = new StringBuilder("TASK\tFROM\tTO\n");
+    for (JsonNode move : moves) {
+      table.append(cell(move, "Name") + "\t" + cell(move, "From") + "\t" + cell(move, "To") + "\n");
+    }
+    return ColumnAligner.align(table.toString());
+  }
+
+  private static String cell(JsonNode move, String field) {
+    return Printable.of(move.path(field).asText().replace('\t', ' '));
+  }
+
+  static String tasks(int count) {
+    return count + (count == 1 ? " task" : " tasks");
+  }
+}

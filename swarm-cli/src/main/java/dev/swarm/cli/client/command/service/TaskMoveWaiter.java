@@ -1,0 +1,132 @@
+package dev.swarm.cli.client.command.service;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.swarm.cli.client.command.framework.CommandContext;
+import dev.swarm.cli.client.command.framework.InterruptHook;
+import dev.swarm.cli.http.DaemonErrorException;
+import dev.swarm.cli.http.Json;
+import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.core.text.Printable;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** Waits until the moves of a rebalance or restart have finished, and prints their progress. */
+final class TaskMoveWaiter {
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
+
+  /** How long to keep polling while the managers have no leader. */
+  private static final Duration OUTAGE_MAX = Duration.ofSeconds(60);
+
+  private final CommandContext commandContext;
+  private final JsonNode plan;
+  private final boolean quiet;
+  private final Map<String, String> shown = new HashMap<>();
+  private final List<String> problems = new ArrayList<>();
+
+  private TaskMoveWaiter(CommandContext commandContext, JsonNode plan, boolean quiet) {
+    this.commandContext = commandContext;
+    this.plan = plan;
+    this.quiet = quiet;
+  }
+
+  /**
+   * Waits for the moves in {@code plan}, the daemon's response to a rebalance or restart request.
+   *
+   * @return a message for each replacement that failed and each task that was not replaced
+   */
+  static List<String> await(CommandContext commandContext, JsonNode plan, boolean quiet)
+      throws IOException {
+    try (InterruptHook _ =
+        InterruptHook.install(
+            commandContext.err(),
+            () -> "\nThe managers continue to replace the tasks; see 'swarm service ps'.\n")) {
+      return new TaskMoveWaiter(commandContext, plan, quiet).run();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("interrupted while waiting for tasks to be replaced");
+    }
+  }
+
+  /** Prints the problems that {@link #await} returned, and returns the command's exit code. */
+  static int report(CommandContext commandContext, List<String> problems) {
+    problems.forEach(problem -> commandContext.warn(Printable.of(problem)));
+    return problems.isEmpty() ? 0 : 1;
+  }
+
+  private List<String> run() throws IOException, InterruptedException {
+    Set<String> open = new LinkedHashSet<>();
+    plan.path("Moves").forEach(move -> open.add(move.path("ServiceID").asText()));
+    var sleeper = commandContext.clientEnvironment().sleeper();
+    long answeredAt = sleeper.nanoTime();
+    while (!open.isEmpty()) {
+      for (String service : List.copyOf(open)) {
+        try {
+          if (hasFinished(service)) {
+            open.remove(service);
+          }
+          answeredAt = sleeper.nanoTime();
+        } catch (DaemonErrorException e) {
+          if (e.notFound()) {
+            open.remove(service); // removed meanwhile, together with its moves
+          } else if (e.status() < 500 || sleeper.nanoTime() - answeredAt > OUTAGE_MAX.toNanos()) {
+            throw e;
+          }
+        }
+      }
+      if (!open.isEmpty()) {
+        sleeper.sleep(POLL_INTERVAL);
+      }
+    }
+    return problems;
+  }
+
+  private boolean hasFinished(String service) throws IOException {
+    JsonNode progress =
+        commandContext
+            .api()
+            .get(
+                RequestTarget.of("services", service, "moves")
+                    .with("since", plan.path("StartedAtMillis").asText()));
+    for (JsonNode move : progress.path("Active")) {
+      String name = move.path("Name").asText();
+      String status = move.path("Status").asText();
+      if (!quiet && !status.equals(shown.put(name, status))) {
+        commandContext.line(Printable.of(name + ": " + status));
+      }
+    }
+    if (progress.path("Remaining").asInt() > 0) {
+      return false;
+    }
+    Set<String> running = runningTasks(service);
+    progress.path("Failures").forEach(failure -> problems.add(failure.asText()));
+    for (JsonNode move : plan.path("Moves")) {
+      if (running.contains(move.path("TaskID").asText())) {
+        problems.add(
+            "%s was not replaced and still runs on %s"
+                .formatted(move.path("Name").asText(), move.path("From").asText()));
+      }
+    }
+    return true;
+  }
+
+  private Set<String> runningTasks(String service) throws IOException {
+    ObjectNode filters = Json.object();
+    CommandContext.filter(filters, "service", service);
+    CommandContext.filter(filters, "desired-state", "running");
+    Set<String> ids = new HashSet<>();
+    commandContext
+        .api()
+        .get(CommandContext.filtered(RequestTarget.of("tasks"), filters))
+        .forEach(task -> ids.add(task.path("ID").asText()));
+    return ids;
+  }
+}

@@ -1,0 +1,52 @@
+package dev.swarm.cli.client.command.spec;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.swarm.cli.client.command.flag.InvalidValueException;
+import dev.swarm.cli.client.command.flag.ParsedFlags;
+import dev.swarm.cli.terminal.Flag;
+import dev.swarm.core.spec.AutoRebalance;
+import dev.swarm.core.spec.SystemService;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The service flags {@code --system} and {@code --rebalance-after}. They are stored as service
+ * labels so that Docker's client can set them too.
+ */
+final class MaintenanceFlags {
+  static final Flag SYSTEM =
+      Flag.toggle(
+          "system",
+          "Run as a system service: global, kept on drained nodes, and removed only with --force");
+
+  static final Flag REBALANCE_AFTER =
+      Flag.value(
+              "rebalance-after",
+              "duration",
+              "Move replicas to a new or returning node once it has been stable this long (\"5m\","
+                  + " \"never\")")
+          .withDefault("\"never\"");
+
+  private MaintenanceFlags() {}
+
+  static void apply(ParsedFlags parsedFlags, ObjectNode spec) {
+    if (parsedFlags.has("system")) {
+      setLabel(spec, SystemService.LABEL, "true", parsedFlags.on("system"));
+    }
+    parsedFlags
+        .value("rebalance-after", MaintenanceFlags::delay)
+        .ifPresent(delay -> setLabel(spec, AutoRebalance.LABEL, delay, !delay.equals("never")));
+  }
+
+  private static void setLabel(ObjectNode spec, String label, String value, boolean present) {
+    JsonFieldEditor.editMap(
+        spec, "Labels", List.of(label), present ? Map.of(label, value) : Map.of());
+  }
+
+  private static String delay(String text) {
+    if (!AutoRebalance.isValid(text)) {
+      throw new InvalidValueException(AutoRebalance.VALUES, text);
+    }
+    return text;
+  }
+}

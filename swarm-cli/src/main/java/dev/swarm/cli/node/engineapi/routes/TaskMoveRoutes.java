@@ -1,0 +1,105 @@
+package dev.swarm.cli.node.engineapi.routes;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.swarm.cli.node.engineapi.http.ApiErrorException;
+import dev.swarm.cli.node.engineapi.http.ApiExchange;
+import dev.swarm.cli.node.engineapi.json.TaskMoveJsonMappings;
+import dev.swarm.v1.ListMovesRequest;
+import dev.swarm.v1.ListMovesResponse;
+import dev.swarm.v1.MovePlan;
+import dev.swarm.v1.RebalanceRequest;
+import dev.swarm.v1.RestartServiceRequest;
+import dev.swarm.v1.TaskMove;
+import dev.swarm.v1.TaskMovesGrpc;
+import dev.swarm.v1.TaskMovesGrpc.TaskMovesBlockingStub;
+import docker.swarmkit.v1.ControlGrpc.ControlBlockingStub;
+import java.io.IOException;
+import java.util.List;
+
+/** The routes that rebalance and restart services, and report the progress. */
+final class TaskMoveRoutes {
+  private final LeaderGrpcClient swarm;
+
+  TaskMoveRoutes(LeaderGrpcClient swarm) {
+    this.swarm = swarm;
+  }
+
+  void rebalance(ApiExchange apiExchange) throws IOException {
+    RebalanceRequest.Builder request =
+        apiExchange.body(TaskMoveJsonMappings.REBALANCE, RebalanceRequest.class).toBuilder();
+    for (int i = 0; i < request.getServiceIdsCount(); i++) {
+      request.setServiceIds(i, swarm.service(request.getServiceIds(i), false).getId());
+    }
+    apiExchange.reply(200, json(stub().rebalance(request.build())));
+  }
+
+  void restart(ApiExchange apiExchange) throws IOException {
+    RestartServiceRequest.Builder request =
+        RestartServiceRequest.newBuilder().setServiceId(serviceId(apiExchange));
+    apiExchange.parameter("node").ifPresent(node -> request.setNodeId(swarm.node(node).getId()));
+    apiExchange.reply(200, json(stub().restartService(request.build())));
+  }
+
+  void progress(ApiExchange apiExchange) throws IOException {
+    ListMovesRequest.Builder request =
+        ListMovesRequest.newBuilder().setSinceMillis(since(apiExchange));
+    String service = serviceId(apiExchange);
+    ListMovesResponse progress = stub().listMoves(request.setServiceId(service).build());
+    ObjectNode out = JsonNodeFactory.instance.objectNode();
+    out.put("Remaining", progress.getRemaining());
+    add(progress.getActiveList(), out.putArray("Active"));
+    progress.getFailuresList().forEach(out.putArray("Failures")::add);
+    apiExchange.reply(200, out);
+  }
+
+  private String serviceId(ApiExchange apiExchange) {
+    return swarm.service(apiExchange.variable("id"), false).getId();
+  }
+
+  private static long since(ApiExchange apiExchange) {
+    String text = apiExchange.parameter("since").orElse("0");
+    if (!text.matches("\\d{1,18}")) {
+      throw ApiErrorException.badRequest(
+          "invalid value for since: it must be the StartedAtMillis of a rebalance or restart"
+              + " response");
+    }
+    return Long.parseLong(text);
+  }
+
+  private TaskMovesBlockingStub stub() {
+    ControlBlockingStub control = swarm.control();
+    return TaskMovesGrpc.newBlockingStub(control.getChannel())
+        .withDeadline(control.getCallOptions().getDeadline());
+  }
+
+  private static ObjectNode json(MovePlan plan) {
+    ObjectNode out = JsonNodeFactory.instance.objectNode();
+    add(plan.getMovesList(), out.putArray("Moves"));
+    ArrayNode skipped = out.putArray("Skipped");
+    plan.getSkippedList()
+        .forEach(
+            each ->
+                skipped
+                    .addObject()
+                    .put("Service", each.getService())
+                    .put("Reason", each.getReason()));
+    return out.put("StartedAtMillis", plan.getStartedAtMillis());
+  }
+
+  private static void add(List<TaskMove> moves, ArrayNode out) {
+    for (TaskMove move : moves) {
+      ObjectNode json =
+          out.addObject()
+              .put("ServiceID", move.getServiceId())
+              .put("TaskID", move.getTaskId())
+              .put("Name", move.getName())
+              .put("From", move.getFromNode())
+              .put("To", move.getToNode());
+      if (!move.getStatus().isEmpty()) {
+        json.put("Status", move.getStatus());
+      }
+    }
+  }
+}

@@ -1,0 +1,75 @@
+package dev.swarm.core.control.service;
+
+import dev.swarm.core.control.Checks;
+import dev.swarm.core.control.Refuse;
+import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.core.model.Service;
+import dev.swarm.core.model.ServiceId;
+import dev.swarm.core.plan.Rejection;
+import dev.swarm.core.spec.AutoRebalance;
+import dev.swarm.core.spec.ServiceMode;
+import dev.swarm.core.spec.SystemService;
+import dev.swarm.core.store.Snapshot;
+import docker.swarmkit.v1.ServiceSpec;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/** Validates the labels behind {@code --system} and {@code --rebalance-after}. */
+final class MaintenanceLabelValidator {
+  private static final String SYSTEM = "--system (the label " + SystemService.LABEL + ")";
+  private static final String REBALANCE =
+      "--rebalance-after (the label " + AutoRebalance.LABEL + ")";
+
+  private MaintenanceLabelValidator() {}
+
+  static Optional<Rejection> check(SpecFieldChange<ServiceSpec> spec) {
+    return label(spec, SystemService.LABEL, value -> system(value, spec.requested()))
+        .or(() -> label(spec, AutoRebalance.LABEL, value -> rebalance(value, spec.requested())));
+  }
+
+  private static Optional<Rejection> label(
+      SpecFieldChange<ServiceSpec> spec, String key, Function<String, Optional<Rejection>> rule) {
+    return spec.check(
+        all -> Optional.ofNullable(all.getAnnotations().getLabelsMap().get(key)),
+        value -> value.flatMap(rule));
+  }
+
+  private static Optional<Rejection> system(String value, ServiceSpec spec) {
+    return value.equals("true")
+        ? Checks.refuseIf(!spec.hasGlobal(), SYSTEM + " requires the service mode global")
+        : Checks.refuseIf(!value.equals("false"), SYSTEM + " must be true or false");
+  }
+
+  private static Optional<Rejection> rebalance(String value, ServiceSpec spec) {
+    boolean replicated = ServiceMode.parse(spec) instanceof ServiceMode.Replicated;
+    return AutoRebalance.isValid(value)
+        ? Checks.refuseIf(
+            !replicated && !value.equals("never"),
+            REBALANCE + " requires the service mode replicated")
+        : Checks.refuseIf(true, REBALANCE + " must be " + AutoRebalance.VALUES);
+  }
+
+  /** Rejects turning a setting on while a manager that would ignore it may become the leader. */
+  static Optional<Rejection> supported(ServiceId id, ServiceSpec spec, Snapshot snapshot) {
+    Predicate<Predicate<ServiceSpec>> turnsOn =
+        isSet ->
+            isSet.test(spec)
+                && snapshot.services().find(id).map(Service::spec).filter(isSet).isEmpty();
+    int level = snapshot.featureLevel();
+    if (level < FeatureLevel.SYSTEM_SERVICES && turnsOn.test(SystemService::isSet)) {
+      return tooLow(SYSTEM, FeatureLevel.SYSTEM_SERVICES, level);
+    }
+    return level < FeatureLevel.TASK_MOVES
+            && turnsOn.test(any -> AutoRebalance.delay(any).isPresent())
+        ? tooLow(REBALANCE, FeatureLevel.TASK_MOVES, level)
+        : Checks.OK;
+  }
+
+  private static Optional<Rejection> tooLow(String setting, int needed, int level) {
+    return Optional.of(
+        Refuse.precondition(
+            "%s requires feature level %d, and the cluster has level %d; upgrade all managers"
+                .formatted(setting, needed, level)));
+  }
+}

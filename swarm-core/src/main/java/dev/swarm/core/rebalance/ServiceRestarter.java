@@ -1,0 +1,107 @@
+package dev.swarm.core.rebalance;
+
+import dev.swarm.core.control.Refuse;
+import dev.swarm.core.model.NodeId;
+import dev.swarm.core.model.Service;
+import dev.swarm.core.model.ServiceId;
+import dev.swarm.core.model.Task;
+import dev.swarm.core.orchestrator.TaskMoves;
+import dev.swarm.core.plan.Decision;
+import dev.swarm.core.plan.Rejection;
+import dev.swarm.core.plan.Verdict;
+import dev.swarm.core.spec.Durations;
+import dev.swarm.core.store.Change;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.v1.MovePlan;
+import dev.swarm.v1.RestartServiceRequest;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Handles {@code swarm service restart}. */
+public final class ServiceRestarter {
+  private ServiceRestarter() {}
+
+  /** Marks the service's tasks, or those on one node, for a restart under the update policy. */
+  public static Decision<MovePlan> restart(RestartServiceRequest request) {
+    return (draft, context) -> {
+      Service service = draft.services().get(new ServiceId(request.getServiceId()));
+      if (service == null) {
+        return Verdict.reject(Refuse.notFound("service", request.getServiceId()));
+      }
+      NodeId node = new NodeId(request.getNodeId());
+      if (!node.isNone() && !draft.nodes().contains(node)) {
+        return Verdict.reject(Refuse.notFound("node", node.value()));
+      }
+      List<Task> tasks = liveTasks(draft, service, node);
+      Optional<Rejection> refused =
+          MoveRequests.unsupported(draft, "restart service " + service.name())
+              .or(
+                  () ->
+                      obstacle(draft, service, node, tasks)
+                          .map(
+                              why ->
+                                  Refuse.precondition(
+                                      "cannot restart service " + service.name() + ": " + why)));
+      Instant until =
+          request.hasCreatedUntil() ? Durations.toJava(request.getCreatedUntil()) : Instant.MAX;
+      return refused.isPresent()
+          ? Verdict.reject(refused.get())
+          : mark(draft, tasks, until, context.now());
+    };
+  }
+
+  /** Returns each replica's oldest task that should run, if it is on a reachable node. */
+  private static List<Task> liveTasks(Snapshot snapshot, Service service, NodeId node) {
+    return snapshot.tasksOf(service.id()).runnable().keys().stream()
+        .sorted()
+        .flatMap(
+            slot -> snapshot.tasksIn(service.id(), slot).stream().filter(Task::isRunnable).limit(1))
+        .filter(task -> task.occupiesNode() && !snapshot.down().contains(task.node()))
+        .filter(task -> node.isNone() || task.node().equals(node))
+        .toList();
+  }
+
+  private static Optional<String> obstacle(
+      Snapshot snapshot, Service service, NodeId node, List<Task> tasks) {
+    if (service.mode().isJob()) {
+      return Optional.of("it is a job; run it again with 'swarm service update --force'");
+    }
+    if (service.isUpdating()) {
+      return Optional.of("an update is in progress; wait until it has finished");
+    }
+    if (!snapshot.tasksOf(service.id()).outdated().isEmpty()) {
+      return Optional.of("its update is paused or about to begin; finish it or roll it back first");
+    }
+    if (tasks.isEmpty()) {
+      return Optional.of(
+          node.isNone()
+              ? "it has no running task; start new tasks with 'swarm service update --force'"
+              : "it has no running task on node " + snapshot.nodeName(node));
+    }
+    return tasks.size() > MoveRequests.MOVES_MAX
+        ? Optional.of(
+            "it has more than %d tasks; use --node, or 'swarm service update --force'"
+                .formatted(MoveRequests.MOVES_MAX))
+        : Optional.empty();
+  }
+
+  private static Verdict<MovePlan> mark(
+      Snapshot snapshot, List<Task> tasks, Instant until, Instant now) {
+    MovePlan.Builder plan = MovePlan.newBuilder().setStartedAtMillis(now.toEpochMilli());
+    List<Change> changes = new ArrayList<>();
+    for (Task task : tasks) {
+      if (task.meta().createdAt().isAfter(until)) {
+        continue;
+      }
+      plan.addMoves(MoveRequests.describe(snapshot, task, task.node()));
+      // Otherwise the task is being replaced already.
+      if (TaskMoves.canMove(snapshot, task)) {
+        changes.add(TaskMoves.restart(task));
+      }
+    }
+    MovePlan reply = plan.build();
+    return Verdict.accept(changes, _ -> reply);
+  }
+}
