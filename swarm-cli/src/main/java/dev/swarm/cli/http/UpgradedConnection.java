@@ -24,10 +24,9 @@ public final class UpgradedConnection implements Closeable {
    */
   UpgradedConnection(SocketChannel channel, ByteBuffer received) {
     this.channel = channel;
-    input =
-        new SequenceInputStream(
-            new ByteArrayInputStream(received.array(), received.position(), received.remaining()),
-            Channels.newInputStream(channel));
+    byte[] first = new byte[received.remaining()];
+    received.get(first);
+    input = new SequenceInputStream(new ByteArrayInputStream(first), Channels.newInputStream(channel));
   }
 
   public InputStream input() {

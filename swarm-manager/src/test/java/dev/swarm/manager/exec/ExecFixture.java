@@ -43,11 +43,13 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** A leader with an exec broker and scripted agents, in virtual time and without a network. */
 final class ExecFixture {
+  private static final CompletionStage<Void> CAUGHT_UP = CompletableFuture.completedFuture(null);
   private static final Duration STEP = Duration.ofMillis(100);
 
   private final VirtualTime time = new VirtualTime();
@@ -71,7 +73,7 @@ final class ExecFixture {
             () -> List.of(manager.build()),
             (_, _) -> false,
             time::execute,
-            () -> CompletableFuture.completedFuture(null));
+            () -> CAUGHT_UP);
     broker = new ExecBroker(time, this::nextId, control, dispatcher.requests());
     control.listen(dispatcher);
     control.listen(broker);

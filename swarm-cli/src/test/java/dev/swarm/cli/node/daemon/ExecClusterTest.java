@@ -8,12 +8,12 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.cli.client.command.CommandDispatcher;
 import dev.swarm.cli.client.command.framework.CommandContext.ClientEnvironment;
 import dev.swarm.cli.http.ApiClient;
 import dev.swarm.cli.http.Endpoint;
 import dev.swarm.cli.http.ExecFrame;
-import dev.swarm.cli.http.ExecFrame.Type;
 import dev.swarm.cli.http.Json;
 import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.http.UpgradedConnection;
@@ -153,11 +153,12 @@ class ExecClusterTest {
   }
 
   private UpgradedConnection connect(String program) throws IOException {
-    String body = "{'Target':'web','Node':'worker','Cmd':['%s'],'AttachStdin':true,'Tty':true}";
+    ObjectNode body = Json.object().put("Target", "web").put("Node", "worker");
+    body.put("AttachStdin", true).put("Tty", true).putArray("Cmd").add(program);
     try (ApiClient api = new ApiClient(Endpoint.parse(host))) {
       return api.upgrade(
           RequestTarget.of("swarm", "exec"),
-          Json.parse(body.formatted(program).replace('\'', '"')),
+          body,
           ExecFrame.PROTOCOL);
     }
   }
@@ -219,7 +220,7 @@ class ExecClusterTest {
   void disconnectStopsACommandThatDoesNotReadItsInput() throws Exception {
     try (UpgradedConnection connection = connect("sleep")) {
       for (int i = 0; i <= ExecProtocol.WINDOW; i++) {
-        connection.write(new ExecFrame(Type.STDIN, new byte[1]).encoded());
+        connection.write(new ExecFrame(ExecFrame.Type.STDIN, new byte[1]).encoded());
       }
     }
 
@@ -229,7 +230,7 @@ class ExecClusterTest {
   @Test
   void resizeReachesTheCommandAndAnOversizedFrameEndsTheSession() throws Exception {
     try (UpgradedConnection connection = connect("cat")) {
-      connection.write(ExecFrame.ofIntegers(Type.RESIZE, 50, 132).encoded());
+      connection.write(ExecFrame.ofIntegers(ExecFrame.Type.RESIZE, 50, 132).encoded());
       assertEquals("STDOUT 50x132", nextFrame(connection));
 
       connection.write(ByteBuffer.allocate(8).putInt(4, Integer.MAX_VALUE));

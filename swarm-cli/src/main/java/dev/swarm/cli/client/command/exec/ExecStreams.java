@@ -1,7 +1,6 @@
 package dev.swarm.cli.client.command.exec;
 
 import dev.swarm.cli.http.ExecFrame;
-import dev.swarm.cli.http.ExecFrame.Type;
 import dev.swarm.cli.http.UpgradedConnection;
 import dev.swarm.cli.terminal.Signals;
 import dev.swarm.core.port.Reason;
@@ -33,11 +32,11 @@ final class ExecStreams {
     byte[] buffer = new byte[ExecFrame.PAYLOAD_BYTES_MAX];
     try {
       for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
-        if (count > 0 && !send(new ExecFrame(Type.STDIN, Arrays.copyOf(buffer, count)))) {
+        if (count > 0 && !send(new ExecFrame(ExecFrame.Type.STDIN, Arrays.copyOf(buffer, count)))) {
           return;
         }
       }
-      send(new ExecFrame(Type.STDIN, new byte[0]));
+      send(new ExecFrame(ExecFrame.Type.STDIN, new byte[0]));
     } catch (IOException e) {
       abort(new IOException("cannot read standard input: " + Reason.of(e), e));
     }
@@ -61,7 +60,7 @@ final class ExecStreams {
   /** Synchronized, so that the last size that is sent is also the latest. */
   private synchronized void sendSize() {
     LocalTerminal.Size size = LocalTerminal.size();
-    send(ExecFrame.ofIntegers(Type.RESIZE, size.rows(), size.columns()));
+    send(ExecFrame.ofIntegers(ExecFrame.Type.RESIZE, size.rows(), size.columns()));
   }
 
   /** Returns false if the session has ended; {@link #copyOutput} then reports why. */
@@ -80,7 +79,7 @@ final class ExecStreams {
       ExecFrame frame = next();
       switch (frame.type()) {
         case STDOUT, STDERR -> {
-          PrintStream to = frame.type() == Type.STDOUT ? out : err;
+          PrintStream to = frame.type() == ExecFrame.Type.STDOUT ? out : err;
           to.write(frame.payload(), 0, frame.payload().length);
           // Also flushes.
           if (to.checkError()) {

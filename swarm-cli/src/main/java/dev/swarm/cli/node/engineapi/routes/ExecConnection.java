@@ -1,7 +1,6 @@
 package dev.swarm.cli.node.engineapi.routes;
 
 import dev.swarm.cli.http.ExecFrame;
-import dev.swarm.cli.http.ExecFrame.Type;
 import dev.swarm.cli.node.engineapi.proxy.BlockingClientConnection;
 import dev.swarm.core.port.Reason;
 import dev.swarm.node.client.ExecSession;
@@ -69,8 +68,8 @@ final class ExecConnection extends AbstractConnection implements Connection.Upgr
 
   private void copyOutput() {
     try {
-      int code = session.transferTo(new FrameOutput(Type.STDOUT), new FrameOutput(Type.STDERR));
-      finish(ExecFrame.ofIntegers(Type.EXIT, code));
+      int code = session.transferTo(new FrameOutput(ExecFrame.Type.STDOUT), new FrameOutput(ExecFrame.Type.STDERR));
+      finish(ExecFrame.ofIntegers(ExecFrame.Type.EXIT, code));
     } catch (IOException | SwarmException e) {
       finish(ExecFrame.error(Reason.of(e)));
     }
@@ -92,10 +91,10 @@ final class ExecConnection extends AbstractConnection implements Connection.Upgr
   }
 
   private void forward(ExecFrame frame) throws IOException {
-    if (frame.type() != Type.STDIN && frame.type() != Type.RESIZE) {
+    if (frame.type() != ExecFrame.Type.STDIN && frame.type() != ExecFrame.Type.RESIZE) {
       throw new IOException("a client must not send an exec frame of type " + frame.type());
     }
-    int[] size = frame.type() == Type.RESIZE ? frame.integers(2) : new int[0];
+    int[] size = frame.type() == ExecFrame.Type.RESIZE ? frame.integers(2) : new int[0];
     try {
       if (size.length > 0) {
         session.resize(size[0], size[1]);
@@ -114,7 +113,7 @@ final class ExecConnection extends AbstractConnection implements Connection.Upgr
   private void sendKeepalives() {
     try {
       while (!finished.await(KEEPALIVE_SECONDS, TimeUnit.SECONDS)) {
-        send(new ExecFrame(Type.STDOUT, new byte[0]));
+        send(new ExecFrame(ExecFrame.Type.STDOUT, new byte[0]));
       }
     } catch (IOException e) {
       getEndPoint().close(e);
@@ -144,9 +143,9 @@ final class ExecConnection extends AbstractConnection implements Connection.Upgr
 
   /** Sends each write as one frame. The session writes at most one frame's payload at a time. */
   private final class FrameOutput extends OutputStream {
-    private final Type type;
+    private final ExecFrame.Type type;
 
-    FrameOutput(Type type) {
+    FrameOutput(ExecFrame.Type type) {
       this.type = type;
     }
 
