@@ -18,6 +18,9 @@ public final class ExecProtocol {
   /** The most unacknowledged data messages in each direction. */
   public static final int WINDOW = 8;
 
+  /** The number of consumed data messages that one ack message acknowledges. */
+  public static final int MESSAGES_PER_ACK = 4;
+
   /** The most bytes in one data message. */
   public static final int CHUNK_BYTES_MAX = 32 << 10;
 

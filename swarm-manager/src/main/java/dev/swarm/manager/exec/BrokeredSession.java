@@ -47,7 +47,8 @@ final class BrokeredSession {
     }
 
     boolean tryAcknowledge() {
-      return --inFlight >= 0;
+      inFlight -= ExecProtocol.MESSAGES_PER_ACK;
+      return inFlight >= 0;
     }
   }
 

@@ -44,6 +44,7 @@ public final class ExecSession implements AutoCloseable {
   private final OutputStream stdin = new Stdin();
   private final Object sending = new Object();
   private boolean closed; // guarded by sending
+  private long consumed; // on the thread that reads the output
   private volatile @Nullable Status end;
   private volatile ExecStarted started = ExecStarted.getDefaultInstance();
 
@@ -179,7 +180,9 @@ public final class ExecSession implements AutoCloseable {
   private void copy(ByteString bytes, OutputStream to) throws IOException {
     bytes.writeTo(to);
     to.flush();
-    send(ExecProtocol.INPUT_ACK);
+    if (++consumed % ExecProtocol.MESSAGES_PER_ACK == 0) {
+      send(ExecProtocol.INPUT_ACK);
+    }
   }
 
   private UnavailableException interruption() {
@@ -227,7 +230,7 @@ public final class ExecSession implements AutoCloseable {
     @Override
     public void onMessage(ExecOutput message) {
       if (message.hasAck()) {
-        credits.release();
+        credits.release(ExecProtocol.MESSAGES_PER_ACK);
       } else {
         outputs.add(message);
       }

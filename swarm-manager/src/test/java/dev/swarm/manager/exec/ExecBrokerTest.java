@@ -78,13 +78,15 @@ class ExecBrokerTest {
     Peer<ExecOutput, ExecInput> client = swarm.run("web");
     Peer<ExecInput, ExecOutput> node = agent.start();
 
-    node.deliver(OUTPUT);
+    for (int i = 0; i < ExecProtocol.MESSAGES_PER_ACK; i++) {
+      node.deliver(OUTPUT);
+    }
     client.deliver(ExecProtocol.INPUT_ACK);
     for (int i = 0; i < 100; i++) {
       node.deliver(OUTPUT);
     }
 
-    assertEquals(1 + ExecProtocol.WINDOW, client.received.stream().filter(OUTPUT::equals).count());
+    assertEquals(ExecProtocol.MESSAGES_PER_ACK + ExecProtocol.WINDOW, client.received.stream().filter(OUTPUT::equals).count());
     assertEnded(client, Status.Code.ABORTED, "the node violated the exec protocol");
   }
 

@@ -115,9 +115,12 @@ final class CommandRelay {
 
   private void copyInput(TaskCommand command) {
     try {
+      long consumed = 0;
       for (ExecInput input = inputs.take(); !ended.isDone(); input = inputs.take()) {
         deliver(input, command);
-        send(ExecProtocol.OUTPUT_ACK);
+        if (++consumed % ExecProtocol.MESSAGES_PER_ACK == 0) {
+          send(ExecProtocol.OUTPUT_ACK);
+        }
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -161,7 +164,7 @@ final class CommandRelay {
     @Override
     public void next(ExecInput message) {
       if (message.hasAck()) {
-        credits.release();
+        credits.release(ExecProtocol.MESSAGES_PER_ACK);
       } else {
         inputs.add(message);
       }

@@ -36,6 +36,8 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -73,6 +75,7 @@ class ExecClusterTest {
   private SwarmNode first;
   private SwarmNode second;
   private String host = "";
+  private String tcpHost = "";
 
   private record Outcome(int code, ByteArrayOutputStream out, String err) {}
 
@@ -92,15 +95,20 @@ class ExecClusterTest {
     host = "unix://" + socket;
     SwarmNodeApiAdapter api =
         new SwarmNodeApiAdapter(second, new CountDownLatch(0), Duration.ZERO, new SystemClock());
-    open.add(
+    var tcp =
+        new EngineApiServer.TcpListenAddress(
+            new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), Optional.empty());
+    EngineApiServer server =
         EngineApiServer.start(
-            new EngineApiServer.ListenAddresses(List.of(socket), List.of()),
+            new EngineApiServer.ListenAddresses(List.of(socket), List.of(tcp)),
             HostInfoReader.identity("second"),
             api,
             api::leader,
             new RandomIds(new SecureRandom()),
             new SystemClock(),
-            Optional.empty()));
+            Optional.empty());
+    open.add(server);
+    tcpHost = "tcp://127.0.0.1:" + server.tcpPorts().getFirst();
   }
 
   private SwarmNode start(Path directory, String name, String address, boolean exec)
@@ -189,6 +197,14 @@ class ExecClusterTest {
     assertEquals(
         List.of(3, "out", "err"),
         List.of(outcome.code(), outcome.out().toString(UTF_8), outcome.err()));
+  }
+
+  @Test
+  void tcpClientIsIdentifiedAndGetsTheExitCodeDespiteUnreadInput() throws InterruptedException {
+    Outcome outcome = swarm(new byte[4 << 20], "-H " + tcpHost + " exec -i web fail");
+
+    assertEquals(List.of(3, "err"), List.of(outcome.code(), outcome.err()));
+    assertEquals("unauthenticated client at 127.0.0.1", engine.started.take().user);
   }
 
   @Test

@@ -34,18 +34,20 @@ final class FakeExecEngine extends ForwardingEngine {
     if (!program.matches("cat|yes|sleep|fail")) {
       return super.exec(task, start);
     }
-    FakeCommand command = new FakeCommand(program);
+    FakeCommand command = new FakeCommand(program, start.getUser());
     started.add(command);
     return CompletableFuture.completedFuture(command);
   }
 
   static final class FakeCommand implements TaskCommand {
+    final String user;
     final AtomicInteger reads = new AtomicInteger();
     final CompletableFuture<Void> closed = new CompletableFuture<>();
     private final BlockingQueue<Optional<Output>> output = new LinkedBlockingQueue<>();
     private final String program;
 
-    FakeCommand(String program) {
+    FakeCommand(String program, String user) {
+      this.user = user;
       this.program = program;
       if (program.equals("fail")) {
         print(false, "out");
