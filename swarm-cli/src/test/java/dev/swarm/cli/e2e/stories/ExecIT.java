@@ -30,8 +30,11 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -40,6 +43,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @NeedsHosts
 @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class ExecIT {
   private static final int PIPED_MEGABYTES = 200;
   private static final long GROWTH_KILOBYTES_MAX = 80 << 10;
@@ -251,6 +255,19 @@ final class ExecIT {
 
     // The engine reports the kill, unless it has removed the container first.
     assertTrue(List.of(137, 125).contains(exitCode(client)));
+  }
+
+  @Test
+  @Order(Integer.MAX_VALUE)
+  void daemonWithNoExecRefuses() {
+    worker.daemon().stop();
+    worker.daemon().start("--engine", worker.engine().url(), "--no-exec");
+    swarm.awaitReady(worker);
+
+    CommandResult refused = shell("worker0", "true");
+
+    assertEquals(125, refused.code());
+    assertTrue(refused.err().contains("exec is disabled on the node"), refused::toString);
   }
 
   @Test
