@@ -26,7 +26,8 @@ public final class UpgradedConnection implements Closeable {
     this.channel = channel;
     byte[] first = new byte[received.remaining()];
     received.get(first);
-    input = new SequenceInputStream(new ByteArrayInputStream(first), Channels.newInputStream(channel));
+    input =
+        new SequenceInputStream(new ByteArrayInputStream(first), Channels.newInputStream(channel));
   }
 
   public InputStream input() {

@@ -86,7 +86,9 @@ class ExecBrokerTest {
       node.deliver(OUTPUT);
     }
 
-    assertEquals(ExecProtocol.MESSAGES_PER_ACK + ExecProtocol.WINDOW, client.received.stream().filter(OUTPUT::equals).count());
+    assertEquals(
+        ExecProtocol.MESSAGES_PER_ACK + ExecProtocol.WINDOW,
+        client.received.stream().filter(OUTPUT::equals).count());
     assertEnded(client, Status.Code.ABORTED, "the node violated the exec protocol");
   }
 

@@ -66,9 +66,9 @@ final class ExecIT {
     SwarmDriver.init(manager).join(worker);
     swarm.joinDockerEngine(docker);
     String create =
-        "service create -d --no-resolve-image --name app --mode global --user 1234:5678 --env COLOR=blue"
-            + " --ulimit nofile=777 --hostname {{.Node.Hostname}}-task --stop-grace-period 0s"
-            + " busybox sleep 100000";
+        "service create -d --no-resolve-image --name app --mode global --user 1234:5678 --env"
+            + " COLOR=blue --ulimit nofile=777 --hostname {{.Node.Hostname}}-task"
+            + " --stop-grace-period 0s busybox sleep 100000";
     manager.swarm(create.split(" ")).ok();
     swarm.awaitReplicas("app", 3);
   }
@@ -243,7 +243,8 @@ final class ExecIT {
 
   @Test
   void sessionEndsWhenItsTaskStops() throws Exception {
-    String create = "service create -d --no-resolve-image --name brief --constraint node.role==manager";
+    String create =
+        "service create -d --no-resolve-image --name brief --constraint node.role==manager";
     manager.swarm((create + " --stop-grace-period 0s busybox sleep 100000").split(" ")).ok();
     swarm.awaitReplicas("brief", 1);
     String program = DaemonProcess.program().toString();

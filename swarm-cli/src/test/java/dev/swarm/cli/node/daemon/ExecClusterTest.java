@@ -164,10 +164,7 @@ class ExecClusterTest {
     ObjectNode body = Json.object().put("Target", "web").put("Node", "worker");
     body.put("AttachStdin", true).put("Tty", true).putArray("Cmd").add(program);
     try (ApiClient api = new ApiClient(Endpoint.parse(host))) {
-      return api.upgrade(
-          RequestTarget.of("swarm", "exec"),
-          body,
-          ExecFrame.PROTOCOL);
+      return api.upgrade(RequestTarget.of("swarm", "exec"), body, ExecFrame.PROTOCOL);
     }
   }
 
@@ -201,7 +198,7 @@ class ExecClusterTest {
 
   @Test
   void tcpClientIsIdentifiedAndGetsTheExitCodeDespiteUnreadInput() throws InterruptedException {
-    Outcome outcome = swarm(new byte[4 << 20], "-H " + tcpHost + " exec -i web fail");
+    Outcome outcome = swarm(new byte[4 << 20], "-H " + tcpHost + " exec -i --node worker web fail");
 
     assertEquals(List.of(3, "err"), List.of(outcome.code(), outcome.err()));
     assertEquals("unauthenticated client at 127.0.0.1", engine.started.take().user);

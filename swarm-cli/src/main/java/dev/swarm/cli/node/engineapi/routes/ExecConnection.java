@@ -68,7 +68,9 @@ final class ExecConnection extends AbstractConnection implements Connection.Upgr
 
   private void copyOutput() {
     try {
-      int code = session.transferTo(new FrameOutput(ExecFrame.Type.STDOUT), new FrameOutput(ExecFrame.Type.STDERR));
+      int code =
+          session.transferTo(
+              new FrameOutput(ExecFrame.Type.STDOUT), new FrameOutput(ExecFrame.Type.STDERR));
       finish(ExecFrame.ofIntegers(ExecFrame.Type.EXIT, code));
     } catch (IOException | SwarmException e) {
       finish(ExecFrame.error(Reason.of(e)));
