@@ -50,7 +50,7 @@ class WhatIfTest {
   }
 
   private String rejection(WhatIfRequest.Builder request) {
-    return assertThrows(RejectedException.class, () -> predict(request)).getMessage();
+    return assertThrows(RejectedException.class, () -> predict(request)).rejection().message();
   }
 
   private static List<String> changes(Prediction prediction) {

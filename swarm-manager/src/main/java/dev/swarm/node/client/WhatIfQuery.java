@@ -4,6 +4,7 @@ import dev.swarm.core.PublicApi;
 import dev.swarm.v1.Prediction;
 import dev.swarm.v1.WhatIfGrpc;
 import dev.swarm.v1.WhatIfRequest;
+import dev.swarm.worker.api.InvalidRequestException;
 import docker.swarmkit.v1.ServiceSpec;
 
 /**
