@@ -1,7 +1,8 @@
 import { get, post, remove } from "./api";
 import { ask } from "./dialog";
-import { serviceName, swarm } from "./swarm";
-import type { Node, Service, ServiceSpec, Task } from "./types";
+import { DrainPrediction } from "./prediction";
+import { swarm } from "./swarm";
+import type { Node, Service, ServiceSpec } from "./types";
 import { count, imageOf, isWanted, program, replicas } from "./words";
 
 /** What people can change here. Each change is made to the object as it is by then. */
@@ -141,35 +142,7 @@ function Consequence({ node, availability }: { node: Node; availability: string 
   if (availability === "active") {
     return <p>The node accepts new tasks again. Tasks on other nodes are not moved.</p>;
   }
-  if (tasks.length === 0) {
-    return <p>The node has no tasks and will get no new ones.</p>;
-  }
-  return (
-    <>
-      <p>
-        {count(tasks.length, "task")} will be stopped on this node and rescheduled if a suitable
-        node is available:
-      </p>
-      <ul class="moves">
-        {[...byService(tasks)].map(([service, moved]) => (
-          <li key={service}>
-            {serviceName(service)}
-            {swarm.services.get(service)?.Spec.Mode?.Global ? (
-              <span class="dim"> {moved}, not rescheduled (global service)</span>
-            ) : (
-              <span class="dim"> {moved}</span>
-            )}
-          </li>
-        ))}
-      </ul>
-    </>
-  );
-}
-
-function byService(tasks: Task[]): Map<string, number> {
-  const counts = new Map<string, number>();
-  tasks.forEach((task) => counts.set(task.service, (counts.get(task.service) ?? 0) + 1));
-  return counts;
+  return <DrainPrediction node={node.ID} />;
 }
 
 export function setRole(node: Node, name: string, role: "manager" | "worker"): void {

@@ -61,6 +61,10 @@ export async function post(path: string, query: Query, body: unknown): Promise<v
   await send("POST", url(path, query), { body: JSON.stringify(body) });
 }
 
+export async function postForReply<T>(path: string, body: unknown): Promise<T> {
+  return (await send("POST", url(path), { body: JSON.stringify(body) })).json() as Promise<T>;
+}
+
 export async function remove(path: string): Promise<void> {
   await send("DELETE", url(path));
 }

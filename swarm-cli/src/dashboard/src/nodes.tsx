@@ -4,6 +4,7 @@ import { Empty, Facts, Labels, Link, Meter, Rows, Search, useClock, useSwarm } f
 import { TaskRow } from "./tasks";
 import { nodeName, swarm } from "./swarm";
 import type { Node, Task } from "./types";
+import { type Sample, Used, useNodeUsage } from "./usage";
 import { alphabetic, bytes, count, cpus, isOver, isWanted } from "./words";
 
 /** What sets a node apart, in a word or two. */
@@ -37,29 +38,36 @@ function used(tasks: Task[]): { cpu: number; memory: number; running: number } {
   };
 }
 
-function Room({ node }: { node: Node }) {
+function Room({ node, usage }: { node: Node; usage?: Sample | string }) {
   const { cpu, memory } = used(swarm.tasksOn.get(node.ID) ?? []);
   const total = node.Description?.Resources;
   return (
     <>
-      <Meter
-        of="CPU reserved"
-        used={cpu}
-        total={total?.NanoCPUs ?? 0}
-        text={`${cpus(cpu).replace(" CPU", "")} of ${cpus(total?.NanoCPUs ?? 0)}`}
-      />
-      <Meter
-        of="Memory reserved"
-        used={memory}
-        total={total?.MemoryBytes ?? 0}
-        text={`${bytes(memory)} of ${bytes(total?.MemoryBytes ?? 0)}`}
-      />
+      <span class="resource">
+        <Used of={usage} resource="NanoCPUs" />
+        <Meter
+          of="CPU reserved"
+          used={cpu}
+          total={total?.NanoCPUs ?? 0}
+          text={`${cpus(cpu).replace(" CPU", "")} of ${cpus(total?.NanoCPUs ?? 0)} reserved`}
+        />
+      </span>
+      <span class="resource">
+        <Used of={usage} resource="MemoryBytes" />
+        <Meter
+          of="Memory reserved"
+          used={memory}
+          total={total?.MemoryBytes ?? 0}
+          text={`${bytes(memory)} of ${bytes(total?.MemoryBytes ?? 0)} reserved`}
+        />
+      </span>
     </>
   );
 }
 
 export function Nodes() {
   const { nodes } = useSwarm();
+  const usage = useNodeUsage();
   const [text, setText] = useState("");
   const found = [...nodes.values()]
     .filter((node) =>
@@ -78,7 +86,7 @@ export function Nodes() {
         <Rows
           label="Nodes"
           of={found}
-          heights={[52, 84]}
+          heights={[64, 104]}
           id={(node) => node.ID}
           row={(node) => (
             <div class="row node-row">
@@ -88,7 +96,7 @@ export function Nodes() {
               <span class="dim">
                 {count(used(swarm.tasksOn.get(node.ID) ?? []).running, "task")}
               </span>
-              <Room node={node} />
+              <Room node={node} usage={usage(node.ID)} />
             </div>
           )}
         />
@@ -99,6 +107,7 @@ export function Nodes() {
 
 export function NodePage({ id }: { id: string }) {
   const { nodes, tasksOn } = useSwarm();
+  const usage = useNodeUsage(id);
   useClock();
   const node = nodes.get(id);
   if (!node) return <Empty title="This node is no longer part of the swarm." />;
@@ -128,7 +137,7 @@ export function NodePage({ id }: { id: string }) {
         of={[
           ["State", `${node.Status.State}${node.Status.Message ? `: ${node.Status.Message}` : ""}`],
           ["Address", node.ManagerStatus?.Addr ?? node.Status.Addr ?? "unknown"],
-          ["Reserved", <Room node={node} />],
+          ["Resources", <Room node={node} usage={usage(id)} />],
           ["Engine", description?.Engine?.EngineVersion ?? "unknown"],
           ["Platform", `${description?.Platform?.OS}/${description?.Platform?.Architecture}`],
           ["Labels", <Labels of={node.Spec.Labels} />],

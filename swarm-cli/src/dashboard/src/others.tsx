@@ -1,5 +1,6 @@
 import { useState } from "preact/hooks";
 import { Empty, Labels, Link, Rows, Search, useClock, useSwarm } from "./parts";
+import { Revisions } from "./revisions";
 import { ServiceRow } from "./services";
 import { nodeName, serviceName, swarm } from "./swarm";
 import type { Network, Service, Stored, SwarmEvent } from "./types";
@@ -32,6 +33,7 @@ export function Stacks() {
                 </li>
               ))}
             </ul>
+            <Revisions stack={stack} />
           </section>
         ))
       )}

@@ -6,6 +6,7 @@ import { Spec } from "./spec";
 import { nodeName, swarm } from "./swarm";
 import { TaskRow } from "./tasks";
 import type { Port, Service, Task } from "./types";
+import { ServiceUsage } from "./usage";
 import {
   ago,
   alphabetic,
@@ -157,6 +158,7 @@ export function ServicePage({ id, tab = "tasks" }: { id: string; tab?: string })
         of={[
           [isProcess(spec) ? "Command" : "Image", <code>{program(spec)}</code>],
           ["Mode", mode(spec)],
+          ["Resources", <ServiceUsage id={id} />],
           [
             "Ports",
             service.Endpoint?.Ports?.length ? (

@@ -34,7 +34,7 @@ final class DashboardIT {
   private static Host lost;
 
   @BeforeAll
-  static void swarm() {
+  static void swarm() throws IOException {
     testEnvironment = TestEnvironment.open("dashboard");
     manager = testEnvironment.host("manager0");
     lost = testEnvironment.host("worker1");
@@ -64,6 +64,25 @@ final class DashboardIT {
     create("hostile", 1, says, "--label", "x=" + HOSTILE);
     swarm.awaitReplicas("web", 6);
     swarm.awaitReplicas("api", 3);
+    deployShop(100000);
+    deployShop(200000);
+    swarm.awaitReplicas("shop_till", 1);
+  }
+
+  /** Deploys a stack whose only task is pinned to worker0. */
+  private static void deployShop(int seconds) throws IOException {
+    Path file = manager.disk().resolve("shop.yml");
+    Files.writeString(
+        file,
+        """
+        services:
+          till:
+            runtime: process
+            command: [sleep, "%d"]
+            deploy: {placement: {constraints: [node.hostname==worker0]}}
+        """
+            .formatted(seconds));
+    manager.swarm("stack", "deploy", "--detach", "-c", file.toString(), "shop").ok();
   }
 
   private static void create(String name, int replicas, String script, String... flags) {
@@ -121,6 +140,9 @@ final class DashboardIT {
             "rolled back",
             "logs stream",
             "hostile text stays text",
+            "the drain dialog shows the prediction",
+            "usage is beside reservations",
+            "a stack lists its revisions",
             "nobody is kept out",
             CUE,
             "its tasks run elsewhere",

@@ -82,6 +82,46 @@ async function main() {
   assert.notStrictEqual(await page.title(), 'taken');
   console.log('hostile text stays text');
 
+  const drainDialog = async () => {
+    await go('nodes');
+    await main_.getByRole('link', { name: 'worker0' }).click();
+    await main_.getByRole('button', { name: 'Drain' }).click();
+    await page.getByRole('list', { name: /would move/ }).waitFor();
+  };
+  await drainDialog();
+  await page
+    .getByRole('list', { name: '1 task would not run' })
+    .getByText(/shop_till\.1 no suitable node/)
+    .waitFor();
+  await page.getByRole('list', { name: /would move/ }).getByText(/web\.\d to \w+/).first().waitFor();
+  await page.screenshot({ path: `${records}/drain.png` });
+  await page.getByRole('dialog').getByRole('button', { name: 'Cancel' }).click();
+  console.log('the drain dialog shows the prediction');
+
+  const usage = async (within, reserved) => {
+    await within.getByText(/\d\.\d\d CPU used/).waitFor();
+    await within.getByText(/[1-9][\d.]* [kM]B used/).waitFor();
+    await within.getByText(reserved).waitFor();
+  };
+  await go('nodes');
+  await usage(main_.locator('.node-row', { hasText: 'worker0' }), /0 of \d+ CPU reserved/);
+  await page.screenshot({ path: `${records}/nodes.png` });
+  await open('web');
+  await usage(main_, '192 MB reserved');
+  console.log('usage is beside reservations');
+
+  const revisions = main_.getByRole('list', { name: 'Revisions of shop' }).getByRole('listitem');
+  const openRevisions = async () => {
+    await go('stacks');
+    await main_.getByText('Revisions', { exact: true }).click();
+    await revisions.first().waitFor();
+  };
+  await openRevisions();
+  assert.strictEqual(await revisions.count(), 2);
+  assert.match(await revisions.first().textContent(), /^2 .*current.*updated shop_till/);
+  await page.screenshot({ path: `${records}/stacks.png` });
+  console.log('a stack lists its revisions');
+
   for (const look of [
     { colorScheme: 'light', size: PICTURE },
     { colorScheme: 'dark', size: PHONE },
@@ -92,6 +132,14 @@ async function main() {
       await go(route);
       await accessible(page, `${route} ${look.colorScheme}`);
     }
+    await openRevisions();
+    await accessible(page, `revisions ${look.colorScheme}`);
+    await drainDialog();
+    await accessible(page, `drain ${look.colorScheme}`);
+    await page.keyboard.press('Escape');
+    await go('nodes');
+    await main_.getByText('CPU used').first().waitFor();
+    await page.screenshot({ path: `${records}/nodes-${look.colorScheme}.png` });
     await open('web');
     await accessible(page, `service ${look.colorScheme}`);
     await main_.getByRole('button', { name: 'Remove' }).click();

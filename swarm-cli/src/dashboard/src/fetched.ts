@@ -1,0 +1,37 @@
+import { useEffect, useState } from "preact/hooks";
+
+/** The latest result of a request. Both fields are absent until the first response. */
+export interface Fetched<T> {
+  value?: T;
+  error?: string;
+}
+
+/**
+ * Loads data that the event stream does not cover. Loads again when `key` changes and, if
+ * `everyMs` is given, that long after each response while the page is visible.
+ */
+export function useFetched<T>(key: string, load: () => Promise<T>, everyMs?: number): Fetched<T> {
+  const [result, setResult] = useState<Fetched<T> & { key?: string }>({});
+  useEffect(() => {
+    let active = true;
+    let timer = 0;
+    const refresh = async (first: boolean): Promise<void> => {
+      if (first || !document.hidden) {
+        const next = await load().then(
+          (value) => ({ value }),
+          (failure: unknown) => ({
+            error: failure instanceof Error ? failure.message : String(failure),
+          }),
+        );
+        if (active) setResult({ key, ...next });
+      }
+      if (active && everyMs) timer = window.setTimeout(() => void refresh(false), everyMs);
+    };
+    void refresh(true);
+    return () => {
+      active = false;
+      clearTimeout(timer);
+    };
+  }, [key]);
+  return result.key === key ? result : {};
+}
