@@ -36,7 +36,7 @@ final class Simulation {
   static final Duration QUIET_PERIOD = Duration.ofHours(6);
 
   /** Limits memory. Starting a task takes three changes, and updating one takes seven. */
-  private static final int TASK_CHANGES_MAX = 300_000;
+  private static final int TASK_CHANGES_MAX = 200_000;
 
   private static final int ROUNDS_MAX = 300_000;
   private static final int REPORTS_PER_ROUND = 2_000;
@@ -121,16 +121,19 @@ final class Simulation {
     track(step.delta());
   }
 
-  /** Runs controllers, agents and timers until the tasks stop changing or a limit is reached. */
-  void settle(BooleanSupplier timedOut) {
+  /**
+   * Runs controllers, agents and timers until the tasks stop changing. Returns false if a limit is
+   * reached first.
+   */
+  boolean settle(BooleanSupplier timedOut) {
     for (int round = 0; ; round++) {
       if (round > ROUNDS_MAX || taskChanges > TASK_CHANGES_MAX) {
         incompleteReason = "the change affects too many tasks to simulate";
-        return;
+        return false;
       }
       if (timedOut.getAsBoolean()) {
         incompleteReason = WhatIf.TIMED_OUT;
-        return;
+        return false;
       }
       if (!keys.isEmpty() || !keys.next().isAfter(now)) {
         reconcile();
@@ -139,7 +142,7 @@ final class Simulation {
       } else if (keys.next().isBefore(lastTaskChange.plus(QUIET_PERIOD))) {
         now = keys.next();
       } else {
-        return;
+        return true;
       }
     }
   }

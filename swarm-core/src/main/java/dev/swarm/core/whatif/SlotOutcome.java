@@ -63,10 +63,13 @@ final class SlotOutcome {
     return current.map(Task::node).orElse(NodeId.NONE);
   }
 
+  /** Returns the name of a global task's node; empty for a replica. */
+  String globalNode() {
+    return key.slot() instanceof Slot.OnNode(NodeId node) ? before.nodeName(node) : "";
+  }
+
   private String taskName() {
-    return service()
-        + "."
-        + (key.slot() instanceof Slot.OnNode(NodeId node) ? before.nodeName(node) : key.slot());
+    return service() + "." + (key.slot() instanceof Slot.OnNode ? globalNode() : key.slot());
   }
 
   private String currentId() {

@@ -52,8 +52,8 @@ public final class WhatIf {
     this.timedOut = timedOut;
     start = Simulation.Start.of(snapshot, now);
     Simulation baseline = new Simulation(start);
-    baseline.settle(timedOut);
-    List<SlotOutcome> outcomes = outcomes(baseline, List.of());
+    List<SlotOutcome> outcomes =
+        baseline.settle(timedOut) ? outcomes(baseline, List.of()) : List.of();
     changedAnyway = keys(outcomes.stream().filter(slot -> slot.change().isPresent()));
     pendingAnyway = keys(outcomes.stream().filter(slot -> slot.stuckTask().isPresent()));
   }
@@ -119,8 +119,12 @@ public final class WhatIf {
       prediction.setQuorum(quorum(scenario.lost()));
     }
     boolean hasLeader = managers.isEmpty() || prediction.getQuorum().getSurvives();
-    if (hasLeader) {
-      simulation.settle(timedOut);
+    if (hasLeader && !simulation.settle(timedOut)) {
+      // An intermediate state would list tasks as pending that only wait for their turn.
+      return prediction
+          .setIncomplete(true)
+          .setIncompleteReason(simulation.incompleteReason())
+          .build();
     }
     prediction.setIncompleteReason(simulation.incompleteReason());
     PendingReasons reasons = new PendingReasons(simulation.snapshot(), simulation.now());
@@ -220,7 +224,7 @@ public final class WhatIf {
         .filter(key -> !key.service().isNone())
         .map(key -> new SlotOutcome(start.snapshot(), end, key))
         .filter(slot -> !slot.isEmpty())
-        .sorted(Comparator.comparing(SlotOutcome::service).thenComparing(slot -> slot.key().slot()))
+        .sorted(Comparator.comparing(SlotOutcome::service).thenComparing(SlotOutcome::globalNode).thenComparing(slot -> slot.key().slot()))
         .toList();
   }
 

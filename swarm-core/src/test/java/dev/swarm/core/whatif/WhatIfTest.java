@@ -203,6 +203,17 @@ class WhatIfTest {
   }
 
   @Test
+  void workLimitMakesThePredictionIncompleteAndEmpty() throws RejectedException {
+    cluster.running(replicated("web", 1));
+
+    Prediction prediction = predict(request().putScale("web", 1_000_000));
+
+    assertEquals("the change affects too many tasks to simulate", prediction.getIncompleteReason());
+    assertFalse(prediction.getFits());
+    assertEquals(List.of(), pending(prediction));
+  }
+
+  @Test
   void timeLimitMakesThePredictionIncomplete() throws RejectedException {
     cluster.running(replicated("web", 1));
 

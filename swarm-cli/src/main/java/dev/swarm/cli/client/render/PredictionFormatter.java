@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Formats the output of {@code swarm whatif}: a verdict, the quorum, and tables of tasks. */
 public final class PredictionFormatter {
@@ -93,10 +92,19 @@ public final class PredictionFormatter {
     table(
         "TASK\tCHANGE\tFROM\tTO",
         changes.subList(0, Math.min(changes.size(), CHANGES_MAX)),
-        change -> Stream.of("Task", "Action", "From", "To").map(f -> cell(change, f)).toList());
+        PredictionFormatter::change);
     out.lineIf(
         changes.size() > CHANGES_MAX,
         "and %d more; --format json lists all".formatted(changes.size() - CHANGES_MAX));
+  }
+
+  private static List<String> change(JsonNode change) {
+    boolean unplaced = change.path("To").asText().isEmpty() && !cell(change, "Action").equals("stop");
+    return List.of(
+        cell(change, "Task"),
+        cell(change, "Action"),
+        cell(change, "From"),
+        unplaced ? "(pending)" : cell(change, "To"));
   }
 
   /** Prints one row for each service and reason. */

@@ -85,6 +85,8 @@ class ShellCompleterTest {
     assertEquals(List.of("key"), after("service", "create", "--secret", ""));
     assertEquals(List.of("front"), after("service", "update", "--network-add", "f"));
     assertEquals(List.of("--config=motd"), after("service", "create", "--config=m"));
+    assertEquals(List.of("one", "two"), after("whatif", "--lose", ""));
+    assertEquals(List.of("web="), after("whatif", "--scale", "w"));
   }
 
   @Test
