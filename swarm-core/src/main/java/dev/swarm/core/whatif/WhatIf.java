@@ -224,7 +224,10 @@ public final class WhatIf {
         .filter(key -> !key.service().isNone())
         .map(key -> new SlotOutcome(start.snapshot(), end, key))
         .filter(slot -> !slot.isEmpty())
-        .sorted(Comparator.comparing(SlotOutcome::service).thenComparing(SlotOutcome::globalNode).thenComparing(slot -> slot.key().slot()))
+        .sorted(
+            Comparator.comparing(SlotOutcome::service)
+                .thenComparing(SlotOutcome::globalNode)
+                .thenComparing(slot -> slot.key().slot()))
         .toList();
   }
 

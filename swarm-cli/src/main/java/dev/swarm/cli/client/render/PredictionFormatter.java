@@ -99,7 +99,8 @@ public final class PredictionFormatter {
   }
 
   private static List<String> change(JsonNode change) {
-    boolean unplaced = change.path("To").asText().isEmpty() && !cell(change, "Action").equals("stop");
+    boolean unplaced =
+        change.path("To").asText().isEmpty() && !cell(change, "Action").equals("stop");
     return List.of(
         cell(change, "Task"),
         cell(change, "Action"),
