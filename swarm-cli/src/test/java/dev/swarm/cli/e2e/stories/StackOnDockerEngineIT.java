@@ -29,7 +29,7 @@ final class StackOnDockerEngineIT {
           image: busybox
           command: [sleep, "1000"]
           environment: {B: "1", A: ""}
-          extra_hosts: {z: 10.9.0.1, y: 10.9.0.2}
+          extra_hosts: {two: 10.9.0.1, one: 10.9.0.2}
           ports: ["8002:80", "8001:81/udp", {target: 82, mode: host}]
           volumes: ["data:/data", "/etc:/host:ro", {type: tmpfs, target: /scratch}]
           networks: [front, back]
