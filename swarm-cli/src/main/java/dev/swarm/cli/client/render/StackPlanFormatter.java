@@ -161,8 +161,9 @@ public final class StackPlanFormatter {
                   count(services, "remove"),
                   count(services, "unchanged")));
       out.line(
-          "Tasks: %d to start, %d to restart, %d to stop."
+          "Tasks: %s%d to start, %d to restart, %d to stop."
               .formatted(
+                  report.has("UnknownReason") ? "at least " : "",
                   count(tasks, "start"),
                   count(tasks, "restart") + count(tasks, "move"),
                   count(tasks, "stop")));

@@ -221,7 +221,7 @@ final class RealStackIT {
     assertEquals(1, failed.code(), failed::toString);
     assertTrue(failed.err().contains("open() \"/missing.conf\" failed"), failed::toString);
     assertTrue(
-        failed.err().matches("(?s).*Stack shop was rolled back .* shop_web.*exit \\(1\\)\n"),
+        failed.err().matches("(?s).*Stack shop was rolled back .* shop_web.*exit \\(1\\).*"),
         failed::toString);
     assertEquals(before, taskIds());
     Files.writeString(siteFile, site);

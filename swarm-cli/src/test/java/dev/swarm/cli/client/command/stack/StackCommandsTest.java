@@ -217,6 +217,40 @@ class StackCommandsTest {
   }
 
   @Test
+  void unhealthyDependencyHasStartedButIsNotHealthy() throws IOException {
+    answers.put("GET /nodes", "[{'ID':'n1','Status':{'State':'ready'}}]");
+    answers.put(
+        "GET /tasks",
+        "[{'ID':'t1','Slot':1,'NodeID':'n1','DesiredState':'running','Status':{'State':'starting'}}]");
+    String file = "services: {a: {image: a, depends_on: {web: {condition: %s}}}, web: {image: w}}";
+    Outcome started = deploy(file.formatted("service_started"), "--ordered", "--timeout=1s");
+    assertTrue(started.out().endsWith("Creating service app_a\n"), started.out());
+    Outcome healthy = deploy(file.formatted("service_healthy"), "--ordered", "--timeout=1s");
+    assertEquals(1, healthy.code());
+    assertTrue(
+        healthy.err().contains("waiting for service app_web: task app_web.1 on node n1: starting"),
+        healthy.err());
+    assertFalse(healthy.out().contains("app_a"), healthy.out());
+  }
+
+  @Test
+  void versionConflictIsRetriedOnlyIfTheSpecIsUnchanged() throws IOException {
+    answers.put("GET /services", "[" + WEB.replace("'Index':7", "'Index':6") + "]");
+    Function<FakeDaemon.Request, String> rest = daemon();
+    CommandRunner runner =
+        new CommandRunner(
+                folder,
+                request ->
+                    request.path().endsWith("version=6")
+                        ? FakeDaemon.error(500, "update out of sequence")
+                        : rest.apply(request))
+            .withStdin(FILE);
+    assertTrue(runner.run("stack", "up", "-dc", "-", "app").changes().contains("update?version=7"));
+    answers.put("GET /services/s1", WEB.replace("'Replicas':1", "'Replicas':2"));
+    assertTrue(runner.run("stack", "up", "-dc", "-", "app").err().contains("another client changed"));
+  }
+
+  @Test
   void portHostAddressIsRejectedIfManagersLackSupport() throws IOException {
     String file = "services: {web: {image: nginx, ports: ['127.0.0.1:81:80']}}\n";
     answers.put("GET /swarm", "{'FeatureLevel':5}");

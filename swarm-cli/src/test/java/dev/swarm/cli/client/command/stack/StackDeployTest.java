@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -198,6 +199,27 @@ class StackDeployTest {
             .endsWith("Not deployed, because a dependency failed: order_app, order_proxy\n"),
         failed.err());
     assertEquals("app:1", image("order_app"));
+  }
+
+  @Test
+  void orderedDeployWaitsForAOneShotServiceToExit() {
+    String file =
+        FAST
+            + """
+            services:
+              app:
+                image: app:1
+                depends_on: {init: {condition: service_completed_successfully}}
+                deploy: *fast
+              init: {image: 'job:1', deploy: {restart_policy: {condition: none}}}
+            """;
+    cluster.deploy("once", file, "--ordered");
+    cluster.deploy("once", file, "--ordered");
+    cluster.deploy("once", file.replace(":1", ":2"), "--ordered");
+    List<String> round = List.of("once_init completed", "once_app started");
+    assertEquals(
+        Stream.concat(round.stream(), round.stream()).toList(),
+        cluster.events.stream().filter(round::contains).toList());
   }
 
   @Test

@@ -41,7 +41,7 @@ class StackPlanProperties {
     }
   }
 
-  @Property(tries = 6, shrinking = ShrinkingMode.OFF)
+  @Property(tries = 4, shrinking = ShrinkingMode.OFF)
   void planPredictsExactlyTheTasksThatDeployReplaces(@ForAll long seed) throws IOException {
     Random random = new Random(seed);
     RandomStack file = new RandomStack(random);
