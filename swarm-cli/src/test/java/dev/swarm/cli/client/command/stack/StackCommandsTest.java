@@ -247,7 +247,8 @@ class StackCommandsTest {
             .withStdin(FILE);
     assertTrue(runner.run("stack", "up", "-dc", "-", "app").changes().contains("update?version=7"));
     answers.put("GET /services/s1", WEB.replace("'Replicas':1", "'Replicas':2"));
-    assertTrue(runner.run("stack", "up", "-dc", "-", "app").err().contains("another client changed"));
+    assertTrue(
+        runner.run("stack", "up", "-dc", "-", "app").err().contains("another client changed"));
   }
 
   @Test
