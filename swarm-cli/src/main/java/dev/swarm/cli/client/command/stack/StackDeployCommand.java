@@ -67,7 +67,7 @@ public final class StackDeployCommand {
       return 0;
     }
     if (rollsBack) {
-      rollBack(baseline, Printable.of(failures.getFirst().lines().findFirst().orElse("")));
+      rollBack(baseline, revision, Printable.of(failures.getFirst().lines().findFirst().orElse("")));
     }
     return 1;
   }
@@ -82,7 +82,7 @@ public final class StackDeployCommand {
     }
   }
 
-  private void rollBack(OptionalLong baseline, String cause) throws IOException {
+  private void rollBack(OptionalLong baseline, OptionalLong failed, String cause) throws IOException {
     String stack = request.stack().name();
     if (baseline.isEmpty()) {
       commandContext.warn(
@@ -94,7 +94,10 @@ public final class StackDeployCommand {
     StackRevisionClient.Rollback rollback = revisions.rollBack(baseline, false);
     // A new waiter gives the rollback the full timeout.
     boolean converged = StackWaiter.of(commandContext, parsedFlags).await(rollback.services()) == 0;
-    revisions.finish(rollback.recorded(), converged);
+    // If only jobs changed, the rollback restores nothing and the failed revision stays current.
+    if (!rollback.recorded().equals(failed)) {
+      revisions.finish(rollback.recorded(), converged);
+    }
     commandContext.warn(
         "Stack %s was rolled back to revision %d%s. The deploy failed: %s"
             .formatted(

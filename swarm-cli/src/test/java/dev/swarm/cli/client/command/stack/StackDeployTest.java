@@ -199,6 +199,13 @@ class StackDeployTest {
             .endsWith("Not deployed, because a dependency failed: order_app, order_proxy\n"),
         failed.err());
     assertEquals("app:1", image("order_app"));
+
+    String again = broken.replace("crash", "crash:2");
+    assertEquals(
+        1, cluster.stack("deploy", "order", again, "--ordered", "--rollback-on-failure").code());
+    assertEquals(
+        List.of("succeeded", "failed", "failed"),
+        cluster.get("stacks", "order", "revisions").findValuesAsText("Status"));
   }
 
   @Test
@@ -218,7 +225,7 @@ class StackDeployTest {
     cluster.deploy("once", file.replace(":1", ":2"), "--ordered");
     List<String> round = List.of("once_init completed", "once_app started");
     assertEquals(
-        Stream.concat(round.stream(), round.stream()).toList(),
+        Stream.of(round, round).flatMap(List::stream).toList(),
         cluster.events.stream().filter(round::contains).toList());
   }
 
