@@ -67,7 +67,8 @@ public final class StackDeployCommand {
       return 0;
     }
     if (rollsBack) {
-      rollBack(baseline, revision, Printable.of(failures.getFirst().lines().findFirst().orElse("")));
+      rollBack(
+          baseline, revision, Printable.of(failures.getFirst().lines().findFirst().orElse("")));
     }
     return 1;
   }
@@ -82,7 +83,8 @@ public final class StackDeployCommand {
     }
   }
 
-  private void rollBack(OptionalLong baseline, OptionalLong failed, String cause) throws IOException {
+  private void rollBack(OptionalLong baseline, OptionalLong failed, String cause)
+      throws IOException {
     String stack = request.stack().name();
     if (baseline.isEmpty()) {
       commandContext.warn(

@@ -156,7 +156,8 @@ final class StackPlanReportBuilder {
     String path = field.path();
     if (path.endsWith("Labels[" + StackNamespace.IMAGE_LABEL + "]")) {
       // The label is empty for a service without a container.
-      return !field.after().asText().isEmpty() && all.stream().noneMatch(other -> other.path().equals(IMAGE));
+      return !field.after().asText().isEmpty()
+          && all.stream().noneMatch(other -> other.path().equals(IMAGE));
     }
     if (path.endsWith("].SecretID") || path.endsWith("].ConfigID")) {
       String name = path.substring(0, path.length() - "ID".length()) + "Name";
