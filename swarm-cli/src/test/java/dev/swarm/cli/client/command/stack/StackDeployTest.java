@@ -271,7 +271,7 @@ class StackDeployTest {
         cluster.stack(
             "deploy",
             "loop",
-            file + "  b: {image: crash, deploy: *fast}\n",
+            file + "  b: {image: crash, deploy: {<<: *fast, update_config: {monitor: 1h}}}\n",
             "--rollback-on-failure",
             "--timeout=0");
     assertTrue(
