@@ -1,5 +1,6 @@
 package dev.swarm.core.drain;
 
+import dev.swarm.core.spec.PlacementRules;
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Service;
@@ -105,12 +106,25 @@ public final class DrainRisks {
   }
 
   private boolean isPinned(PendingTask task) {
-    return pinnedServices.computeIfAbsent(
-        task.getService(), name -> snapshot.serviceNamed(name).filter(this::isPinned).isPresent());
+    return isPinned(task.getService());
+  }
+
+  private boolean isPinned(String name) {
+    Boolean pinned = pinnedServices.putIfAbsent(name, false); // ends a cycle of --with rules
+    if (pinned == null) {
+      pinned = snapshot.serviceNamed(name).filter(service -> isTied(service) || followsPinned(service)).isPresent();
+      pinnedServices.put(name, pinned);
+    }
+    return pinned;
+  }
+
+  private boolean followsPinned(Service service) {
+    PlacementRules rules = snapshot.placementRules().getOrDefault(service.id(), PlacementRules.NONE);
+    return rules.with().stream().anyMatch(entry -> isPinned(rules.resolve(entry, snapshot.servicesByName()::contains)));
   }
 
   /** Whether the service has a local volume, or its constraints match no other node. */
-  private boolean isPinned(Service service) {
+  private boolean isTied(Service service) {
     return Storage.of(service.spec().getTask()) == Storage.LOCAL
         || snapshot.nodes().stream()
             .noneMatch(

@@ -1,5 +1,6 @@
 package dev.swarm.core.drain;
 
+import static dev.swarm.core.stage.ServiceSpecFixtures.label;
 import static dev.swarm.core.stage.ServiceSpecFixtures.constraint;
 import static dev.swarm.core.stage.ServiceSpecFixtures.cpus;
 import static dev.swarm.core.stage.ServiceSpecFixtures.global;
@@ -8,6 +9,7 @@ import static dev.swarm.core.stage.ServiceSpecFixtures.volume;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.swarm.core.spec.PlacementRules;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.stage.ClusterFixture;
@@ -46,6 +48,16 @@ class DrainRisksTest {
         "pinned.1, pinned.2, pinned.3 and 2 more would stay pending: no suitable node",
         refusal(request().setLeaveVolumes(true)));
     assertEquals("", refusal(request().setAllowPending(true).setLeaveVolumes(true)));
+    assertEquals("", refusal(request().setStopPinned(true)));
+  }
+
+  @Test
+  void stopPinnedAcceptsAServiceThatRunsWithAPinnedOne() {
+    cluster.running(constraint(replicated("pinned", 1), "node.hostname==a"));
+    cluster.running(label(replicated("sidecar", 1), PlacementRules.WITH_LABEL, "pinned"));
+    cluster.node("b");
+
+    assertContains("sidecar.1", refusal(request()));
     assertEquals("", refusal(request().setStopPinned(true)));
   }
 

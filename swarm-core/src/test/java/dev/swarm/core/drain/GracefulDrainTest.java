@@ -12,6 +12,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import dev.swarm.core.spec.PlacementRules;
 import dev.swarm.core.control.node.NodeControl;
 import dev.swarm.core.control.node.Voters;
 import dev.swarm.core.model.Cause;
@@ -325,6 +328,25 @@ class GracefulDrainTest {
     cluster.advanceTime(Duration.ofMinutes(1));
     assertTrue(status().getComplete());
     assertEquals(UpdateState.COMPLETED, UpdateRules.state(cluster.service(web)));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void drainFinishesWithRulesBetweenServices(boolean followerStartsFirst) {
+    ServiceSpec sidecar = label(replicated("a-sidecar", 2), PlacementRules.WITH_LABEL, "web");
+    ServiceId follower = cluster.service(followerStartsFirst ? startFirst(sidecar) : sidecar);
+    ServiceId web = cluster.running(label(startFirst(replicated("web", 1)), PlacementRules.CONFLICTS_LABEL, "batch*"));
+    cluster.node("b");
+    cluster.running(replicated("batch", 1));
+    NodeId c = cluster.node("c");
+
+    drain(request().setAllowPending(true));
+    assertEquals(2, cluster.snapshot().tasksOf(follower).running());
+    cluster.run();
+
+    assertEquals(List.of(c), nodesOf(web));
+    assertEquals(List.of(c, c), nodesOf(follower));
+    assertEquals(List.of(State.MOVED, State.MOVED, State.MOVED), states());
   }
 
   @Test

@@ -19,8 +19,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Drains a service's only replica from a native node through both Docker Engine versions and back,
- * while a client sends requests to the routing mesh of every node, including the drained one.
+ * Drains a service's only replica through two native nodes and both Docker Engine versions, while a
+ * client sends requests to the native nodes, drained or not. Docker Engine's own routing mesh gets no
+ * requests, because it needs IPVS, which not every kernel has.
  */
 @NeedsHosts
 final class GracefulDrainIT {
@@ -37,10 +38,11 @@ final class GracefulDrainIT {
 
   private final TestEnvironment environment = TestEnvironment.open("graceful-drain");
   private final Host manager = environment.host("manager0");
+  private final Host worker = environment.host("worker0");
   private final Host older = environment.host("stock0");
   private final Host newer = environment.host("stock1");
   private final Host clients = environment.host("clients");
-  private final List<Host> nodes = List.of(manager, older, newer);
+  private final List<Host> nativeNodes = List.of(manager, worker);
   private final SwarmDriver swarm = SwarmDriver.of(manager);
 
   @AfterEach
@@ -53,31 +55,31 @@ final class GracefulDrainIT {
     SwarmDriver.init(manager);
     createService();
     manager.swarm("node", "drain", manager.name()).assertRejected("web.1 would stay pending");
+    swarm.join(worker);
     swarm.joinDockerEngine(older);
     newer.engine().of(EngineKind.NEWER);
     swarm.joinDockerEngine(newer);
-    swarm.availability(newer, "pause");
-    nodes.forEach(this::awaitRoutingMesh);
+    List.of(older, newer).forEach(node -> swarm.availability(node, "pause"));
+    nativeNodes.forEach(this::awaitRoutingMesh);
 
     try (HttpLoadController load = new HttpLoadController(clients)) {
       load.pause(Duration.ofMillis(20));
-      load.to(nodes.stream().map(node -> node.address() + ":" + PORT).toList());
+      load.to(nativeNodes.stream().map(node -> node.address() + ":" + PORT).toList());
       assertEquals(Set.of(manager.name()), load.servedMore().keySet());
 
-      environment.journal().step("swarm node drain, from a native node");
-      drain(manager, older);
-      assertMoved(load, manager, older);
+      drain(load, manager, worker);
 
-      environment.journal().step("docker node update, from the older engine");
+      environment.journal().step("docker node update --availability drain");
+      swarm.availability(older, "active");
+      manager.daemon().docker("node", "update", "--availability", "drain", worker.name()).ok();
+      manager.swarm("node", "drain", "--status", "--wait", worker.name()).ok();
+      assertMoved(load, worker, older);
+
       swarm.availability(newer, "active");
-      manager.daemon().docker("node", "update", "--availability", "drain", older.name()).ok();
-      manager.swarm("node", "drain", "--status", "--wait", older.name()).ok();
-      assertMoved(load, older, newer);
+      drain(load, older, newer);
 
-      environment.journal().step("swarm node drain, from the newer engine");
       swarm.availability(manager, "active");
-      drain(newer, manager);
-      assertMoved(load, newer, manager);
+      drain(load, newer, manager);
     }
   }
 
@@ -117,10 +119,10 @@ final class GracefulDrainIT {
         () -> clients.run("timeout", "2", "busybox", "wget", "-qO-", url).code() == 0);
   }
 
-  private void drain(Host from, Host to) {
+  private void drain(HttpLoadController load, Host from, Host to) throws IOException {
     String output = manager.swarm("node", "drain", "--wait", from.name()).ok();
-    environment.journal().step(output);
     assertTrue(output.contains("web.1: moved to " + to.name()), output);
+    assertMoved(load, from, to);
   }
 
   private void assertMoved(HttpLoadController load, Host from, Host to) throws IOException {
