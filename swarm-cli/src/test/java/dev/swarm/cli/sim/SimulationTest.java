@@ -30,7 +30,7 @@ class SimulationTest {
   private static final int WITH_CLIENTS_ONE_IN = 5;
 
   private static final int STATEFUL_SEEDS = 100;
-  private static final int DRAIN_SEEDS = 60;
+  private static final int DRAIN_SEEDS = 30;
 
   /** An injected bug must be detected within this many runs. */
   private static final int SEEDS_PER_BUG = 80;

@@ -1,5 +1,6 @@
 package dev.swarm.core.drain;
 
+import java.util.stream.Stream;
 import dev.swarm.core.spec.PlacementRules;
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.model.NodeId;
@@ -76,6 +77,10 @@ public final class DrainRisks {
               .formatted(
                   summary(pending.stream().map(PendingTask::getTask).toList()),
                   pending.getFirst().getReason()));
+    }
+    List<String> separations = separations();
+    problems.addAll(separations);
+    if (!pending.isEmpty() || !separations.isEmpty()) {
       remedies.add("--allow-pending to stop tasks that fit nowhere else");
     }
     if (!volumes.isEmpty() || pending.stream().anyMatch(this::isPinned)) {
@@ -119,8 +124,31 @@ public final class DrainRisks {
   }
 
   private boolean followsPinned(Service service) {
+    return targets(service).anyMatch(target -> isPinned(target.name()));
+  }
+
+  /** Returns the services that the service's {@code --with} rules name. */
+  private Stream<Service> targets(Service service) {
     PlacementRules rules = snapshot.placementRules().getOrDefault(service.id(), PlacementRules.NONE);
-    return rules.with().stream().anyMatch(entry -> isPinned(rules.resolve(entry, snapshot.servicesByName()::contains)));
+    return rules.with().stream()
+        .flatMap(entry -> snapshot.serviceNamed(rules.resolve(entry, snapshot.servicesByName()::contains)).stream());
+  }
+
+  /** Describes the pinned services that could not return, because a service they need moves away. */
+  private List<String> separations() {
+    if (!request.getStopPinned() || request.getAllowPending()) {
+      return List.of();
+    }
+    return snapshot.tasksOn(node).load().perService().keys().stream()
+        .flatMap(id -> snapshot.services().find(id).stream())
+        .filter(service -> !service.mode().isGlobal())
+        .flatMap(
+            service ->
+                targets(service)
+                    .filter(target -> !target.mode().isGlobal() && !isPinned(target.name()) && isPinned(service.name()))
+                    .map(target -> "%s could not start on the node again, because it must run with %s, which would move away".formatted(service.name(), target.name())))
+        .sorted()
+        .toList();
   }
 
   /** Whether the service has a local volume, or its constraints match no other node. */

@@ -1,5 +1,6 @@
 package dev.swarm.core.orchestrator;
 
+import dev.swarm.core.spec.Storage;
 import dev.swarm.core.model.Attempt;
 import dev.swarm.core.model.Cause;
 import dev.swarm.core.model.Drain;
@@ -204,8 +205,8 @@ final class TaskMover {
       return;
     } else if (moving.replacement().isEmpty()
         || moving.replacementLost()
-        || moving.missesTarget()) {
-      if (moving.move().kind() == Move.Kind.REBALANCE) {
+        || leavesTarget(moving)) {
+      if (moving.move().kind() == Move.Kind.REBALANCE || staysWithVolume(moving)) {
         end(moving);
       } else {
         retry(moving, startsFirst(service, old));
@@ -232,6 +233,15 @@ final class TaskMover {
             ? snapshot.nodes().stream().filter(Node::isActive)
             : snapshot.nodes().find(target).stream();
     return candidates.anyMatch(TaskMover::isExpectedBack) || schedulerHasWork();
+  }
+
+  /** Whether the replacement must give up a target node that cannot take it. */
+  private boolean leavesTarget(MovingSlot moving) {
+    return moving.missesTarget() && !staysWithVolume(moving);
+  }
+
+  private boolean staysWithVolume(MovingSlot moving) {
+    return moving.move().kind() == Move.Kind.RESTART && Storage.of(service.spec().getTask()) == Storage.LOCAL;
   }
 
   /** Whether the node will be either Ready or Down soon. */
@@ -283,7 +293,7 @@ final class TaskMover {
             ? drain.isEmpty() || (drain.get().stopUnplaceable() && unplaceable)
             : moving.replacementLost();
     drain.ifPresent(found -> plan.wakeAt(found.deadline()));
-    if (unplaceable && moving.missesTarget()) {
+    if (unplaceable && leavesTarget(moving)) {
       retry(moving, false);
     } else if (abandoned || !snapshot.tasksOf(service.id()).runnable().contains(moving.slot())) {
       end(moving);

@@ -1,5 +1,6 @@
 package dev.swarm.core.scheduler;
 
+import dev.swarm.core.model.Cause;
 import dev.swarm.core.model.Drain;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
@@ -68,8 +69,22 @@ final class VolumeAffinity {
         .flatMap(snapshot.nodes()::find)
         .filter(node -> node.isActive() || node.drain().filter(Drain::keepVolumes).isPresent())
         .filter(node -> Filters.select(node, needs.policy()))
-        .map(node -> choose(task, node))
+        .map(node -> wasDrainedFrom(task, node) ? insist(task, node) : choose(task, node))
         .orElse(ANYWHERE);
+  }
+
+  private static boolean wasDrainedFrom(Task task, Node node) {
+    Cause cause = task.attempt().cause();
+    return cause.equals(new Cause.Drained(node.id())) || cause.equals(new Cause.DrainDeadline(node.id()));
+  }
+
+  /**
+   * Keeps a task that outlasted its node's drain waiting for that node. Other tasks that return first
+   * may fill the node, or the services that this task needs may not be back yet.
+   */
+  private Choice insist(Task task, Node node) {
+    Choice choice = choose(task, node);
+    return choice instanceof Choice.Anywhere ? waitFor(task, node, Instant.MAX) : choice;
   }
 
   private Choice choose(Task task, Node node) {
@@ -109,6 +124,10 @@ final class VolumeAffinity {
     if (!now.isBefore(until)) {
       return ANYWHERE;
     }
+    return waitFor(task, node, until);
+  }
+
+  private static Choice waitFor(Task task, Node node, Instant until) {
     String volume = Storage.describeLocal(task.template().spec());
     return new Choice.Wait(
         "waiting for node %s, which has %s".formatted(node.name(), volume), until);

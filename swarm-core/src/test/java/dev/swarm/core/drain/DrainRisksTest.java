@@ -62,6 +62,15 @@ class DrainRisksTest {
   }
 
   @Test
+  void stopPinnedRefusesAPinnedServiceWhoseCompanionMovesAway() {
+    cluster.running(replicated("web", 1));
+    cluster.running(label(volume(replicated("cache", 1), "data"), PlacementRules.WITH_LABEL, "web"));
+    cluster.node("b");
+
+    assertContains("cache could not start on the node again, because it must run with web", refusal(request().setStopPinned(true)));
+  }
+
+  @Test
   void stopPinnedDoesNotAcceptALackOfRoom() {
     cluster.running(cpus(replicated("big", 1), 4));
     cluster.node("b", 1, spec -> spec);

@@ -1,5 +1,6 @@
 package dev.swarm.core.drain;
 
+import static dev.swarm.core.stage.ServiceSpecFixtures.cpus;
 import static dev.swarm.core.stage.ServiceSpecFixtures.constraint;
 import static dev.swarm.core.stage.ServiceSpecFixtures.global;
 import static dev.swarm.core.stage.ServiceSpecFixtures.image;
@@ -12,6 +13,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.swarm.core.store.Change;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.junit.jupiter.params.ParameterizedTest;
 import dev.swarm.core.spec.PlacementRules;
@@ -301,6 +303,25 @@ class GracefulDrainTest {
     assertEquals(List.of(a), nodesOf(pinned));
     assertEquals(List.of(b), nodesOf(web));
     assertEquals(1, cluster.snapshot().tasksOf(db).running());
+  }
+
+  @Test
+  void stoppedTaskWaitsForItsVolumeIfAnotherTaskTakesItsRoom() {
+    ServiceId db = cluster.running(cpus(volume(replicated("db", 1), "data"), 4));
+    cluster.node("b");
+    drain(request().setStopPinned(true));
+    cluster.run();
+    ServiceSpec other = cpus(constraint(replicated("other", 1), "node.hostname==a"), 4);
+    ServiceId otherId = cluster.running(other);
+
+    cluster.availability(a, Availability.ACTIVE);
+    cluster.apply(new Change.AssignTask(cluster.only(cluster.liveTasks(otherId)).id(), a));
+    cluster.run();
+    assertEquals("waiting for node a, which has volume data", cluster.only(cluster.liveTasks(db)).status().err());
+
+    cluster.update(otherId, replicas(other, 0));
+    cluster.run();
+    assertEquals(List.of(a), nodesOf(db));
   }
 
   @Test

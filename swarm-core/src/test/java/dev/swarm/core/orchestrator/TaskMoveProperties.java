@@ -166,7 +166,7 @@ class TaskMoveProperties {
 
     /** A replica that waits for its drained node keeps the update parallelism in use. */
     private static boolean waitsForVolume(List<Task> tasks) {
-      return tasks.stream().anyMatch(task -> task.status().err().endsWith("to become active"));
+      return tasks.stream().anyMatch(task -> task.status().err().contains("which has volume"));
     }
   }
 }

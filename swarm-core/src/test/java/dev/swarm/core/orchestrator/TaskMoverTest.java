@@ -1,5 +1,6 @@
 package dev.swarm.core.orchestrator;
 
+import static dev.swarm.core.stage.ServiceSpecFixtures.volume;
 import static dev.swarm.core.stage.ServiceSpecFixtures.cpus;
 import static dev.swarm.core.stage.ServiceSpecFixtures.global;
 import static dev.swarm.core.stage.ServiceSpecFixtures.image;
@@ -10,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import docker.swarmkit.v1.NodeSpec.Availability;
 import dev.swarm.core.model.Cause;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
@@ -94,6 +96,20 @@ class TaskMoverTest {
   @Test
   void startFirstRestartGivesUpIfNoNodeHasRoom() {
     ServiceId web = cluster.running(port(web(1, UpdateOrder.START_FIRST), 80));
+
+    List<Task> before = restartAll(web);
+
+    finish(web);
+    assertEquals(before, cluster.liveTasks(web));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void restartGivesUpInsteadOfLeavingALocalVolume(boolean paused) {
+    ServiceSpec spec = web(1, paused ? UpdateOrder.STOP_FIRST : UpdateOrder.START_FIRST);
+    ServiceId web = cluster.running(volume(port(spec, 80), "data"));
+    cluster.node("b");
+    cluster.availability(a, paused ? Availability.PAUSE : Availability.ACTIVE);
 
     List<Task> before = restartAll(web);
 
