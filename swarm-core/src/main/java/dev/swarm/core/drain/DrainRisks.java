@@ -1,12 +1,11 @@
 package dev.swarm.core.drain;
 
-import java.util.stream.Stream;
-import dev.swarm.core.spec.PlacementRules;
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.placement.Filters;
 import dev.swarm.core.plan.Rejection;
+import dev.swarm.core.spec.PlacementRules;
 import dev.swarm.core.spec.Storage;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.v1.DrainNodeRequest;
@@ -18,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Refuses a drain whose predicted effect on the tasks the request does not accept. */
 public final class DrainRisks {
@@ -117,7 +117,11 @@ public final class DrainRisks {
   private boolean isPinned(String name) {
     Boolean pinned = pinnedServices.putIfAbsent(name, false); // ends a cycle of --with rules
     if (pinned == null) {
-      pinned = snapshot.serviceNamed(name).filter(service -> isTied(service) || followsPinned(service)).isPresent();
+      pinned =
+          snapshot
+              .serviceNamed(name)
+              .filter(service -> isTied(service) || followsPinned(service))
+              .isPresent();
       pinnedServices.put(name, pinned);
     }
     return pinned;
@@ -129,12 +133,19 @@ public final class DrainRisks {
 
   /** Returns the services that the service's {@code --with} rules name. */
   private Stream<Service> targets(Service service) {
-    PlacementRules rules = snapshot.placementRules().getOrDefault(service.id(), PlacementRules.NONE);
+    PlacementRules rules =
+        snapshot.placementRules().getOrDefault(service.id(), PlacementRules.NONE);
     return rules.with().stream()
-        .flatMap(entry -> snapshot.serviceNamed(rules.resolve(entry, snapshot.servicesByName()::contains)).stream());
+        .flatMap(
+            entry ->
+                snapshot
+                    .serviceNamed(rules.resolve(entry, snapshot.servicesByName()::contains))
+                    .stream());
   }
 
-  /** Describes the pinned services that could not return, because a service they need moves away. */
+  /**
+   * Describes the pinned services that could not return, because a service they need moves away.
+   */
   private List<String> separations() {
     if (!request.getStopPinned() || request.getAllowPending()) {
       return List.of();
@@ -145,8 +156,15 @@ public final class DrainRisks {
         .flatMap(
             service ->
                 targets(service)
-                    .filter(target -> !target.mode().isGlobal() && !isPinned(target.name()) && isPinned(service.name()))
-                    .map(target -> "%s could not start on the node again, because it must run with %s, which would move away".formatted(service.name(), target.name())))
+                    .filter(
+                        target ->
+                            !target.mode().isGlobal()
+                                && !isPinned(target.name())
+                                && isPinned(service.name()))
+                    .map(
+                        target ->
+                            "%s could not start on the node again, because it must run with %s, which would move away"
+                                .formatted(service.name(), target.name())))
         .sorted()
         .toList();
   }

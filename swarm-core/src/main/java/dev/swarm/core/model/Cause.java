@@ -9,7 +9,8 @@ import java.util.function.Function;
 
 /**
  * The reason for a controller's action, such as creating or shutting down a task. It is stored
- * compactly with the task and is for display. Only the return of a drained task to its local volume depends on it.
+ * compactly with the task and is for display. Only the return of a drained task to its local volume
+ * depends on it.
  */
 @PublicApi
 public sealed interface Cause {

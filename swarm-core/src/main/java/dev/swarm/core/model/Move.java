@@ -19,7 +19,9 @@ public record Move(Kind kind, TaskId task, NodeId from, NodeId target, boolean s
     DRAIN,
     /** The task moves only if the target node can take it. */
     REBALANCE,
-    /** The replacement prefers the target node, and insists on it if the task has a local volume. */
+    /**
+     * The replacement prefers the target node, and insists on it if the task has a local volume.
+     */
     RESTART
   }
 

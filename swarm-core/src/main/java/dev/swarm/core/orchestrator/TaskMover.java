@@ -1,6 +1,5 @@
 package dev.swarm.core.orchestrator;
 
-import dev.swarm.core.spec.Storage;
 import dev.swarm.core.model.Attempt;
 import dev.swarm.core.model.Cause;
 import dev.swarm.core.model.Drain;
@@ -16,6 +15,7 @@ import dev.swarm.core.plan.Command;
 import dev.swarm.core.plan.Plan;
 import dev.swarm.core.scheduler.Scheduler;
 import dev.swarm.core.spec.OnDisconnect;
+import dev.swarm.core.spec.Storage;
 import dev.swarm.core.spec.UpdatePolicy;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.MoveIndex;
@@ -203,9 +203,7 @@ final class TaskMover {
       end(moving);
     } else if (mayStillBePlaced(moving)) {
       return;
-    } else if (moving.replacement().isEmpty()
-        || moving.replacementLost()
-        || leavesTarget(moving)) {
+    } else if (moving.replacement().isEmpty() || moving.replacementLost() || leavesTarget(moving)) {
       if (moving.move().kind() == Move.Kind.REBALANCE || staysWithVolume(moving)) {
         end(moving);
       } else {
@@ -241,7 +239,8 @@ final class TaskMover {
   }
 
   private boolean staysWithVolume(MovingSlot moving) {
-    return moving.move().kind() == Move.Kind.RESTART && Storage.of(service.spec().getTask()) == Storage.LOCAL;
+    return moving.move().kind() == Move.Kind.RESTART
+        && Storage.of(service.spec().getTask()) == Storage.LOCAL;
   }
 
   /** Whether the node will be either Ready or Down soon. */

@@ -75,12 +75,13 @@ final class VolumeAffinity {
 
   private static boolean wasDrainedFrom(Task task, Node node) {
     Cause cause = task.attempt().cause();
-    return cause.equals(new Cause.Drained(node.id())) || cause.equals(new Cause.DrainDeadline(node.id()));
+    return cause.equals(new Cause.Drained(node.id()))
+        || cause.equals(new Cause.DrainDeadline(node.id()));
   }
 
   /**
-   * Keeps a task that outlasted its node's drain waiting for that node. Other tasks that return first
-   * may fill the node, or the services that this task needs may not be back yet.
+   * Keeps a task that outlasted its node's drain waiting for that node. Other tasks that return
+   * first may fill the node, or the services that this task needs may not be back yet.
    */
   private Choice insist(Task task, Node node) {
     Choice choice = choose(task, node);

@@ -1,17 +1,17 @@
 package dev.swarm.core.drain;
 
-import static dev.swarm.core.stage.ServiceSpecFixtures.label;
 import static dev.swarm.core.stage.ServiceSpecFixtures.constraint;
 import static dev.swarm.core.stage.ServiceSpecFixtures.cpus;
 import static dev.swarm.core.stage.ServiceSpecFixtures.global;
+import static dev.swarm.core.stage.ServiceSpecFixtures.label;
 import static dev.swarm.core.stage.ServiceSpecFixtures.replicated;
 import static dev.swarm.core.stage.ServiceSpecFixtures.volume;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.swarm.core.spec.PlacementRules;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.plan.Rejection;
+import dev.swarm.core.spec.PlacementRules;
 import dev.swarm.core.stage.ClusterFixture;
 import dev.swarm.core.whatif.WhatIf;
 import dev.swarm.v1.DrainNodeRequest;
@@ -64,10 +64,13 @@ class DrainRisksTest {
   @Test
   void stopPinnedRefusesAPinnedServiceWhoseCompanionMovesAway() {
     cluster.running(replicated("web", 1));
-    cluster.running(label(volume(replicated("cache", 1), "data"), PlacementRules.WITH_LABEL, "web"));
+    cluster.running(
+        label(volume(replicated("cache", 1), "data"), PlacementRules.WITH_LABEL, "web"));
     cluster.node("b");
 
-    assertContains("cache could not start on the node again, because it must run with web", refusal(request().setStopPinned(true)));
+    assertContains(
+        "cache could not start on the node again, because it must run with web",
+        refusal(request().setStopPinned(true)));
   }
 
   @Test

@@ -1,7 +1,7 @@
 package dev.swarm.core.drain;
 
-import static dev.swarm.core.stage.ServiceSpecFixtures.cpus;
 import static dev.swarm.core.stage.ServiceSpecFixtures.constraint;
+import static dev.swarm.core.stage.ServiceSpecFixtures.cpus;
 import static dev.swarm.core.stage.ServiceSpecFixtures.global;
 import static dev.swarm.core.stage.ServiceSpecFixtures.image;
 import static dev.swarm.core.stage.ServiceSpecFixtures.label;
@@ -13,10 +13,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.swarm.core.store.Change;
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import dev.swarm.core.spec.PlacementRules;
 import dev.swarm.core.control.node.NodeControl;
 import dev.swarm.core.control.node.Voters;
 import dev.swarm.core.model.Cause;
@@ -30,7 +26,9 @@ import dev.swarm.core.model.TaskState;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.spec.OnDisconnect;
+import dev.swarm.core.spec.PlacementRules;
 import dev.swarm.core.stage.ClusterFixture;
+import dev.swarm.core.store.Change;
 import dev.swarm.core.store.UpdateRules;
 import dev.swarm.v1.DrainNodeRequest;
 import dev.swarm.v1.DrainStatus;
@@ -46,6 +44,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Drains node a, on which all tasks start, to node b. */
 class GracefulDrainTest {
@@ -317,7 +317,9 @@ class GracefulDrainTest {
     cluster.availability(a, Availability.ACTIVE);
     cluster.apply(new Change.AssignTask(cluster.only(cluster.liveTasks(otherId)).id(), a));
     cluster.run();
-    assertEquals("waiting for node a, which has volume data", cluster.only(cluster.liveTasks(db)).status().err());
+    assertEquals(
+        "waiting for node a, which has volume data",
+        cluster.only(cluster.liveTasks(db)).status().err());
 
     cluster.update(otherId, replicas(other, 0));
     cluster.run();
@@ -356,7 +358,9 @@ class GracefulDrainTest {
   void drainFinishesWithRulesBetweenServices(boolean followerStartsFirst) {
     ServiceSpec sidecar = label(replicated("a-sidecar", 2), PlacementRules.WITH_LABEL, "web");
     ServiceId follower = cluster.service(followerStartsFirst ? startFirst(sidecar) : sidecar);
-    ServiceId web = cluster.running(label(startFirst(replicated("web", 1)), PlacementRules.CONFLICTS_LABEL, "batch*"));
+    ServiceId web =
+        cluster.running(
+            label(startFirst(replicated("web", 1)), PlacementRules.CONFLICTS_LABEL, "batch*"));
     cluster.node("b");
     cluster.running(replicated("batch", 1));
     NodeId c = cluster.node("c");

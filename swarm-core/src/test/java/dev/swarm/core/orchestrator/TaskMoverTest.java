@@ -1,17 +1,16 @@
 package dev.swarm.core.orchestrator;
 
-import static dev.swarm.core.stage.ServiceSpecFixtures.volume;
 import static dev.swarm.core.stage.ServiceSpecFixtures.cpus;
 import static dev.swarm.core.stage.ServiceSpecFixtures.global;
 import static dev.swarm.core.stage.ServiceSpecFixtures.image;
 import static dev.swarm.core.stage.ServiceSpecFixtures.port;
 import static dev.swarm.core.stage.ServiceSpecFixtures.replicated;
 import static dev.swarm.core.stage.ServiceSpecFixtures.update;
+import static dev.swarm.core.stage.ServiceSpecFixtures.volume;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import docker.swarmkit.v1.NodeSpec.Availability;
 import dev.swarm.core.model.Cause;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
@@ -21,6 +20,7 @@ import dev.swarm.core.model.TaskState;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.stage.ClusterFixture;
 import dev.swarm.core.store.Change;
+import docker.swarmkit.v1.NodeSpec.Availability;
 import docker.swarmkit.v1.ServiceSpec;
 import docker.swarmkit.v1.UpdateConfig.FailureAction;
 import docker.swarmkit.v1.UpdateConfig.UpdateOrder;

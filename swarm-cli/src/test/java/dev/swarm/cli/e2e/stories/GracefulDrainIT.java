@@ -20,8 +20,8 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Drains a service's only replica through two native nodes and both Docker Engine versions, while a
- * client sends requests to the native nodes, drained or not. Docker Engine's own routing mesh gets no
- * requests, because it needs IPVS, which not every kernel has.
+ * client sends requests to the native nodes, drained or not. Docker Engine's own routing mesh gets
+ * no requests, because it needs IPVS, which not every kernel has.
  */
 @NeedsHosts
 final class GracefulDrainIT {
