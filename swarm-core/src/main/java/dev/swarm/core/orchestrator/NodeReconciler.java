@@ -3,6 +3,7 @@ package dev.swarm.core.orchestrator;
 import dev.swarm.core.model.Cause;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
+import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.model.TaskStatus;
@@ -73,7 +74,11 @@ public final class NodeReconciler {
                         cause)));
   }
 
-  /** Evicts the newest tasks from a node whose capacity shrank, until the rest fit. */
+  private static boolean isSystem(Snapshot snapshot, Task task) {
+    return snapshot.services().find(task.serviceId()).filter(Service::isSystem).isPresent();
+  }
+
+  /** Evicts tasks from a node whose capacity shrank, newest first and system tasks last. */
   private static void evictOverload(Snapshot snapshot, Node node, Instant now, Plan.Builder plan) {
     NodeLoad load = snapshot.tasksOn(node.id()).load();
     Resources total = node.description().getResources();
@@ -87,7 +92,9 @@ public final class NodeReconciler {
             .tasksOnInOrder(node.id())
             .filter(task -> task.occupiesNode() && task.isRunnable())
             .sorted(
-                Comparator.comparingLong((Task task) -> task.meta().createdAtMillis()).reversed())
+                Comparator.comparing((Task task) -> isSystem(snapshot, task))
+                    .thenComparing(
+                        task -> task.meta().createdAtMillis(), Comparator.reverseOrder()))
             .toList();
     for (Task task : newestFirst) {
       long nanoCpus = task.template().policy().nanoCpus();

@@ -52,7 +52,7 @@ final class ServiceBalancer {
     }
     List<Host> hosts = hosts(mayReceive, departing);
     // A node's capacity is found by placing tasks one by one, so probe only as far as necessary.
-    for (int probe = 1; ; probe *= 2) {
+    for (int probe = 2; ; probe *= 2) {
       List<BalanceTree.Leaf> leaves = new ArrayList<>(hosts.size());
       for (Host host : hosts) {
         leaves.add(host.leaf(probe));
@@ -74,8 +74,12 @@ final class ServiceBalancer {
     Filters filters = new Filters(Needs.of(snapshot, service, policy, networks));
     Neighbors neighbors = Neighbors.of(snapshot, service);
     List<Host> hosts = new ArrayList<>();
-    for (Node node : snapshot.nodes().stream().sorted(Comparator.comparing(Node::id)).toList()) {
-      NodeTasks onNode = snapshot.tasksOn(node.id());
+    // The order breaks ties. It follows the IDs' hashes, which Java fixes for strings.
+    for (NodeTasks onNode : snapshot.tasksOn().values()) {
+      Node node = onNode.node();
+      if (node == null) {
+        continue;
+      }
       List<Task> tasks = layout.on(node.id());
       boolean receives =
           filters.admit(node)
@@ -119,7 +123,7 @@ final class ServiceBalancer {
     private final Room room;
     private final Predicate<Room> fits;
     private final List<Task> tasks;
-    private final List<String> groups;
+    private final List<String> groups = new ArrayList<>();
     private final int staying;
     private final int otherTasks;
     private int spare;
@@ -130,10 +134,9 @@ final class ServiceBalancer {
       this.staying = staying;
       this.otherTasks = otherTasks;
       tasks = layout.on(room.node().id());
-      groups =
-          policy.spreadLabels().stream()
-              .map(descriptor -> SpreadGroups.valueOf(room.node(), descriptor))
-              .toList();
+      for (String descriptor : policy.spreadLabels()) {
+        groups.add(SpreadGroups.valueOf(room.node(), descriptor));
+      }
     }
 
     /** Describes the node as having room for at most {@code probe} more tasks. */

@@ -128,6 +128,17 @@ class SystemServiceTest {
   }
 
   @Test
+  void systemTaskIsEvictedLastFromANodeThatShrinks() {
+    ServiceId web = cluster.running(cpus(replicated("web", 1), 1));
+    cluster.advanceTime(Duration.ofSeconds(1));
+    ServiceId logs = cluster.running(cpus(SYSTEM, 1));
+    cluster.node("a", 1, spec -> spec);
+    cluster.run();
+    assertEquals(List.of(a), runningOn(logs));
+    assertEquals(List.of(), runningOn(web));
+  }
+
+  @Test
   void removalNeedsForceOrTheLabelRemoved() {
     ServiceId first = cluster.running(SYSTEM);
     var request = RemoveServiceRequest.newBuilder().setServiceId(first.value());

@@ -54,7 +54,10 @@ final class RebalanceIT {
     assertNotEquals(system, older.engine().tasks());
     swarm.awaitReplicas("logs", 3);
 
-    manager.daemon().docker("service", "update", "-d", "--label-add", "dev.swarm.rebalance-after=5s", "web").ok();
+    manager
+        .daemon()
+        .docker("service", "update", "-d", "--label-add", "dev.swarm.rebalance-after=5s", "web")
+        .ok();
     swarm.availability(older, "active");
     SwarmDriver.awaitContainers(Map.of(manager, 2, older, 2, newer, 2));
 
@@ -64,8 +67,11 @@ final class RebalanceIT {
   }
 
   private void create(String flags) {
-    String command = "service create -d --update-monitor 1s " + flags + " busybox sh -c";
-    manager.swarm(Stream.concat(Stream.of(command.split(" ")), Stream.of(IDLE)).toArray(String[]::new)).ok();
+    String command =
+        "service create -d --no-resolve-image --update-monitor 1s " + flags + " busybox sh -c";
+    manager
+        .swarm(Stream.concat(Stream.of(command.split(" ")), Stream.of(IDLE)).toArray(String[]::new))
+        .ok();
   }
 
   private String run(String command) {
