@@ -103,35 +103,28 @@ final class JsonFieldMapping implements ProtobufJsonMapping.FieldRule {
     }
   }
 
+  /** Uses as few reflective calls as it can, because they dominate the cost of a long list. */
   @Override
   public void write(Message from, ObjectNode out) {
-    if (absence == EmptyValuePolicy.NEVER_WRITTEN) {
-      return;
-    }
-    if (isAbsent(from)) {
-      writeEmpty(from, out);
-      return;
-    }
-    Object value = from.getField(proto);
-    if (!isRepeated && type.isEmpty(value)) {
-      writeEmpty(from, out);
-    } else {
-      out.set(json, written(value));
-    }
-  }
-
-  private boolean isAbsent(Message from) {
-    return isRepeated
-        ? from.getRepeatedFieldCount(proto) == 0
-        : hasPresence && !from.hasField(proto);
-  }
-
-  private void writeEmpty(Message from, ObjectNode out) {
     switch (absence) {
-      case OMITTED, NEVER_WRITTEN -> {}
+      case NEVER_WRITTEN -> {}
       case WRITTEN -> out.set(json, written(from.getField(proto)));
-      case NULL -> out.set(json, NullNode.getInstance());
-      case EMPTY_OBJECT -> out.set(json, ProtobufJsonMapping.emptyObject());
+      case OMITTED, NULL, EMPTY_OBJECT -> writeIfPresent(from, out);
+    }
+  }
+
+  private void writeIfPresent(Message from, ObjectNode out) {
+    if (!hasPresence || from.hasField(proto)) {
+      Object value = from.getField(proto);
+      if (!(isRepeated ? ((List<?>) value).isEmpty() : type.isEmpty(value))) {
+        out.set(json, written(value));
+        return;
+      }
+    }
+    if (absence == EmptyValuePolicy.NULL) {
+      out.set(json, NullNode.getInstance());
+    } else if (absence == EmptyValuePolicy.EMPTY_OBJECT) {
+      out.set(json, ProtobufJsonMapping.emptyObject());
     }
   }
 
