@@ -1,5 +1,6 @@
 package dev.swarm.core.control.revision;
 
+import dev.swarm.core.spec.Storage;
 import dev.swarm.core.control.Networks;
 import dev.swarm.core.control.revision.PayloadType.Reference;
 import dev.swarm.core.docker.ImageReference;
@@ -108,6 +109,9 @@ final class RollbackTarget {
       spec = type.withReferences(spec, reference -> usable(type, reference, live));
     }
     if (live.isEmpty()) {
+      if (Storage.of(spec.getTask()) == Storage.LOCAL) {
+        warnings.add("service %s is created again, and may start on a node that lacks its %s: constrain it to the node with the data".formatted(spec.getAnnotations().getName(), Storage.describeLocal(spec.getTask())));
+      }
       steps.add(new Step(spec, live));
       return;
     }

@@ -1,5 +1,7 @@
 package dev.swarm.core.control.revision;
 
+import docker.swarmkit.v1.ServiceSpec;
+import dev.swarm.core.spec.HostAddresses;
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.control.revision.RollbackTarget.Step;
 import dev.swarm.core.control.service.ServiceControl;
@@ -108,7 +110,7 @@ final class StackRollback {
     Optional<Service> live = step.service();
     Optional<Rejection> refused =
         live.isPresent()
-            ? staged.update(live.get(), step.spec())
+            ? staged.update(live.get(), withExplicitAddresses(step.spec(), live.get()))
             : staged.run(
                 ServiceControl.create(
                     CreateServiceRequest.newBuilder().setSpec(step.spec()).build()));
@@ -122,6 +124,18 @@ final class StackRollback {
           ServiceOutcome.Action.CREATED, staged.snapshot().serviceNamed(name(step)).orElseThrow());
     }
     return Optional.empty();
+  }
+
+  /** In an update, a port without a host address would keep the live one. */
+  private static ServiceSpec withExplicitAddresses(ServiceSpec spec, Service live) {
+    if (!spec.hasEndpoint() || !HostAddresses.anyIn(live.spec().getEndpoint().getPortsList())) {
+      return spec;
+    }
+    ServiceSpec.Builder explicit = spec.toBuilder();
+    explicit.getEndpointBuilder().getPortsBuilderList().stream()
+        .filter(port -> port.getHostIp().isEmpty())
+        .forEach(port -> port.setHostIp(HostAddresses.ALL));
+    return explicit.build();
   }
 
   /** Gives each of the stack's own restored versions its original name back. */

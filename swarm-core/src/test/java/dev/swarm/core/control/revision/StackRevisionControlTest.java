@@ -1,5 +1,7 @@
 package dev.swarm.core.control.revision;
 
+import docker.swarmkit.v1.Mount;
+import docker.swarmkit.v1.PortConfig;
 import static dev.swarm.core.control.revision.PayloadType.CONFIG;
 import static dev.swarm.core.control.revision.PayloadType.SECRET;
 import static dev.swarm.core.control.revision.StackFixture.image;
@@ -67,6 +69,33 @@ class StackRevisionControlTest {
     assertEquals("rollback to 1", last.getDescription());
     assertEquals(List.of("added old", "updated web", "removed new"), last.getChangesList());
     assertTrue(last.getCurrent());
+  }
+
+  @Test
+  void rollbackRemovesAHostAddressThatWasAddedToAPort() {
+    for (String address : List.of("", "127.0.0.1")) {
+      PortConfig port = PortConfig.newBuilder().setTargetPort(80).setPublishedPort(80).setPublishMode(PortConfig.PublishMode.HOST).setHostIp(address).build();
+      stack.put("web", spec -> spec.getEndpointBuilder().clearPorts().addPorts(port));
+      stack.deployed(true);
+    }
+    assertEquals("127.0.0.1", api.service("web").spec().getEndpoint().getPorts(0).getHostIp());
+
+    stack.rollBack(1);
+
+    assertEquals("", api.service("web").spec().getEndpoint().getPorts(0).getHostIp());
+  }
+
+  @Test
+  void rollbackWarnsIfItRecreatesAServiceWithALocalVolume() {
+    Mount volume = Mount.newBuilder().setType(Mount.Type.VOLUME).setSource("data").setTarget("/data").build();
+    stack.put("db", spec -> spec.getTaskBuilder().getContainerBuilder().addMounts(volume));
+    deploy("nginx:1", true);
+    stack.removeService("db");
+    stack.deployed(true);
+
+    String warning = stack.rollBack(1).getWarnings(0);
+
+    assertTrue(warning.contains("db is created again") && warning.contains("data"), warning);
   }
 
   @Test
