@@ -43,8 +43,9 @@ final class MaintenanceDrains {
   static Optional<String> obstacle(Snapshot state, Node node, Instant now) {
     return DrainReport.of(state, node, now).getTasksList().stream()
         .filter(task -> !task.getDone())
-        .min(Comparator.comparing(task -> task.getState() == DrainedTask.State.QUEUED))
-        .map(task -> task.getName() + ", " + task.getMessage())
+        // Pinned tasks stay pending until the others have moved, so name the most advanced task.
+        .max(Comparator.comparing(DrainedTask::getState))
+        .map(task -> task.getName() + ": " + task.getMessage())
         .or(() -> stoppingTask(state, node));
   }
 

@@ -80,7 +80,7 @@ record NodeMaintainer(
     Optional<String> obstacle = MaintenanceDrains.obstacle(state, node, now);
     if (obstacle.isPresent()) {
       return await(
-          "the drain: " + obstacle.get(), Durations.toJava(options().getDrainDeadline()), step());
+          "the drain (" + obstacle.get() + ")", Durations.toJava(options().getDrainDeadline()), step());
     }
     // Another manager may have failed during the drain.
     Optional<String> refusal = QuorumGuard.refusal(node, options(), facts);

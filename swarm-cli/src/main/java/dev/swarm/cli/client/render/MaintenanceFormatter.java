@@ -67,7 +67,6 @@ public final class MaintenanceFormatter {
               case "draining" -> "draining";
               case "command" -> "running the command";
               case "resuming" -> "checking whether the host has rebooted";
-              case "recovering" -> "availability restored";
               default -> "";
             };
     return text.isEmpty() ? "" : current.path("Name").asText() + ": " + text;

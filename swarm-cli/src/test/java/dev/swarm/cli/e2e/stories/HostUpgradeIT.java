@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
  */
 @NeedsHosts
 final class HostUpgradeIT {
-  private static final Duration LIMIT = Duration.ofMinutes(2);
+  private static final Duration LIMIT = SwarmDriver.LIMIT;
 
   /** A simulated host cannot reboot itself, so the command leaves a request on the host's disk. */
   private static final String UPGRADE =
@@ -66,21 +66,34 @@ final class HostUpgradeIT {
       deploy(manager, swarm);
       List<String> before = engineVersions(manager);
       assertUsageOfNativeNodes(manager);
+      assertTrue(manager.swarm("stats").ok().contains("Missing data from worker0: Docker Engine"));
 
       try (HttpLoadController load = new HttpLoadController(lab.host("clients"))) {
         load.pause(Duration.ofMillis(50));
-        sendTo(load, hosts);
-        Poller.await("all nodes serve", LIMIT, () -> isServedWithoutFailure(load));
+        // Docker Engine's own routing mesh needs IPVS, which the test machine may lack.
+        List<Host> frontends = List.of(worker, manager);
+        sendTo(load, frontends);
+        Poller.await("the service answers", LIMIT, () -> isServedWithoutFailure(load));
         maintain(manager, "--all", "--reboot", "--allow-quorum-loss", "--monitor", "1s");
         for (Host host : hosts) {
           lab.journal().step("upgrade of " + host);
           Poller.await("the command runs", LIMIT, () -> Files.exists(upgrades(host)));
           assertEquals(List.of(), host.engine().tasks(), "containers on the drained node");
-          sendTo(load, hosts.stream().filter(other -> !other.equals(host)).toList());
+          sendTo(load, frontends.stream().filter(other -> !other.equals(host)).toList());
           if (!host.equals(manager)) {
             awaitOutput(manager, host + ": waiting for the announced reboot");
           }
+          assertFalse(load.servedMore().isEmpty());
+          // A request that the load balancer sent to this host earlier must finish first.
+          load.ignoreFailuresSoFar();
           host.powerOff();
+          if (host.equals(engineWorker)) {
+            // If Docker Engine returns before gossip has dropped it, it starts no task for 30 s.
+            Poller.assertStaysTrue(
+                "the run waits for the node",
+                Duration.ofSeconds(7),
+                () -> !Files.readString(manager.log("maintain")).contains("restored"));
+          }
           host.powerOn();
           boot(host, hosts);
           host.engine().of(EngineKind.NEWER).start();

@@ -60,6 +60,8 @@ final class MaintenanceDriver {
         sleeper().sleep(POLL_INTERVAL);
       } else if (MaintenanceFormatter.isDone(status, current)) {
         say(current, "done");
+      } else if (status.path("Current").path("Phase").asText().equals("recovering")) {
+        say(current, "availability restored");
       }
     }
     return status;
