@@ -91,7 +91,7 @@ public final class MaintenanceRecord {
       }
       MaintenanceRun.Builder run = of(draft).toBuilder();
       NodeMaintenance.Builder step = run.getCurrentBuilder().setRestarted(true);
-      if (step.getPhase() == Phase.REBOOTING) {
+      if (step.getCommandEnded()) {
         step.setRestartedAfterCommand(true);
       }
       MaintenanceRun next = run.build();

@@ -131,7 +131,9 @@ public record MaintenanceRules(Snapshot state, MaintenanceFacts facts, Instant n
 
   private static Phase resumedPhase(MaintenanceRun run) {
     NodeMaintenance step = run.getCurrent();
-    if (step.getPhase() == Phase.COMMAND && run.getState() == State.RUNNING && step.getReboot()) {
+    boolean stopped = run.getState() == State.STOPPED;
+    boolean interrupted = step.getPhase() == Phase.COMMAND && !stopped && step.getReboot();
+    if (interrupted || (step.getPhase() == Phase.REBOOTING && stopped)) {
       return Phase.RESUMING;
     }
     return step.getPhase() == Phase.COMMAND || step.getPhase() == Phase.DRAINING

@@ -92,7 +92,7 @@ record NodeMaintainer(
             .setCommandStarted(true)
             .setReboot(options().getReboot())
             .setBootId(node.description().getBootId())
-            .clearClientBootId()
+            .clearCommandEnded().clearClientBootId()
             .clearRestarted()
             .clearRestartedAfterCommand());
   }
@@ -113,7 +113,7 @@ record NodeMaintainer(
       case EXITED ->
           code == 0 || (reboot && ENDED_BY_SHUTDOWN.contains(code))
               ? to(
-                  next.setPhase(reboot ? Phase.REBOOTING : Phase.RETURNING)
+                  next.setCommandEnded(true).setPhase(reboot ? Phase.REBOOTING : Phase.RETURNING)
                       .setSince(Durations.toWire(now)))
               : stop("the command failed with exit code " + code);
     };

@@ -207,6 +207,26 @@ final class MaintenanceRulesTest {
   }
 
   @Test
+  void resumeAfterARebootTimeoutRunsTheCommandAgainUnlessTheHostHasRebooted() throws Exception {
+    maintenance.options.setReboot(true).setTimeout(Durations.toWire(Duration.ofSeconds(5)));
+    maintenance.start("w1");
+    maintenance.runCommand(255);
+    maintenance.advance(7);
+    assertStopped("timed out");
+    maintenance.resume();
+    maintenance.runCommand(0);
+
+    cluster.state(W1, Node.State.DOWN);
+    maintenance.advance(7);
+    assertStopped("timed out");
+    maintenance.resume();
+    maintenance.advance();
+    assertTrue(cluster.accept(MaintenanceRecord.agentStarted(W1)));
+    cluster.state(W1, Node.State.READY);
+    maintenance.finishNode();
+  }
+
+  @Test
   void managerStaysDrainedUntilItSendsAHeartbeatAndHasCaughtUp() throws Exception {
     maintenance.start("m2");
     maintenance.runCommand(0);

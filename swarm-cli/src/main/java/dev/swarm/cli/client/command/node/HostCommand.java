@@ -32,13 +32,23 @@ final class HostCommand {
           "SWARM_NODE_ROLE",
           "SWARM_NODE_LABELS");
 
-  /** Reads one line for each variable, and then the command, from standard input. */
+  /**
+   * Reads one line for each variable, and then the command, from standard input. A command survives
+   * a lost connection, so a lock on the home directory keeps a resumed run from starting a second
+   * copy. The script is one line without single quotes, which every login shell passes on unchanged.
+   */
   static final String REMOTE_SCRIPT =
-      "exec sh -c 'for v in "
-          + String.join(" ", VARIABLES)
-          + "; do IFS= read -r \"$v\"; export \"$v\"; done; c=$(cat); echo \""
-          + STARTED_LINE
-          + "$(cat /proc/sys/kernel/random/boot_id 2>/dev/null)\"; exec sh -c \"$c\" </dev/null'";
+      """
+      exec sh -c 'for v in %s; do IFS= read -r "$v"; export "$v"; done; c=$(cat); \
+      echo "%s$(cat /proc/sys/kernel/random/boot_id 2>/dev/null)"; [ -n "$c" ] || exit 0; \
+      if command -v flock >/dev/null && [ -r "$HOME" ]; then exec 9<"$HOME"; \
+      flock -n 9 || { echo "waiting for an earlier command to end"; flock 9; }; fi; \
+      sh -c "$c" </dev/null 9<&-; exit $?'\
+      """
+          .formatted(String.join(" ", VARIABLES), STARTED_LINE);
+
+  /** The command that only tests the connection and reads the boot ID. */
+  static final String PROBE = "";
 
   private static final int LINE_BYTES_MAX = 64 << 10;
   private static final Duration POLL_INTERVAL = Duration.ofMillis(20);

@@ -72,7 +72,7 @@ final class MaintenanceDriver {
     if (phase.equals("checking") && host.isRemote() && !tested.equals(id)) {
       // A wrong key or user must not cost a drain, which stops the node's pinned tasks.
       tested = id;
-      if (!execute(id, "true", this::showOutput, _ -> {}).progress().started()) {
+      if (!execute(id, HostCommand.PROBE, this::showOutput, _ -> {}).progress().started()) {
         request.putObject("Report").put("NodeID", id).put("Result", "not-started");
       }
     } else if (phase.equals("command")
@@ -82,7 +82,7 @@ final class MaintenanceDriver {
           .put("Result", result.progress().started() ? "exited" : "not-started")
           .put("ExitCode", result.exitCode());
     } else if (status.path("WantsBootID").asBoolean() && host.isRemote()) {
-      request.put("BootID", execute(id, "true", _ -> {}, _ -> {}).progress().bootId());
+      request.put("BootID", execute(id, HostCommand.PROBE, _ -> {}, _ -> {}).progress().bootId());
     }
   }
 

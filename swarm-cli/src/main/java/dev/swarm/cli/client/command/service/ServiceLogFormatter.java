@@ -7,6 +7,7 @@ import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.flag.TextSplitter;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.framework.ObjectNameCache;
+import dev.swarm.cli.http.DaemonErrorException;
 import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.core.text.Printable;
 import java.io.ByteArrayOutputStream;
@@ -97,18 +98,31 @@ final class ServiceLogFormatter {
     }
     String node = objectNameCache.node(details.getOrDefault(NODE, ""));
     String service = objectNameCache.service(details.getOrDefault(SERVICE, ""));
-    JsonNode slot = commandContext.api().get(RequestTarget.of("tasks", task)).path("Slot");
+    String slot = slot(task);
     StringBuilder speaker =
-        new StringBuilder(Printable.of(service)).append('.').append(slot.asLong());
+        new StringBuilder(Printable.of(service)).append('.').append(slot);
     if (!parsedFlags.on("no-task-ids")) {
       boolean whole = parsedFlags.on("no-trunc") || task.length() <= SHORT_ID;
       speaker.append('.').append(whole ? task : task.substring(0, SHORT_ID));
     }
     speaker.append('@').append(Printable.of(node));
-    speaker.repeat(' ', Math.max(0, slotDigits - Long.toString(slot.asLong()).length()));
+    speaker.repeat(' ', Math.max(0, slotDigits - slot.length()));
     speaker.repeat(' ', Math.max(0, nameWidth - service.length()));
     taskPrefixes.put(task, speaker.toString());
     return speaker.toString();
+  }
+
+  /** Returns "?" for a task that was deleted from the history while its lines were on their way. */
+  private String slot(String task) throws IOException {
+    try {
+      return Long.toString(
+          commandContext.api().get(RequestTarget.of("tasks", task)).path("Slot").asLong());
+    } catch (DaemonErrorException e) {
+      if (e.notFound()) {
+        return "?";
+      }
+      throw e;
+    }
   }
 
   private static String extra(Map<String, String> details) {

@@ -53,8 +53,7 @@ public final class ServiceLogPrinter {
     }
     try (InputStream stream = open(kind, reference, parsedFlags.on("timestamps"))) {
       if (tty) {
-        stream.transferTo(commandContext.out());
-        commandContext.out().flush();
+        copyRaw(stream);
       } else {
         copy(stream, formatter(0, slots), false);
       }
@@ -74,6 +73,21 @@ public final class ServiceLogPrinter {
     try (InputStream stream = open("stacks", stack, sorted || parsedFlags.on("timestamps"))) {
       copy(stream, formatter(nameWidth, slots), sorted);
     }
+  }
+
+  private void copyRaw(InputStream stream) throws IOException {
+    byte[] buffer = new byte[8192];
+    for (int length = stream.read(buffer); length >= 0; length = stream.read(buffer)) {
+      commandContext.out().write(buffer, 0, length);
+      if (isOutputClosed()) {
+        return;
+      }
+    }
+  }
+
+  /** Flushes the output, and returns whether its reader has ended, as {@code grep -m1} does. */
+  private boolean isOutputClosed() {
+    return commandContext.out().checkError();
   }
 
   private ServiceLogFormatter formatter(int nameWidth, long slots) {
@@ -102,6 +116,9 @@ public final class ServiceLogPrinter {
             timestamp,
             error ? commandContext.err() : commandContext.out(),
             parsedFlags.on("raw") ? line : formatter.format(line));
+        if (isOutputClosed()) {
+          return;
+        }
       }
     }
   }

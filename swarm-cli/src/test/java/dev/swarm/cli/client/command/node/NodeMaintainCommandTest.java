@@ -22,6 +22,8 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -155,13 +157,40 @@ final class NodeMaintainCommandTest {
             PRINT_NODE);
     assertTrue(local.out().contains("w1 | " + hostname + "\nw1 | " + labels + "\n"), local.out());
 
-    Process loginShell = new ProcessBuilder("sh", "-c", HostCommand.REMOTE_SCRIPT).start();
-    try (OutputStream in = loginShell.getOutputStream()) {
-      in.write(HostCommand.input(node(), PRINT_NODE));
-    }
-    String remote = new String(loginShell.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    assertEquals(List.of(hostname, labels), remote.lines().skip(1).toList());
+    assertEquals(List.of(hostname, labels), startRemoteScript(PRINT_NODE).inputReader(StandardCharsets.UTF_8).lines().skip(1).toList());
     assertFalse(Files.exists(trace));
+  }
+
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void secondRemoteCommandWaitsForTheFirstButAProbeDoesNot() throws Exception {
+    Process first = startRemoteScript("echo locked; until [ -e ~/go ]; do sleep 0.02; done; exit 3");
+    try {
+      assertEquals("locked", secondLine(first));
+      assertEquals(0, startRemoteScript(HostCommand.PROBE).waitFor());
+      Process second = startRemoteScript("[ -e ~/go ]");
+      assertEquals("waiting for an earlier command to end", secondLine(second));
+
+      Files.createFile(folder.resolve("go"));
+      assertEquals(List.of(3, 0), List.of(first.waitFor(), second.waitFor()));
+    } finally {
+      first.descendants().forEach(ProcessHandle::destroy);
+    }
+  }
+
+  private static String secondLine(Process process) {
+    return process.inputReader(StandardCharsets.UTF_8).lines().skip(1).findFirst().orElse("");
+  }
+
+  /** Starts the script as the login shell of an SSH server would. */
+  private Process startRemoteScript(String command) throws IOException {
+    ProcessBuilder loginShell = new ProcessBuilder("sh", "-c", HostCommand.REMOTE_SCRIPT);
+    loginShell.environment().put("HOME", folder.toString());
+    Process process = loginShell.start();
+    try (OutputStream in = process.getOutputStream()) {
+      in.write(HostCommand.input(node(), command));
+    }
+    return process;
   }
 
   @ParameterizedTest

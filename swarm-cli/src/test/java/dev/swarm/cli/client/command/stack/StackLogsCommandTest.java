@@ -35,6 +35,9 @@ final class StackLogsCommandTest {
           "200 OK",
           line("T2", "s_web", "b") + line("T2", "s_web", "c") + line("T1", "s_db", "a") + ending);
     }
+    if (request.path().equals("/tasks/gone")) {
+      return FakeDaemon.error(404, "task gone not found");
+    }
     return FakeDaemon.ok(request.path().startsWith("/services?") ? services : "{'Slot':1}");
   }
 
@@ -64,6 +67,13 @@ final class StackLogsCommandTest {
     assertEquals(3, outcome.out().lines().count());
     assertEquals(1, outcome.code());
     assertEquals("node w1 is down\n", outcome.err());
+  }
+
+  @Test
+  void lineOfADeletedTaskIsPrintedWithoutItsSlot() throws IOException {
+    ending = line("T3", "gone", "last words");
+
+    assertTrue(run("s").out().endsWith("gone.?@     | last words\n"));
   }
 
   @Test
