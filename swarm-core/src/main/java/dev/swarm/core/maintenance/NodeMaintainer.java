@@ -80,7 +80,9 @@ record NodeMaintainer(
     Optional<String> obstacle = MaintenanceDrains.obstacle(state, node, now);
     if (obstacle.isPresent()) {
       return await(
-          "the drain (" + obstacle.get() + ")", Durations.toJava(options().getDrainDeadline()), step());
+          "the drain (" + obstacle.get() + ")",
+          Durations.toJava(options().getDrainDeadline()),
+          step());
     }
     // Another manager may have failed during the drain.
     Optional<String> refusal = QuorumGuard.refusal(node, options(), facts);
@@ -92,7 +94,8 @@ record NodeMaintainer(
             .setCommandStarted(true)
             .setReboot(options().getReboot())
             .setBootId(node.description().getBootId())
-            .clearCommandEnded().clearClientBootId()
+            .clearCommandEnded()
+            .clearClientBootId()
             .clearRestarted()
             .clearRestartedAfterCommand());
   }
@@ -113,7 +116,8 @@ record NodeMaintainer(
       case EXITED ->
           code == 0 || (reboot && ENDED_BY_SHUTDOWN.contains(code))
               ? to(
-                  next.setCommandEnded(true).setPhase(reboot ? Phase.REBOOTING : Phase.RETURNING)
+                  next.setCommandEnded(true)
+                      .setPhase(reboot ? Phase.REBOOTING : Phase.RETURNING)
                       .setSince(Durations.toWire(now)))
               : stop("the command failed with exit code " + code);
     };

@@ -35,7 +35,8 @@ final class HostCommand {
   /**
    * Reads one line for each variable, and then the command, from standard input. A command survives
    * a lost connection, so a lock on the home directory keeps a resumed run from starting a second
-   * copy. The script is one line without single quotes, which every login shell passes on unchanged.
+   * copy. The script is one line without single quotes, which every login shell passes on
+   * unchanged.
    */
   static final String REMOTE_SCRIPT =
       """

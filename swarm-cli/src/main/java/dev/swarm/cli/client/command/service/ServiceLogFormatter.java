@@ -1,6 +1,5 @@
 package dev.swarm.cli.client.command.service;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.client.command.flag.DurationParser;
 import dev.swarm.cli.client.command.flag.InvalidValueException;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
@@ -99,8 +98,7 @@ final class ServiceLogFormatter {
     String node = objectNameCache.node(details.getOrDefault(NODE, ""));
     String service = objectNameCache.service(details.getOrDefault(SERVICE, ""));
     String slot = slot(task);
-    StringBuilder speaker =
-        new StringBuilder(Printable.of(service)).append('.').append(slot);
+    StringBuilder speaker = new StringBuilder(Printable.of(service)).append('.').append(slot);
     if (!parsedFlags.on("no-task-ids")) {
       boolean whole = parsedFlags.on("no-trunc") || task.length() <= SHORT_ID;
       speaker.append('.').append(whole ? task : task.substring(0, SHORT_ID));

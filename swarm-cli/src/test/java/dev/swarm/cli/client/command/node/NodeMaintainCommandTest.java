@@ -157,14 +157,17 @@ final class NodeMaintainCommandTest {
             PRINT_NODE);
     assertTrue(local.out().contains("w1 | " + hostname + "\nw1 | " + labels + "\n"), local.out());
 
-    assertEquals(List.of(hostname, labels), startRemoteScript(PRINT_NODE).inputReader(StandardCharsets.UTF_8).lines().skip(1).toList());
+    assertEquals(
+        List.of(hostname, labels),
+        startRemoteScript(PRINT_NODE).inputReader(StandardCharsets.UTF_8).lines().skip(1).toList());
     assertFalse(Files.exists(trace));
   }
 
   @Test
   @EnabledOnOs(OS.LINUX)
   void secondRemoteCommandWaitsForTheFirstButAProbeDoesNot() throws Exception {
-    Process first = startRemoteScript("echo locked; until [ -e ~/go ]; do sleep 0.02; done; exit 3");
+    Process first =
+        startRemoteScript("echo locked; until [ -e ~/go ]; do sleep 0.02; done; exit 3");
     try {
       assertEquals("locked", secondLine(first));
       assertEquals(0, startRemoteScript(HostCommand.PROBE).waitFor());
