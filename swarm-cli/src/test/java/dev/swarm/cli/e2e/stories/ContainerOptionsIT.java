@@ -41,7 +41,6 @@ final class ContainerOptionsIT {
         root:
           <<: *idle
           privileged: true
-          restart: "no"
           deploy: {mode: global, labels: {dev.swarm.with: device}, placement: {constraints: [node.hostname!=stock0]}}
       """;
 
@@ -80,8 +79,8 @@ final class ContainerOptionsIT {
       assertTrue(isPrivileged(newer, "s_root"));
       // Engine 20.10 cannot start a privileged container on a test machine that lacks a capability.
       Poller.await(
-          "a privileged container", LIMIT, () -> !containers(older, "s_root", "-aq").isEmpty());
-      String created = containers(older, "s_root", "-aq");
+          "a privileged container", LIMIT, () -> !containers(older, "s_root", "-lq").isEmpty());
+      String created = containers(older, "s_root", "-lq");
       assertEquals(
           "true", older.docker("inspect", "-f", "{{.HostConfig.Privileged}}", created).line());
 
