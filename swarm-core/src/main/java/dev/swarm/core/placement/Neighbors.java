@@ -1,10 +1,12 @@
 package dev.swarm.core.placement;
 
+import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
+import dev.swarm.core.model.TaskState;
 import dev.swarm.core.spec.PlacementRules;
 import dev.swarm.core.store.Snapshot;
 import docker.swarmkit.v1.Annotations;
@@ -125,9 +127,44 @@ public final class Neighbors {
       return Optional.empty();
     }
     return tasksOn(snapshot, node)
-        .filter(task -> task.occupiesNode() && !task.serviceId().equals(id))
+        .filter(task -> !task.serviceId().equals(id))
+        .filter(task -> task.occupiesNode() || (holdsNode(task) && !usedNodeAfter(task)))
         .flatMap(task -> conflictWith(task).stream())
         .min(Comparator.naturalOrder());
+  }
+
+  /**
+   * Whether the task is its slot's last assigned one, and the slot's next task may return to the
+   * node. Otherwise a restart would lose the node, and a local volume, to a waiting service.
+   */
+  private boolean holdsNode(Task task) {
+    List<Task> slot = snapshot.tasksIn(task.serviceId(), task.slot());
+    Service owner = snapshot.services().get(task.serviceId());
+    Node node = snapshot.nodes().get(task.node());
+    return owner != null
+        && node != null
+        && slot.getLast().isRunnable()
+        && !isCompletedJob(slot.getLast())
+        && slot.reversed().stream()
+            .filter(Task::isDispatched)
+            .findFirst()
+            .filter(last -> last.id().equals(task.id()))
+            .isPresent()
+        && Filters.select(node, owner.template().policy());
+  }
+
+  /** If two services hold a node, the one that used it last keeps it, so neither waits forever. */
+  private boolean usedNodeAfter(Task other) {
+    return tasksOn(snapshot, other.node())
+        .filter(task -> task.serviceId().equals(id))
+        .anyMatch(
+            task ->
+                task.occupiesNode()
+                    || (task.meta().version() >= other.meta().version() && holdsNode(task)));
+  }
+
+  static boolean isCompletedJob(Task task) {
+    return task.state() == TaskState.COMPLETE && task.desired() == TaskState.COMPLETE;
   }
 
   private Optional<String> conflictWith(Task task) {

@@ -6,10 +6,13 @@ import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.spec.PlacementRules;
+import dev.swarm.core.spec.TaskPolicy;
 import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Delta.Changed;
 import dev.swarm.core.store.Snapshot;
 import docker.swarmkit.v1.Annotations;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
@@ -23,7 +26,7 @@ public final class PlacementRuleChanges {
   /** Whether the change edited a rule, or changed which services the rules refer to. */
   public static boolean affectsAllNodes(Snapshot now, Delta delta) {
     for (Changed<Service> changed : delta.services()) {
-      if (editsRules(now, changed) || addsOrRemovesTarget(now, changed)) {
+      if (editsRules(now, changed) || editsConstraints(now, changed) || addsOrRemovesTarget(now, changed)) {
         return true;
       }
     }
@@ -47,6 +50,17 @@ public final class PlacementRuleChanges {
                 && !PlacementRules.stackOf(before).equals(PlacementRules.stackOf(after))));
   }
 
+  /** A pending task keeps its last node from conflicting services only while it may run there. */
+  private static boolean editsConstraints(Snapshot now, Changed<Service> changed) {
+    if (now.placementRules().isEmpty() || changed.before().isEmpty()) {
+      return false;
+    }
+    TaskPolicy before = changed.before().get().template().policy();
+    TaskPolicy after = changed.latest().template().policy();
+    return !before.constraints().equals(after.constraints())
+        || !before.runtime().equals(after.runtime());
+  }
+
   private static boolean addsOrRemovesTarget(Snapshot now, Changed<Service> changed) {
     if (now.placementRules().isEmpty()
         || (changed.before().isPresent() && changed.after().isPresent())) {
@@ -60,24 +74,31 @@ public final class PlacementRuleChanges {
                     .anyMatch(entry -> rules.resolve(entry, name::equals).equals(name)));
   }
 
-  /** Returns the nodes on which a service that a {@code --with} rule names came or went. */
-  public static Set<NodeId> nodesOfTargets(Snapshot now, Delta delta) {
-    if (now.placementRules().isEmpty() || moves(delta).findAny().isEmpty()) {
+  /** Returns the nodes on which a task of a service that some rule concerns came or went. */
+  public static Set<NodeId> changedNodes(Snapshot now, Delta delta) {
+    if (now.placementRules().isEmpty()) {
       return Set.of();
     }
-    Set<ServiceId> targets =
-        now.placementRules().stream()
-            .flatMap(rules -> Neighbors.targets(now, rules))
-            .collect(Collectors.toSet());
-    // The replica's earlier nodes count too: followers wait there until it is assigned again.
+    Map<ServiceId, Boolean> concerned = new HashMap<>();
+    // The replica's earlier nodes count too: it keeps them until it is assigned again.
     return moves(delta)
-        .filter(task -> targets.contains(task.serviceId()))
+        .filter(task -> concerned.computeIfAbsent(task.serviceId(), _ -> isConcerned(now, task)))
         .flatMap(
             task ->
                 Stream.concat(Stream.of(task), now.tasksIn(task.serviceId(), task.slot()).stream()))
         .map(Task::node)
         .filter(node -> !node.isNone())
         .collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  private static boolean isConcerned(Snapshot now, Task task) {
+    Annotations service = Neighbors.serviceOf(now, task);
+    return now.placementRules().contains(task.serviceId())
+        || now.placementRules().stream()
+            .anyMatch(
+                rules ->
+                    rules.patternMatching(service).isPresent()
+                        || Neighbors.targets(now, rules).anyMatch(task.serviceId()::equals));
   }
 
   /** Reports the slots whose tasks may now break a rule, or may now be created. */
@@ -89,23 +110,21 @@ public final class PlacementRuleChanges {
       }
       wakeGlobals(now, sorted(now.nodes().keys().stream()), wake);
     } else if (!now.placementRules().isEmpty()) {
-      for (NodeId node : nodesOfTargets(now, delta)) {
+      Set<NodeId> nodes = changedNodes(now, delta);
+      for (NodeId node : nodes) {
         now.tasksOnInOrder(node)
             .filter(task -> task.isRunnable() && now.placementRules().contains(task.serviceId()))
             .forEach(task -> wake.accept(task.serviceId(), task.slot()));
       }
-      boolean globalHasRules = now.globals().stream().anyMatch(now.placementRules()::contains);
-      Stream<NodeId> nodes =
-          moves(delta)
-              .filter(task -> globalHasRules || now.placementRules().contains(task.serviceId()))
-              .map(Task::node)
-              .filter(node -> !node.isNone());
-      wakeGlobals(now, sorted(nodes), wake);
+      wakeGlobals(now, nodes, wake);
     }
   }
 
   private static void wakeGlobals(
       Snapshot now, Set<NodeId> nodes, BiConsumer<ServiceId, Slot> wake) {
+    if (nodes.isEmpty()) {
+      return;
+    }
     for (ServiceId global : sorted(now.globals().keys().stream())) {
       nodes.forEach(node -> wake.accept(global, new Slot.OnNode(node)));
     }

@@ -6,7 +6,6 @@ import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
-import dev.swarm.core.model.TaskState;
 import dev.swarm.core.spec.PlacementRules;
 import dev.swarm.core.store.Snapshot;
 import java.util.Comparator;
@@ -87,11 +86,7 @@ public final class PlacementRuleEnforcer {
             || Neighbors.tasksOn(snapshot, node)
                 .filter(task -> task.serviceId().equals(target))
                 .flatMap(task -> snapshot.tasksIn(target, task.slot()).stream())
-                .filter(task -> task.isRunnable() && !isCompletedJob(task))
+                .filter(task -> task.isRunnable() && !Neighbors.isCompletedJob(task))
                 .anyMatch(task -> task.node().isNone() || task.node().equals(node)));
-  }
-
-  private static boolean isCompletedJob(Task task) {
-    return task.state() == TaskState.COMPLETE && task.desired() == TaskState.COMPLETE;
   }
 }

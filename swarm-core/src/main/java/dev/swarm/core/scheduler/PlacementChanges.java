@@ -59,7 +59,7 @@ public final class PlacementChanges {
     }
     delta.services().forEach(changed -> ifListed(changed.latest().id()));
     delta.tasks().forEach(this::onTask);
-    PlacementRuleChanges.nodesOfTargets(now, delta).forEach(this::addNode);
+    PlacementRuleChanges.changedNodes(now, delta).forEach(this::addNode);
     boolean all =
         AddressReleaseDetector.anyIn(delta)
             || EncryptionSupport.isExtendedBy(delta)

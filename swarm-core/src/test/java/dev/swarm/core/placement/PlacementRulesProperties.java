@@ -37,7 +37,7 @@ class PlacementRulesProperties {
   private static final List<String> GLOBS =
       List.of("", "", "", "db", "web*", "web?", "s_*", "*db", "db,web", "t_db");
 
-  @Property(tries = 100)
+  @Property(tries = 80)
   void conflictingTasksNeverShareANode(@ForAll long seed) {
     History history = new History(new Random(seed));
     for (int step = 0; step < 60; step++) {

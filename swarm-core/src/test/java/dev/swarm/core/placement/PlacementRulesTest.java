@@ -149,6 +149,53 @@ class PlacementRulesTest {
     assertEquals(List.of(), nodes(exporter));
   }
 
+  @ParameterizedTest
+  @EnumSource(names = {"FAILED", "REJECTED"})
+  void restartingTaskKeepsItsNodeFromWaitingServices(TaskState end) {
+    ServiceId db = cluster.service(on(first, replicated("db", 1)));
+    cluster.settle();
+    ServiceId everywhere = cluster.service(conflicts(global("agent"), "db"));
+    ServiceId waiting = cluster.service(on(first, conflicts(replicated("batch", 1), "db")));
+    cluster.settle();
+
+    cluster.report(task(db).id(), end);
+    cluster.run();
+    cluster.advanceTime(Duration.ofMinutes(1));
+    cluster.run();
+
+    assertEquals(List.of(first), nodes(db));
+    assertEquals(List.of(second), nodes(everywhere));
+    assertEquals(List.of(NodeId.NONE), nodes(waiting));
+  }
+
+  @Test
+  void pinnedTaskReturnsToItsDrainedNodeBeforeAConflictingSystemService() {
+    ServiceId db = cluster.running(on(first, conflicts(replicated("db", 1), "agent")));
+    ServiceId agent = cluster.running(label(global("agent"), "dev.swarm.system", "true"));
+
+    cluster.availability(first, Availability.DRAIN);
+    cluster.run();
+    cluster.availability(first, Availability.ACTIVE);
+    cluster.run();
+
+    assertEquals(List.of(first), nodes(db));
+    assertEquals(List.of(second), nodes(agent));
+  }
+
+  @Test
+  void evictedTaskDoesNotBlockTheRestartOfTheTaskThatStayed() {
+    ServiceId db = cluster.running(on(first, replicated("db", 1)));
+    ServiceId web = cluster.running(on(first, replicated("web", 1)));
+    cluster.update(web, on(first, conflicts(replicated("web", 1), "db")));
+    cluster.run();
+
+    cluster.report(task(db).id(), TaskState.FAILED);
+    cluster.run();
+
+    assertEquals(List.of(first), nodes(db));
+    assertEquals(List.of(NodeId.NONE), nodes(web));
+  }
+
   @Test
   void followerWaitsForItsTargetAndMovesWithIt() {
     ServiceId backup = cluster.running(with(replicated("backup", 1), "db"));
