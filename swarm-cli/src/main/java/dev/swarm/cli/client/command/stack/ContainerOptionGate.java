@@ -9,6 +9,7 @@ import dev.swarm.cli.http.DaemonErrorException;
 import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.spec.ContainerOption;
+import dev.swarm.core.spec.PlacementRules;
 import dev.swarm.core.spec.Privilege;
 import java.io.IOException;
 import java.util.EnumSet;
@@ -62,10 +63,16 @@ final class ContainerOptionGate {
           .api()
           .get(RequestTarget.of("stacks", stack.name(), "revisions"))
           .valueStream()
-          .anyMatch(revision -> !revision.path("Cause").asText().equals("baseline"));
+          .anyMatch(ContainerOptionGate::isAcceptedDeploy);
     } catch (DaemonErrorException e) {
       return false;
     }
+  }
+
+  /** A failed deploy may have been rolled back to specs without the options. */
+  static boolean isAcceptedDeploy(JsonNode revision) {
+    return revision.path("Cause").asText().equals("deploy")
+        && !revision.path("Status").asText().equals("failed");
   }
 
   /**
@@ -168,19 +175,29 @@ final class ContainerOptionGate {
       JsonFieldEditor.setText(labels, option.label(), option.join(kept));
     }
 
-    /**
-     * A global service would stay pending on the other nodes, and a move would leave data behind.
-     */
+    /** Whether fewer nodes could leave tasks pending, or a move could leave data behind. */
     private boolean needsEveryNode() {
+      boolean several = spec.at("/Mode/Replicated/Replicas").asLong() > 1;
       return spec.path("Mode").has("Global")
           || spec.path("Mode").has("GlobalJob")
-          || (exists
-              && spec.at("/TaskTemplate/ContainerSpec/Mounts")
-                  .valueStream()
-                  .anyMatch(
-                      mount ->
-                          !mount.path("Type").asText().equals("tmpfs")
-                              && !mount.path("ReadOnly").asBoolean()));
+          || labels.has(PlacementRules.WITH_LABEL)
+          || ((exists || several) && limitsTasksPerNode())
+          || (exists && writesToItsNode());
+    }
+
+    private boolean limitsTasksPerNode() {
+      return spec.at("/TaskTemplate/Placement/MaxReplicas").asLong() > 0
+          || labels.has(PlacementRules.CONFLICTS_LABEL)
+          || spec.at("/EndpointSpec/Ports")
+              .valueStream()
+              .anyMatch(port -> port.path("PublishMode").asText().equals("host"));
+    }
+
+    private boolean writesToItsNode() {
+      return spec.at("/TaskTemplate/ContainerSpec/Mounts")
+          .valueStream()
+          .filter(mount -> !mount.path("Type").asText().equals("tmpfs"))
+          .anyMatch(mount -> !mount.path("ReadOnly").asBoolean());
     }
 
     /** Keeps the tasks that were created while the key was ignored. */

@@ -1,6 +1,7 @@
 package dev.swarm.cli.client.command.stack;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -88,6 +89,25 @@ class ContainerOptionGateTest {
     assertEquals(PRIVILEGED, deploy(PRIVILEGED, GLOBAL + ON_A, ""));
     assertEquals("{}", deploy(PRIVILEGED, volume, "{}"));
     assertEquals(PRIVILEGED, deploy(PRIVILEGED, volume, ""));
+  }
+
+  @Test
+  void serviceThatLimitsItsTasksPerNodeNeedsAllOfItsNodes() throws IOException {
+    node("a", "ready", "privileged");
+    node("b", "ready", "gpus");
+    String hostPort = ",'EndpointSpec':{'Ports':[{'PublishMode':'host'}]}";
+
+    assertEquals("{}", deploy(PRIVILEGED, ",'TaskTemplate':{'Placement':{'MaxReplicas':1}}", "{}"));
+    assertEquals("{}", deploy(PRIVILEGED, hostPort, "{}"));
+    assertEquals("{}", deploy(PRIVILEGED, hostPort + ",'Mode':{'Replicated':{'Replicas':2}}", ""));
+    assertEquals(PRIVILEGED, deploy(PRIVILEGED, hostPort, ""));
+  }
+
+  @Test
+  void onlyADeployThatDidNotFailShowsThatKeysWereApplied() throws IOException {
+    assertTrue(ContainerOptionGate.isAcceptedDeploy(json("{'Cause':'deploy','Status':'submitted'}")));
+    assertFalse(ContainerOptionGate.isAcceptedDeploy(json("{'Cause':'deploy','Status':'failed'}")));
+    assertFalse(ContainerOptionGate.isAcceptedDeploy(json("{'Cause':'rollback'}")));
   }
 
   @Test
