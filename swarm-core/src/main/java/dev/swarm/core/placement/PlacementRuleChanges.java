@@ -26,7 +26,9 @@ public final class PlacementRuleChanges {
   /** Whether the change edited a rule, or changed which services the rules refer to. */
   public static boolean affectsAllNodes(Snapshot now, Delta delta) {
     for (Changed<Service> changed : delta.services()) {
-      if (editsRules(now, changed) || editsConstraints(now, changed) || addsOrRemovesTarget(now, changed)) {
+      if (editsRules(now, changed)
+          || editsConstraints(now, changed)
+          || addsOrRemovesTarget(now, changed)) {
         return true;
       }
     }

@@ -105,7 +105,8 @@ class ContainerOptionGateTest {
 
   @Test
   void onlyADeployThatDidNotFailShowsThatKeysWereApplied() throws IOException {
-    assertTrue(ContainerOptionGate.isAcceptedDeploy(json("{'Cause':'deploy','Status':'submitted'}")));
+    assertTrue(
+        ContainerOptionGate.isAcceptedDeploy(json("{'Cause':'deploy','Status':'submitted'}")));
     assertFalse(ContainerOptionGate.isAcceptedDeploy(json("{'Cause':'deploy','Status':'failed'}")));
     assertFalse(ContainerOptionGate.isAcceptedDeploy(json("{'Cause':'rollback'}")));
   }
