@@ -6,12 +6,18 @@ import dev.swarm.worker.engine.TaskCommand.Output;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.SocketException;
-import java.util.ArrayDeque;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Decodes a command's output from Docker Engine's exec stream. Thread-safe. */
+/**
+ * Decodes a command's output from Docker Engine's exec stream. One thread reads, and another may
+ * read ahead.
+ */
 final class CommandOutputReader {
   private static final int FRAME_BYTES_MAX = 1 << 20;
   private static final int TERMINAL_BUFFER_BYTES = 32 << 10;
@@ -25,8 +31,13 @@ final class CommandOutputReader {
   private final InputStream in;
   private final boolean tty;
   private final boolean startFailed;
-  private final Queue<Output> readAhead = new ArrayDeque<>(); // guarded by this
-  private @Nullable IOException readAheadFailure; // guarded by this
+  private final Queue<Output> readAhead = new ConcurrentLinkedQueue<>();
+  private final AtomicInteger readAheadBytes = new AtomicInteger();
+
+  /** Fair, so that reading ahead never withholds output from a waiting reader. */
+  private final ReentrantLock decoding = new ReentrantLock(true);
+
+  private @Nullable IOException readAheadFailure; // guarded by decoding
 
   /**
    * Creates a reader.
@@ -40,33 +51,59 @@ final class CommandOutputReader {
     this.startFailed = startFailed;
   }
 
-  synchronized Optional<Output> read() throws IOException {
-    if (!readAhead.isEmpty()) {
-      return Optional.of(readAhead.remove());
+  Optional<Output> read() throws IOException {
+    if (readAhead.isEmpty()) {
+      decoding.lock();
+      try {
+        if (readAhead.isEmpty()) {
+          if (readAheadFailure != null) {
+            throw readAheadFailure;
+          }
+          return decode();
+        }
+      } finally {
+        decoding.unlock();
+      }
     }
-    if (readAheadFailure != null) {
-      throw readAheadFailure;
-    }
-    return decode();
+    Output next = readAhead.remove();
+    readAheadBytes.addAndGet(-size(next));
+    return Optional.of(next);
+  }
+
+  /** Returns whether the reader is waiting for the engine, so that no output is backed up. */
+  boolean isWaiting() {
+    return decoding.isLocked();
   }
 
   /**
-   * Buffers the output of a command that has exited. The engine silently discards what is still in
-   * the command's pipes 2 s after the exit, which would truncate the output for a slow client.
+   * Buffers the output of a command that has exited, until the buffer is full or {@code wanted}
+   * turns false. The engine silently discards what is still in the command's pipes 2 s after the
+   * exit, which would truncate the output for a slow client.
+   *
+   * @return whether the output has ended
    */
-  synchronized void readRest() {
-    try {
-      for (int bytes = 0; bytes < READ_AHEAD_BYTES_MAX; ) {
+  boolean readAhead(BooleanSupplier wanted) {
+    while (readAheadBytes.get() < READ_AHEAD_BYTES_MAX && wanted.getAsBoolean()) {
+      decoding.lock();
+      try {
         Optional<Output> next = decode();
         if (next.isEmpty()) {
-          return;
+          return true;
         }
+        readAheadBytes.addAndGet(size(next.get()));
         readAhead.add(next.get());
-        bytes += next.get().bytes().size() + FRAME_OVERHEAD_BYTES;
+      } catch (IOException e) {
+        readAheadFailure = e;
+        return true;
+      } finally {
+        decoding.unlock();
       }
-    } catch (IOException e) {
-      readAheadFailure = e;
     }
+    return false;
+  }
+
+  private static int size(Output output) {
+    return output.bytes().size() + FRAME_OVERHEAD_BYTES;
   }
 
   private Optional<Output> decode() throws IOException {

@@ -13,6 +13,7 @@ import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
@@ -26,6 +27,7 @@ final class ContainerCommand implements TaskCommand {
   private static final Logger LOG = LoggerFactory.getLogger(ContainerCommand.class);
   private static final Backoff POLLS = new Backoff(Duration.ofMillis(5), Duration.ofMillis(500));
   private static final Duration EXIT_POLL_INTERVAL = Duration.ofMillis(200);
+  private static final Duration LATE_ANSWER = Duration.ofMillis(400);
   private static final byte CTRL_D = 4;
 
   /**
@@ -93,19 +95,36 @@ final class ContainerCommand implements TaskCommand {
     }
     // Engines before 23.0 ignore ConsoleSize.
     command.resize(start.getTerminal().getRows(), start.getTerminal().getColumns());
-    command.process.ifPresent(running -> threads.execute(() -> command.readRestOnExit(running)));
+    threads.execute(() -> command.readAheadOnExit(threads));
     return command;
   }
 
-  private void readRestOnExit(ContainerProcess running) {
+  private void readAheadOnExit(Executor threads) {
     try {
-      while (!closed && running.isAlive()) {
+      for (boolean ended = false; !ended && !closed; ) {
         Thread.sleep(EXIT_POLL_INTERVAL);
+        if (!output.isWaiting()) {
+          ended =
+              process.isPresent()
+                  ? output.readAhead(() -> !process.get().isAlive())
+                  : readAheadUnlessRunning(threads);
+        }
       }
-      output.readRest();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
+  }
+
+  /**
+   * Asks the engine, if the process is not visible to this daemon. Newer engines delay the answer
+   * while they wait for a finished command's output, so a late answer also counts as an exit.
+   */
+  private boolean readAheadUnlessRunning(Executor threads) throws InterruptedException {
+    CompletableFuture<Boolean> running =
+        CompletableFuture.supplyAsync(() -> !hasExited(api.get(path + "/json")), threads)
+            .exceptionally(_ -> false);
+    Thread.sleep(LATE_ANSWER);
+    return output.readAhead(() -> !running.getNow(false));
   }
 
   private static boolean hasExited(JsonNode state) {
