@@ -109,8 +109,8 @@ public final class StackPlanFormatter {
     String path = text(field, "Path");
     String values =
         Stream.of("Before", "After")
-            .filter(field::has)
-            .map(side -> value(path, field.path(side)))
+            .filter(side -> field.has(side) || field.has(side + "Hidden"))
+            .map(side -> field.has(side) ? value(path, field.path(side)) : HIDDEN)
             .collect(Collectors.joining(" -> "));
     out.line(
         "%s%s %s: %s"

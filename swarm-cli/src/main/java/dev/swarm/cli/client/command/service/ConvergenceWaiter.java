@@ -300,7 +300,7 @@ public final class ConvergenceWaiter {
       return handleAllTasksEnded(ending.get());
     }
     allEndedSince = Optional.empty();
-    if (options.failsOnCrashLoop() && view.failures() >= FAILURES_TO_ADVISE) {
+    if (options.failsOnCrashLoop() && newFailures(now, tasks, nodes) >= FAILURES_TO_ADVISE) {
       return failed(
           "tasks of service "
               + service.name()
@@ -335,6 +335,15 @@ public final class ConvergenceWaiter {
           seconds);
     }
     return OptionalInt.empty();
+  }
+
+  /** Ignores the failed tasks that an earlier update to the same spec left in the history. */
+  private int newFailures(JsonNode now, List<JsonNode> tasks, ActiveNodeCache nodes)
+      throws IOException {
+    long since = service.beforeUpdate().map(UpdateFailureExplainer::version).orElse(-1L);
+    List<JsonNode> recent =
+        tasks.stream().filter(task -> UpdateFailureExplainer.version(task) > since).toList();
+    return ServiceConvergenceProgress.of(now, recent, nodes.ids(), rollingBack).failures();
   }
 
   /** Returns whether the service would count as converged if its started tasks were done. */

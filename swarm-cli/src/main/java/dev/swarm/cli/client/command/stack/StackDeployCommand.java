@@ -1,5 +1,6 @@
 package dev.swarm.cli.client.command.stack;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
@@ -54,15 +55,25 @@ public final class StackDeployCommand {
               .formatted(request.stack().name()));
     }
     StackDeployer deployer = new StackDeployer(commandContext, plan, waiter, request.withAuth());
-    List<String> failures = submit(deployer);
-    OptionalLong revision = revisions.recordDeploy();
+    List<JsonNode> removedLast = rollsBack ? PruneOrder.removedLast(plan) : List.of();
+    List<String> failures = submit(deployer, removedLast);
+    OptionalLong revision = removedLast.isEmpty() ? revisions.recordDeploy() : OptionalLong.empty();
     if (failures.isEmpty() && parsedFlags.on("detach")) {
       return 0;
     }
     if (failures.isEmpty()) {
       failures = deployer.await();
     }
-    revisions.finish(revision, failures.isEmpty());
+    if (!removedLast.isEmpty()) {
+      if (failures.isEmpty()) {
+        StackRmCommand.removeAll(commandContext, "services", removedLast);
+      }
+      revision = revisions.recordDeploy();
+    }
+    // A failed deploy that changed nothing must not mark the running revision as failed.
+    if (failures.isEmpty() || !revision.equals(baseline)) {
+      revisions.finish(revision, failures.isEmpty());
+    }
     if (failures.isEmpty()) {
       return 0;
     }
@@ -74,9 +85,9 @@ public final class StackDeployCommand {
   }
 
   /** A rejected request leaves the stack half deployed, so it counts as a failed deploy. */
-  private List<String> submit(StackDeployer deployer) {
+  private List<String> submit(StackDeployer deployer, List<JsonNode> kept) {
     try {
-      return deployer.submit();
+      return deployer.submit(kept);
     } catch (IOException e) {
       CommandContext.report(commandContext.err(), e);
       return List.of(String.valueOf(e.getMessage()));

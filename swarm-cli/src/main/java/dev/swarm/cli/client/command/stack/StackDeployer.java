@@ -46,10 +46,14 @@ final class StackDeployer {
   /**
    * Submits the plan's changes, and waits only for services that others depend on.
    *
+   * @param kept the pruned services that the caller removes later
    * @return the error messages of failed dependencies, after which nothing more was submitted
    */
-  List<String> submit() throws IOException {
-    StackRmCommand.removeAll(commandContext, "services", plan.pruned());
+  List<String> submit(List<JsonNode> kept) throws IOException {
+    StackRmCommand.removeAll(
+        commandContext,
+        "services",
+        plan.pruned().stream().filter(each -> !kept.contains(each)).toList());
     for (ObjectNode network : plan.networks()) {
       String name = network.path("Name").asText();
       commandContext.line("Creating network " + name);

@@ -86,6 +86,12 @@ final class StackPlanReportBuilder {
     return plan.payloads().stream().filter(payload -> payload.kind() == kind).toList();
   }
 
+  /** The old value of a secret is unknown, so any removed text could contain it. */
+  private boolean replacesSecret() {
+    return payloads(SecretOrConfigKind.SECRET).stream()
+        .anyMatch(secret -> secret.action() == Action.NEW_VERSION);
+  }
+
   private static ObjectNode entry(ArrayNode section, String name, String action) {
     return section.addObject().put("Name", name).put("Action", action);
   }
@@ -117,15 +123,13 @@ final class StackPlanReportBuilder {
       return;
     }
     List<LineDiff.Line> edits = LineDiff.between(before.lines().toList(), after.lines().toList());
-    // The old value of a secret is unknown, so any removed line could contain it.
-    boolean holdsSecret = detector.containsSecret(after);
     for (LineDiff.Line edit : edits) {
       ObjectNode line =
           lines
               .addObject()
               .put("Action", edit.added() ? "add" : "remove")
               .put("Line", edit.number());
-      if (detector.isSensitive(edit.text()) || (holdsSecret && !edit.added())) {
+      if (detector.isSensitive(edit.text()) || (replacesSecret() && !edit.added())) {
         line.put("Hidden", true);
       } else {
         line.put("Text", edit.text());
@@ -177,7 +181,11 @@ final class StackPlanReportBuilder {
       return;
     }
     if (!change.before().isMissingNode()) {
-      field.set("Before", change.before());
+      if (replacesSecret() && FREE_TEXT.matcher(change.path()).find()) {
+        field.put("BeforeHidden", true);
+      } else {
+        field.set("Before", change.before());
+      }
     }
     if (!change.after().isMissingNode()) {
       field.set("After", change.after());

@@ -10,9 +10,13 @@ import dev.swarm.cli.client.command.CommandRunner.Outcome;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -231,6 +235,35 @@ class StackCommandsTest {
         healthy.err().contains("waiting for service app_web: task app_web.1 on node n1: starting"),
         healthy.err());
     assertFalse(healthy.out().contains("app_a"), healthy.out());
+  }
+
+  @Test
+  void failuresOfAnEarlierDeployDoNotTriggerARollback() throws IOException {
+    answers.put("GET /services", "[" + WEB + "]");
+    answers.put("GET /nodes", "[]");
+    answers.put("POST /stacks/app/revisions", "{}");
+    String task =
+        "{'ID':'%s','Slot':1,'Version':{'Index':%d},'DesiredState':'%s','Status':{'State':'%s'}}";
+    String failed =
+        Stream.of("a", "b", "c")
+            .map(id -> task.formatted(id, 5, "shutdown", "failed") + ",")
+            .collect(Collectors.joining());
+    Iterator<String> states = List.of("starting", "starting").iterator();
+    Function<FakeDaemon.Request, String> rest = daemon();
+    Outcome outcome =
+        new CommandRunner(
+                folder,
+                request -> {
+                  if (!request.path().startsWith("/tasks")) {
+                    return rest.apply(request);
+                  }
+                  String state = states.hasNext() ? states.next() : "running";
+                  return FakeDaemon.ok(
+                      "[" + failed + task.formatted("d", 9, "running", state) + "]");
+                })
+            .withStdin(FILE)
+            .run("stack", "deploy", "--rollback-on-failure", "-c", "-", "app");
+    assertEquals(0, outcome.code(), outcome.err());
   }
 
   @Test

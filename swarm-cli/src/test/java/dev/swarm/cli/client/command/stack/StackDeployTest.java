@@ -98,7 +98,7 @@ class StackDeployTest {
         """
         ~ secret shop_key: new version
         ~ config shop_site: new version
-            - 2: root /a
+            - 2: (hidden)
             + 2: root /b
         - service shop_db: remove
             stops shop_db.1 on manager
@@ -106,7 +106,7 @@ class StackDeployTest {
             ~ ContainerSpec.Configs[site].ConfigID: ID -> (new config shop_site)
             ~ ContainerSpec.Env[API_TOKEN]: (hidden)
             ~ ContainerSpec.Env[DB]: (hidden)
-            ~ ContainerSpec.Env[MODE]: a -> b
+            ~ ContainerSpec.Env[MODE]: (hidden) -> b
             ~ ContainerSpec.Image: web:1 -> web:2
             ~ ContainerSpec.Secrets[key].SecretID: ID -> (new secret shop_key)
             restarts shop_web.1 on worker
@@ -249,6 +249,26 @@ class StackDeployTest {
         outcome.err());
     assertEquals(web, cluster.get("services", "back_web").path("Spec"));
     assertEquals(0, cluster.stack("plan", "back", SHOP, "--prune").code());
+  }
+
+  @Test
+  void serviceWithDataIsPrunedOnlyAfterTheDeploySucceeded() throws IOException {
+    String file = FAST + "volumes: {db: }\nservices:\n  a: {image: a, deploy: *fast}\n";
+    cluster.deploy("data", file + "  db: {image: db, volumes: ['db:/v'], deploy: *fast}\n");
+    Set<String> tasks = cluster.runningTasks("data");
+    String rejected = file + "  b: {image: b, deploy: {placement: {constraints: [invalid]}}}\n";
+    Outcome failed = cluster.stack("deploy", "data", rejected, "--prune", "--rollback-on-failure");
+    assertTrue(failed.err().contains("failed to create service data_b"), failed.err());
+    assertEquals(tasks, cluster.runningTasks("data"), failed::toString);
+    assertEquals(
+        List.of("succeeded"),
+        cluster.get("stacks", "data", "revisions").findValuesAsText("Status"));
+
+    String renamed = file + "  pg: {image: db, volumes: ['db:/v'], deploy: *fast}\n";
+    Outcome takeover = cluster.stack("deploy", "data", renamed, "--prune", "--rollback-on-failure");
+    assertTrue(takeover.out().startsWith("Removing service data_db\n"), takeover.out());
+    Outcome pruned = cluster.stack("deploy", "data", file, "--prune", "--rollback-on-failure");
+    assertTrue(pruned.out().endsWith("Removing service data_pg\n"), pruned.out());
   }
 
   @Test
