@@ -1,6 +1,5 @@
 package dev.swarm.core.control.revision;
 
-import dev.swarm.core.spec.Storage;
 import dev.swarm.core.control.Networks;
 import dev.swarm.core.control.revision.PayloadType.Reference;
 import dev.swarm.core.docker.ImageReference;
@@ -9,6 +8,7 @@ import dev.swarm.core.model.Payload;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.VersionNames;
 import dev.swarm.core.spec.ServiceMode;
+import dev.swarm.core.spec.Storage;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.v1.StackRevision;
 import docker.swarmkit.v1.ContainerSpec;
@@ -110,7 +110,9 @@ final class RollbackTarget {
     }
     if (live.isEmpty()) {
       if (Storage.of(spec.getTask()) == Storage.LOCAL) {
-        warnings.add("service %s is created again, and may start on a node that lacks its %s: constrain it to the node with the data".formatted(spec.getAnnotations().getName(), Storage.describeLocal(spec.getTask())));
+        warnings.add(
+            "service %s is created again, and may start on a node that lacks its %s: constrain it to the node with the data"
+                .formatted(spec.getAnnotations().getName(), Storage.describeLocal(spec.getTask())));
       }
       steps.add(new Step(spec, live));
       return;

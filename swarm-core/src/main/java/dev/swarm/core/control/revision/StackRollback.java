@@ -1,7 +1,5 @@
 package dev.swarm.core.control.revision;
 
-import docker.swarmkit.v1.ServiceSpec;
-import dev.swarm.core.spec.HostAddresses;
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.control.revision.RollbackTarget.Step;
 import dev.swarm.core.control.service.ServiceControl;
@@ -9,6 +7,7 @@ import dev.swarm.core.model.Payload;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Verdict;
+import dev.swarm.core.spec.HostAddresses;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.wire.ToWire;
 import dev.swarm.v1.RollBackStackResponse;
@@ -16,6 +15,7 @@ import dev.swarm.v1.ServiceOutcome;
 import dev.swarm.v1.StackRevision;
 import dev.swarm.v1.StackRevision.Status;
 import docker.swarmkit.v1.CreateServiceRequest;
+import docker.swarmkit.v1.ServiceSpec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -58,7 +58,11 @@ final class StackRollback {
             .setStack(stack)
             .setCause(StackRevision.Cause.ROLLBACK)
             .setRestored(revision.getNumber());
-    reply.setRecorded(RevisionRecorder.record(staged, result).orElse(0));
+    StackRevision newest = RevisionRecorder.revisions(staged.snapshot(), stack).getLast();
+    long recorded = RevisionRecorder.record(staged, result).orElse(0);
+    // If only a skipped job differs, the failed revision still runs and must not count as repaired.
+    boolean stillFailed = recorded == newest.getNumber() && newest.getStatus() == Status.FAILED;
+    reply.setRecorded(stillFailed ? 0 : recorded);
     // The restored revision stays, so that a client can repeat the request after a lost response.
     RevisionRecorder.trim(staged, stack, revision.getNumber());
     return staged.accept(

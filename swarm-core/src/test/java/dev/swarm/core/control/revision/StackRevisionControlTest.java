@@ -1,7 +1,5 @@
 package dev.swarm.core.control.revision;
 
-import docker.swarmkit.v1.Mount;
-import docker.swarmkit.v1.PortConfig;
 import static dev.swarm.core.control.revision.PayloadType.CONFIG;
 import static dev.swarm.core.control.revision.PayloadType.SECRET;
 import static dev.swarm.core.control.revision.StackFixture.image;
@@ -21,6 +19,8 @@ import dev.swarm.v1.RevisionSummary;
 import dev.swarm.v1.RollBackStackResponse;
 import dev.swarm.v1.StackRevision;
 import docker.swarmkit.v1.CreateNetworkRequest;
+import docker.swarmkit.v1.Mount;
+import docker.swarmkit.v1.PortConfig;
 import docker.swarmkit.v1.ServiceSpec;
 import docker.swarmkit.v1.TaskSpec;
 import java.util.List;
@@ -74,7 +74,13 @@ class StackRevisionControlTest {
   @Test
   void rollbackRemovesAHostAddressThatWasAddedToAPort() {
     for (String address : List.of("", "127.0.0.1")) {
-      PortConfig port = PortConfig.newBuilder().setTargetPort(80).setPublishedPort(80).setPublishMode(PortConfig.PublishMode.HOST).setHostIp(address).build();
+      PortConfig port =
+          PortConfig.newBuilder()
+              .setTargetPort(80)
+              .setPublishedPort(80)
+              .setPublishMode(PortConfig.PublishMode.HOST)
+              .setHostIp(address)
+              .build();
       stack.put("web", spec -> spec.getEndpointBuilder().clearPorts().addPorts(port));
       stack.deployed(true);
     }
@@ -87,7 +93,8 @@ class StackRevisionControlTest {
 
   @Test
   void rollbackWarnsIfItRecreatesAServiceWithALocalVolume() {
-    Mount volume = Mount.newBuilder().setType(Mount.Type.VOLUME).setSource("data").setTarget("/data").build();
+    Mount volume =
+        Mount.newBuilder().setType(Mount.Type.VOLUME).setSource("data").setTarget("/data").build();
     stack.put("db", spec -> spec.getTaskBuilder().getContainerBuilder().addMounts(volume));
     deploy("nginx:1", true);
     stack.removeService("db");
@@ -96,6 +103,16 @@ class StackRevisionControlTest {
     String warning = stack.rollBack(1).getWarnings(0);
 
     assertTrue(warning.contains("db is created again") && warning.contains("data"), warning);
+  }
+
+  @Test
+  void rollbackThatOnlySkipsAFailedJobRecordsNoRevisionToFinish() {
+    stack.put("migrate", JOB.andThen(image("app:1")));
+    stack.deployed(true);
+    stack.put("migrate", JOB.andThen(image("app:2")));
+    stack.deployed(false);
+
+    assertEquals(0, stack.rollBack(1).getRecorded());
   }
 
   @Test
