@@ -4,8 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.swarm.cli.node.engineapi.http.DaemonVersionAndHostInfo;
-import dev.swarm.host.SystemClock;
 import java.io.IOException;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
@@ -13,7 +11,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
@@ -194,15 +191,7 @@ class BadRequestsTest {
   void start() throws IOException {
     leader = new InProcessLeader(directory.toString());
     client = new RawHttpClient(directory.resolve("api.sock"));
-    server =
-        EngineApiServer.start(
-            new EngineApiServer.ListenAddresses(List.of(client.socket()), List.of()),
-            new DaemonVersionAndHostInfo("0.1.0", 24, 47, "host", "amd64", 2, 1 << 30),
-            node,
-            leader::channel,
-            () -> "abcdefghijklmnopqrstuvwxy",
-            new SystemClock(),
-            Optional.empty());
+    server = leader.serveApi(client.socket(), node, 47);
   }
 
   @AfterEach

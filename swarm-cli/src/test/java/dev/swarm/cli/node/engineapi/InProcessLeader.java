@@ -1,5 +1,6 @@
 package dev.swarm.cli.node.engineapi;
 
+import dev.swarm.cli.node.engineapi.http.DaemonVersionAndHostInfo;
 import dev.swarm.core.control.node.Voters;
 import dev.swarm.core.loop.Controllers;
 import dev.swarm.core.plan.Verdict;
@@ -32,6 +33,7 @@ import io.grpc.Server;
 import io.grpc.inprocess.InProcessChannelBuilder;
 import io.grpc.inprocess.InProcessServerBuilder;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Optional;
@@ -121,6 +123,18 @@ final class InProcessLeader implements AutoCloseable {
 
   String nodeId() {
     return nodeId;
+  }
+
+  /** Starts an Engine API server without an engine, for API versions up to 1.{@code apiMinor}. */
+  EngineApiServer serveApi(Path socket, FakeNode node, int apiMinor) throws IOException {
+    return EngineApiServer.start(
+        new EngineApiServer.ListenAddresses(List.of(socket), List.of()),
+        new DaemonVersionAndHostInfo("0.1.0", 24, apiMinor, "host", "amd64", 2, 1 << 30),
+        node,
+        this::channel,
+        () -> "abcdefghijklmnopqrstuvwxy",
+        new SystemClock(),
+        Optional.empty());
   }
 
   @Override

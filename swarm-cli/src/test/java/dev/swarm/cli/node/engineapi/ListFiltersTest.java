@@ -3,14 +3,10 @@ package dev.swarm.cli.node.engineapi;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.swarm.cli.node.engineapi.http.DaemonVersionAndHostInfo;
-import dev.swarm.host.SystemClock;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Timeout;
@@ -31,15 +27,7 @@ class ListFiltersTest {
   static void start() throws IOException {
     leader = new InProcessLeader(directory.toString());
     client = new RawHttpClient(directory.resolve("api.sock"));
-    server =
-        EngineApiServer.start(
-            new EngineApiServer.ListenAddresses(List.of(client.socket()), List.of()),
-            new DaemonVersionAndHostInfo("0.1.0", 24, 52, "host", "amd64", 2, 1 << 30),
-            new FakeNode(),
-            leader::channel,
-            () -> "abcdefghijklmnopqrstuvwxy",
-            new SystemClock(),
-            Optional.empty());
+    server = leader.serveApi(client.socket(), new FakeNode(), 52);
     assertEquals(204, client.send("DELETE", "/networks/ingress", "", new byte[0]).status());
     create("networks", "{\"Name\":\"back\",\"Driver\":\"overlay\"," + LABELS + "}");
     create(

@@ -3,12 +3,8 @@ package dev.swarm.cli.node.engineapi;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import dev.swarm.cli.node.engineapi.http.DaemonVersionAndHostInfo;
-import dev.swarm.host.SystemClock;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -24,15 +20,7 @@ class NetworkSubnetUsageTest {
   void start() throws IOException {
     leader = new InProcessLeader(directory.toString());
     client = new RawHttpClient(directory.resolve("api.sock"));
-    server =
-        EngineApiServer.start(
-            new EngineApiServer.ListenAddresses(List.of(client.socket()), List.of()),
-            new DaemonVersionAndHostInfo("0.1.0", 24, 52, "host", "amd64", 2, 1 << 30),
-            new FakeNode(),
-            leader::channel,
-            () -> "abcdefghijklmnopqrstuvwxy",
-            new SystemClock(),
-            Optional.empty());
+    server = leader.serveApi(client.socket(), new FakeNode(), 52);
   }
 
   @AfterEach

@@ -8,9 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.client.command.CommandDispatcher;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.http.Json;
-import dev.swarm.cli.node.engineapi.http.DaemonVersionAndHostInfo;
 import dev.swarm.cli.terminal.Sleeper;
-import dev.swarm.host.SystemClock;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -21,7 +19,6 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -76,15 +73,7 @@ class RevisionCommandsTest {
   void start() throws IOException {
     leader = new InProcessLeader(directory.toString());
     client = new RawHttpClient(directory.resolve("api.sock"));
-    server =
-        EngineApiServer.start(
-            new EngineApiServer.ListenAddresses(List.of(client.socket()), List.of()),
-            new DaemonVersionAndHostInfo("0.1.0", 24, 47, "host", "amd64", 2, 1 << 30),
-            new FakeNode(),
-            leader::channel,
-            () -> "abcdefghijklmnopqrstuvwxy",
-            new SystemClock(),
-            Optional.empty());
+    server = leader.serveApi(client.socket(), new FakeNode(), 47);
   }
 
   @AfterEach

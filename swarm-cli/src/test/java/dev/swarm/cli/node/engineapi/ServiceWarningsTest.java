@@ -4,12 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.swarm.cli.node.engineapi.http.DaemonVersionAndHostInfo;
-import dev.swarm.host.SystemClock;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -25,15 +21,7 @@ class ServiceWarningsTest {
   void start() throws IOException {
     leader = new InProcessLeader(directory.toString());
     client = new RawHttpClient(directory.resolve("api.sock"));
-    server =
-        EngineApiServer.start(
-            new EngineApiServer.ListenAddresses(List.of(client.socket()), List.of()),
-            new DaemonVersionAndHostInfo("0.1.0", 24, 47, "host", "amd64", 2, 1 << 30),
-            new FakeNode(),
-            leader::channel,
-            () -> "abcdefghijklmnopqrstuvwxy",
-            new SystemClock(),
-            Optional.empty());
+    server = leader.serveApi(client.socket(), new FakeNode(), 47);
   }
 
   @AfterEach

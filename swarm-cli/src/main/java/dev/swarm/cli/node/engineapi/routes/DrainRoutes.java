@@ -6,7 +6,6 @@ import dev.swarm.v1.DrainNodeRequest;
 import dev.swarm.v1.DrainsGrpc;
 import dev.swarm.v1.DrainsGrpc.DrainsBlockingStub;
 import dev.swarm.v1.GetDrainStatusRequest;
-import docker.swarmkit.v1.ControlGrpc.ControlBlockingStub;
 import java.io.IOException;
 
 /** Serves {@code /nodes/{id}/drain}, which starts a graceful drain and reports its progress. */
@@ -34,8 +33,6 @@ final class DrainRoutes {
   }
 
   private DrainsBlockingStub drains() {
-    ControlBlockingStub control = swarm.control();
-    return DrainsGrpc.newBlockingStub(control.getChannel())
-        .withDeadline(control.getCallOptions().getDeadline());
+    return swarm.stub(DrainsGrpc::newBlockingStub);
   }
 }

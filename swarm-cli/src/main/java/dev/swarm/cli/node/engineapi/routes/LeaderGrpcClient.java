@@ -59,46 +59,33 @@ final class LeaderGrpcClient {
    * manager.
    */
   ControlBlockingStub control() {
+    return stub(ControlGrpc::newBlockingStub);
+  }
+
+  /** Returns a stub for any of the leader's services, and fails like {@link #control}. */
+  <S extends AbstractStub<S>> S stub(Function<Channel, S> factory) {
     node.requireManager();
-    return ControlGrpc.newBlockingStub(leader.get())
+    return factory
+        .apply(leader.get())
         .withDeadlineAfter(CALL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
         // A list of many tasks is larger than gRPC's 4 MiB.
         .withMaxInboundMessageSize(Integer.MAX_VALUE);
   }
 
-  /** Returns a stub for another of the leader's services, with the settings of {@link #control}. */
-  <S extends AbstractStub<S>> S stub(Function<Channel, S> factory) {
-    ControlBlockingStub control = control();
-    return factory
-        .apply(control.getChannel())
-        .withDeadline(control.getCallOptions().getDeadline())
-        .withMaxInboundMessageSize(Integer.MAX_VALUE);
-  }
-
   RecoveryBlockingStub recovery() {
-    node.requireManager();
-    return RecoveryGrpc.newBlockingStub(leader.get())
-        .withDeadlineAfter(CALL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-        .withMaxInboundMessageSize(Integer.MAX_VALUE);
+    return stub(RecoveryGrpc::newBlockingStub);
   }
 
   RevisionsBlockingStub revisions() {
-    node.requireManager();
-    return RevisionsGrpc.newBlockingStub(leader.get())
-        .withDeadlineAfter(CALL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-        .withMaxInboundMessageSize(Integer.MAX_VALUE);
+    return stub(RevisionsGrpc::newBlockingStub);
   }
 
   WhatIfBlockingStub whatIf() {
-    return WhatIfGrpc.newBlockingStub(control().getChannel())
-        .withDeadlineAfter(CALL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-        .withMaxInboundMessageSize(Integer.MAX_VALUE);
+    return stub(WhatIfGrpc::newBlockingStub);
   }
 
   InvitationsBlockingStub invitations() {
-    node.requireManager();
-    return InvitationsGrpc.newBlockingStub(leader.get())
-        .withDeadlineAfter(CALL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+    return stub(InvitationsGrpc::newBlockingStub);
   }
 
   /**

@@ -14,7 +14,6 @@ import dev.swarm.v1.RestartServiceRequest;
 import dev.swarm.v1.TaskMove;
 import dev.swarm.v1.TaskMovesGrpc;
 import dev.swarm.v1.TaskMovesGrpc.TaskMovesBlockingStub;
-import docker.swarmkit.v1.ControlGrpc.ControlBlockingStub;
 import java.io.IOException;
 import java.util.List;
 
@@ -69,9 +68,7 @@ final class TaskMoveRoutes {
   }
 
   private TaskMovesBlockingStub stub() {
-    ControlBlockingStub control = swarm.control();
-    return TaskMovesGrpc.newBlockingStub(control.getChannel())
-        .withDeadline(control.getCallOptions().getDeadline());
+    return swarm.stub(TaskMovesGrpc::newBlockingStub);
   }
 
   private static ObjectNode json(MovePlan plan) {
