@@ -96,9 +96,8 @@ public enum ContainerOption {
         DeviceMapping.parse(entry);
         yield Set.of(Privilege.DEVICES);
       }
-      // The CDI driver can attach any kind of device.
       case GPUS ->
-          GpuRequest.parse(entry).driver().equals(DeviceMapping.CDI_DRIVER)
+          GpuRequest.parse(entry).canNameOtherDevices()
               ? Set.of(Privilege.GPUS, Privilege.DEVICES)
               : Set.of(Privilege.GPUS);
       case SECURITY_OPT ->

@@ -28,6 +28,7 @@ public record GpuRequest(
   private static final int CHARS_MAX = 4096;
   private static final Pattern FIELD =
       Pattern.compile("\\G(?:\"([\\w./:=,-]+)\"|([\\w./:=-]+))(?:,(?!$)|$)");
+  private static final Pattern CDI_GPU = Pattern.compile("(nvidia|amd)\\.com/gpu=.*");
   private static final Set<String> KEYS =
       Set.of("count", "driver", "device", "capabilities", "options");
 
@@ -44,6 +45,11 @@ public record GpuRequest(
       throw new IllegalArgumentException(
           "a GPU request takes a count or devices, not both; quote a list: '\"device=0,1\"'");
     }
+    if (DeviceMapping.CDI_DRIVER.equals(fields.get("driver"))
+        && (deviceIds.isEmpty() || fields.containsKey("options"))) {
+      throw new IllegalArgumentException(
+          "a GPU request for the cdi driver needs device names, and takes no count or options");
+    }
     Map<String, String> options = new TreeMap<>();
     for (String option : list(fields, "options")) {
       String[] pair = option.split("=", 2);
@@ -55,6 +61,15 @@ public record GpuRequest(
         deviceIds,
         Stream.concat(list(fields, "capabilities").stream(), Stream.of("gpu")).distinct().toList(),
         Collections.unmodifiableMap(options));
+  }
+
+  /**
+   * Whether the request can attach devices other than GPUs. The CDI driver can, and from Engine 29
+   * on, the GPU drivers pass qualified device names to it.
+   */
+  boolean canNameOtherDevices() {
+    return driver.equals(DeviceMapping.CDI_DRIVER)
+        || deviceIds.stream().anyMatch(id -> id.contains("=") && !CDI_GPU.matcher(id).matches());
   }
 
   private static Map<String, String> fields(String text) {

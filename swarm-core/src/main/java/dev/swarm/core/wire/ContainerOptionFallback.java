@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
 public final class ContainerOptionFallback {
   private static final String SHM = "/dev/shm";
 
+  /** Without a mode, runc 1.3.3 lets only root write to the mount. */
+  private static final int SHM_MODE = 01777;
+
   private ContainerOptionFallback() {}
 
   /** Returns the task to send to {@code node}. */
@@ -43,7 +46,8 @@ public final class ContainerOptionFallback {
           .setType(Mount.Type.TMPFS)
           .setTarget(SHM)
           .getTmpfsOptionsBuilder()
-          .setSizeBytes(shmBytes);
+          .setSizeBytes(shmBytes)
+          .setMode(SHM_MODE);
     }
     if (noNewPrivileges) {
       container.getPrivilegesBuilder().setNoNewPrivileges(true);

@@ -166,6 +166,7 @@ class NodeRequirementsTest {
         ContainerOptionFallback.forNode(wire, cluster.node(node)).getSpec().getContainer();
     assertEquals("/dev/shm", sent.getMounts(0).getTarget());
     assertEquals(2 << 20, sent.getMounts(0).getTmpfsOptions().getSizeBytes());
+    assertEquals(01777, sent.getMounts(0).getTmpfsOptions().getMode());
     assertTrue(sent.getPrivileges().getNoNewPrivileges());
 
     describe(d -> d.setFeatureLevel(FeatureLevel.CONTAINER_OPTIONS));

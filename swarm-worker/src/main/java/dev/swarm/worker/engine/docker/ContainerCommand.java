@@ -42,6 +42,7 @@ final class ContainerCommand implements TaskCommand {
   private final HijackedConnection connection;
   private final Optional<ContainerProcess> process;
   private final CommandOutputReader output;
+  private volatile int exitCode;
   private volatile boolean exited;
   private volatile boolean closed;
 
@@ -110,6 +111,10 @@ final class ContainerCommand implements TaskCommand {
                   : readAheadUnlessRunning(threads);
         }
       }
+      // The engine forgets the exit code after some minutes, and the reader may take longer.
+      var _ = awaitExit();
+    } catch (IOException | RuntimeException e) {
+      LOG.debug("cannot read a command's exit code in advance: {}", Reason.of(e));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
@@ -181,9 +186,11 @@ final class ContainerCommand implements TaskCommand {
   @Override
   public int awaitExit() throws IOException {
     try {
-      int code = await(ContainerCommand::hasExited).path("ExitCode").asInt();
-      exited = true;
-      return code;
+      if (!exited) {
+        exitCode = await(ContainerCommand::hasExited).path("ExitCode").asInt();
+        exited = true;
+      }
+      return exitCode;
     } catch (ApiException e) {
       // The engine answers with these if the container was removed or has stopped.
       boolean gone = e.status() == 404 || e.status() == 409;
