@@ -115,7 +115,9 @@ final class ShellCompleter {
           command.flags().stream().map(flag -> "--" + flag.name()), Stream.of("--help", "--host"));
     }
     boolean secondIsNoObject =
-        command.operands().endsWith(" file|-") || command.operands().endsWith(" [REVISION]");
+        command.path().equals("exec")
+            || command.operands().endsWith(" file|-")
+            || command.operands().endsWith(" [REVISION]");
     return secondIsNoObject && hasOperand(command, before) ? Stream.empty() : operands(command);
   }
 
@@ -143,7 +145,7 @@ final class ShellCompleter {
     if (flag.label().equals("service=replicas")) {
       return names(ObjectType.SERVICE).map(name -> name + "=");
     }
-    if (flag.label().equals("service")) {
+    if (flag.label().equals("service") || flag.name().startsWith("conflicts")) {
       return names(ObjectType.SERVICE);
     }
     ObjectType objectType = flag.label().equals("node") ? ObjectType.NODE : FLAGS.get(flag.name());

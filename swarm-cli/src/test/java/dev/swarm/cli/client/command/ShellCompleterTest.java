@@ -87,6 +87,9 @@ class ShellCompleterTest {
     assertEquals(List.of("--config=motd"), after("service", "create", "--config=m"));
     assertEquals(List.of("one", "two"), after("whatif", "--lose", ""));
     assertEquals(List.of("web="), after("whatif", "--scale", "w"));
+    assertEquals(List.of("web"), after("service", "create", "--conflicts", "w"));
+    assertEquals(List.of("web"), after("exec", "w"));
+    assertEquals(List.of(), after("exec", "web", "w"));
   }
 
   @Test
