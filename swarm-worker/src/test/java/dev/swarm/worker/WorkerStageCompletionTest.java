@@ -113,8 +113,10 @@ final class WorkerStageCompletionTest {
             .map(Method::getName)
             .collect(Collectors.toCollection(TreeSet::new));
     assertEquals(Set.of("start", "registered", "leave", "managers", "seek", "takeBreak"), stages);
+    // No stage of the worker waits for exec or usage: the leader's request has the timeout.
     assertEquals(
-        Set.of("describe", "prepare", "start", "await", "stop", "remove", "list"), operations());
+        Set.of("describe", "prepare", "start", "await", "stop", "remove", "list", "exec", "usage"),
+        operations());
   }
 
   @Test

@@ -37,7 +37,7 @@ final class ContainerOptionsIT {
         device:
           <<: *idle
           devices: ["/dev/zero:/dev/mine:r"]
-          deploy: {replicas: 2, labels: {dev.swarm.conflicts: device}}
+          deploy: {replicas: 1, labels: {dev.swarm.conflicts: device}}
         root:
           <<: *idle
           privileged: true
@@ -65,7 +65,8 @@ final class ContainerOptionsIT {
       deployed.ok();
       assertTrue(deployed.err().contains("ignoring the GPU reservation"), deployed::toString);
       swarm.awaitReplicas("s_shm", 3);
-      swarm.awaitReplicas("s_device", 2);
+      // A deploy would drop the device from several replicas, because one node does not allow it.
+      swarm.scale("s_device", 2);
       for (Host host : List.of(older, newer, stock)) {
         assertTrue(
             run(host, "s_shm", "busybox grep /dev/shm /proc/mounts").contains("size=102400k"));

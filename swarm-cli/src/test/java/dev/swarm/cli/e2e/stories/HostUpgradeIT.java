@@ -189,8 +189,10 @@ final class HostUpgradeIT {
   }
 
   private static void assertUsageOfNativeNodes(Host manager) throws IOException {
-    for (JsonNode node :
-        Json.parse(manager.swarm("stats", "--format", "json").ok()).path("Nodes")) {
+    JsonNode nodes = Json.parse(manager.swarm("stats", "--format", "json").ok()).path("Nodes");
+    assertTrue(
+        nodes.valueStream().anyMatch(node -> node.path("Tasks").asInt() > 0), nodes::toString);
+    for (JsonNode node : nodes) {
       if (node.path("Tasks").asInt() == 0) {
         continue;
       }
