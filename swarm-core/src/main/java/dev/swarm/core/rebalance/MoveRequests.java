@@ -73,8 +73,11 @@ public final class MoveRequests {
   private static List<String> failures(Snapshot snapshot, Service service, long since) {
     return snapshot.tasksOf(service.id()).slots().keys().stream()
         .sorted()
-        .flatMap(slot -> snapshot.tasksIn(service.id(), slot).stream())
-        .filter(task -> task.meta().createdAtMillis() >= since && hasFailed(task))
+        .flatMap(
+            slot ->
+                snapshot.tasksIn(service.id(), slot).stream()
+                    .filter(task -> task.meta().createdAtMillis() >= since && showsAnExit(task))
+                    .limit(1))
         .limit(LISTED_MAX)
         .map(
             task ->
@@ -82,8 +85,13 @@ public final class MoveRequests {
                     .formatted(
                         name(snapshot, service, task.slot()),
                         snapshot.nodeName(task.node()),
-                        task.status().err()))
+                        hasFailed(task) ? task.status().err() : "the new task exited"))
         .toList();
+  }
+
+  /** Whether the task exited by itself, or replaces such a task, which may have been pruned. */
+  private static boolean showsAnExit(Task task) {
+    return hasFailed(task) || task.state() == TaskState.COMPLETE || task.attempt().restart();
   }
 
   static boolean hasFailed(Task task) {

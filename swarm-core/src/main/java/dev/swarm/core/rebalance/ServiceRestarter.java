@@ -59,6 +59,9 @@ public final class ServiceRestarter {
         .flatMap(
             slot -> snapshot.tasksIn(service.id(), slot).stream().filter(Task::isRunnable).limit(1))
         .filter(task -> task.occupiesNode() && !snapshot.down().contains(task.node()))
+        // A task that waits for its restart delay has not started, so a move cannot restart it.
+        .filter(
+            task -> !task.isHeld() || snapshot.slot(service.id(), task.slot()).move().isPresent())
         .filter(task -> node.isNone() || task.node().equals(node))
         .toList();
   }

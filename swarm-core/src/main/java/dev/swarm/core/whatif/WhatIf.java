@@ -143,7 +143,9 @@ public final class WhatIf {
         slot.change().ifPresent(prediction::addChanges);
         slot.volumeLeft(scenario).ifPresent(prediction::addVolumesLeft);
       }
-      boolean already = !named && pendingAnyway.contains(slot.key());
+      // A global task is bound to its node, so vacating that node does not make it pending.
+      boolean affected = slot.globalNode().isEmpty() ? named : deployed.contains(slot.service());
+      boolean already = !affected && pendingAnyway.contains(slot.key());
       slot.stuckTask()
           .map(task -> hasLeader || already ? reasons.of(task) : NO_QUORUM)
           .ifPresent(reason -> prediction.addPending(slot.pending(reason, already)));

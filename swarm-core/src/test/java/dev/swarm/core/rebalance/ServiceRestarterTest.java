@@ -15,9 +15,12 @@ import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskId;
+import dev.swarm.core.model.TaskState;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.spec.SystemService;
 import dev.swarm.core.stage.ClusterFixture;
+import dev.swarm.v1.ListMovesRequest;
+import dev.swarm.v1.MovePlan;
 import dev.swarm.v1.RestartServiceRequest;
 import docker.swarmkit.v1.NodeSpec.Availability;
 import java.time.Duration;
@@ -84,6 +87,35 @@ class ServiceRestarterTest {
     cluster.advanceTime(Duration.ofSeconds(1));
     assertEquals(List.of(a, b), restart(web, request));
     assertEquals(List.of(), restart(web, request));
+  }
+
+  @Test
+  void replicaThatWaitsForItsRestartDelayDoesNotCountAsRestarted() {
+    ServiceId web = cluster.running(replicated("web", 1));
+    cluster.report(cluster.only(cluster.liveTasks(web)).id(), TaskState.FAILED);
+    cluster.settle();
+    assertTrue(rejection(web, NodeId.NONE).contains("it has no running task"));
+  }
+
+  @Test
+  void replacementThatExitsWithCodeZeroIsReportedAsAFailure() {
+    ServiceId web = cluster.running(replicated("web", 1));
+    cluster.advanceTime(Duration.ofSeconds(1));
+    MovePlan plan = cluster.accept(ServiceRestarter.restart(request(web, NodeId.NONE).build()));
+    cluster.run();
+    cluster.report(cluster.only(cluster.liveTasks(web)).id(), TaskState.COMPLETE);
+    cluster.settle();
+
+    var progress =
+        ListMovesRequest.newBuilder()
+            .setServiceId(web.value())
+            .setSinceMillis(plan.getStartedAtMillis())
+            .build();
+    assertEquals(
+        List.of("web.1 failed on a: the new task exited"),
+        cluster
+            .accept((draft, context) -> MoveRequests.list(draft, progress, context.now()))
+            .getFailuresList());
   }
 
   @Test

@@ -116,12 +116,18 @@ public final class Moves {
                 ListMovesRequest.newBuilder()
                     .setServiceId(service)
                     .setSinceMillis(plan.getStartedAtMillis());
-            ListMovesResponse progress = call(poll, stub -> stub.listMoves(request.build()));
+            ListMovesResponse progress = progress(poll, request.build());
             if (progress.getRemaining() > 0) {
               TaskMove first = progress.getActive(0);
               return Optional.of(first.getName() + ": " + first.getStatus());
             }
-            problems.addAll(progress.getFailuresList());
+            // The failures also cover replicas that this plan did not move.
+            progress.getFailuresList().stream()
+                .filter(
+                    failure ->
+                        plan.getMovesList().stream()
+                            .anyMatch(move -> failure.startsWith(move.getName() + " ")))
+                .forEach(problems::add);
             open.remove(service);
           }
           return Optional.empty();
@@ -137,6 +143,16 @@ public final class Moves {
         .forEach(move -> problems.add(move.getName() + " was not replaced"));
     if (!problems.isEmpty()) {
       throw new RolloutFailedException(String.join("\n", problems), null);
+    }
+  }
+
+  private static ListMovesResponse progress(
+      RetryingManagerConnection connection, ListMovesRequest request) {
+    try {
+      return call(connection, stub -> stub.listMoves(request));
+    } catch (NotFoundException e) {
+      return ListMovesResponse
+          .getDefaultInstance(); // the service was removed, together with its moves
     }
   }
 

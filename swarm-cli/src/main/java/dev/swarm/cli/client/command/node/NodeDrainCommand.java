@@ -8,6 +8,7 @@ import dev.swarm.cli.client.command.flag.UsageError;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.render.InspectOutputFormatter;
+import dev.swarm.cli.client.render.OutputTemplate;
 import dev.swarm.cli.http.Json;
 import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.terminal.Flag;
@@ -52,10 +53,14 @@ public final class NodeDrainCommand {
       throw UsageError.conflict(
           "--status does not start a drain, so it can be combined only with --wait and --format");
     }
+    String format = flags.text("format");
+    if (!format.isEmpty() && !format.equals("json")) {
+      var _ = OutputTemplate.parse(format); // an invalid template must fail before the drain starts
+    }
     RequestTarget target = NodeDrainWatcher.target(context.nodeReference(operands.getFirst()));
     JsonNode status =
         flags.on("status") ? context.api().get(target) : context.api().post(target, request);
-    String format = flags.text("format");
+
     if (format.isEmpty()) {
       status = follow(context, status, flags.on("wait"));
     } else {

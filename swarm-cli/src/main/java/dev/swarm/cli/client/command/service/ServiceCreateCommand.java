@@ -1,6 +1,7 @@
 package dev.swarm.cli.client.command.service;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.framework.Command;
@@ -37,6 +38,7 @@ public final class ServiceCreateCommand {
         ServiceSpecBuilder.of(
             parsedFlags, operands, environment, new ApiObjectIdResolver(commandContext.api()));
     PortHostIpSupportValidator.require(commandContext, spec);
+    LabelSupportValidator.require(commandContext, spec, MissingNode.getInstance());
     Map<String, String> headers =
         parsedFlags.on("with-registry-auth")
             ? RegistryAuthHeaderBuilder.header(operands.getFirst(), environment)

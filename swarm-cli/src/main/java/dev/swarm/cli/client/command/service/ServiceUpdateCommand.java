@@ -52,9 +52,11 @@ public final class ServiceUpdateCommand {
             "service " + reference,
             () -> commandContext.service(reference),
             spec -> {
+              JsonNode labelsBefore = spec.path("Labels").deepCopy();
               ServiceSpecUpdater.apply(
                   parsedFlags, spec, environment, new ApiObjectIdResolver(commandContext.api()));
               PortHostIpSupportValidator.require(commandContext, spec);
+              LabelSupportValidator.require(commandContext, spec, labelsBefore);
               warnings.clear();
               if (parsedFlags.has("image") && !parsedFlags.on("no-resolve-image")) {
                 ImageDigestResolver.pin(commandContext, spec, parsedFlags.on("with-registry-auth"))

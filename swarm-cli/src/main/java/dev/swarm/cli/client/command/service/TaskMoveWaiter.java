@@ -23,7 +23,7 @@ import java.util.Set;
 final class TaskMoveWaiter {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
-  /** How long to keep polling while the managers have no leader. */
+  /** How long to keep polling while the daemon or a leader is unavailable. */
   private static final Duration OUTAGE_MAX = Duration.ofSeconds(60);
 
   private final CommandContext commandContext;
@@ -80,6 +80,11 @@ final class TaskMoveWaiter {
           } else if (e.status() < 500 || sleeper.nanoTime() - answeredAt > OUTAGE_MAX.toNanos()) {
             throw e;
           }
+        } catch (IOException e) {
+          // The local daemon may be restarting.
+          if (sleeper.nanoTime() - answeredAt > OUTAGE_MAX.toNanos()) {
+            throw e;
+          }
         }
       }
       if (!open.isEmpty()) {
@@ -107,8 +112,14 @@ final class TaskMoveWaiter {
       return false;
     }
     Set<String> running = runningTasks(service);
-    progress.path("Failures").forEach(failure -> problems.add(failure.asText()));
     for (JsonNode move : plan.path("Moves")) {
+      // The failures also cover replicas that this plan did not move.
+      progress
+          .path("Failures")
+          .valueStream()
+          .map(JsonNode::asText)
+          .filter(failure -> failure.startsWith(move.path("Name").asText() + " "))
+          .forEach(problems::add);
       if (running.contains(move.path("TaskID").asText())) {
         problems.add(
             "%s was not replaced and still runs on %s"

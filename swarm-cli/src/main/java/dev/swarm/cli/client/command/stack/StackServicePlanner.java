@@ -8,6 +8,7 @@ import dev.swarm.cli.client.command.diff.ServiceSpecDiff;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.framework.ObjectNameCache;
 import dev.swarm.cli.client.command.service.ImageDigestResolver;
+import dev.swarm.cli.client.command.service.LabelSupportValidator;
 import dev.swarm.cli.client.command.service.PortHostIpSupportValidator;
 import dev.swarm.cli.client.command.spec.JsonFieldEditor;
 import dev.swarm.cli.client.command.spec.PublishedPortParser;
@@ -31,6 +32,7 @@ final class StackServicePlanner {
   StackPlan.Service plan(ObjectNode spec, Optional<JsonNode> current) throws IOException {
     PortHostIpSupportValidator.require(commandContext, spec);
     JsonNode stored = current.map(old -> old.path("Spec")).orElse(MissingNode.getInstance());
+    LabelSupportValidator.require(commandContext, spec, stored.path("Labels"));
     ObjectNode task = JsonFieldEditor.child(spec, "TaskTemplate");
     task.put("ForceUpdate", stored.at("/TaskTemplate/ForceUpdate").asLong());
     if (task.path("ContainerSpec") instanceof ObjectNode container) {

@@ -36,6 +36,14 @@ class NodeDrainCommandTest {
   }
 
   @Test
+  void invalidFormatIsRejectedBeforeTheDrainStarts() throws IOException {
+    Outcome outcome = drain("--format {{.Complete", MOVED);
+
+    assertEquals("", outcome.changes());
+    assertTrue(outcome.err().contains("template"), outcome.err());
+  }
+
+  @Test
   void waitPrintsEachChangeOnceAndOutlastsAnElection() throws IOException {
     Outcome outcome = drain("--wait", WAITING, WAITING, FakeDaemon.error(503, "no leader"), MOVED);
 

@@ -79,6 +79,25 @@ class TaskMoveCommandsTest {
   }
 
   @Test
+  void restartIgnoresFailuresOfReplicasThatItDidNotRestart() throws IOException {
+    answer("/services/web/restart", PLAN);
+    answer("/services/s1/moves", "{'Remaining':0,'Failures':['web.21 failed on c: exit 1']}");
+    Outcome outcome = run("service restart --node a web");
+    assertEquals(0, outcome.code(), outcome.err());
+  }
+
+  @Test
+  void systemServiceIsNotSentToALeaderThatWouldIgnoreTheLabel() throws IOException {
+    answer("/swarm", "{'FeatureLevel':5}");
+    Outcome outcome = run("service create --system --no-resolve-image -d busybox");
+    assertEquals("", outcome.changes());
+    assertEquals(
+        "cannot set the service label dev.swarm.system: that requires Swarm managers with feature"
+            + " level 6; upgrade all managers\n",
+        outcome.err());
+  }
+
+  @Test
   void restartFailsIfAReplacementFailed() throws IOException {
     answer("/services/web/restart", PLAN);
     answer("/services/s1/moves", "{'Remaining':0,'Failures':['web.2 failed on a: exit 1']}");
@@ -92,6 +111,7 @@ class TaskMoveCommandsTest {
 
   @Test
   void systemFlagImpliesGlobalModeAndForceAllowsRemoval() throws IOException {
+    answer("/swarm", "{'FeatureLevel':6}");
     answer("/services/create", "{'ID':'s1'}");
     String created = run("service create -d --no-resolve-image --system app").changes();
     assertTrue(created.contains("\"dev.swarm.system\":\"true\""), created);
@@ -101,6 +121,7 @@ class TaskMoveCommandsTest {
 
   @Test
   void rebalanceAfterFlagIsValidatedAndStoredAsALabel() throws IOException {
+    answer("/swarm", "{'FeatureLevel':6}");
     answer("/services/create", "{'ID':'s1'}");
     String create = "service create -d --no-resolve-image --rebalance-after %s app";
     assertTrue(

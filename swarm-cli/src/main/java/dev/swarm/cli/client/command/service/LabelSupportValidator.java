@@ -1,0 +1,50 @@
+package dev.swarm.cli.client.command.service;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.swarm.cli.client.command.framework.CommandContext;
+import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.core.spec.AutoRebalance;
+import dev.swarm.core.spec.ContainerOption;
+import dev.swarm.core.spec.PlacementRules;
+import dev.swarm.core.spec.SystemService;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Rejects a newly set service label that the swarm's managers would ignore. The leader cannot do
+ * that if it runs Docker Engine or an older version, as it does during an upgrade.
+ */
+public final class LabelSupportValidator {
+  private static final int LEVEL = FeatureLevel.PLACEMENT;
+  private static final List<String> LABELS =
+      Stream.concat(
+              Stream.of(
+                  SystemService.LABEL,
+                  AutoRebalance.LABEL,
+                  PlacementRules.CONFLICTS_LABEL,
+                  PlacementRules.WITH_LABEL),
+              Stream.of(ContainerOption.values()).map(ContainerOption::label))
+          .toList();
+
+  private LabelSupportValidator() {}
+
+  /**
+   * Checks the labels of a service spec.
+   *
+   * @param before the service's labels before the change; a missing node for a new service
+   */
+  public static void require(CommandContext commandContext, JsonNode spec, JsonNode before)
+      throws IOException {
+    Optional<String> added =
+        LABELS.stream()
+            .filter(label -> spec.path("Labels").has(label) && !before.has(label))
+            .findFirst();
+    if (added.isPresent() && commandContext.swarm().path("FeatureLevel").asInt() < LEVEL) {
+      throw new IOException(
+          "cannot set the service label %s: that requires Swarm managers with feature level %d; upgrade all managers"
+              .formatted(added.get(), LEVEL));
+    }
+  }
+}
