@@ -10,6 +10,7 @@ import dev.swarm.core.model.NodeId;
 import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.port.AgentLink;
 import dev.swarm.core.port.StreamReceiver;
+import dev.swarm.v1.AgentAnswer;
 import dev.swarm.v1.AppliedRequest;
 import dev.swarm.v1.TakeBreakRequest;
 import dev.swarm.v1.TellTasksRequest;
@@ -43,6 +44,7 @@ class ManagerFuturesTest {
         stages(Manager.class));
     assertEquals(
         Set.of(
+            "answer",
             "applied",
             "tellTasks",
             "takeBreak",
@@ -82,6 +84,7 @@ class ManagerFuturesTest {
             manager
                 .requests()
                 .submit((draft, context) -> Verdict.accept(List.of(), snapshot -> "done")),
+            link.answer(AgentAnswer.getDefaultInstance()),
             link.applied(AppliedRequest.getDefaultInstance()),
             link.tellTasks(TellTasksRequest.getDefaultInstance()),
             link.takeBreak(TakeBreakRequest.getDefaultInstance()),
