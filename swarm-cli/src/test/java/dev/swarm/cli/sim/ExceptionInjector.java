@@ -8,12 +8,15 @@ import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Key;
 import dev.swarm.core.plan.Plan;
 import dev.swarm.core.plan.Verdict;
+import dev.swarm.core.rebalance.AutoRebalanceController.RebalanceKey;
 import dev.swarm.core.scheduler.WaitingController.WaitingKey;
 import dev.swarm.core.store.Change;
+import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Snapshot;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /** Injects exceptions into one part of the manager's control loop until the test disables it. */
 final class ExceptionInjector {
@@ -89,6 +92,15 @@ final class ExceptionInjector {
 
   Rules in(Rules sound) {
     return new DelegatingControlLoopRules(sound) {
+      @Override
+      public void wake(Snapshot now, Delta delta, Consumer<? super Key> wake) {
+        super.wake(now, delta, wake);
+        // The simulated services do not opt in to rebalancing, so nothing else wakes these keys.
+        if (keys.equals(Optional.of(RebalanceKey.class))) {
+          delta.services().forEach(changed -> wake.accept(new RebalanceKey(changed.latest().id())));
+        }
+      }
+
       @Override
       public Plan reconcile(Snapshot snapshot, Key key, Instant now) {
         if (hits(key)) {
