@@ -247,6 +247,18 @@ final class WorkerTest {
   }
 
   @Test
+  void slowLeaderOfALargeClusterCausesNoNewConnectionsEvenInANewSession() {
+    manager.periodMillis = 25_000;
+    loop.passMillis(30_000);
+    manager.heartbeatReplyMillis = 7000;
+    loop.passMillis(100_000);
+    manager.reset();
+    loop.passMillis(100_000);
+    assertEquals(List.of(), manager.hedges);
+    assertEquals(2, manager.registrations.size());
+  }
+
+  @Test
   void lateHeartbeatReplyCancelsHeartbeatRetriesSentOnNewConnections() {
     loop.passMillis(2000);
     manager.freshSilent = true;

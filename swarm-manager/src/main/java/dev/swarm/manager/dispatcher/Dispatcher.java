@@ -98,6 +98,7 @@ public final class Dispatcher implements CommitListener {
   private final AgentSessions sessions = new AgentSessions();
   private final AgentChangeBuffer changes = new AgentChangeBuffer();
   private final UpdatePacer pacer;
+  private final AssignmentQueue assignmentQueue;
   private final AgentNotifier notifier;
   private final NodeUpdateSender nativeUpdates;
   private final NodeFailureDetector failureDetector;
@@ -133,6 +134,7 @@ public final class Dispatcher implements CommitListener {
     requests = new AgentRequests(events, sessions, control::snapshot);
     notifier = new AgentNotifier(control, sessions, managers);
     pacer = new UpdatePacer(events, this::flush);
+    assignmentQueue = new AssignmentQueue(events, this::sendAssignments);
     nativeUpdates = new NodeUpdateSender(events, pacer::request);
     failureDetector =
         new NodeFailureDetector(control, events, clock, sessions, () -> plan, probe, probes, ears);
@@ -616,15 +618,16 @@ public final class Dispatcher implements CommitListener {
     // network.
     sendSessionMessages(changed.nodes(), changed.cluster());
     int networkUpdates = sendNativeUpdates(changed);
-    int assignments = 0;
-    for (var entry : changed.tasks().entrySet()) {
-      AgentSession session = sessions.get(entry.getKey());
-      if (session != null) {
-        notifier.sendAssignments(session, seen, entry.getValue());
-        assignments++;
-      }
+    Map<NodeId, List<TaskId>> tasks = changed.tasks();
+    tasks.keySet().removeIf(node -> !sessions.contains(node));
+    return new UpdatePacer.Round(assignmentQueue.add(tasks), networkUpdates);
+  }
+
+  private void sendAssignments(NodeId node, List<TaskId> tasks) {
+    AgentSession session = sessions.get(node);
+    if (session != null) {
+      notifier.sendAssignments(session, seen, tasks);
     }
-    return new UpdatePacer.Round(assignments, networkUpdates);
   }
 
   private void sendSessionMessages(Set<NodeId> changedNodes, boolean clusterChanged) {

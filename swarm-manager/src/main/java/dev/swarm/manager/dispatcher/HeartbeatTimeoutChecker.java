@@ -141,11 +141,13 @@ final class HeartbeatTimeoutChecker {
 
   private static boolean isDown(
       AgentSession session, Duration timeout, Duration silence, Consumer<AgentSession> suspect) {
-    boolean suspected = silence.compareTo(timeout.dividedBy(2)) > 0;
+    // Duration.dividedBy and multipliedBy use BigDecimal, which is too slow for thousands of nodes.
+    boolean suspected = silence.plus(silence).compareTo(timeout) > 0;
     if (session.suspected(suspected)) {
       suspect.accept(session);
     }
-    long patience = session.hostAnswers() ? HeartbeatTiming.REACHABLE_HOST_FACTOR : 1;
-    return silence.compareTo(timeout.multipliedBy(patience)) > 0;
+    return silence.compareTo(timeout) > 0
+        && (!session.hostAnswers()
+            || silence.compareTo(timeout.multipliedBy(HeartbeatTiming.REACHABLE_HOST_FACTOR)) > 0);
   }
 }

@@ -105,6 +105,7 @@ public final class Agent {
   private String address = "";
   private Optional<String> reconnectAddress = Optional.empty();
   private String lastSessionId = "";
+  private Duration lastPeriod = SessionTimeouts.FEW_NODES_PERIOD_MAX;
   private long triedAt;
   private long registeredAt;
   private Node lastNode = Node.getDefaultInstance();
@@ -288,9 +289,7 @@ public final class Agent {
     session = next;
     boolean hurried =
         !lastSessionId.isEmpty() && silentSince.isEmpty() && managers.hasOtherThan(Set.of(address));
-    next.register(
-        lastSessionId,
-        hurried ? SessionTimeouts.FIRST_MESSAGE_AMONG_OTHERS : SessionTimeouts.FIRST_MESSAGE);
+    next.register(lastSessionId, lastPeriod, SessionTimeouts.firstMessage(lastPeriod, hurried));
   }
 
   private void retry(String cause) {
@@ -330,6 +329,7 @@ public final class Agent {
 
   private void end(Session current) {
     session = null;
+    lastPeriod = current.nextExpectedPeriod();
     boolean wasOpen = !current.id().isEmpty();
     current.close();
     if (wasOpen) {

@@ -57,8 +57,11 @@ import org.jspecify.annotations.Nullable;
  */
 @PublicApi
 public final class GrpcAgentLink implements AgentLink {
-  private static final long BEAT_TIMEOUT_MILLIS = 5_000;
+  private static final long BEAT_TIMEOUT_MILLIS = SessionTimeouts.BEAT_TIMEOUT_MAX.toMillis();
   private static final long REPORT_TIMEOUT_MILLIS = 10_000;
+  // A status is acknowledged after its commit, which takes long during a mass deployment. A timeout
+  // ends the session, which adds load. Heartbeats detect an unreachable manager much sooner.
+  private static final long STATUS_TIMEOUT_MILLIS = 120_000;
   // Docker Engine managers do not limit message size, and a full assignment can exceed 4 MiB.
   private static final int INBOUND_BYTES_MAX = 256 << 20;
 
@@ -134,7 +137,7 @@ public final class GrpcAgentLink implements AgentLink {
   public CompletionStage<UpdateTaskStatusResponse> updateTaskStatus(
       UpdateTaskStatusRequest request) {
     return unary(
-        standing, DispatcherGrpc.getUpdateTaskStatusMethod(), request, REPORT_TIMEOUT_MILLIS);
+        standing, DispatcherGrpc.getUpdateTaskStatusMethod(), request, STATUS_TIMEOUT_MILLIS);
   }
 
   @Override

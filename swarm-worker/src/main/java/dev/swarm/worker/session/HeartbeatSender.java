@@ -71,9 +71,15 @@ final class HeartbeatSender {
     this.lost = lost;
   }
 
-  void start() {
+  /** Starts sending, with the timeouts for {@code expectedPeriod} until the manager answers. */
+  void start(Duration expectedPeriod) {
+    period = expectedPeriod;
     standingAnsweredAt = clock.nanoTime();
     beat();
+  }
+
+  Duration period() {
+    return period;
   }
 
   void stop() {

@@ -18,9 +18,11 @@ import docker.swarmkit.v1.SubscriptionMessage;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One registration with one manager, including its heartbeats and message streams. A failure of any
@@ -68,6 +70,8 @@ final class Session {
   private final Clock clock;
   private final List<Cancellable> open = new ArrayList<>();
   private String id = "";
+  private Duration expectedPeriod = SessionTimeouts.FEW_NODES_PERIOD_MAX;
+  private @Nullable HeartbeatSender heartbeats;
   private boolean over;
 
   Session(
@@ -91,6 +95,15 @@ final class Session {
     return description;
   }
 
+  /**
+   * Returns the heartbeat period that the next session should expect. Without it, every node of a
+   * large cluster would retry its first heartbeat as eagerly as in a small cluster.
+   */
+  Duration nextExpectedPeriod() {
+    Duration period = heartbeats == null ? expectedPeriod : heartbeats.period();
+    return Collections.max(List.of(period, SessionTimeouts.FEW_NODES_PERIOD_MAX));
+  }
+
   boolean isRegistered() {
     return !id.isEmpty() && !over;
   }
@@ -99,9 +112,11 @@ final class Session {
    * Registers with the manager.
    *
    * @param previousId the ID of a session to resume, or empty
+   * @param previousPeriod the heartbeat period of the previous session
    * @param patience the timeout for the manager's first message
    */
-  void register(String previousId, Duration patience) {
+  void register(String previousId, Duration previousPeriod, Duration patience) {
+    expectedPeriod = previousPeriod;
     open.add(
         loop.schedule(
             patience,
@@ -163,10 +178,9 @@ final class Session {
     if (over) {
       return;
     }
-    HeartbeatSender heartbeats =
-        new HeartbeatSender(loop, clock, link, id, listener::answered, this::fail);
+    heartbeats = new HeartbeatSender(loop, clock, link, id, listener::answered, this::fail);
     open.add(heartbeats::stop);
-    heartbeats.start();
+    heartbeats.start(expectedPeriod);
     if (listener.followsNetworks()) {
       updates();
     } else {

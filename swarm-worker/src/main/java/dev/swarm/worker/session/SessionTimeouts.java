@@ -19,15 +19,14 @@ final class SessionTimeouts {
   // In a small cluster, both the leader and its successor have marked the node Down by then.
   static final Duration SMALL_CLUSTER_BEAT_TIMEOUT = Duration.ofSeconds(3);
   static final Duration BEAT_TIMEOUT = Duration.ofSeconds(5);
+  static final Duration BEAT_TIMEOUT_MAX = Duration.ofSeconds(15);
   // How long heartbeats may succeed only on new connections before the persistent one is dropped.
   static final Duration STANDING_SILENCE_MAX = Duration.ofSeconds(10);
   static final Duration HEDGE = Duration.ofMillis(400);
   static final Duration HEDGE_OF_SLOW_MAX = Duration.ofSeconds(1);
   // A longer heartbeat period indicates a large cluster, where each node hedges only once.
   static final Duration FEW_NODES_PERIOD_MAX = Duration.ofSeconds(2);
-  // In a large cluster, a brief stall of the manager must not cause hundreds of TLS handshakes. The
-  // timeout there exceeds the period by over 4 s, and a 2 s partition has ended after this wait.
-  static final Duration LARGE_CLUSTER_HEDGE = Duration.ofMillis(2500);
+
   // A connection opened during a partition waits seconds to retransmit its SYN, so after a 2 s
   // partition only one opened near the end connects quickly.
   static final int HEDGES_MAX = 12;
@@ -41,9 +40,33 @@ final class SessionTimeouts {
 
   private SessionTimeouts() {}
 
-  /** Returns the timeout for a heartbeat, including its retries. */
+  /**
+   * Returns the timeout for a heartbeat, including its retries. It grows with a long period,
+   * because the leader then waits over two periods, and has so many nodes that it may answer
+   * slowly.
+   */
   static Duration beatTimeout(Duration period) {
-    return period.compareTo(FEW_NODES_PERIOD_MAX) <= 0 ? SMALL_CLUSTER_BEAT_TIMEOUT : BEAT_TIMEOUT;
+    if (period.compareTo(FEW_NODES_PERIOD_MAX) <= 0) {
+      return SMALL_CLUSTER_BEAT_TIMEOUT;
+    }
+    return Duration.ofMillis(
+        Math.clamp(
+            period.toMillis() * 3 / 5, BEAT_TIMEOUT.toMillis(), BEAT_TIMEOUT_MAX.toMillis()));
+  }
+
+  /**
+   * Returns the timeout for a manager's first message in a session.
+   *
+   * @param period the heartbeat period of the previous session, which indicates the cluster's size
+   * @param amongOthers whether this is the first attempt after a lost session, and other managers
+   *     are known
+   */
+  static Duration firstMessage(Duration period, boolean amongOthers) {
+    Duration inLargeCluster = beatTimeout(period);
+    if (inLargeCluster.compareTo(FIRST_MESSAGE) > 0) {
+      return inLargeCluster;
+    }
+    return amongOthers ? FIRST_MESSAGE_AMONG_OTHERS : FIRST_MESSAGE;
   }
 
   /**
@@ -58,7 +81,10 @@ final class SessionTimeouts {
 
   static Duration hedgeAfter(Duration period) {
     if (period.compareTo(FEW_NODES_PERIOD_MAX) > 0) {
-      return LARGE_CLUSTER_HEDGE;
+      // A brief stall of the manager must not cause hundreds of TLS handshakes. This wait is at
+      // least
+      // 2.5 s, so a 2 s partition has ended by then.
+      return Duration.ofMillis(beatTimeout(period).toMillis() / 2);
     }
     Duration half = period.dividedBy(2);
     return half.compareTo(HEDGE) < 0 ? half : HEDGE;

@@ -51,6 +51,15 @@ final class SessionTimingProperties {
   }
 
   @Property
+  void agentOfALargeClusterGivesUpOnAHeartbeatWithTimeLeftToRegisterAgain(
+      @ForAll @LongRange(min = 10_000, max = 300_000) long millis) {
+    Duration period = Duration.ofMillis(millis);
+    // The leader marks a node Down over one period after a heartbeat was due.
+    Duration needed = SessionTimeouts.beatTimeout(period).plus(ReconnectBackoff.BOUNDS.max());
+    assertTrue(needed.compareTo(period) < 0);
+  }
+
+  @Property
   void smallClusterResendsAHeartbeatWithinTheHeartbeatPeriod(
       @ForAll @LongRange(min = 50, max = 2_000) long millis) {
     Duration period = Duration.ofMillis(millis);

@@ -9,6 +9,7 @@ import dev.swarm.v1.EndpointRecord;
 import dev.swarm.v1.NetworkPiece;
 import dev.swarm.v1.NetworkUpdate;
 import dev.swarm.v1.NodeUpdate;
+import dev.swarm.worker.engine.EngineOffer;
 import dev.swarm.worker.report.StatusReporter;
 import dev.swarm.worker.session.Agent;
 import dev.swarm.worker.session.AgentListener;
@@ -57,11 +58,15 @@ final class NativeAgent implements Agent.Work, AgentListener {
     this.counters = counters;
     reporter = new StatusReporter(host);
     tasks = new SimulatedTasks(host, counters, stateDelay, WITHDRAWAL_TIMEOUT, reporter::report);
+    NodeDescription.Builder described = host.describe(identity.current());
+    // The managers recognize the Swarm daemon by its runtimes, and give it shorter timeouts.
+    described
+        .getEngineBuilder()
+        .addPluginsBuilder()
+        .setType(EngineOffer.RUNTIME)
+        .setName("container");
     NodeDescription description =
-        host.describe(identity.current())
-            .setProgram("simulated")
-            .setFeatureLevel(FeatureLevel.known())
-            .build();
+        described.setProgram("simulated").setFeatureLevel(FeatureLevel.known()).build();
     agent =
         new Agent(
             host,
