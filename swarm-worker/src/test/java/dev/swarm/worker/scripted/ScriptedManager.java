@@ -199,7 +199,10 @@ public final class ScriptedManager {
       }
       HeartbeatResponse response =
           HeartbeatResponse.newBuilder()
-              .setPeriod(Duration.newBuilder().setSeconds(periodMillis / 1000).setNanos((int) (periodMillis % 1000) * 1_000_000))
+              .setPeriod(
+                  Duration.newBuilder()
+                      .setSeconds(periodMillis / 1000)
+                      .setNanos((int) (periodMillis % 1000) * 1_000_000))
               .build();
       CompletableFuture<HeartbeatResponse> reply = new CompletableFuture<>();
       var _ =

@@ -22,6 +22,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -36,6 +37,7 @@ final class FleetRun {
   private static final String SECOND_REVISION = "REVISION=2";
   private static final int CONCURRENT_CLIENTS = 8;
   private static final int LIST_CALLS = 3;
+  private static final Duration DOCKER_RESTART_LIMIT = Duration.ofMinutes(2);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
   /** The pause between polls of the manager, as a multiple of the last poll's duration. */
@@ -126,7 +128,11 @@ final class FleetRun {
         case LIST -> listTasks();
         case UPDATE -> update();
         case HOLD -> idle(step, settings.hold());
-        case RESTART -> restart();
+        case RESTART -> {
+          if (!restart()) {
+            return new RunResult(load, initialMegabytes, results);
+          }
+        }
         case FAILOVER -> failover();
         case DETECT -> detectFailure();
       }
@@ -223,33 +229,50 @@ final class FleetRun {
     verifyTasks();
   }
 
-  private void restart() throws Exception {
+  /** Returns false if Docker did not recover. With many tasks, it may never recover. */
+  private boolean restart() throws Exception {
     Host manager = managers.hosts().getFirst();
-    recover(
-        FleetStep.RESTART,
-        () -> {
-          managers.kill(manager);
-          Instant killedAt = Instant.now();
-          managers.relaunch(manager);
-          awaitConnected(killedAt);
-        });
+    FleetStatus before = agents.status();
+    AtomicBoolean recovered = new AtomicBoolean(true);
+    StepResult result =
+        measure(
+            FleetStep.RESTART,
+            () -> {
+              managers.kill(manager);
+              Instant killedAt = Instant.now();
+              managers.relaunch(manager);
+              if (managers.kind() == ManagerKind.DOCKER) {
+                recovered.set(pollAgents(killedAt, this::allConnected, DOCKER_RESTART_LIMIT));
+              } else {
+                awaitConnected(killedAt);
+              }
+            });
+    record(FleetStep.RESTART, result);
+    if (recovered.get()) {
+      observeRecovery(before);
+    } else {
+      report.note("not all agents came back: the time is a lower bound, and this run ends");
+    }
+    return recovered.get();
   }
 
   private void failover() throws Exception {
     Host leader = managers.leader().orElseThrow();
-    recover(
+    FleetStatus before = agents.status();
+    record(
         FleetStep.FAILOVER,
-        () -> {
-          managers.kill(leader);
-          Instant killedAt = Instant.now();
-          awaitConnected(killedAt);
-          awaitManager("a new leader is elected", () -> managers.leader().isPresent());
-        });
+        measure(
+            FleetStep.FAILOVER,
+            () -> {
+              managers.kill(leader);
+              Instant killedAt = Instant.now();
+              awaitConnected(killedAt);
+              awaitManager("a new leader is elected", () -> managers.leader().isPresent());
+            }));
+    observeRecovery(before);
   }
 
-  private void recover(FleetStep step, Action failure) throws Exception {
-    FleetStatus before = agents.status();
-    record(step, measure(step, failure));
+  private void observeRecovery(FleetStatus before) throws IOException {
     Poller.pause(settings.observation());
     awaitReadyWorkers();
     awaitTasksOnAgents();
@@ -347,7 +370,11 @@ final class FleetRun {
   }
 
   private void awaitConnected(Instant since) throws IOException {
-    awaitAgents("all agents are connected", since, status -> status.connected() == load.agents());
+    awaitAgents("all agents are connected", since, this::allConnected);
+  }
+
+  private boolean allConnected(FleetStatus status) {
+    return status.connected() == load.agents();
   }
 
   private void awaitTasksOnAgents() throws IOException {
@@ -364,15 +391,22 @@ final class FleetRun {
 
   private void awaitAgents(String what, Instant since, Predicate<FleetStatus> condition)
       throws IOException {
+    if (!pollAgents(since, condition, settings.limit())) {
+      throw new AssertionError(
+          "timed out waiting until " + what + ": " + agents.statusSince(since));
+    }
+  }
+
+  private boolean pollAgents(Instant since, Predicate<FleetStatus> condition, Duration limit)
+      throws IOException {
     long start = System.nanoTime();
-    for (FleetStatus status = agents.statusSince(since);
-        !condition.test(status);
-        status = agents.statusSince(since)) {
-      if (System.nanoTime() - start > settings.limit().toNanos()) {
-        throw new AssertionError("timed out waiting until " + what + ": " + status);
+    while (!condition.test(agents.statusSince(since))) {
+      if (System.nanoTime() - start > limit.toNanos()) {
+        return false;
       }
       Poller.pause(POLL_INTERVAL);
     }
+    return true;
   }
 
   /** Polls the manager, less often if the polls are expensive. */

@@ -50,6 +50,10 @@ final class ManagerGroup {
     return settings.javaOptions() + (isProfiled() ? " " + DaemonProfiler.JAVA_OPTIONS : "");
   }
 
+  ManagerKind kind() {
+    return kind;
+  }
+
   List<Host> hosts() {
     return List.copyOf(live);
   }
