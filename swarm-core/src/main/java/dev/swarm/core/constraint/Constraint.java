@@ -53,6 +53,12 @@ public record Constraint(String key, boolean equal, String value, Order order) {
     this(key, equal, value, Order.NONE);
   }
 
+  /** Whether the constraint tests the engine's version or one of its labels. */
+  public boolean isAboutEngine() {
+    return key.equalsIgnoreCase(ENGINE_VERSION)
+        || key.regionMatches(true, 0, ENGINE_LABELS, 0, ENGINE_LABELS.length());
+  }
+
   public static List<Constraint> parseAll(List<String> texts) throws MalformedConstraintException {
     List<Constraint> parsed = new ArrayList<>(texts.size());
     for (String text : texts) {

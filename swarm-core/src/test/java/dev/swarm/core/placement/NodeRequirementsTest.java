@@ -111,6 +111,23 @@ class NodeRequirementsTest {
   }
 
   @Test
+  void taskWithAnEngineLabelConstraintStaysWhenTheDaemonStartsBeforeItsEngine() {
+    describe(d -> d.getEngineBuilder().setEngineVersion("28.5.1").putLabels("disk", "ssd"));
+    ServiceId web = cluster.running(constraint(WEB, "engine.labels.disk==ssd"));
+    describe(
+        d ->
+            d.clearEngine()
+                .getEngineBuilder()
+                .addPluginsBuilder()
+                .setType("Runtime")
+                .setName(Node.ENGINE_AWAY));
+    assertEquals(TaskState.RUNNING, task(web).state());
+
+    describe(d -> d.clearEngine().getEngineBuilder().setEngineVersion("28.5.1"));
+    assertEquals(TaskState.PENDING, task(web).state());
+  }
+
+  @Test
   void taskIsPendingUntilANodeAllowsAllOfItsPrivileges() {
     allow(Privilege.DEVICES);
     ServiceId web =
