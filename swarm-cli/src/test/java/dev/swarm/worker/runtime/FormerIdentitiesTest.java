@@ -136,6 +136,25 @@ class FormerIdentitiesTest {
   }
 
   @Test
+  void revertedNodeIsCleanedUpAndLaterNodesLeaveItsDockerTasksAlone() throws IOException {
+    started(other.nodeId(), "data", false).close();
+    DockerRuntime docker =
+        DockerRuntime.builder(disk.resolve("swarm.sock"))
+            .overlayNetworks(disk.resolve("plugins"))
+            .build();
+    NodeCleanup cleanup = new NodeCleanup(other.nodeId(), docker, Optional.of(new Overlays()));
+
+    cleanup.removeContainers(new NodeDirectory(disk.resolve("data"), random));
+    cleanup.releaseHost();
+    assertEquals(REMOVAL, changes());
+    assertEquals(List.of(other.nodeId()), removedNamespaces);
+
+    // The engine still lists a task with that node ID, which is now Docker's.
+    started("later", "data", false).close();
+    assertEquals(REMOVAL, changes());
+  }
+
+  @Test
   void oldNodesResourcesAreRemovedAfterItsDataDirectoryIsEmptied() throws IOException {
     started(other.nodeId(), "data", true).close();
     assertNothingRemoved();

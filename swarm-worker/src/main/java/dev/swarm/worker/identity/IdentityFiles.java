@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
 import java.security.SecureRandom;
 import java.security.cert.CertificateException;
@@ -84,18 +85,44 @@ public final class IdentityFiles {
    */
   public boolean mayBelongTo(String nodeId) {
     try {
-      Optional<byte[]> chain = read(CHAIN);
-      if (chain.isEmpty()) {
-        return false;
-      }
-      var leaf =
-          (X509Certificate)
-              CertificateFactory.getInstance("X.509")
-                  .generateCertificate(new ByteArrayInputStream(chain.get()));
-      return PeerIdentity.of(leaf).nodeId().equals(nodeId);
+      Optional<X509Certificate> leaf = leaf();
+      return leaf.isPresent() && PeerIdentity.of(leaf.get()).nodeId().equals(nodeId);
     } catch (IOException | CertificateException | CredentialException e) {
       return true;
     }
+  }
+
+  /**
+   * Returns false if the stored certificate is readable and {@code root} did not sign it directly.
+   * Needs no passphrase.
+   */
+  public boolean mayBeIssuedBy(RootCertificate root) {
+    try {
+      return leaf()
+          .map(leaf -> root.certificates().stream().anyMatch(issuer -> isSignedBy(leaf, issuer)))
+          .orElse(true);
+    } catch (IOException | CertificateException e) {
+      return true;
+    }
+  }
+
+  private static boolean isSignedBy(X509Certificate certificate, X509Certificate issuer) {
+    try {
+      certificate.verify(issuer.getPublicKey());
+      return true;
+    } catch (GeneralSecurityException e) {
+      return false;
+    }
+  }
+
+  private Optional<X509Certificate> leaf() throws IOException, CertificateException {
+    Optional<byte[]> chain = read(CHAIN);
+    return chain.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            (X509Certificate)
+                CertificateFactory.getInstance("X.509")
+                    .generateCertificate(new ByteArrayInputStream(chain.get())));
   }
 
   /** Sets the passphrase for later loads and stores of the private key; empty for none. */

@@ -5,8 +5,11 @@ import dev.swarm.core.pki.NodeIdentity;
 import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.Reason;
 import dev.swarm.worker.api.SwarmException;
+import dev.swarm.worker.disk.FileDisk;
 import dev.swarm.worker.identity.KeyPassphrase;
 import dev.swarm.worker.identity.NodeDirectory;
+import dev.swarm.worker.runtime.NodeCleanup;
+import dev.swarm.worker.task.AdoptedTasks;
 import java.io.IOException;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -124,13 +127,55 @@ final class MembershipController {
     }
   }
 
+  void adoptWorker(NodeIdentity identity, NodeDirectory.State state) {
+    try {
+      directory.create();
+      AdoptedTasks.expect(new FileDisk(directory.worker()));
+    } catch (IOException e) {
+      throw new SwarmException("cannot write to the data directory: " + Reason.of(e), e);
+    }
+    var _ = create(identity, state, startup(Startup.Kind.JOIN, Optional.empty()));
+  }
+
+  /** See {@link NodeLifecycle#abandon}. */
+  void abandon(String nodeId, boolean removeTasks, Runnable commit) throws IOException {
+    Optional<Membership> member = machine.membership();
+    // The manager stops first, or it would reschedule this node's tasks to the workers.
+    member.ifPresent(now -> now.manager().close());
+    try {
+      commit.run();
+    } catch (RuntimeException e) {
+      if (member.isPresent()) {
+        member.get().close();
+        var _ = restart(member.get().identity(), member.get().state(), member.get().unlockKey());
+      }
+      throw e;
+    }
+    NodeCleanup cleanup = host.runtime().cleanup(nodeId);
+    try {
+      if (removeTasks) {
+        member.ifPresent(now -> now.leave(true));
+        cleanup.removeContainers(directory);
+      }
+    } finally {
+      member.ifPresent(Membership::close);
+      discard();
+    }
+    if (machine.current() instanceof NodeState.Failed(String error)) {
+      throw new IOException(error);
+    }
+    cleanup.releaseHost();
+  }
+
   SwarmException failure() {
     return new SwarmException(machine.current().status().error());
   }
 
   /** Makes the node inactive, and removes its networks and its swarm state files. */
   void discard() {
-    machine.changeTo(new NodeState.Inactive());
+    if (!(machine.current() instanceof NodeState.Inactive)) {
+      machine.changeTo(new NodeState.Inactive());
+    }
     host.runtime().networks().ifPresent(networks -> networks.leave());
     deleteFiles();
   }

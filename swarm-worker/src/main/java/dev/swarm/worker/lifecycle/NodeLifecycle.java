@@ -216,6 +216,34 @@ public final class NodeLifecycle implements AutoCloseable {
     }
   }
 
+  /**
+   * Starts a node that is in no swarm as the worker that Docker Engine was, without waiting for its
+   * registration. Call inside {@link #exclusively}.
+   */
+  public void adoptWorker(NodeIdentity identity, NodeDirectory.State addresses) {
+    machine.changeTo(new NodeState.Initializing());
+    try {
+      membershipController.adoptWorker(identity, addresses);
+    } finally {
+      if (phase() == NodePhase.INITIALIZING) {
+        machine.changeTo(new NodeState.Inactive());
+      }
+    }
+  }
+
+  /**
+   * Removes the node {@code nodeId} from this host without changing the cluster, so that Docker
+   * Engine can continue as that node. Works in any phase, and can be repeated. Call inside {@link
+   * #exclusively}.
+   *
+   * @param removeTasks false if the container engine must not be used
+   * @param commit runs after the manager has stopped and before anything is removed; if it throws,
+   *     the node restarts
+   */
+  public void abandon(String nodeId, boolean removeTasks, Runnable commit) throws IOException {
+    membershipController.abandon(nodeId, removeTasks, commit);
+  }
+
   public void join(JoinRequest request) {
     swarmJoiner.join(request);
   }

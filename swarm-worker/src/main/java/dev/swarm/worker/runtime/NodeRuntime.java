@@ -126,6 +126,10 @@ public final class NodeRuntime implements AutoCloseable {
             threads));
   }
 
+  public NodeCleanup cleanup(String nodeId) {
+    return new NodeCleanup(nodeId, docker, networks);
+  }
+
   @Override
   public void close() {
     networks.ifPresent(own -> own.close());

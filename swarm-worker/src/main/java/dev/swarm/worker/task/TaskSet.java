@@ -54,6 +54,7 @@ public final class TaskSet {
   private final TaskRecordStore taskRecordStore;
   private final ManagerContactTracker managerContactTracker;
   private final OrphanContainerCleaner orphanContainerCleaner;
+  private final AdoptedTasks adoptedTasks;
   private final TreeMap<String, TaskRunner> runners = new TreeMap<>();
 
   /** Tasks marked for shutdown while this node was disconnected. New tasks wait for them to end. */
@@ -80,6 +81,7 @@ public final class TaskSet {
     this.dependencies = dependencies;
     this.listener = listener;
     this.taskRecordStore = new TaskRecordStore(disk, loop);
+    this.adoptedTasks = new AdoptedTasks(disk);
     this.managerContactTracker = new ManagerContactTracker(clock);
     this.orphanContainerCleaner =
         new OrphanContainerCleaner(engine, loop, runners::containsKey, this::retryWaiting);
@@ -99,6 +101,9 @@ public final class TaskSet {
       if (!record.getRemoved()) {
         known.add(record.getTask());
       }
+    }
+    if (runners.isEmpty()) {
+      adoptedTasks.restore();
     }
     restored = true;
     wasAway = true;
@@ -124,6 +129,7 @@ public final class TaskSet {
       awaitStale();
     }
     going.forEach(this::assign);
+    adoptedTasks.assigned();
     watchLimits();
     if (restored) {
       restored = false;
@@ -262,7 +268,7 @@ public final class TaskSet {
       LOG.warn("ignoring a task with the invalid ID \"{}\"", task.getId());
       return;
     }
-    TaskRecord record = TaskRecord.newBuilder().setTask(task).setStatus(task.getStatus()).build();
+    TaskRecord record = TaskRecord.newBuilder().setTask(task).setStatus(adoptedTasks.initialStatus(task)).build();
     TaskRunner runner = runner(record, !stale.isEmpty());
     runners.put(task.getId(), runner);
     changed(runner);

@@ -115,7 +115,7 @@ public final class NodeControl {
           ? FeatureLevels.refusalOfManager(draft, old.description().getFeatureLevel())
           : Optional.of(
               Refuse.precondition(
-                  "node %s cannot become a manager: only nodes that run 'swarm daemon' can be promoted, not Docker Engine nodes"
+                  "node %s cannot become a manager: only nodes that run 'swarm daemon' can be promoted, not Docker Engine nodes; to convert the node and keep its labels, run 'swarm adopt --check' on it"
                       .formatted(old.id())));
     }
     return Checks.OK;

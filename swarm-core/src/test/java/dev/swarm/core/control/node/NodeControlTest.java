@@ -118,9 +118,9 @@ class NodeControlTest {
   void nodeThatCannotJoinRaftCannotBePromoted() {
     NodeId id = controlApiFixture.node("n1", Node.State.READY, NodeRole.WORKER);
     UpdateNodeRequest promote = update(id, s -> s.setDesiredRole(NodeRole.MANAGER));
-    assertEquals(
-        Kind.FAILED_PRECONDITION,
-        controlApiFixture.reject(NodeControl.update(promote, ineligibleVoters)).kind());
+    var rejection = controlApiFixture.reject(NodeControl.update(promote, ineligibleVoters));
+    assertEquals(Kind.FAILED_PRECONDITION, rejection.kind());
+    assertTrue(rejection.message().contains("swarm adopt"), rejection.message());
     controlApiFixture.accept(NodeControl.update(promote, voters));
   }
 
