@@ -17,8 +17,8 @@ import java.util.stream.Collectors;
 public final class RevertRules {
   /** The refusal after the root CA has changed. */
   public static final String ROOT_ROTATED =
-      "the root CA has been rotated since the adoption, or is being rotated, so Docker's certificate"
-          + " is no longer trusted";
+      "the root CA has been rotated since the adoption, or is being rotated, so Docker's"
+          + " certificate is no longer trusted";
 
   /** Nodes hold three keys and can follow a change of only one key at a time. */
   private static final int KEY_ROTATIONS_MAX = 1;
@@ -74,9 +74,9 @@ public final class RevertRules {
     List<String> warnings = new ArrayList<>();
     if (keyRotations(cluster(docker), cluster(current)) > KEY_ROTATIONS_MAX) {
       warnings.add(
-          "the gossip and IPsec keys have been rotated at least twice since the adoption, and Docker"
-              + " Engine cannot switch back that far. Overlay networks may fail until you restart"
-              + " Docker Engine on every Docker worker, which restarts the worker's tasks");
+          "the gossip and IPsec keys have been rotated at least twice since the adoption, and"
+              + " Docker Engine cannot switch back that far. Overlay networks may fail until you"
+              + " restart Docker Engine on every Docker worker, which restarts the worker's tasks");
     }
     List<String> daemons =
         current.nodes().stream()
@@ -114,7 +114,13 @@ public final class RevertRules {
 
   private static String list(List<String> names) {
     String first =
-        names.stream().sorted().limit(NAMES_MAX).map(Printable::of).collect(Collectors.joining(", "));
-    return names.size() > NAMES_MAX ? first + " and " + (names.size() - NAMES_MAX) + " more" : first;
+        names.stream()
+            .sorted()
+            .limit(NAMES_MAX)
+            .map(Printable::of)
+            .collect(Collectors.joining(", "));
+    return names.size() > NAMES_MAX
+        ? first + " and " + (names.size() - NAMES_MAX) + " more"
+        : first;
   }
 }

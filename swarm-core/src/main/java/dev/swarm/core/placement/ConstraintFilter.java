@@ -36,7 +36,10 @@ final class ConstraintFilter implements Filter.Selecting {
     return -1;
   }
 
-  /** A daemon that starts before its engine knows neither the engine's version nor its labels yet. Its tasks must not be evicted. */
+  /**
+   * A daemon that starts before its engine knows neither the engine's version nor its labels yet.
+   * Its tasks must not be evicted.
+   */
   private static boolean isUndecided(Node node, Constraint constraint) {
     return node.description().getEngine().getEngineVersion().isEmpty()
         && node.lacksItsEngine()

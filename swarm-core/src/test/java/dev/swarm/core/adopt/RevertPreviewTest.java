@@ -119,7 +119,8 @@ class RevertPreviewTest {
         List.of(
             "SERVICE new: was created after the adoption, and will be removed",
             "SERVICE old: was removed, and will return",
-            "SERVICE web: was updated; its earlier spec will return (replicas: 1, image: nginx:1.27)",
+            "SERVICE web: was updated; its earlier spec will return (replicas: 1, image:"
+                + " nginx:1.27)",
             "TASK web: 2 of 3 will stop; Docker's manager starts replacements as needed"),
         changes());
   }
@@ -192,7 +193,10 @@ class RevertPreviewTest {
 
     editCluster(
         object ->
-            object.getRootCaBuilder().clearRootRotation().setCaCert(ByteString.copyFromUtf8("new")));
+            object
+                .getRootCaBuilder()
+                .clearRootRotation()
+                .setCaCert(ByteString.copyFromUtf8("new")));
     assertEquals(List.of(RevertRules.ROOT_ROTATED), refusals());
   }
 

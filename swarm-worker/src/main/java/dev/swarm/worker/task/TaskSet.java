@@ -268,7 +268,8 @@ public final class TaskSet {
       LOG.warn("ignoring a task with the invalid ID \"{}\"", task.getId());
       return;
     }
-    TaskRecord record = TaskRecord.newBuilder().setTask(task).setStatus(adoptedTasks.initialStatus(task)).build();
+    TaskRecord record =
+        TaskRecord.newBuilder().setTask(task).setStatus(adoptedTasks.initialStatus(task)).build();
     TaskRunner runner = runner(record, !stale.isEmpty());
     runners.put(task.getId(), runner);
     changed(runner);
