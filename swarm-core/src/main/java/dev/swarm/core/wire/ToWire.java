@@ -103,7 +103,7 @@ public final class ToWire {
         ? node(node)
         : node(node).toBuilder()
             .clearAttachments()
-            .addAllAttachments(attachments(node.networks(), List.of(), networks))
+            .addAllAttachments(attachments(node.networks(), List.of(), networks, ToWire::network))
             .build();
   }
 
@@ -165,13 +165,25 @@ public final class ToWire {
    */
   public static docker.swarmkit.v1.Task task(
       Task task, Function<String, Optional<Network>> networks) {
-    docker.swarmkit.v1.Task wire = task(task);
+    return taskBuilder(task, networks, ToWire::network).build();
+  }
+
+  /**
+   * Converts a task to a builder, so that the caller can add fields without copying the message.
+   *
+   * @param networks looks up a network by ID
+   * @param converter converts a network; it may return the same message for many tasks
+   */
+  public static docker.swarmkit.v1.Task.Builder taskBuilder(
+      Task task,
+      Function<String, Optional<Network>> networks,
+      Function<Network, docker.swarmkit.v1.Network> converter) {
+    docker.swarmkit.v1.Task.Builder wire = withoutNetworks(task);
     return task.networks().isEmpty()
         ? wire
-        : wire.toBuilder()
-            .addAllNetworks(
-                attachments(task.networks(), task.template().spec().getNetworksList(), networks))
-            .build();
+        : wire.addAllNetworks(
+            attachments(
+                task.networks(), task.template().spec().getNetworksList(), networks, converter));
   }
 
   /**
@@ -181,7 +193,8 @@ public final class ToWire {
   private static List<NetworkAttachment> attachments(
       List<Attachment> attachments,
       List<NetworkAttachmentConfig> configs,
-      Function<String, Optional<Network>> networks) {
+      Function<String, Optional<Network>> networks,
+      Function<Network, docker.swarmkit.v1.Network> converter) {
     List<NetworkAttachment> made = new ArrayList<>();
     for (Attachment attachment : attachments) {
       Optional<Network> found = networks.apply(attachment.network());
@@ -191,7 +204,7 @@ public final class ToWire {
       Network network = found.get();
       NetworkAttachment.Builder wire =
           NetworkAttachment.newBuilder()
-              .setNetwork(network(network))
+              .setNetwork(converter.apply(network))
               .addAllAddresses(attachment.addresses());
       for (NetworkAttachmentConfig config : configs) {
         if (network.isNamedBy(config.getTarget())) {
@@ -204,7 +217,7 @@ public final class ToWire {
     return made;
   }
 
-  private static docker.swarmkit.v1.Task task(Task task) {
+  private static docker.swarmkit.v1.Task.Builder withoutNetworks(Task task) {
     docker.swarmkit.v1.Task.Builder wire =
         docker.swarmkit.v1.Task.newBuilder()
             .setId(task.id().value())
@@ -230,7 +243,7 @@ public final class ToWire {
     if (!logDriver.getName().isEmpty()) {
       wire.setLogDriver(logDriver);
     }
-    return wire.build();
+    return wire;
   }
 
   private static GenericResource claim(Claim claim) {

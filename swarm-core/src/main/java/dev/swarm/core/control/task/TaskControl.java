@@ -2,6 +2,7 @@ package dev.swarm.core.control.task;
 
 import dev.swarm.core.control.ListFilters;
 import dev.swarm.core.control.Refuse;
+import dev.swarm.core.model.Network;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.ServiceId;
@@ -19,8 +20,10 @@ import docker.swarmkit.v1.ListTasksRequest;
 import docker.swarmkit.v1.ListTasksResponse;
 import docker.swarmkit.v1.RemoveTaskRequest;
 import docker.swarmkit.v1.RemoveTaskResponse;
-import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** Handles requests to read, list and remove tasks. */
@@ -34,7 +37,8 @@ public final class TaskControl {
     return snapshot
         .tasks()
         .find(new TaskId(request.getTaskId()))
-        .map(task -> GetTaskResponse.newBuilder().setTask(TaskViews.wire(task, snapshot)).build())
+        .map(task -> TaskViews.wire(task, snapshot, ToWire::network))
+        .map(task -> GetTaskResponse.newBuilder().setTask(task).build())
         .map(response -> Verdict.accept(List.of(), same -> response))
         .orElseGet(() -> Verdict.reject(Refuse.notFound(KIND, request.getTaskId())));
   }
@@ -72,11 +76,15 @@ public final class TaskControl {
   public static ListTasksResponse list(Snapshot snapshot, ListTasksRequest request) {
     ListTasksRequest.Filters filters = request.getFilters();
     ListTasksResponse.Builder response = ListTasksResponse.newBuilder();
+    // Tasks share their networks' messages, whose JSON the Engine API then finds by identity.
+    Map<String, docker.swarmkit.v1.Network> converted = new HashMap<>();
+    Function<Network, docker.swarmkit.v1.Network> networks =
+        network -> converted.computeIfAbsent(network.id(), _ -> ToWire.network(network));
     candidates(snapshot, filters)
         .filter(task -> matches(task, filters))
         .filter(task -> !filters.getUpToDate() || isUpToDate(snapshot, task))
-        .sorted(Comparator.comparing(Task::id))
-        .forEach(task -> response.addTasks(TaskViews.wire(task, snapshot)));
+        .sorted((a, b) -> a.id().compareTo(b.id()))
+        .forEach(task -> response.addTasks(TaskViews.wire(task, snapshot, networks)));
     return response.build();
   }
 
@@ -98,8 +106,9 @@ public final class TaskControl {
     return ListFilters.startsWith(filters.getIdPrefixesList(), task.id().value())
         && ListFilters.in(filters.getServiceIdsList(), task.serviceId().value())
         && ListFilters.in(filters.getNodeIdsList(), task.node().value())
-        && ListFilters.in(filters.getDesiredStatesList(), ToWire.state(task.desired()))
-        && ListFilters.labels(filters.getLabelsMap(), task.template().service().getLabelsMap())
+        && ListFilters.in(filters.getDesiredStatesValueList(), task.desired().number())
+        && (filters.getLabelsCount() == 0
+            || ListFilters.labels(filters.getLabelsMap(), task.template().service().getLabelsMap()))
         && ListFilters.in(filters.getRuntimesList(), Runtimes.name(task.template().spec()))
         && namesMatch(task, filters);
   }

@@ -1,6 +1,7 @@
 package dev.swarm.core.control.task;
 
 import dev.swarm.core.model.Cause;
+import dev.swarm.core.model.Network;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.RestartDelay;
@@ -19,6 +20,7 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -39,20 +41,22 @@ public final class TaskViews {
    * waits (for a Down node, a previous task or a restart delay), or that its node went down or was
    * removed.
    */
-  static docker.swarmkit.v1.Task wire(Task task, Snapshot snapshot) {
-    docker.swarmkit.v1.Task.Builder told =
-        ToWire.task(task, snapshot.networks()::find).toBuilder().setReason(reason(task, snapshot));
-    if (told.getStatus().getErr().isEmpty()) {
+  static docker.swarmkit.v1.Task wire(
+      Task task, Snapshot snapshot, Function<Network, docker.swarmkit.v1.Network> networks) {
+    String reason = reason(task, snapshot);
+    docker.swarmkit.v1.Task.Builder wire =
+        ToWire.taskBuilder(task, snapshot.networks()::find, networks).setReason(reason);
+    if (task.status().err().isEmpty()) {
       Optional<String> wait = nodeWait(task, snapshot).or(() -> failedStop(task, snapshot));
       if (wait.isPresent()) {
-        told.getStatusBuilder().setErr(wait.get());
+        wire.getStatusBuilder().setErr(wait.get());
       } else if (task.isHeld() && task.attempt().restart()) {
-        told.getStatusBuilder().setErr(nextTry(task));
+        wire.getStatusBuilder().setErr(nextTry(task));
       } else if (!task.isRunnable() && task.attempt().cause().isTrouble()) {
-        told.getStatusBuilder().setErr(told.getReason());
+        wire.getStatusBuilder().setErr(reason);
       }
     }
-    return told.build();
+    return wire.build();
   }
 
   private static String reason(Task task, Snapshot snapshot) {
@@ -72,12 +76,11 @@ public final class TaskViews {
   /** Explains why a task on a Down node has not been replaced. */
   private static Optional<String> nodeWait(Task task, Snapshot snapshot) {
     Node node = snapshot.nodes().get(task.node());
+    if (node == null || !node.isDown() || !task.isRunnable() || !task.occupiesNode()) {
+      return Optional.empty();
+    }
     Service service = snapshot.services().get(task.serviceId());
-    if (node == null
-        || !node.isDown()
-        || service == null
-        || !task.isRunnable()
-        || !task.occupiesNode()) {
+    if (service == null) {
       return Optional.empty();
     }
     String waiting = "node down: waiting for " + node.name();

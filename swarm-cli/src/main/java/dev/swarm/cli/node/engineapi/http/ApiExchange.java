@@ -206,10 +206,20 @@ public final class ApiExchange {
 
   /** Replies with 200 and a JSON array, without holding the whole array's JSON in memory. */
   public <T> void replyList(List<T> elements, Function<T, JsonNode> toJson) throws IOException {
+    replyJson(out -> HttpBodyCodec.writeArray(elements, toJson, out));
+  }
+
+  /** Writes a response body. */
+  public interface BodyWriter {
+    void writeTo(OutputStream out) throws IOException;
+  }
+
+  /** Replies with 200 and JSON of any size. If the writer throws, the response stays incomplete. */
+  public void replyJson(BodyWriter writer) throws IOException {
     setHeader("Content-Type", "application/json");
     response.setStatus(200);
     ChunkedResponseStream body = new ChunkedResponseStream(response);
-    HttpBodyCodec.writeArray(elements, toJson, body);
+    writer.writeTo(body);
     body.finish();
   }
 

@@ -42,7 +42,8 @@ public final class EnumJsonConverter implements JsonValueConverter {
 
   /** Returns a value's name, or a name such as {@code unknown-7} for an unknown number. */
   public String nameOf(int number) {
-    return byNumber.getOrDefault(number, "unknown-" + number);
+    String name = byNumber.get(number);
+    return name != null ? name : "unknown-" + number;
   }
 
   public String choices() {

@@ -52,9 +52,11 @@ public final class NetworkJsonMappings {
           .field("IPAMOptions", "ipam", IPAM)
           .build();
 
+  static final ProtobufJsonCache NETWORK_OF_TASK = new ProtobufJsonCache(NETWORK);
+
   static final ProtobufJsonMapping ATTACHMENT =
       ProtobufJsonMapping.of(NetworkAttachment.getDefaultInstance())
-          .always("Network", "network", new ProtobufJsonCache(NETWORK))
+          .always("Network", "network", NETWORK_OF_TASK)
           .field("Addresses", "addresses")
           .build();
 

@@ -57,6 +57,11 @@ final class ProtobufJsonCache implements JsonValueConverter {
     return new POJONode(new RawValue(written.get((Message) message)));
   }
 
+  /** Returns the message's JSON in UTF-8. The array is shared, and must not be modified. */
+  byte[] bytes(Message message) {
+    return written.get(message).asUnquotedUTF8();
+  }
+
   @Override
   public boolean isEmpty(Object value) {
     return false;

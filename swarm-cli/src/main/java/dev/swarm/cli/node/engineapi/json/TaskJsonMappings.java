@@ -82,7 +82,7 @@ public final class TaskJsonMappings {
   static final ProtobufJsonMapping TASK_SPEC = taskSpec().build();
 
   /** The spec as it appears in a task. All tasks of one service version share its JSON. */
-  private static final ProtobufJsonCache SPEC_OF_TASK =
+  static final ProtobufJsonCache SPEC_OF_TASK =
       new ProtobufJsonCache(taskSpec().written(TaskRuntimeMapping::adaptForDockerCli).build());
 
   private static final ProtobufJsonMapping CONTAINER_STATUS =
@@ -92,6 +92,11 @@ public final class TaskJsonMappings {
           .always("ExitCode", "exit_code")
           .build();
 
+  static final ProtobufJsonMapping PORT_STATUS =
+      ProtobufJsonMapping.of(PortStatus.getDefaultInstance())
+          .field("Ports", "ports", CommonJsonMappings.PORT)
+          .build();
+
   private static final ProtobufJsonMapping STATUS =
       ProtobufJsonMapping.of(TaskStatus.getDefaultInstance())
           .always("Timestamp", "timestamp")
@@ -99,14 +104,17 @@ public final class TaskJsonMappings {
           .field("Message", "message")
           .field("Err", "err")
           .field("ContainerStatus", "container", CONTAINER_STATUS)
-          .always(
-              "PortStatus",
-              "port_status",
-              ProtobufJsonMapping.of(PortStatus.getDefaultInstance())
-                  .field("Ports", "ports", CommonJsonMappings.PORT)
-                  .build())
+          .always("PortStatus", "port_status", PORT_STATUS)
           .build();
 
+  static final ProtobufJsonMapping VOLUME =
+      ProtobufJsonMapping.of(VolumeAttachment.getDefaultInstance())
+          .field("ID", "id")
+          .field("Source", "source")
+          .field("Target", "target")
+          .build();
+
+  /** {@link TaskListJsonWriter} writes the same JSON for lists, so change both together. */
   public static final ProtobufJsonMapping TASK =
       ProtobufJsonMapping.of(Task.getDefaultInstance())
           .always("ID", "id")
@@ -123,14 +131,7 @@ public final class TaskJsonMappings {
               "GenericResources", "assigned_generic_resources", CommonJsonMappings.GENERIC_RESOURCE)
           .field("JobIteration", "job_iteration", CommonJsonMappings.VERSION)
           .field("Reason", "reason")
-          .orNull(
-              "Volumes",
-              "volumes",
-              ProtobufJsonMapping.of(VolumeAttachment.getDefaultInstance())
-                  .field("ID", "id")
-                  .field("Source", "source")
-                  .field("Target", "target")
-                  .build())
+          .orNull("Volumes", "volumes", VOLUME)
           .build();
 
   private TaskJsonMappings() {}

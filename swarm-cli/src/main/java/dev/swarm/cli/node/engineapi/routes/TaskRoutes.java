@@ -3,7 +3,9 @@ package dev.swarm.cli.node.engineapi.routes;
 import dev.swarm.cli.node.engineapi.http.ApiExchange;
 import dev.swarm.cli.node.engineapi.http.QueryFilters;
 import dev.swarm.cli.node.engineapi.json.TaskJsonMappings;
+import dev.swarm.cli.node.engineapi.json.TaskListJsonWriter;
 import docker.swarmkit.v1.ListTasksRequest;
+import docker.swarmkit.v1.Task;
 import docker.swarmkit.v1.TaskState;
 import java.io.IOException;
 import java.util.List;
@@ -42,8 +44,8 @@ final class TaskRoutes {
       wanted.addNodeIds(swarm.node(node).getId());
     }
     var request = ListTasksRequest.newBuilder().setFilters(wanted).build();
-    apiExchange.replyList(
-        swarm.control().listTasks(request).getTasksList(), TaskJsonMappings.TASK::write);
+    List<Task> tasks = swarm.control().listTasks(request).getTasksList();
+    apiExchange.replyJson(out -> TaskListJsonWriter.write(tasks, out));
   }
 
   void inspect(ApiExchange apiExchange) throws IOException {
