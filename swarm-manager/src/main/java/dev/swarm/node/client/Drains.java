@@ -4,10 +4,8 @@ import dev.swarm.core.PublicApi;
 import dev.swarm.v1.DrainNodeRequest;
 import dev.swarm.v1.DrainStatus;
 import dev.swarm.v1.DrainsGrpc;
-import dev.swarm.v1.DrainsGrpc.DrainsBlockingStub;
 import dev.swarm.v1.GetDrainStatusRequest;
 import dev.swarm.worker.api.InvalidRequestException;
-import docker.swarmkit.v1.ControlGrpc.ControlBlockingStub;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
@@ -39,7 +37,7 @@ public final class Drains {
    */
   public DrainStatus start(String nameOrId, DrainOptions options) {
     DrainNodeRequest request = options.requestFor(idOf(nameOrId));
-    return connection.call(control -> stub(control).drainNode(request));
+    return connection.callService(DrainsGrpc::newBlockingStub, stub -> stub.drainNode(request));
   }
 
   /** Returns which replicas have left the node, and what the others wait for. */
@@ -49,7 +47,8 @@ public final class Drains {
 
   private static DrainStatus status(RetryingManagerConnection connection, String id) {
     GetDrainStatusRequest request = GetDrainStatusRequest.newBuilder().setNodeId(id).build();
-    return connection.call(control -> stub(control).getDrainStatus(request));
+    return connection.callService(
+        DrainsGrpc::newBlockingStub, stub -> stub.getDrainStatus(request));
   }
 
   /**
@@ -84,10 +83,5 @@ public final class Drains {
 
   private String idOf(String nameOrId) {
     return new Nodes(connection).get(nameOrId).getId();
-  }
-
-  private static DrainsBlockingStub stub(ControlBlockingStub control) {
-    return DrainsGrpc.newBlockingStub(control.getChannel())
-        .withDeadline(control.getCallOptions().getDeadline());
   }
 }

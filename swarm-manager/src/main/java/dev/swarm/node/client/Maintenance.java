@@ -137,10 +137,6 @@ public final class Maintenance {
   private static MaintenanceStatus call(
       RetryingManagerConnection connection,
       Function<MaintenanceBlockingStub, MaintenanceStatus> request) {
-    return connection.call(
-        control ->
-            request.apply(
-                MaintenanceGrpc.newBlockingStub(control.getChannel())
-                    .withDeadline(control.getCallOptions().getDeadline())));
+    return connection.callService(MaintenanceGrpc::newBlockingStub, request);
   }
 }

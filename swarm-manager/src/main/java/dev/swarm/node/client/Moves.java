@@ -162,10 +162,6 @@ public final class Moves {
 
   private static <R> R call(
       RetryingManagerConnection connection, Function<TaskMovesBlockingStub, R> request) {
-    return connection.call(
-        control ->
-            request.apply(
-                TaskMovesGrpc.newBlockingStub(control.getChannel())
-                    .withDeadline(control.getCallOptions().getDeadline())));
+    return connection.callService(TaskMovesGrpc::newBlockingStub, request);
   }
 }

@@ -13,6 +13,7 @@ import io.grpc.Context;
 import io.grpc.Deadline;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.grpc.stub.AbstractStub;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -54,6 +55,19 @@ final class RetryingManagerConnection {
   /** Sends a request that is safe to repeat. */
   <R> R call(Function<ControlBlockingStub, R> request) {
     return call(request, () -> {});
+  }
+
+  /** Sends a request that is safe to repeat to a gRPC service other than Control. */
+  <S extends AbstractStub<S>, R> R callService(
+      Function<Channel, S> factory, Function<S, R> request) {
+    return call(
+        control ->
+            request.apply(
+                factory
+                    .apply(control.getChannel())
+                    .withDeadline(control.getCallOptions().getDeadline())
+                    // A report on a large cluster exceeds gRPC's 4 MiB.
+                    .withMaxInboundMessageSize(Integer.MAX_VALUE)));
   }
 
   /**

@@ -15,11 +15,7 @@ import java.util.function.Function;
 /** Sends requests to the Revisions gRPC service, with the connection's retries and deadlines. */
 record RevisionCalls(RetryingManagerConnection connection) {
   <R> R call(Function<RevisionsBlockingStub, R> request) {
-    return connection.call(
-        control ->
-            request.apply(
-                RevisionsGrpc.newBlockingStub(control.getChannel())
-                    .withDeadline(control.getCallOptions().getDeadline())));
+    return connection.callService(RevisionsGrpc::newBlockingStub, request);
   }
 
   ApplyDataResponse apply(ApplyDataRequest.Builder request) {

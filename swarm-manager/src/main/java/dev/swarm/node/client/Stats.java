@@ -44,11 +44,7 @@ public final class Stats {
   }
 
   private StatsReport get(GetStatsRequest.Builder request) {
-    return connection.call(
-        control ->
-            StatsGrpc.newBlockingStub(control.getChannel())
-                .withDeadline(control.getCallOptions().getDeadline())
-                .withMaxInboundMessageSize(Integer.MAX_VALUE)
-                .getStats(request.build()));
+    return connection.callService(
+        StatsGrpc::newBlockingStub, stub -> stub.getStats(request.build()));
   }
 }

@@ -87,11 +87,7 @@ public final class WhatIfQuery {
   public Prediction predict() {
     // A simulation may take longer than the connection's timeout for a first attempt.
     var deadline = connection.deadline();
-    return connection.call(
-        control ->
-            WhatIfGrpc.newBlockingStub(control.getChannel())
-                .withDeadline(deadline)
-                .withMaxInboundMessageSize(Integer.MAX_VALUE)
-                .predict(request));
+    return connection.callService(
+        WhatIfGrpc::newBlockingStub, stub -> stub.withDeadline(deadline).predict(request));
   }
 }
