@@ -2,13 +2,10 @@ package dev.swarm.cli.client.command.node;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.client.command.framework.CommandContext;
-import dev.swarm.cli.http.DaemonErrorException;
+import dev.swarm.cli.client.command.framework.DaemonPoller;
 import dev.swarm.cli.http.RequestTarget;
-import dev.swarm.cli.terminal.Sleeper;
 import dev.swarm.core.text.Printable;
 import java.io.IOException;
-import java.io.InterruptedIOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -17,12 +14,7 @@ import java.util.function.Consumer;
 
 /** Polls a node's drain until it is complete, and reports each change in a task's progress. */
 final class NodeDrainWatcher {
-  private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
-
-  /** The drain continues during an election or a daemon restart, and so does the wait. */
-  private static final Duration OUTAGE_MAX = Duration.ofMinutes(1);
-
-  private final CommandContext context;
+  private final DaemonPoller poller;
   private final Consumer<String> progress;
   private final Map<String, JsonNode> shown = new LinkedHashMap<>();
 
@@ -32,7 +24,7 @@ final class NodeDrainWatcher {
    * @param progress receives lines such as {@code web.1: moved to node2}
    */
   NodeDrainWatcher(CommandContext context, Consumer<String> progress) {
-    this.context = context;
+    this.poller = new DaemonPoller(context, "the drain");
     this.progress = progress;
   }
 
@@ -69,7 +61,8 @@ final class NodeDrainWatcher {
       if (status.path("Complete").asBoolean()) {
         return status;
       }
-      status = poll(status.path("NodeID").asText());
+      poller.pause();
+      status = poller.get(target(status.path("NodeID").asText()));
     }
   }
 
@@ -96,24 +89,5 @@ final class NodeDrainWatcher {
 
   private void report(String name, String message) {
     progress.accept(Printable.of(name + ": " + message));
-  }
-
-  private JsonNode poll(String node) throws IOException {
-    Sleeper sleeper = context.clientEnvironment().sleeper();
-    long started = sleeper.nanoTime();
-    while (true) {
-      try {
-        sleeper.sleep(POLL_INTERVAL);
-        return context.api().get(target(node));
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        throw new InterruptedIOException("interrupted while waiting for the drain");
-      } catch (IOException e) {
-        boolean permanent = e instanceof DaemonErrorException error && error.status() < 500;
-        if (permanent || sleeper.nanoTime() - started > OUTAGE_MAX.toNanos()) {
-          throw e;
-        }
-      }
-    }
   }
 }

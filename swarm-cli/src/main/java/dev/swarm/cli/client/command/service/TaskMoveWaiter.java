@@ -3,14 +3,13 @@ package dev.swarm.cli.client.command.service;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.cli.client.command.framework.CommandContext;
+import dev.swarm.cli.client.command.framework.DaemonPoller;
 import dev.swarm.cli.client.command.framework.InterruptHook;
 import dev.swarm.cli.http.DaemonErrorException;
 import dev.swarm.cli.http.Json;
 import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.core.text.Printable;
 import java.io.IOException;
-import java.io.InterruptedIOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -21,12 +20,8 @@ import java.util.Set;
 
 /** Waits until the moves of a rebalance or restart have finished, and prints their progress. */
 final class TaskMoveWaiter {
-  private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
-
-  /** How long to keep polling while the daemon or a leader is unavailable. */
-  private static final Duration OUTAGE_MAX = Duration.ofSeconds(60);
-
   private final CommandContext commandContext;
+  private final DaemonPoller poller;
   private final JsonNode plan;
   private final boolean quiet;
   private final Map<String, String> shown = new HashMap<>();
@@ -34,6 +29,7 @@ final class TaskMoveWaiter {
 
   private TaskMoveWaiter(CommandContext commandContext, JsonNode plan, boolean quiet) {
     this.commandContext = commandContext;
+    this.poller = new DaemonPoller(commandContext, "tasks to be replaced");
     this.plan = plan;
     this.quiet = quiet;
   }
@@ -50,9 +46,6 @@ final class TaskMoveWaiter {
             commandContext.err(),
             () -> "\nThe managers continue to replace the tasks; see 'swarm service ps'.\n")) {
       return new TaskMoveWaiter(commandContext, plan, quiet).run();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new InterruptedIOException("interrupted while waiting for tasks to be replaced");
     }
   }
 
@@ -62,33 +55,24 @@ final class TaskMoveWaiter {
     return problems.isEmpty() ? 0 : 1;
   }
 
-  private List<String> run() throws IOException, InterruptedException {
+  private List<String> run() throws IOException {
     Set<String> open = new LinkedHashSet<>();
     plan.path("Moves").forEach(move -> open.add(move.path("ServiceID").asText()));
-    var sleeper = commandContext.clientEnvironment().sleeper();
-    long answeredAt = sleeper.nanoTime();
     while (!open.isEmpty()) {
       for (String service : List.copyOf(open)) {
         try {
           if (hasFinished(service)) {
             open.remove(service);
           }
-          answeredAt = sleeper.nanoTime();
         } catch (DaemonErrorException e) {
-          if (e.notFound()) {
-            open.remove(service); // removed meanwhile, together with its moves
-          } else if (e.status() < 500 || sleeper.nanoTime() - answeredAt > OUTAGE_MAX.toNanos()) {
+          if (!e.notFound()) {
             throw e;
           }
-        } catch (IOException e) {
-          // The local daemon may be restarting.
-          if (sleeper.nanoTime() - answeredAt > OUTAGE_MAX.toNanos()) {
-            throw e;
-          }
+          open.remove(service); // removed meanwhile, together with its moves
         }
       }
       if (!open.isEmpty()) {
-        sleeper.sleep(POLL_INTERVAL);
+        poller.pause();
       }
     }
     return problems;
@@ -96,11 +80,9 @@ final class TaskMoveWaiter {
 
   private boolean hasFinished(String service) throws IOException {
     JsonNode progress =
-        commandContext
-            .api()
-            .get(
-                RequestTarget.of("services", service, "moves")
-                    .with("since", plan.path("StartedAtMillis").asText()));
+        poller.get(
+            RequestTarget.of("services", service, "moves")
+                .with("since", plan.path("StartedAtMillis").asText()));
     for (JsonNode move : progress.path("Active")) {
       String name = move.path("Name").asText();
       String status = move.path("Status").asText();
@@ -134,8 +116,7 @@ final class TaskMoveWaiter {
     CommandContext.filter(filters, "service", service);
     CommandContext.filter(filters, "desired-state", "running");
     Set<String> ids = new HashSet<>();
-    commandContext
-        .api()
+    poller
         .get(CommandContext.filtered(RequestTarget.of("tasks"), filters))
         .forEach(task -> ids.add(task.path("ID").asText()));
     return ids;

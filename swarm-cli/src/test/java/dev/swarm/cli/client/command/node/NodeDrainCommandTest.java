@@ -9,6 +9,7 @@ import dev.swarm.cli.client.command.CommandRunner.Outcome;
 import dev.swarm.cli.http.Json;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -97,5 +98,25 @@ class NodeDrainCommandTest {
     assertEquals("Node a is not draining.\n", outcome.out());
     assertEquals("", outcome.changes());
     assertTrue(drain("--status --allow-pending").err().contains("--status does not start a drain"));
+  }
+
+  @Test
+  void waitFailsIfAnOutageDoesNotEnd() throws IOException {
+    String[] answers = new String[300];
+    Arrays.fill(answers, FakeDaemon.error(503, "no leader"));
+    answers[0] = WAITING;
+    answers[answers.length - 1] = MOVED; // after 75 s
+    Outcome outcome = drain("--wait", answers);
+
+    assertEquals(1, outcome.code());
+    assertTrue(outcome.err().contains("no leader"), outcome.err());
+  }
+
+  @Test
+  void waitDoesNotRetryAClientError() throws IOException {
+    Outcome outcome = drain("--wait", WAITING, FakeDaemon.error(404, "node not found"), MOVED);
+
+    assertEquals(1, outcome.code());
+    assertTrue(outcome.err().contains("node not found"), outcome.err());
   }
 }
