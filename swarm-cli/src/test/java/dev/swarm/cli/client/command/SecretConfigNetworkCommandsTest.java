@@ -88,16 +88,16 @@ class SecretConfigNetworkCommandsTest {
 
   @Test
   void emptyOversizedOrUnreadableDataIsRejected() throws IOException {
-    String big = "x".repeat(500 * 1024 + 1);
+    String big = "x".repeat(500 * 1024);
     Outcome tooBig = typing(big, "secret", "create", "key", "-");
     assertEquals(1, tooBig.code());
-    assertEquals(
-        "error reading from STDIN: a secret holds at most 500 KiB of data\n", tooBig.err());
+    assertEquals("error reading from STDIN: a secret must be smaller than 500 KiB\n", tooBig.err());
     assertEquals("", tooBig.changes());
+    assertEquals(0, typing(big.substring(1), "secret", "create", "key", "-").code());
     assertEquals(0, typing(big, "config", "create", "motd", "-").code());
-    String huge = "x".repeat(1000 * 1024 + 1);
+    String huge = "x".repeat(1000 * 1024);
     assertTrue(
-        typing(huge, "config", "create", "motd", "-").err().contains("holds at most 1000 KiB"));
+        typing(huge, "config", "create", "motd", "-").err().contains("smaller than 1000 KiB"));
     assertEquals(
         "error reading from STDIN: data is empty\n",
         typing("", "secret", "create", "key", "-").err());

@@ -3,6 +3,7 @@ package dev.swarm.cli.client.command.compose;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.cli.client.command.compose.YamlValue.Mapping;
 import dev.swarm.cli.client.command.compose.YamlValue.Scalar;
+import dev.swarm.cli.client.command.secret.SecretOrConfigKind;
 import dev.swarm.cli.client.command.spec.JsonFieldEditor;
 import dev.swarm.cli.http.Json;
 import java.io.IOException;
@@ -24,9 +25,6 @@ import java.util.Set;
 public final class StackResourceRequestBuilder {
   /** The network for services that list no networks. */
   static final String DEFAULT_NETWORK = "default";
-
-  private static final int SECRET_KIBIBYTES_MAX = 500;
-  private static final int CONFIG_KIBIBYTES_MAX = 1000;
 
   private final ComposeProject composeProject;
   private final StackNamespace stackNamespace;
@@ -111,27 +109,28 @@ public final class StackResourceRequestBuilder {
 
   /** Returns the create requests for the non-external secrets, including their data. */
   public List<ObjectNode> secrets() throws IOException {
-    return stored("secrets", SECRET_KIBIBYTES_MAX);
+    return stored("secrets", SecretOrConfigKind.SECRET);
   }
 
   /** Returns the create requests for the non-external configs, including their data. */
   public List<ObjectNode> configs() throws IOException {
-    return stored("configs", CONFIG_KIBIBYTES_MAX);
+    return stored("configs", SecretOrConfigKind.CONFIG);
   }
 
-  private List<ObjectNode> stored(String section, int kibibytesMax) throws IOException {
+  private List<ObjectNode> stored(String section, SecretOrConfigKind kind) throws IOException {
     List<ObjectNode> requests = new ArrayList<>();
     Mapping declared = composeProject.tree().child(section);
     for (String name : declared.entries().keySet()) {
       Mapping object = declared.child(name);
       if (!object.on("external")) {
-        requests.add(stored(stackNamespace.resolve(name, object), object, kibibytesMax));
+        requests.add(stored(stackNamespace.resolve(name, object), object, kind));
       }
     }
     return requests;
   }
 
-  private ObjectNode stored(String name, Mapping object, int kibibytesMax) throws IOException {
+  private ObjectNode stored(String name, Mapping object, SecretOrConfigKind kind)
+      throws IOException {
     ObjectNode spec = Json.object().put("Name", name);
     stackNamespace.label(spec, object.map("labels"));
     if (object.get("driver").isPresent()) {
@@ -141,9 +140,9 @@ public final class StackResourceRequestBuilder {
       ObjectNode driver = spec.putObject("Driver").put("Name", object.text("driver").orElse(""));
       JsonFieldEditor.setMap(driver, "Options", object.map("driver_opts"));
     } else {
-      byte[] data = data(object, kibibytesMax);
-      if (data.length > kibibytesMax * 1024) {
-        throw object.place().error("more than " + kibibytesMax + " KiB of data");
+      byte[] data = data(object, kind);
+      if (data.length >= kind.bytesLimit()) {
+        throw object.place().error(kind.tooLarge());
       }
       spec.put("Data", Base64.getEncoder().encodeToString(data));
     }
@@ -153,7 +152,7 @@ public final class StackResourceRequestBuilder {
     return spec;
   }
 
-  private byte[] data(Mapping object, int kibibytesMax) throws IOException {
+  private byte[] data(Mapping object, SecretOrConfigKind kind) throws IOException {
     long sources =
         List.of("file", "environment", "content").stream()
             .filter(source -> object.get(source).isPresent())
@@ -176,12 +175,12 @@ public final class StackResourceRequestBuilder {
       }
       return value.getBytes(StandardCharsets.UTF_8);
     }
-    return file(object.scalar("file").orElseThrow(), kibibytesMax);
+    return file(object.scalar("file").orElseThrow(), kind);
   }
 
-  private byte[] file(Scalar name, int kibibytesMax) throws IOException {
+  private byte[] file(Scalar name, SecretOrConfigKind kind) throws IOException {
     try (InputStream in = Files.newInputStream(Path.of(name.text()))) {
-      return in.readNBytes(kibibytesMax * 1024 + 1);
+      return in.readNBytes(kind.bytesLimit());
     } catch (NoSuchFileException e) {
       throw name.place().error("open " + e.getFile() + ": no such file or directory");
     } catch (AccessDeniedException e) {

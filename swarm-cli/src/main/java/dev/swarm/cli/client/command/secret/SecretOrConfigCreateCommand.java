@@ -80,15 +80,8 @@ public final class SecretOrConfigCreateCommand {
     if (data.length == 0) {
       throw new IOException("error reading from " + source + ": data is empty");
     }
-    if (data.length > kind.kibibytesMax() * 1024) {
-      throw new IOException(
-          "error reading from "
-              + source
-              + ": a "
-              + kind.noun()
-              + " holds at most "
-              + kind.kibibytesMax()
-              + " KiB of data");
+    if (data.length >= kind.bytesLimit()) {
+      throw new IOException("error reading from " + source + ": " + kind.tooLarge());
     }
     return data;
   }
@@ -107,8 +100,8 @@ public final class SecretOrConfigCreateCommand {
     }
   }
 
-  /** Reads at most one byte more than the limit, which is enough to detect oversized data. */
+  /** Reads no further than the limit, which is enough to detect oversized data. */
   private static byte[] readSome(InputStream in, SecretOrConfigKind kind) throws IOException {
-    return in.readNBytes(kind.kibibytesMax() * 1024 + 1);
+    return in.readNBytes(kind.bytesLimit());
   }
 }

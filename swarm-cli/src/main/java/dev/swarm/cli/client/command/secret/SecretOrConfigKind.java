@@ -9,11 +9,11 @@ public enum SecretOrConfigKind {
   CONFIG("Config", 1000);
 
   private final String word;
-  private final int kibibytesMax;
+  private final int kibibytesLimit;
 
-  SecretOrConfigKind(String word, int kibibytesMax) {
+  SecretOrConfigKind(String word, int kibibytesLimit) {
     this.word = word;
-    this.kibibytesMax = kibibytesMax;
+    this.kibibytesLimit = kibibytesLimit;
   }
 
   public String noun() {
@@ -29,9 +29,14 @@ public enum SecretOrConfigKind {
     return name();
   }
 
-  /** Returns the maximum data size in KiB, which the managers also enforce. */
-  int kibibytesMax() {
-    return kibibytesMax;
+  /** Returns the smallest data size in bytes that the managers reject, as Docker's do. */
+  public int bytesLimit() {
+    return kibibytesLimit * 1024;
+  }
+
+  /** Returns the error message for data that has reached {@link #bytesLimit}. */
+  public String tooLarge() {
+    return "a " + noun() + " must be smaller than " + kibibytesLimit + " KiB";
   }
 
   public RequestTarget all() {
