@@ -8,10 +8,7 @@ public final class MessageLimits {
   /** The largest response accepted from a manager. It must fit all of a node's task assignments. */
   public static final int ANSWERED_BYTES_MAX = 256 << 20;
 
-  /**
-   * The maximum total size of a call's headers. A manager's port applies a lower limit (16 KiB) to
-   * all callers.
-   */
+  /** The maximum total size of the headers in a manager's response. */
   public static final int HEADER_BYTES_MAX = 64 << 10;
 
   private MessageLimits() {}

@@ -24,7 +24,7 @@ public final class ManagerPort {
 
   /**
    * Returns a server builder with TLS, authorization by {@code authority}, limits on messages (4
-   * MiB), headers and handshakes, and frequent keepalive pings permitted.
+   * MiB) and handshakes, and frequent keepalive pings permitted.
    */
   public static NettyServerBuilder builder(
       SocketAddress address, IdentityHolder identity, Authority authority) {
@@ -32,7 +32,6 @@ public final class ManagerPort {
         .sslContext(sslContext(identity))
         .intercept(new CallerInterceptor(authority))
         .maxInboundMessageSize(MessageLimits.CALLED_BYTES_MAX)
-        .maxInboundMetadataSize(MessageLimits.HEADER_BYTES_MAX)
         .handshakeTimeout(HANDSHAKE_SECONDS_MAX, TimeUnit.SECONDS)
         .permitKeepAliveTime(1, TimeUnit.SECONDS)
         .permitKeepAliveWithoutCalls(true);
