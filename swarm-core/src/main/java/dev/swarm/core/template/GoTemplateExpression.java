@@ -36,20 +36,48 @@ interface GoTemplateExpression {
     }
   }
 
-  /** A field access, {@code of.name}. */
-  record Field(GoTemplateExpression of, String name, int offset) implements GoTemplateExpression {
+  /** One name in a {@link FieldChain}. */
+  record Field(String name, int offset) {}
+
+  /** Field accesses, {@code of.a.b}. A list, so that a long chain cannot overflow the stack. */
+  record FieldChain(GoTemplateExpression of, List<Field> fields) implements GoTemplateExpression {
+    @Override
+    public int offset() {
+      return fields.getLast().offset();
+    }
+
     @Override
     public Object value(TemplateEvaluator templateEvaluator, Object dot) {
-      return templateEvaluator.field(this, of.value(templateEvaluator, dot));
+      Object value = of.value(templateEvaluator, dot);
+      for (Field field : fields) {
+        value = templateEvaluator.field(field, value);
+      }
+      return value;
     }
   }
 
-  /** A function call. A piped value is the last argument. */
+  /** A pipeline, {@code first | f | g}. Each call gets the previous value as its last argument. */
+  record Pipeline(GoTemplateExpression first, List<Call> calls) implements GoTemplateExpression {
+    @Override
+    public int offset() {
+      return calls.getLast().offset();
+    }
+
+    @Override
+    public Object value(TemplateEvaluator templateEvaluator, Object dot) {
+      Object value = first.value(templateEvaluator, dot);
+      for (Call call : calls) {
+        value = templateEvaluator.call(call, dot, Optional.of(value));
+      }
+      return value;
+    }
+  }
+
   record Call(String function, List<GoTemplateExpression> arguments, int offset)
       implements GoTemplateExpression {
     @Override
     public Object value(TemplateEvaluator templateEvaluator, Object dot) {
-      return templateEvaluator.call(this, dot);
+      return templateEvaluator.call(this, dot, Optional.empty());
     }
   }
 

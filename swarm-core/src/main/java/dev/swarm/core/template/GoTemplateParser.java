@@ -152,31 +152,37 @@ final class GoTemplateParser {
   }
 
   private GoTemplateExpression pipeline() {
-    GoTemplateExpression value = command(Optional.empty());
-    while (at < tokens.size() && tokens.get(at).is(Kind.SIGN, "|")) {
+    GoTemplateExpression first = atFunction() ? call() : soleOperand();
+    List<GoTemplateExpression.Call> calls = new ArrayList<>();
+    while (peekSign(0, "|")) {
       at++;
-      value = command(Optional.of(value));
+      if (!atFunction()) {
+        throw error(
+            tokens.get(at).offset(), "a function must follow the pipe symbol in a template");
+      }
+      calls.add(call());
     }
-    return value;
+    return calls.isEmpty() ? first : new GoTemplateExpression.Pipeline(first, calls);
   }
 
-  private GoTemplateExpression command(Optional<GoTemplateExpression> piped) {
+  private boolean atFunction() {
     Token token = current("a value");
-    if (token.kind() == Kind.WORD && !isConstant(token.text())) {
-      at++;
-      if (!templateFunctions.exists(token.text())) {
-        throw error(token.offset(), "function \"" + token.text() + "\" not defined");
-      }
-      List<GoTemplateExpression> arguments = new ArrayList<>();
-      while (at < tokens.size() && startsOperand(tokens.get(at))) {
-        arguments.add(operand());
-      }
-      piped.ifPresent(arguments::add);
-      return new GoTemplateExpression.Call(token.text(), arguments, token.offset());
+    return token.kind() == Kind.WORD && !isConstant(token.text());
+  }
+
+  private GoTemplateExpression.Call call() {
+    Token token = tokens.get(at++);
+    if (!templateFunctions.exists(token.text())) {
+      throw error(token.offset(), "function \"" + token.text() + "\" not defined");
     }
-    if (piped.isPresent()) {
-      throw error(token.offset(), "a function must follow the pipe symbol in a template");
+    List<GoTemplateExpression> arguments = new ArrayList<>();
+    while (at < tokens.size() && startsOperand(tokens.get(at))) {
+      arguments.add(operand());
     }
+    return new GoTemplateExpression.Call(token.text(), arguments, token.offset());
+  }
+
+  private GoTemplateExpression soleOperand() {
     GoTemplateExpression value = operand();
     if (at < tokens.size() && startsOperand(tokens.get(at))) {
       throw error(
@@ -203,7 +209,7 @@ final class GoTemplateParser {
             GoTemplateExpression dot = new GoTemplateExpression.Dot(token.offset());
             yield token.text().isEmpty()
                 ? dot
-                : new GoTemplateExpression.Field(dot, token.text(), token.offset());
+                : new GoTemplateExpression.FieldChain(dot, List.of(field(token)));
           }
           case VARIABLE -> new GoTemplateExpression.Variable(token.text(), token.offset());
           case STRING -> new GoTemplateExpression.Constant(token.text(), token.offset());
@@ -216,15 +222,18 @@ final class GoTemplateParser {
   }
 
   private GoTemplateExpression fieldsOf(GoTemplateExpression value) {
-    GoTemplateExpression chained = value;
+    List<GoTemplateExpression.Field> fields = new ArrayList<>();
     while (at < tokens.size()
         && tokens.get(at).kind() == Kind.FIELD
         && !tokens.get(at).spaced()
         && !tokens.get(at).text().isEmpty()) {
-      Token field = tokens.get(at++);
-      chained = new GoTemplateExpression.Field(chained, field.text(), field.offset());
+      fields.add(field(tokens.get(at++)));
     }
-    return chained;
+    return fields.isEmpty() ? value : new GoTemplateExpression.FieldChain(value, fields);
+  }
+
+  private static GoTemplateExpression.Field field(Token token) {
+    return new GoTemplateExpression.Field(token.text(), token.offset());
   }
 
   private GoTemplateExpression word(Token token) {

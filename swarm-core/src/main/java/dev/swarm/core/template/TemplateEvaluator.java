@@ -27,6 +27,9 @@ final class TemplateEvaluator {
   /** Limits evaluation time, since any user who can create a service can supply a template. */
   private static final int STEPS_MAX = 1_000_000;
 
+  /** Limits the calls, arguments and field accesses, of which one step can have any number. */
+  private static final int OPERATIONS_MAX = 20_000_000;
+
   /** Limits the length of the output, and of each string that a function returns. */
   static final int CHARS_MAX = 4 << 20;
 
@@ -43,6 +46,7 @@ final class TemplateEvaluator {
   private final StringBuilder out = new StringBuilder();
   private final Deque<Binding> bindings = new ArrayDeque<>();
   private int steps;
+  private int operations;
   private long created;
 
   TemplateEvaluator(
@@ -79,9 +83,20 @@ final class TemplateEvaluator {
 
   private void step() {
     if (++steps > STEPS_MAX) {
-      throw TemplateError.at(
-          source, source.length(), "the template exceeds the limit on evaluation steps");
+      throw tooManySteps();
     }
+  }
+
+  private void countOperations(int count) {
+    operations += count;
+    if (operations > OPERATIONS_MAX) {
+      throw tooManySteps();
+    }
+  }
+
+  private TemplateError tooManySteps() {
+    return TemplateError.at(
+        source, source.length(), "the template exceeds the limit on evaluation steps");
   }
 
   void with(GoTemplateExpression.With with, Object dot) {
@@ -144,11 +159,13 @@ final class TemplateEvaluator {
     throw error(at, "undefined variable \"$" + name + "\"");
   }
 
-  Object call(GoTemplateExpression.Call call, Object dot) {
+  Object call(GoTemplateExpression.Call call, Object dot, Optional<Object> piped) {
+    countOperations(1 + call.arguments().size());
     List<Object> arguments = new ArrayList<>();
     for (GoTemplateExpression argument : call.arguments()) {
       arguments.add(argument.value(this, dot));
     }
+    piped.ifPresent(arguments::add);
     try {
       Object result = templateFunctions.call(call.function(), arguments);
       if (TemplateFunctions.createsValue(call.function())) {
@@ -177,6 +194,7 @@ final class TemplateEvaluator {
   }
 
   Object field(GoTemplateExpression.Field field, Object of) {
+    countOperations(1);
     Object value = of instanceof Map<?, ?> map ? map.get(field.name()) : null;
     if (value == null) {
       value = absent.value(field.name(), of instanceof Map);
@@ -184,8 +202,9 @@ final class TemplateEvaluator {
     if (value != null) {
       return value;
     }
-    throw error(
-        field,
+    throw TemplateError.at(
+        source,
+        field.offset(),
         of instanceof Map<?, ?> map
             ? "no field \"" + field.name() + "\"; available fields are " + names(map)
             : "can't take field \"" + field.name() + "\" of " + described(of));

@@ -93,4 +93,20 @@ class TemplateLimitsTest {
     assertEquals(
         lines + "\n", render("{{range split `" + lines + "` \"\\n\"}}{{println .}}{{end}}"));
   }
+
+  @Test
+  void longPipelineIsRendered() {
+    assertEquals("x", render("{{\"x\"" + " | print".repeat(50_000) + "}}"));
+  }
+
+  @Test
+  void longFieldChainFailsAtItsFirstMissingField() {
+    assertRejected("field \"b\"", () -> render("{{(1).b" + ".c".repeat(100_000) + "}}"));
+  }
+
+  @Test
+  void argumentsInALoopCountTowardsTheEvaluationLimit() {
+    String call = "{{$b := or" + " 1".repeat(20_000) + "}}";
+    assertRejected("evaluation steps", () -> render("{{range $}}" + call + "{{end}}"));
+  }
 }
