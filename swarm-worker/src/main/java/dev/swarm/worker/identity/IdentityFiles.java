@@ -48,10 +48,13 @@ public final class IdentityFiles {
    */
   public boolean isLocked() throws IOException {
     try {
+      if (!Files.exists(directory.resolve(CHAIN))) {
+        return false; // a crash during delete can leave a key that belongs to no identity
+      }
       Optional<byte[]> key = read(KEY);
       if (key.isEmpty()) {
         // A crash during the first store leaves the certificate with only the pending key.
-        key = Files.exists(directory.resolve(CHAIN)) ? read(KEY + NEXT) : Optional.empty();
+        key = read(KEY + NEXT);
       }
       return key.isPresent()
           && (PrivateKeys.isEncrypted(key.get()) || needsEncryptedPendingKey(key.get()));
@@ -165,9 +168,14 @@ public final class IdentityFiles {
     publish(KEY);
   }
 
+  /** Deletes the files. A crash leaves the whole identity or none. */
   public void delete() throws IOException {
     passphrase = Optional.empty();
-    for (String name : new String[] {KEY, CHAIN, ROOT}) {
+    // The certificate decides whether an identity exists, so its removal must reach the disk first.
+    if (Files.deleteIfExists(directory.resolve(CHAIN))) {
+      DurableFiles.force(directory);
+    }
+    for (String name : new String[] {CHAIN, KEY, ROOT}) {
       Files.deleteIfExists(directory.resolve(name));
       Files.deleteIfExists(directory.resolve(name + NEXT));
     }

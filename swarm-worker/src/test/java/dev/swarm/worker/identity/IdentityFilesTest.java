@@ -20,6 +20,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class IdentityFilesTest {
   private static final Instant NOW = Instant.parse("2026-03-01T12:00:00Z");
@@ -165,6 +167,20 @@ class IdentityFilesTest {
 
     assertTrue(opened().isLocked());
     assertSame(manager, opened("secret").load().orElseThrow());
+  }
+
+  /** A directory in place of a pending file stops the deletion at that file. */
+  @ParameterizedTest
+  @ValueSource(strings = {"swarm-node.crt.next", "swarm-node.key.next", "swarm-root-ca.crt.next"})
+  void interruptedDeleteLeavesNoIdentity(String stopAt) throws Exception {
+    opened("secret").store(identity());
+    Path obstacle = Files.createDirectories(directory.resolve(stopAt).resolve("entry"));
+    assertThrows(IOException.class, files::delete);
+    Files.delete(obstacle);
+    Files.delete(directory.resolve(stopAt));
+
+    assertFalse(opened().isLocked());
+    assertEquals(Optional.empty(), opened().load());
   }
 
   @Test
