@@ -33,7 +33,7 @@ final class PortReserver implements AutoCloseable {
   private final Map<Key, Closeable> held = new HashMap<>();
   private final Set<Key> foreign = new HashSet<>();
 
-  /** Ports that are held for IPv4 only, until their IPv6 firewall rules can be added. */
+  /** Ports that are held for IPv4 only, until their IPv6 firewall rules exist. */
   private final Set<Key> unfiltered = new HashSet<>();
 
   private @Nullable Ipv6PortProxy ipv6;
@@ -50,10 +50,14 @@ final class PortReserver implements AutoCloseable {
     }
   }
 
-  /** Makes ports that are bound later accept IPv6 clients too. */
-  void acceptIpv6Clients(KernelPrograms programs) {
+  /**
+   * Makes ports that are bound later accept IPv6 clients too, once their firewall rules exist.
+   *
+   * @param onFiltered called on another thread when rules were added; it must call {@link #hold}
+   */
+  void acceptIpv6Clients(KernelPrograms programs, Runnable onFiltered) {
     if (ipv6 == null) {
-      ipv6 = Ipv6PortProxy.start(programs);
+      ipv6 = Ipv6PortProxy.start(programs, onFiltered);
     }
   }
 
@@ -72,20 +76,25 @@ final class PortReserver implements AutoCloseable {
     // Release first: a port that moves to another address would conflict with itself.
     List.copyOf(held.keySet()).stream().filter(key -> !keys.contains(key)).forEach(this::unbind);
     foreign.retainAll(keys);
-    boolean filtered =
-        ipv6 != null
-            && ipv6.filter(
-                wanted.stream().filter(Ipv6PortProxy::supports).collect(Collectors.toSet()));
-    if (filtered) {
-      List.copyOf(unfiltered).forEach(this::unbind);
-    }
+    Set<Key> filtered = filterIpv6Clients(wanted);
+    filtered.stream().filter(unfiltered::contains).forEach(this::unbind);
     Set<PublishedPort> taken = new HashSet<>();
     for (PublishedPort port : wanted) {
-      if (!held.containsKey(Key.of(port)) && !take(port, filtered)) {
+      if (!held.containsKey(Key.of(port)) && !take(port, filtered.contains(Key.of(port)))) {
         taken.add(port);
       }
     }
     return taken;
+  }
+
+  /** Requests IPv6 firewall rules for the ports, and returns the ports that already have them. */
+  private Set<Key> filterIpv6Clients(List<PublishedPort> ports) {
+    if (ipv6 == null) {
+      return Set.of();
+    }
+    Set<PublishedPort> relayed =
+        ports.stream().filter(Ipv6PortProxy::supports).collect(Collectors.toSet());
+    return ipv6.filter(relayed).stream().map(Key::of).collect(Collectors.toSet());
   }
 
   /**

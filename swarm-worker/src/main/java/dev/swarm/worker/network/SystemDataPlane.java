@@ -156,7 +156,13 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
 
   /** Opens published ports to IPv6 clients too. Call before {@link #serve}. */
   public synchronized void acceptIpv6Clients(KernelPrograms programs) {
-    holder.acceptIpv6Clients(programs);
+    holder.acceptIpv6Clients(programs, this::openFilteredPorts);
+  }
+
+  private synchronized void openFilteredPorts() {
+    if (!taken.equals(hold())) {
+      var _ = follow();
+    }
   }
 
   /** Sets this node's ID, and discards the network state of any previous ID. */

@@ -1,8 +1,10 @@
 package dev.swarm.worker.network;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.swarm.core.network.Ipv4;
 import dev.swarm.core.network.PublishedPort;
@@ -11,10 +13,17 @@ import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** No other test uses these loopback addresses. */
 final class PortReserverTest {
@@ -56,6 +65,46 @@ final class PortReserverTest {
           Optional.of(
               "cannot publish port 203.0.113.26:5432/tcp: this node does not have that address"),
           holder.refusal(elsewhere));
+    }
+  }
+
+  private static boolean isFree(String address, int port) {
+    try {
+      listen(address, port).close();
+      return true;
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  @Test
+  void holdDoesNotWaitForIp6tablesAndOpensIpv6OnlyAfterTheRulesExist(@TempDir Path directory)
+      throws Exception {
+    assumeTrue(isFree("::1", 0), "this machine has no IPv6 loopback address");
+    // Replaces every command: it waits until the file "go" exists, and records its input.
+    String script = "cd \"$0\" && until [ -e go ]; do sleep 0.01; done; cat >> rules";
+    Path rules = directory.resolve("rules");
+    int port;
+    try (ServerSocket free = listen("::", 0)) {
+      port = free.getLocalPort();
+    }
+    var ports = List.of(new PublishedPort(Transport.TCP, port, 80, Optional.empty()));
+    CountDownLatch filtered = new CountDownLatch(1);
+    try (ExecutorService threads = Executors.newCachedThreadPool();
+        PortReserver holder = new PortReserver()) {
+      holder.acceptIpv6Clients(
+          new KernelPrograms(List.of("sh", "-c", script, directory.toString()), threads),
+          filtered::countDown);
+
+      assertEquals(Set.of(), holder.hold(ports));
+      assertFalse(isFree(FIRST, port));
+      assertTrue(isFree("::1", port));
+
+      Files.createFile(directory.resolve("go"));
+      assertTrue(filtered.await(1, TimeUnit.MINUTES));
+      assertTrue(Files.readString(rules).contains("--dport " + port + " -j DOCKER-USER"));
+      assertEquals(Set.of(), holder.hold(ports));
+      assertFalse(isFree("::1", port));
     }
   }
 }
