@@ -120,6 +120,17 @@ final class MembershipController {
       NodeIdentity identity, NodeDirectory.State state, Optional<KeyPassphrase> unlock) {
     try {
       directory.store(state);
+    } catch (IOException | RuntimeException e) {
+      fail(CANNOT_RESUME + Reason.of(e));
+      return Optional.empty();
+    }
+    return resume(identity, state, unlock);
+  }
+
+  /** Like {@link #restart}, for addresses that are already saved. */
+  Optional<Membership> resume(
+      NodeIdentity identity, NodeDirectory.State state, Optional<KeyPassphrase> unlock) {
+    try {
       return Optional.of(start(identity, state, startup(Startup.Kind.RESUME, unlock)));
     } catch (IOException | RuntimeException e) {
       fail(CANNOT_RESUME + Reason.of(e));

@@ -224,6 +224,10 @@ final class SwarmJoiner {
       files.storeRenewed(issuedIdentity.identity(), _ -> clusterKey);
       unlock = files.unlockKey();
     } catch (IOException e) {
+      if (machine.membership().isPresent()) {
+        // The node was stopped above, and continues with its previous certificate.
+        var _ = membershipController.resume(before.identity(), before.addresses(), unlock);
+      }
       throw new SwarmException(
           "cannot save this node's new certificate to the data directory: " + e.getMessage(), e);
     }

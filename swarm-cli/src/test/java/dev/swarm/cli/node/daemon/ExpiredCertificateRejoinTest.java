@@ -22,6 +22,7 @@ import docker.swarmkit.v1.NodeRole;
 import docker.swarmkit.v1.NodeStatus;
 import docker.swarmkit.v1.RootCA;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyPair;
 import java.security.SecureRandom;
@@ -126,6 +127,33 @@ class ExpiredCertificateRejoinTest {
       assertEquals(id, third.id());
       assertEquals(3, third.nodes().size());
       await("it votes", () -> first.hasManager(third));
+    }
+  }
+
+  @Test
+  void runningNodeContinuesIfItsNewCertificateCannotBeSaved() throws Exception {
+    try (InProcessNodes nodes = new InProcessNodes(disk)) {
+      TestNode manager = nodes.initialized("manager");
+      TestNode worker = nodes.joined("worker", manager, NodeRole.WORKER);
+      String id = worker.id();
+      worker.close();
+      await("the worker is disconnected", () -> !isHere(manager, id));
+      String token = readmit(manager, id);
+      worker.restart();
+      Path pendingKey = worker.dataDir.resolve("swarm/certificates/swarm-node.key.next");
+      Files.createDirectories(pendingKey.resolve("obstacle"));
+
+      SwarmException failure =
+          assertThrows(
+              SwarmException.class, () -> worker.node().rejoin(List.of(manager.address()), token));
+
+      assertTrue(String.valueOf(failure.getMessage()).contains("cannot save"), failure::toString);
+      assertEquals("", worker.node().status().error());
+      // Only a running agent learns of the second manager.
+      nodes.joined("second", manager, NodeRole.MANAGER);
+      await(
+          "the worker knows both managers",
+          () -> worker.node().status().remoteManagers().size() == 2);
     }
   }
 }
