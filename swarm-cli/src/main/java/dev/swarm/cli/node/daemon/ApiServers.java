@@ -2,6 +2,7 @@ package dev.swarm.cli.node.daemon;
 
 import dev.swarm.cli.node.dashboard.DashboardServer;
 import dev.swarm.cli.node.engineapi.EngineApiServer;
+import dev.swarm.cli.node.engineapi.http.TlsCertificateFiles.PendingReload;
 import dev.swarm.cli.node.engineapi.proxy.UnixSocketEngineClient;
 import dev.swarm.cli.node.engineapi.routes.SwarmNodeApiAdapter;
 import dev.swarm.cli.node.options.DaemonOptions;
@@ -15,6 +16,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
@@ -99,12 +102,16 @@ final class ApiServers implements AutoCloseable {
   /**
    * Reloads the TLS files of the API and dashboard servers. New connections use them.
    *
-   * @throws IOException if a file cannot be used; the message names it
+   * @throws IOException if a file cannot be used; the message names it, and both servers keep their
+   *     certificates
    */
   void reloadCertificates() throws IOException {
-    api.reloadCertificates();
+    List<PendingReload> reloads = new ArrayList<>(api.rereadCertificates());
     if (dashboard.isPresent()) {
-      dashboard.get().reloadCertificates();
+      reloads.addAll(dashboard.get().rereadCertificates());
+    }
+    for (PendingReload reload : reloads) {
+      reload.apply();
     }
   }
 

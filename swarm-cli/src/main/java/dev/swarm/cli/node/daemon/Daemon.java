@@ -239,7 +239,7 @@ public final class Daemon implements AutoCloseable {
    * Rereads the TLS files, and sets the default listen and advertise addresses for the next init or
    * join.
    *
-   * @throws IOException if a TLS file cannot be used; that server keeps its previous certificates
+   * @throws IOException if a TLS file cannot be used; nothing has then changed
    */
   public void reload(DaemonOptions options) throws IOException {
     servers.reloadCertificates();

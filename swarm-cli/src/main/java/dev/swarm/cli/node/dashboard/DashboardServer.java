@@ -8,6 +8,7 @@ import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.IdSource;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -97,12 +98,12 @@ public final class DashboardServer implements AutoCloseable {
   }
 
   /**
-   * Reloads the certificate and key for new connections. The accepted host names do not change.
+   * Reads the TLS files again, without using them yet. A reload keeps the accepted host names.
    *
-   * @throws IOException if a file is unusable; the previous certificate stays in use
+   * @throws IOException naming the bad file
    */
-  public void reloadCertificates() throws IOException {
-    TlsCertificateFiles.reload(server);
+  public List<TlsCertificateFiles.PendingReload> rereadCertificates() throws IOException {
+    return TlsCertificateFiles.reread(server);
   }
 
   /** Stops listening and aborts open requests. */

@@ -235,13 +235,12 @@ public final class EngineApiServer implements AutoCloseable {
   }
 
   /**
-   * Reloads the TLS certificates and keys for new connections.
+   * Reads the TLS files again, without using them yet.
    *
-   * @throws IOException naming the bad file; addresses before the failed one use the new files, and
-   *     the others keep the old ones
+   * @throws IOException naming the bad file
    */
-  public void reloadCertificates() throws IOException {
-    TlsCertificateFiles.reload(server);
+  public List<TlsCertificateFiles.PendingReload> rereadCertificates() throws IOException {
+    return TlsCertificateFiles.reread(server);
   }
 
   /** Stops listening, aborts open requests and removes the sockets. */

@@ -15,6 +15,7 @@ import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -75,24 +76,33 @@ public record TlsCertificateFiles(Optional<Path> ca, Path cert, Path key) {
     connector.addBean(this);
   }
 
+  /** TLS files that have been read, and that a running connector does not use yet. */
+  public interface PendingReload {
+    /** Uses the files for new connections. Open connections are not affected. */
+    void apply() throws IOException;
+  }
+
   /**
-   * Reloads the TLS files of a running server's connectors. Open connections are not affected.
+   * Reads the TLS files of a running server's connectors, without changing the connectors.
    *
-   * @throws IOException naming the bad file; connectors before the failed one use the new files,
-   *     and the others keep the old ones
+   * @throws IOException naming the bad file
    */
-  public static void reload(Server server) throws IOException {
+  public static List<PendingReload> reread(Server server) throws IOException {
+    List<PendingReload> reloads = new ArrayList<>();
     for (Connector connector : server.getConnectors()) {
       if (connector instanceof ServerConnector tcp
           && tcp.getBean(TlsCertificateFiles.class) != null) {
-        tcp.getBean(TlsCertificateFiles.class)
-            .reload(tcp.getConnectionFactory(SslConnectionFactory.class).getSslContextFactory());
+        TlsCertificateFiles files = tcp.getBean(TlsCertificateFiles.class);
+        SslContextFactory.Server fresh = files.open();
+        SslContextFactory running =
+            tcp.getConnectionFactory(SslConnectionFactory.class).getSslContextFactory();
+        reloads.add(() -> files.reload(running, fresh));
       }
     }
+    return reloads;
   }
 
-  private void reload(SslContextFactory running) throws IOException {
-    SslContextFactory.Server fresh = open();
+  private void reload(SslContextFactory running, SslContextFactory fresh) throws IOException {
     try {
       running.reload(
           factory -> {
