@@ -149,11 +149,9 @@ class ExpiredCertificateRejoinTest {
 
       assertTrue(String.valueOf(failure.getMessage()).contains("cannot save"), failure::toString);
       assertEquals("", worker.node().status().error());
-      // Only a running agent learns of the second manager.
-      nodes.joined("second", manager, NodeRole.MANAGER);
-      await(
-          "the worker knows both managers",
-          () -> worker.node().status().remoteManagers().size() == 2);
+      // Without a token, a rejoin only reconnects the agent, and fails if the agent is stopped.
+      worker.node().rejoin(List.of(manager.address()), "");
+      await("the worker is Ready", () -> isHere(manager, id));
     }
   }
 }

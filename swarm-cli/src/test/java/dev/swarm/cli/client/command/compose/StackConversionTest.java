@@ -513,13 +513,14 @@ class StackConversionTest {
   }
 
   @Test
-  void secretWithMissingOrConflictingDataSourceIsRejected() {
+  void secretWithMissingConflictingOrOversizedDataIsRejected() {
     for (String[] pair :
         new String[][] {
           {"file: /nowhere", "open /nowhere: no such file or directory"},
           {"environment: NOPE", "the environment has no variable NOPE"},
           {"file: a, content: b", "needs exactly one of"},
           {"labels: {}", "needs exactly one of"},
+          {"content: " + "x".repeat(500 * 1024), "a secret must be smaller than 500 KiB"},
           {"driver: d, file: f", "\"driver\" and \"file\" conflict"}
         }) {
       ComposeError error =
