@@ -106,6 +106,17 @@ class SwarmNodeTest {
   }
 
   @Test
+  void initAfterAnInterruptedLeaveCreatesAnEmptySwarm() throws Exception {
+    SwarmNode first = nodes.initialized("first");
+    first.client().services().create(container("web", "nginx"));
+    first.close();
+    // A leave deletes the certificate first.
+    Files.delete(nodes.dataDir("first").resolve("swarm/certificates/swarm-node.crt"));
+
+    assertEquals(List.of(), nodes.initialized("first").client().services().list());
+  }
+
+  @Test
   void backupOfAnAutolockedSwarmRestoresServicesAndUnlockKey() throws Exception {
     SwarmNode first = nodes.start("first");
     first.init(InitRequest.of("").withAutoLock());

@@ -85,6 +85,7 @@ final class MembershipController {
   Membership create(NodeIdentity identity, NodeDirectory.State state, Startup startup) {
     try {
       directory.create();
+      directory.deleteManager(); // a crash during a leave can leave the former swarm's Raft log
       directory.store(state);
       directory.storeIdentity(identity, startup.unlock());
       return start(identity, state, startup);
