@@ -137,6 +137,20 @@ class ArchitectureTest {
           Map.entry(
               "drain",
               Set.of("control", "model", "orchestrator", "placement", "plan", "spec", "store")),
+          Map.entry(
+              "adopt",
+              Set.of(
+                  "allocator",
+                  "constraint",
+                  "control",
+                  "loop",
+                  "model",
+                  "pki",
+                  "plan",
+                  "spec",
+                  "store",
+                  "text",
+                  "wire")),
           Map.entry("backup", Set.of()),
           Map.entry("bootstrap", Set.of()),
           Map.entry("template", Set.of()),

@@ -21,7 +21,7 @@ import java.util.List;
  * still communicate while a rotation spreads.
  *
  * <p>A key's Lamport time is its creation time in seconds, or the newest key's time plus one if
- * that is greater. Any leader can therefore derive the next rotation time from the keys.
+ * that is greater. Any leader can therefore derive the next rotation time from the Lamport clock.
  */
 public final class BootstrapKeys {
   static final List<String> SUBSYSTEMS = List.of("networking:gossip", "networking:ipsec");
@@ -37,7 +37,7 @@ public final class BootstrapKeys {
     }
     docker.swarmkit.v1.Cluster cluster = snapshot.cluster().get().object();
     Plan.Builder plan = Plan.builder();
-    Instant due = Instant.ofEpochSecond(newest(cluster)).plus(ROTATED_EVERY);
+    Instant due = Instant.ofEpochSecond(clock(cluster)).plus(ROTATED_EVERY);
     if (isComplete(cluster) && due.isAfter(now)) {
       plan.wakeAt(due);
     } else {
@@ -46,7 +46,18 @@ public final class BootstrapKeys {
     return plan.build();
   }
 
-  private static boolean isComplete(docker.swarmkit.v1.Cluster cluster) {
+  /**
+   * Returns the cluster with unchanged keys whose next rotation is a full period after {@code now}.
+   * Docker's Lamport times are small counters, so imported keys would be overdue.
+   */
+  public static Cluster postponeRotation(Cluster cluster, Instant now) {
+    long clock = Math.max(clock(cluster.object()), now.getEpochSecond());
+    return cluster.withObject(
+        cluster.object().toBuilder().setEncryptionKeyLamportClock(clock).build());
+  }
+
+  /** Whether the cluster has three gossip keys and three IPsec keys. */
+  public static boolean isComplete(docker.swarmkit.v1.Cluster cluster) {
     return SUBSYSTEMS.stream().allMatch(name -> of(cluster, name).size() == KEYS_A_SUBSYSTEM);
   }
 
@@ -57,11 +68,10 @@ public final class BootstrapKeys {
         .toList();
   }
 
-  private static long newest(docker.swarmkit.v1.Cluster cluster) {
+  private static long clock(docker.swarmkit.v1.Cluster cluster) {
     return cluster.getNetworkBootstrapKeysList().stream()
         .mapToLong(EncryptionKey::getLamportTime)
-        .max()
-        .orElse(0);
+        .reduce(cluster.getEncryptionKeyLamportClock(), Math::max);
   }
 
   private static List<Change> rotate(Snapshot snapshot, Instant now, IdSource ids) {
@@ -76,7 +86,7 @@ public final class BootstrapKeys {
    */
   public static Cluster rotate(Cluster cluster, Instant now, IdSource source) {
     docker.swarmkit.v1.Cluster object = cluster.object();
-    long lamport = Math.max(object.getEncryptionKeyLamportClock(), newest(object));
+    long lamport = clock(object);
     List<EncryptionKey> keys = new ArrayList<>();
     for (String subsystem : SUBSYSTEMS) {
       List<EncryptionKey> kept = new ArrayList<>(of(object, subsystem));

@@ -6,6 +6,7 @@ import dev.swarm.core.spec.Privilege;
 import dev.swarm.core.spec.TaskPolicy;
 import docker.swarmkit.v1.Annotations;
 import docker.swarmkit.v1.Endpoint;
+import docker.swarmkit.v1.Mount;
 import docker.swarmkit.v1.TaskSpec;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -48,7 +49,7 @@ public record TaskTemplate(
         endpoint,
         policy,
         jobIteration,
-        withContainerOptions(runtimeSettings(spec), service));
+        withContainerOptions(withPlainMounts(runtimeSettings(spec)), service));
   }
 
   public static TaskTemplate of(
@@ -132,6 +133,25 @@ public record TaskTemplate(
     options.forEach(
         (key, value) -> settings.getContainerBuilder().putLabels("service label " + key, value));
     return settings.build();
+  }
+
+  /**
+   * Drops mount settings that have no effect. Docker's managers do not store them, so an adopted
+   * service lacks them until its stack is deployed again.
+   */
+  private static TaskSpec withPlainMounts(TaskSpec spec) {
+    if (spec.getContainer().getMountsCount() == 0) {
+      return spec;
+    }
+    TaskSpec.Builder settings = spec.toBuilder();
+    for (Mount.Builder mount : settings.getContainerBuilder().getMountsBuilderList()) {
+      mount.clearConsistency();
+      if (mount.getBindOptions().equals(Mount.BindOptions.getDefaultInstance())) {
+        mount.clearBindOptions();
+      }
+    }
+    TaskSpec plain = settings.build();
+    return plain.equals(spec) ? spec : plain;
   }
 
   // A placement change alone restarts nothing: tasks that no longer fit their node are moved

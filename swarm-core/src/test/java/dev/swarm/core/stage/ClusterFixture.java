@@ -427,6 +427,13 @@ public final class ClusterFixture {
     }
   }
 
+  /** Simulates a new leader that starts from {@code state}, at that state's time. */
+  public void startFrom(Snapshot state) {
+    snapshot = state;
+    now = state.at();
+    failOver();
+  }
+
   /** Simulates a restore from the backup {@code kept} on a new manager. */
   public void restore(Snapshot kept, NodeId manager) {
     snapshot =

@@ -39,9 +39,17 @@ import java.util.function.Function;
 
 /** Handles requests to create, update, roll back and remove services. */
 public final class ServiceControl {
+  /** The size limit of a service spec. */
+  public static final int SPEC_BYTES_MAX = ServiceSpecValidator.SPEC_BYTES_MAX;
+
   private static final String KIND = "service";
 
   private ServiceControl() {}
+
+  /** Returns the rejection of any update that keeps the values of the stored {@code spec}. */
+  public static Optional<Rejection> refusalOfUnchanged(ServiceSpec spec) {
+    return ServiceSpecValidator.check(true, spec, Optional.of(spec));
+  }
 
   /** Stores a new service with its ports allocated. The orchestrator creates its tasks. */
   public static Decision<CreateServiceResponse> create(CreateServiceRequest request) {
