@@ -2,16 +2,19 @@ package dev.swarm.node;
 
 import dev.swarm.core.pki.NodeIdentity;
 import dev.swarm.core.port.Clock;
+import dev.swarm.core.store.Snapshot;
 import dev.swarm.manager.ManagerOptions;
 import dev.swarm.manager.RandomIds;
 import dev.swarm.manager.ca.ClusterBootstrap;
 import dev.swarm.manager.ca.RestoredCluster;
 import dev.swarm.manager.raft.storage.UnlockKey;
+import dev.swarm.node.adopt.ManagerStarter;
 import dev.swarm.worker.address.AddressRules;
 import dev.swarm.worker.api.NodePhase;
 import dev.swarm.worker.api.NodeStateException;
 import dev.swarm.worker.identity.NodeDirectory;
 import dev.swarm.worker.lifecycle.AddressDefaults;
+import dev.swarm.worker.lifecycle.ManagerRole;
 import dev.swarm.worker.lifecycle.Membership;
 import dev.swarm.worker.lifecycle.NodeLifecycle;
 import dev.swarm.worker.lifecycle.Startup;
@@ -19,7 +22,7 @@ import java.security.SecureRandom;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
-/** Makes a node the only manager of a cluster, for init, restore and force-new-cluster. */
+/** Makes a node the only manager of a cluster, for init, restore, adopt and force-new-cluster. */
 final class ClusterInitializer {
   private final NodeLifecycle lifecycle;
   private final LocalManagerRunner.Settings managers;
@@ -101,14 +104,33 @@ final class ClusterInitializer {
       NodeDirectory.State addresses,
       Optional<UnlockKey> unlock,
       UnaryOperator<ManagerOptions> firstStart) {
-    lifecycle.bootstrap(
-        identity,
-        addresses,
-        new Startup(
-            Startup.Kind.BOOTSTRAP,
-            LocalManagerRunner.passphrase(unlock),
-            managers.factory(firstStart)));
+    lifecycle
+        .bootstrap(identity, addresses, startup(unlock, managers.factory(firstStart)))
+        .awaitRegistered();
     return identity.nodeId();
+  }
+
+  private static Startup startup(Optional<UnlockKey> unlock, ManagerRole.Factory manager) {
+    return new Startup(Startup.Kind.BOOTSTRAP, LocalManagerRunner.passphrase(unlock), manager);
+  }
+
+  /** Implements {@link ManagerStarter}. */
+  void adopt(
+      NodeIdentity identity,
+      NodeDirectory.State addresses,
+      Snapshot state,
+      Runnable beforeLog,
+      Runnable leading) {
+    ManagerRole.Factory manager =
+        managers.factory(
+            options -> {
+              beforeLog.run();
+              return options.withRestored(state);
+            },
+            leading);
+    var _ =
+        lifecycle.bootstrap(
+            identity, addresses, startup(state.cluster().flatMap(UnlockKey::of), manager));
   }
 
   private String force(InitRequest request, Membership now) {

@@ -47,21 +47,31 @@ final class LocalManagerRunner implements ManagerRole {
      * first start only, for example to restore a backup.
      */
     ManagerRole.Factory factory(UnaryOperator<ManagerOptions> firstStart) {
-      return context -> new LocalManagerRunner(context, this, firstStart);
+      return factory(firstStart, () -> {});
+    }
+
+    /** {@code firstReady} runs when a new or joining manager is ready, before its node starts. */
+    ManagerRole.Factory factory(UnaryOperator<ManagerOptions> firstStart, Runnable firstReady) {
+      return context -> new LocalManagerRunner(context, this, firstStart, firstReady);
     }
   }
 
   private final Context node;
   private final Settings settings;
   private final UnaryOperator<ManagerOptions> firstStart;
+  private final Runnable firstReady;
   private final ComponentSupervisor<Manager> componentSupervisor;
   private final DemotionInterceptor demotion;
 
   private LocalManagerRunner(
-      Context node, Settings settings, UnaryOperator<ManagerOptions> firstStart) {
+      Context node,
+      Settings settings,
+      UnaryOperator<ManagerOptions> firstStart,
+      Runnable firstReady) {
     this.node = node;
     this.settings = settings;
     this.firstStart = firstStart;
+    this.firstReady = firstReady;
     componentSupervisor =
         new ComponentSupervisor<>(new ManagerComponent(), node.loop(), node.blocking());
     demotion = new DemotionInterceptor(node.renewCertificate());
@@ -94,6 +104,7 @@ final class LocalManagerRunner implements ManagerRole {
       resume();
     } else {
       Waits.await(startFirst().ready(), READY_TIMEOUT, "this node's swarm manager did not start");
+      firstReady.run();
     }
   }
 

@@ -10,6 +10,8 @@ import dev.swarm.core.port.Reason;
 import dev.swarm.host.SystemClock;
 import dev.swarm.manager.Manager;
 import dev.swarm.manager.metrics.Measures;
+import dev.swarm.node.adopt.Adoption;
+import dev.swarm.node.adopt.AdoptionWorkflow;
 import dev.swarm.node.client.SwarmClient;
 import dev.swarm.worker.api.AttachmentRequest;
 import dev.swarm.worker.api.ContainerAttachment;
@@ -30,6 +32,7 @@ import dev.swarm.worker.lifecycle.NodeConfig;
 import dev.swarm.worker.lifecycle.NodeLifecycle;
 import dev.swarm.worker.lifecycle.Waits;
 import dev.swarm.worker.runtime.DockerRuntime;
+import dev.swarm.worker.runtime.EngineHost;
 import docker.swarmkit.v1.CAGrpc;
 import docker.swarmkit.v1.GetUnlockKeyRequest;
 import io.grpc.Channel;
@@ -44,6 +47,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /**
@@ -73,13 +77,26 @@ public final class SwarmNode implements AutoCloseable {
   private final NodeLifecycle lifecycle;
   private final ClusterInitializer initializer;
   private final BackupCodec backupCodec;
+  private final AdoptionWorkflow adoption;
 
-  private SwarmNode(NodeConfig config, LocalManagerRunner.Settings settings) throws IOException {
+  private SwarmNode(Builder builder) throws IOException {
+    var settings = new LocalManagerRunner.Settings(builder.measures, builder.certificateValidity);
     Clock clock = new SystemClock();
     SecureRandom random = new SecureRandom();
-    lifecycle = new NodeLifecycle(config, settings.factory(UnaryOperator.identity()));
+    lifecycle = new NodeLifecycle(builder.config, settings.factory(UnaryOperator.identity()));
     backupCodec = new BackupCodec(clock, random);
     initializer = new ClusterInitializer(lifecycle, settings, backupCodec, clock, random);
+    var host =
+        new AdoptionWorkflow.Host(
+            builder.dataDir,
+            lifecycle,
+            this::manager,
+            initializer::adopt,
+            EngineHost.of(builder.docker, Thread::startVirtualThread),
+            List.copyOf(builder.engines),
+            builder.adoptionCheckpoint);
+    adoption =
+        new AdoptionWorkflow(host, clock, random, Thread.ofVirtual().name("swarm-adopt").factory());
   }
 
   /**
@@ -97,6 +114,7 @@ public final class SwarmNode implements AutoCloseable {
    * If that fails, {@link #status} reports the reason.
    */
   public void resume() throws IOException {
+    adoption.recover();
     lifecycle.resume();
   }
 
@@ -260,6 +278,11 @@ public final class SwarmNode implements AutoCloseable {
     return initializer.restore(request);
   }
 
+  /** Takes over this machine's node in a Docker swarm, or reverts or finishes that. */
+  public Adoption adoption() {
+    return adoption;
+  }
+
   /**
    * The key that unlocks managers after a restart; empty if autolock is off. Requires a manager.
    */
@@ -316,7 +339,8 @@ public final class SwarmNode implements AutoCloseable {
   }
 
   /**
-   * Warnings about this node's overlay networks, and about damaged Raft entries that it discarded.
+   * Warnings about this node's overlay networks, damaged Raft entries that it discarded, and an
+   * unfinished adoption.
    */
   public List<String> warnings() {
     List<String> warnings = new ArrayList<>(lifecycle.networkWarnings());
@@ -326,6 +350,7 @@ public final class SwarmNode implements AutoCloseable {
       warnings.add(
           "cannot check whether this manager discarded damaged Raft log entries: " + Reason.of(e));
     }
+    adoption.reminder().ifPresent(warnings::add);
     return warnings;
   }
 
@@ -380,16 +405,22 @@ public final class SwarmNode implements AutoCloseable {
    */
   @Override
   public void close() {
+    adoption.close();
     lifecycle.close();
   }
 
   /** Collects the options of a {@link SwarmNode}. */
   public static final class Builder {
+    private final Path dataDir;
     private final NodeConfig config;
+    private final List<Engine> engines = new ArrayList<>();
+    private DockerRuntime docker = DockerRuntime.withoutEngine().build();
+    private Consumer<String> adoptionCheckpoint = _ -> {};
     private Measures measures = Measures.NONE;
     private Optional<Validity> certificateValidity = Optional.empty();
 
     private Builder(Path dataDir) {
+      this.dataDir = dataDir.toAbsolutePath();
       config = new NodeConfig(dataDir);
     }
 
@@ -399,6 +430,7 @@ public final class SwarmNode implements AutoCloseable {
      */
     public Builder engine(Engine engine) {
       config.addEngine(engine);
+      engines.add(engine);
       return this;
     }
 
@@ -414,6 +446,7 @@ public final class SwarmNode implements AutoCloseable {
     /** Runs container tasks on Docker Engine, which takes precedence over other engines. */
     public Builder docker(DockerRuntime runtime) {
       config.setDocker(runtime);
+      docker = runtime;
       return this;
     }
 
@@ -453,6 +486,12 @@ public final class SwarmNode implements AutoCloseable {
       return this;
     }
 
+    /** Sets the receiver of an adoption's durable steps, for crash tests. */
+    Builder adoptionCheckpoint(Consumer<String> receiver) {
+      adoptionCheckpoint = receiver;
+      return this;
+    }
+
     /**
      * Starts the node, which reconnects to the swarm recorded in its data directory, if any.
      *
@@ -460,7 +499,12 @@ public final class SwarmNode implements AutoCloseable {
      */
     public SwarmNode start() throws IOException {
       SwarmNode node = open();
-      node.lifecycle.resumeOrClose();
+      try {
+        node.resume();
+      } catch (IOException | RuntimeException | LinkageError e) {
+        node.close();
+        throw e;
+      }
       return node;
     }
 
@@ -469,7 +513,7 @@ public final class SwarmNode implements AutoCloseable {
      * called. The caller can prepare other resources in between.
      */
     public SwarmNode open() throws IOException {
-      return new SwarmNode(config, new LocalManagerRunner.Settings(measures, certificateValidity));
+      return new SwarmNode(this);
     }
   }
 }

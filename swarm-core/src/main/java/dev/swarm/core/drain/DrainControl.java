@@ -11,6 +11,7 @@ import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.store.Change;
+import dev.swarm.core.store.OrchestrationPause;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.v1.DrainNodeRequest;
 import docker.swarmkit.v1.NodeSpec;
@@ -48,13 +49,8 @@ public final class DrainControl {
               "a graceful drain needs feature level %d, but the swarm is at level %d: upgrade all managers, or use 'swarm node update --availability drain'"
                   .formatted(FeatureLevel.TASK_MOVES, snapshot.featureLevel())));
     }
-    if (snapshot.holdsStill()) {
-      return Optional.of(
-          Refuse.precondition(
-              "cannot drain a node while orchestration is paused after a restore: run 'swarm"
-                  + " restore --finish' first"));
-    }
-    return Optional.empty();
+    return OrchestrationPause.of(snapshot)
+        .map(pause -> Refuse.precondition(pause.refusal("drain a node")));
   }
 
   private static Duration deadline(DrainNodeRequest request) {

@@ -3,6 +3,7 @@ package dev.swarm.core.health;
 import dev.swarm.core.PublicApi;
 import dev.swarm.core.orchestrator.MassFailure;
 import dev.swarm.core.orchestrator.NodeWaits;
+import dev.swarm.core.store.OrchestrationPause;
 import dev.swarm.core.store.Snapshot;
 import java.time.Instant;
 import java.util.List;
@@ -14,12 +15,13 @@ import java.util.List;
  * @param at when the facts were gathered
  * @param managers the voting managers, sorted by name
  * @param setAside descriptions of the objects that the leader skips after an internal error
- * @param holdsStill whether orchestration is paused after a restore from a backup
+ * @param holdsStill whether orchestration is paused after a restore from a backup or an adoption
  * @param tasksStayUntil until when rescheduling is delayed because many nodes failed together; a
  *     past time, such as {@link Instant#MIN}, if it is not delayed
  * @param leaderHeard whether the leader answered the request for facts that only it has
  * @param services all services, sorted by name
  * @param waits tasks that stay on a Down node instead of being rescheduled
+ * @param adopting whether an adoption is the reason why orchestration is paused
  */
 @PublicApi
 public record HealthFacts(
@@ -33,7 +35,8 @@ public record HealthFacts(
     Instant tasksStayUntil,
     boolean leaderHeard,
     List<ServiceHealth> services,
-    List<NodeWaits.Wait> waits) {
+    List<NodeWaits.Wait> waits,
+    boolean adopting) {
   public HealthFacts {
     managers = List.copyOf(managers);
     nodes = List.copyOf(nodes);
@@ -42,6 +45,34 @@ public record HealthFacts(
     setAside = List.copyOf(setAside);
     services = List.copyOf(services);
     waits = List.copyOf(waits);
+  }
+
+  /** Creates the health check input for a cluster that is not being adopted. */
+  public HealthFacts(
+      Instant at,
+      List<ManagerHealth> managers,
+      List<NodeHealth> nodes,
+      List<PendingTasks> pending,
+      List<NetworkHealth> networks,
+      List<String> setAside,
+      boolean holdsStill,
+      Instant tasksStayUntil,
+      boolean leaderHeard,
+      List<ServiceHealth> services,
+      List<NodeWaits.Wait> waits) {
+    this(
+        at,
+        managers,
+        nodes,
+        pending,
+        networks,
+        setAside,
+        holdsStill,
+        tasksStayUntil,
+        leaderHeard,
+        services,
+        waits,
+        false);
   }
 
   /** Creates the health check input for a cluster without services. */
@@ -91,6 +122,7 @@ public record HealthFacts(
         MassFailure.heldUntil(state),
         leaderHeard,
         ServiceHealth.of(state, at),
-        NodeWaits.of(state, at));
+        NodeWaits.of(state, at),
+        OrchestrationPause.isAdoption(state));
   }
 }

@@ -23,7 +23,12 @@ public final class HealthRules {
     if (!changes) {
       problems.add(noQuorum(facts, quorum));
     }
-    if (facts.holdsStill()) {
+    if (facts.adopting()) {
+      problems.add(
+          "the swarm is being adopted and orchestration is paused: no task is started, stopped or"
+              + " replaced until the nodes have reconnected or the grace period ends; run 'swarm"
+              + " adopt --status' on the adopting manager");
+    } else if (facts.holdsStill()) {
       problems.add(
           "the swarm was restored from a backup and orchestration is paused: no task is started,"
               + " stopped or replaced; when all surviving nodes have reconnected, run 'swarm"

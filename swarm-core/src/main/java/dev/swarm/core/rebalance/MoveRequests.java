@@ -13,6 +13,7 @@ import dev.swarm.core.model.TaskState;
 import dev.swarm.core.orchestrator.TaskMoves;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Verdict;
+import dev.swarm.core.store.OrchestrationPause;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.v1.ListMovesRequest;
 import dev.swarm.v1.ListMovesResponse;
@@ -38,12 +39,8 @@ public final class MoveRequests {
               "cannot %s: that requires feature level %d, and the cluster has level %d; upgrade all managers"
                   .formatted(operation, FeatureLevel.TASK_MOVES, snapshot.featureLevel())));
     }
-    return snapshot.holdsStill()
-        ? Optional.of(
-            Refuse.precondition(
-                "cannot %s: orchestration is paused after a restore; run 'swarm restore --finish' first"
-                    .formatted(operation)))
-        : Optional.empty();
+    return OrchestrationPause.of(snapshot)
+        .map(pause -> Refuse.precondition(pause.refusal(operation)));
   }
 
   /** Reports the progress of a service's rebalance or restart. */

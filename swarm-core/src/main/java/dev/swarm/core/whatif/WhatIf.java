@@ -6,6 +6,7 @@ import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.orchestrator.SlotController.SlotKey;
 import dev.swarm.core.plan.Rejection.RejectedException;
+import dev.swarm.core.store.OrchestrationPause;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.Table;
 import dev.swarm.v1.PendingTask;
@@ -18,6 +19,7 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
@@ -104,10 +106,9 @@ public final class WhatIf {
               "the what-if request names %d objects: the limit is %d"
                   .formatted(objects, OBJECTS_MAX)));
     }
-    if (snapshot.holdsStill()) {
-      throw new RejectedException(
-          Refuse.precondition(
-              "cannot simulate while a restore pauses orchestration: finish the restore first"));
+    Optional<OrchestrationPause> pause = OrchestrationPause.of(snapshot);
+    if (pause.isPresent()) {
+      throw new RejectedException(Refuse.precondition(pause.get().refusal("simulate")));
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.swarm.manager.backup;
 
+import dev.swarm.core.adopt.DockerImport;
 import dev.swarm.core.control.node.Readmission;
 import dev.swarm.core.control.node.Restoration;
 import dev.swarm.core.control.node.Returned;
@@ -8,6 +9,7 @@ import dev.swarm.core.pki.JoinToken;
 import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Requests;
 import dev.swarm.core.port.ReplicatedLog;
+import dev.swarm.core.store.OrchestrationPause;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.manager.api.Replies;
 import dev.swarm.v1.DescribeRestoreRequest;
@@ -58,12 +60,12 @@ public final class RecoveryService extends RecoveryGrpc.RecoveryImplBase {
   @Override
   public void finishRestore(
       FinishRestoreRequest request, StreamObserver<FinishRestoreResponse> observer) {
-    Replies.answer(
-        returned
-            .get()
-            .thenCompose(this::finish)
-            .thenApply(done -> FinishRestoreResponse.getDefaultInstance()),
-        observer);
+    // An adoption imports the final state, so the nodes' tasks need no comparison with it.
+    CompletionStage<?> resumed =
+        OrchestrationPause.isAdoption(requests.snapshot())
+            ? requests.submit(DockerImport.resume())
+            : returned.get().thenCompose(this::finish);
+    Replies.answer(resumed.thenApply(done -> FinishRestoreResponse.getDefaultInstance()), observer);
   }
 
   private CompletionStage<Boolean> finish(List<Returned> nodes) {

@@ -3,19 +3,11 @@ package dev.swarm.manager.ca;
 import dev.swarm.core.control.node.Restoration;
 import dev.swarm.core.model.Cluster;
 import dev.swarm.core.model.NodeId;
-import dev.swarm.core.pki.CertificateAuthority;
-import dev.swarm.core.pki.CertificateRequest;
 import dev.swarm.core.pki.CredentialException;
 import dev.swarm.core.pki.NodeIdentity;
-import dev.swarm.core.pki.PeerIdentity;
-import dev.swarm.core.pki.PrivateKeys;
-import dev.swarm.core.pki.RootCertificate;
 import dev.swarm.core.port.IdSource;
 import dev.swarm.core.store.Snapshot;
-import docker.swarmkit.v1.NodeRole;
-import docker.swarmkit.v1.NodeSpec;
 import docker.swarmkit.v1.RootCA;
-import java.security.KeyPair;
 import java.security.SecureRandom;
 import java.time.Instant;
 
@@ -44,23 +36,9 @@ public record RestoredCluster(Snapshot state, NodeIdentity identity) {
           "this swarm uses an external CA, so the backup lacks the root CA key needed to issue a"
               + " certificate for a new manager");
     }
-    CertificateAuthority authority = CertificateIssuer.authority(root);
-    NodeId id = new NodeId(ids.next());
-    KeyPair keys = PrivateKeys.generate(random);
-    CertificateRequest request = CertificateRequest.create(keys, random);
-    byte[] chain =
-        authority.issue(
-            request,
-            new PeerIdentity(cluster.id(), NodeRole.MANAGER, id.value()),
-            CertificateIssuer.validityOf(cluster.object().getSpec().getCaConfig()),
-            now,
-            random);
-    RootCertificate trusted = RootCertificate.parse(root.getCaCert().toByteArray());
-    return new RestoredCluster(
-        Restoration.begin(
-            kept,
-            ClusterBootstrap.firstManager(id, NodeSpec.Availability.ACTIVE, request, chain),
-            now),
-        NodeIdentity.of(trusted, chain, keys.getPrivate()));
+    ManagerCredentials manager =
+        ManagerCredentials.issue(
+            cluster.id(), cluster.object(), new NodeId(ids.next()), random, now);
+    return new RestoredCluster(Restoration.begin(kept, manager.node(), now), manager.identity());
   }
 }

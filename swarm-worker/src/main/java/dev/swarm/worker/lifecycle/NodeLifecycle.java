@@ -169,22 +169,20 @@ public final class NodeLifecycle implements AutoCloseable {
   }
 
   /**
-   * Makes a node that is in no swarm the only manager of a cluster. Call inside {@link
-   * #exclusively}.
+   * Makes a node that is in no swarm the only manager of a cluster, without waiting for its agent
+   * to register. Call inside {@link #exclusively}.
    */
-  public void bootstrap(NodeIdentity identity, NodeDirectory.State addresses, Startup startup) {
+  public Membership bootstrap(
+      NodeIdentity identity, NodeDirectory.State addresses, Startup startup) {
     machine.changeTo(new NodeState.Initializing());
-    Membership created;
     try {
-      created =
-          membershipController.create(
-              identity, addresses.withOnlyManager(identity.nodeId()), startup);
+      return membershipController.create(
+          identity, addresses.withOnlyManager(identity.nodeId()), startup);
     } finally {
       if (phase() == NodePhase.INITIALIZING) {
         machine.changeTo(new NodeState.Inactive());
       }
     }
-    created.awaitRegistered();
   }
 
   /**

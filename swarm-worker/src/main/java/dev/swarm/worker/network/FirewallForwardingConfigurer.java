@@ -17,14 +17,14 @@ final class FirewallForwardingConfigurer {
   private static final String IP_FORWARD = "net.ipv4.ip_forward";
 
   private final KernelPrograms programs;
-  private final IptablesFilterTable table;
+  private final IptablesTable table;
   private final FirewalldZoneAssigner zone;
   private boolean owesDropPolicy;
   private List<String> lastFailures = List.of();
 
   FirewallForwardingConfigurer(KernelPrograms programs) {
     this.programs = programs;
-    this.table = new IptablesFilterTable(programs, "iptables");
+    this.table = new IptablesTable(programs, "iptables", "filter");
     this.zone = new FirewalldZoneAssigner(programs);
   }
 

@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 final class Ipv6InputFilter implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Ipv6InputFilter.class);
 
-  private final IptablesFilterTable table;
+  private final IptablesTable table;
   private final Runnable onFiltered;
   private final Semaphore changes = new Semaphore(0);
   private volatile boolean closed;
@@ -39,7 +39,7 @@ final class Ipv6InputFilter implements AutoCloseable {
    * @param onFiltered called without a lock when more ports have their rules
    */
   Ipv6InputFilter(KernelPrograms programs, Runnable onFiltered) {
-    table = new IptablesFilterTable(programs, "ip6tables");
+    table = new IptablesTable(programs, "ip6tables", "filter");
     this.onFiltered = onFiltered;
   }
 

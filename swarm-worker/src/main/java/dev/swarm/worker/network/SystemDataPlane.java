@@ -58,9 +58,10 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
   private Set<PublishedPort> taken = Set.of();
   private boolean toldStock;
   private Optional<Underlay> appliedUnderlay = Optional.empty();
-  private NetworkStateFile.SavedState now;
+  private volatile NetworkStateFile.SavedState now;
   private boolean writing;
   private @Nullable NetworkView told;
+  private volatile EngineSwarmMode engineMode = EngineSwarmMode.INACTIVE;
 
   /**
    * Notifies DNS and gossip before and after overlay networks change. Its methods must return
@@ -240,7 +241,14 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
 
   @Override
   public String unavailable() {
-    return keeper.availability().reason();
+    NetworkStateFile.SavedState state = now;
+    return engineMode.overlayProblem(
+        state.node().value(), state.vxlanPort(), keeper.availability().reason());
+  }
+
+  /** Records the engine's own swarm mode. A conflict with it stops new overlay tasks. */
+  public void engineSwarmMode(EngineSwarmMode mode) {
+    engineMode = mode;
   }
 
   @Override

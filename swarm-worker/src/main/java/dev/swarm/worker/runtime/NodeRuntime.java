@@ -77,6 +77,7 @@ public final class NodeRuntime implements AutoCloseable {
     try {
       if (docker.socket().isPresent()) {
         DockerEngine engine = openDocker(docker.socket().get(), nodeId, directory, clock);
+        networks.ifPresent(own -> engine.onSwarmMode(own.plane()::engineSwarmMode));
         engines.add(docker.decorate(engine));
         attachments = Optional.of(engine.attachments(networks.map(OverlayNetworking::latecomers)));
         engines.add(attachments.get());

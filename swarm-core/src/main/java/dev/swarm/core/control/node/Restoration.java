@@ -1,5 +1,7 @@
 package dev.swarm.core.control.node;
 
+import static dev.swarm.core.store.OrchestrationPause.GENERATION_BITS;
+
 import dev.swarm.core.model.Cluster;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
@@ -20,11 +22,6 @@ import java.util.List;
  * reused.
  */
 public final class Restoration {
-  /**
-   * The number of low bits of an object version that count changes; the higher bits count restores.
-   */
-  private static final int GENERATION_BITS = 40;
-
   /** The most changes per Raft entry: each takes about 200 bytes of the entry's 2 MiB. */
   private static final int CHANGES_MAX = 4000;
 

@@ -15,6 +15,7 @@ import dev.swarm.worker.engine.Machine;
 import dev.swarm.worker.engine.TaskCommand;
 import dev.swarm.worker.engine.Unit;
 import dev.swarm.worker.engine.UsageReading;
+import dev.swarm.worker.network.EngineSwarmMode;
 import dev.swarm.worker.network.Latecomers;
 import dev.swarm.worker.secret.FileMount;
 import dev.swarm.worker.secret.SecretFiles;
@@ -39,6 +40,7 @@ import java.util.concurrent.Flow;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -74,6 +76,8 @@ public final class DockerEngine implements Engine {
   private final ContainerUsageReader usageReader;
   private final ConcurrentHashMap<String, TaskHandle> handles = new ConcurrentHashMap<>();
   private volatile Optional<EngineOffer> known = Optional.empty();
+  private volatile EngineSwarmMode swarmMode = EngineSwarmMode.INACTIVE;
+  private volatile Consumer<EngineSwarmMode> swarmModeListener = _ -> {};
 
   /** The lock is held only for short calls, never while waiting for a pull or an exit. */
   private static final class TaskHandle {
@@ -176,6 +180,16 @@ public final class DockerEngine implements Engine {
     return new AttachmentEngine(api, networks, latecomers, executor);
   }
 
+  /**
+   * Sets the receiver of the engine's own swarm mode, which is read with each description.
+   *
+   * @hidden
+   */
+  @PublicApi.Excluded
+  public void onSwarmMode(Consumer<EngineSwarmMode> listener) {
+    swarmModeListener = listener;
+  }
+
   @Override
   public boolean runs(TaskSpec spec) {
     return spec.hasContainer();
@@ -192,9 +206,27 @@ public final class DockerEngine implements Engine {
     JsonNode info = api.get("/info");
     // Podman has no managed plugins and answers 404.
     JsonNode plugins = api.find("/plugins").orElseGet(EngineApi.JSON::missingNode);
-    return privileges
-        .advertise(EngineDescriptionMapper.of(info, plugins, spansNodes))
-        .withConditions(disk.conditions(info));
+    EngineOffer offer =
+        privileges
+            .advertise(EngineDescriptionMapper.of(info, plugins, spansNodes))
+            .withConditions(disk.conditions(info));
+    return recordSwarmMode(info).isPresent() ? offer.away() : offer;
+  }
+
+  /** Returns why this node must not use the engine, if the engine is the same swarm node. */
+  private Optional<String> recordSwarmMode(JsonNode info) {
+    EngineSwarmMode mode = EngineSwarmMode.of(info);
+    Optional<String> conflict = mode.taskConflict(nodeId.get());
+    if (!mode.equals(swarmMode)) {
+      conflict.ifPresent(reason -> LOG.error("this node runs no tasks: {}", reason));
+    }
+    swarmMode = mode;
+    swarmModeListener.accept(mode);
+    return conflict;
+  }
+
+  private Optional<String> swarmModeConflict() {
+    return swarmMode.taskConflict(nodeId.get());
   }
 
   /**
@@ -231,6 +263,10 @@ public final class DockerEngine implements Engine {
     TaskHandle taskHandle = handles.computeIfAbsent(task.getId(), id -> new TaskHandle());
     return async(
         () -> {
+          Optional<String> conflict = swarmModeConflict();
+          if (conflict.isPresent()) {
+            throw new EngineException(conflict.get());
+          }
           // Reject an invalid spec before pulling any image.
           privileges.check(task);
           ContainerCreateRequest.of(task, List.of(), TaskNetworkMapper.of(task));
@@ -426,7 +462,9 @@ public final class DockerEngine implements Engine {
 
   @Override
   public CompletionStage<List<String>> list() {
-    return async(() -> containers.tasksOf(nodeId.get()));
+    // In a conflict, the containers with this node's ID are the engine's, and must not be removed.
+    return async(
+        () -> swarmModeConflict().isPresent() ? List.of() : containers.tasksOf(nodeId.get()));
   }
 
   /** Detects changes that produced no event. */

@@ -16,13 +16,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This host's dockerd process. The Engine API does not report the engine's DNS settings, so they
+ * This host's dockerd process. The Engine API does not report all of the engine's settings, so they
  * are read from the process's command line and configuration file.
  *
  * @param directory the process's directory under /proc
  * @param startTime in clock ticks since boot; distinguishes processes with the same PID
  */
-record DockerdProcess(Path directory, long startTime) {
+public record DockerdProcess(Path directory, long startTime) {
   private static final Logger LOG = LoggerFactory.getLogger(DockerdProcess.class);
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final String COMMAND = " (dockerd) ";
@@ -36,7 +36,7 @@ record DockerdProcess(Path directory, long startTime) {
   private static final List<String> NAMESPACES = List.of("ns/net", "ns/pid", "ns/user");
 
   /** Returns the oldest dockerd that has the same user and namespaces as this process. */
-  static Optional<DockerdProcess> find(Path proc) {
+  public static Optional<DockerdProcess> find(Path proc) {
     Path self = proc.resolve("self");
     try (Stream<Path> entries = Files.list(proc)) {
       return entries
@@ -102,10 +102,8 @@ record DockerdProcess(Path directory, long startTime) {
    * both.
    */
   DnsSettings dnsSettings() throws IOException {
-    byte[] commandLine = Files.readAllBytes(directory.resolve("cmdline"));
-    List<String> arguments = List.of(new String(commandLine, StandardCharsets.UTF_8).split("\0"));
-    List<String> files = values(arguments, "--config-file");
-    JsonNode config = config(files.isEmpty() ? DEFAULT_CONFIG : files.getLast());
+    List<String> arguments = arguments();
+    JsonNode config = config(arguments);
     List<String> servers = new ArrayList<>();
     values(arguments, "--dns").forEach(list -> servers.addAll(List.of(list.split(","))));
     config.path("dns").forEach(server -> servers.add(server.asText()));
@@ -114,7 +112,26 @@ record DockerdProcess(Path directory, long startTime) {
     return DnsSettings.of(servers, options);
   }
 
-  private JsonNode config(String path) {
+  /** Returns a setting, such as {@code data-root}, from dockerd's flags or daemon.json. */
+  public Optional<String> setting(String name) {
+    try {
+      List<String> arguments = arguments();
+      return values(arguments, "--" + name).reversed().stream()
+          .findFirst()
+          .or(() -> Optional.ofNullable(config(arguments).path(name).textValue()));
+    } catch (IOException exited) {
+      return Optional.empty();
+    }
+  }
+
+  private List<String> arguments() throws IOException {
+    byte[] commandLine = Files.readAllBytes(directory.resolve("cmdline"));
+    return List.of(new String(commandLine, StandardCharsets.UTF_8).split("\0"));
+  }
+
+  private JsonNode config(List<String> arguments) {
+    List<String> files = values(arguments, "--config-file");
+    String path = files.isEmpty() ? DEFAULT_CONFIG : files.getLast();
     try {
       return JSON.readTree(Files.readAllBytes(file(path)));
     } catch (NoSuchFileException e) {

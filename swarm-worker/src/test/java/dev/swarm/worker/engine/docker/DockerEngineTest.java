@@ -106,6 +106,34 @@ class DockerEngineTest {
     return docker.requests.stream().filter(request -> request.is(method, prefix)).count();
   }
 
+  private void joinDockerSwarmAs(String nodeId) {
+    String info = "{\"Swarm\":{\"LocalNodeState\":\"active\",\"NodeID\":\"%s\"}}".formatted(nodeId);
+    docker.answer =
+        request -> request.is("GET", "/info") ? Optional.of(Reply.ok(info)) : answer(request);
+  }
+
+  @Test
+  void engineThatIsTheSameNodeInItsOwnSwarmModeGetsNoTasks() {
+    joinDockerSwarmAs("n1");
+    EngineOffer offer = done(engine.describe());
+
+    assertEquals(offer.away(), offer);
+    EngineException refusal = failure(engine.prepare(task(), AssignmentSet.EMPTY));
+    assertTrue(String.valueOf(refusal.getMessage()).contains("its own swarm mode"));
+    assertEquals(List.of(), done(engine.list()));
+    assertEquals(0, asked("GET", "/containers") + asked("POST", "/containers"));
+  }
+
+  @Test
+  void engineThatIsAnotherNodeInItsOwnSwarmModeRunsTasks() {
+    joinDockerSwarmAs("n2");
+    done(engine.describe());
+
+    done(engine.prepare(task(), AssignmentSet.EMPTY));
+
+    assertEquals(1, asked("POST", "/containers/create"));
+  }
+
   @Test
   void callsSucceedAfterEngineRestart() throws Exception {
     List<CompletionStage<EngineOffer>> atOnce =

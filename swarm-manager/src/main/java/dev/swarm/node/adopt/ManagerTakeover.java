@@ -1,0 +1,105 @@
+package dev.swarm.node.adopt;
+
+import dev.swarm.core.adopt.AdoptionCheck;
+import dev.swarm.core.adopt.AdoptionFacts;
+import dev.swarm.core.adopt.AdoptionReport;
+import dev.swarm.core.adopt.DockerImport;
+import dev.swarm.core.adopt.DockerState;
+import dev.swarm.core.model.NodeId;
+import dev.swarm.core.pki.CredentialException;
+import dev.swarm.core.pki.NodeIdentity;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.manager.ca.ManagerCredentials;
+import dev.swarm.worker.address.NodeAddresses;
+import dev.swarm.worker.api.InvalidRequestException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/** Makes this node the successor of Docker's last manager, with its node ID and addresses. */
+final class ManagerTakeover implements PreparedAdoption {
+  private final AdoptionContext context;
+  private final ManagerStarter starter;
+  private final DockerState docker;
+  private final AdoptionFacts facts;
+  private final AdoptionReport report;
+  private final ManagerAddresses addresses;
+
+  /** Empty if the swarm uses an unsupported feature. */
+  private final Optional<Imported> imported;
+
+  private record Imported(NodeIdentity identity, Snapshot state) {}
+
+  /** Reads and converts Docker's state in memory. */
+  ManagerTakeover(
+      AdoptionContext context,
+      ManagerStarter starter,
+      DockerSource source,
+      String unlockKey,
+      AdoptionFacts facts) {
+    this.context = context;
+    this.starter = starter;
+    this.facts = facts;
+    docker = source.readState(unlockKey);
+    report = AdoptionCheck.report(docker, facts, context.clock().now());
+    addresses = ManagerAddresses.of(report.address(), source.directory().settings());
+    imported = report.isSupported() ? Optional.of(convert()) : Optional.empty();
+  }
+
+  private Imported convert() {
+    Instant now = context.clock().now();
+    try {
+      ManagerCredentials credentials =
+          ManagerCredentials.issue(
+              docker.cluster().getId(),
+              docker.cluster(),
+              new NodeId(docker.nodeId()),
+              context.random(),
+              now);
+      return new Imported(
+          credentials.identity(),
+          DockerImport.begin(docker, credentials.node().certificate(), facts.hasEngine(), now));
+    } catch (CredentialException e) {
+      throw new InvalidRequestException(
+          "cannot adopt the swarm: its root CA cannot issue a certificate for this manager: "
+              + e.getMessage(),
+          e);
+    }
+  }
+
+  @Override
+  public String address() {
+    return addresses.advertise().toString();
+  }
+
+  @Override
+  public List<String> awaited() {
+    return DockerImport.awaited(docker).stream().map(NodeId::value).toList();
+  }
+
+  @Override
+  public List<String> obstacles() {
+    // Docker's manager, or its successor, holds the port for as long as it runs.
+    boolean portInUse = facts.dockerRunning() || context.manager().get().isPresent();
+    return addresses
+        .foreign(report.hostname().equals(NodeAddresses.hostname()))
+        .or(() -> portInUse ? Optional.empty() : addresses.unbindable())
+        .stream()
+        .toList();
+  }
+
+  @Override
+  public Optional<AdoptionReport> report() {
+    return Optional.of(report);
+  }
+
+  @Override
+  public void start(Runnable committed) {
+    starter.start(
+        imported.orElseThrow().identity(),
+        addresses.state(),
+        imported.orElseThrow().state(),
+        () -> context.checkpoint().accept("certificate"),
+        committed);
+  }
+}
