@@ -47,7 +47,8 @@ class RecordedDockerDirectoryTest {
     assertEquals(
         List.of(directory.identity().nodeId() + " " + address),
         state.members().stream().map(member -> member.nodeId() + " " + member.address()).toList());
-    assertEquals("not a real password", state.secrets().getFirst().getSpec().getData().toStringUtf8());
+    assertEquals(
+        "not a real password", state.secrets().getFirst().getSpec().getData().toStringUtf8());
     assertEquals("0.0.0.0:2377", directory.settings().listenAddr());
     assertEquals(before, fileVersions());
   }
