@@ -1,7 +1,5 @@
 package dev.swarm.manager.adopt.docker;
 
-import static dev.swarm.manager.adopt.docker.DockerDirectoryException.damaged;
-
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -9,6 +7,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeType;
 import com.fasterxml.jackson.databind.node.NullNode;
 import dev.swarm.manager.adopt.docker.DockerDirectory.KnownManager;
 import dev.swarm.manager.adopt.docker.DockerDirectory.Settings;
+import dev.swarm.manager.adopt.docker.DockerDirectoryException.Reason;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -62,7 +61,7 @@ final class JsonFiles {
       JsonNode root = bytes.isPresent() ? JSON.readTree(bytes.get()) : NullNode.getInstance();
       return checked(root, type, "the content");
     } catch (IOException e) {
-      throw damaged(file, "the file is not valid JSON");
+      throw malformed("the file is not valid JSON");
     }
   }
 
@@ -84,8 +83,12 @@ final class JsonFiles {
   private JsonNode checked(JsonNode value, JsonNodeType type, String what)
       throws DockerDirectoryException {
     if (!value.isNull() && value.getNodeType() != type) {
-      throw damaged(file, what + " is not a JSON " + type.name().toLowerCase(Locale.ROOT));
+      throw malformed(what + " is not a JSON " + type.name().toLowerCase(Locale.ROOT));
     }
     return value;
+  }
+
+  private DockerDirectoryException malformed(String problem) {
+    return new DockerDirectoryException(Reason.DAMAGED, file, problem + "; correct the file");
   }
 }

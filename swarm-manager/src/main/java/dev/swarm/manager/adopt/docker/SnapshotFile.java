@@ -27,8 +27,8 @@ final class SnapshotFile {
   private static final long MIB = 1024 * 1024;
   private static final long BYTES_MAX = 1024 * MIB;
 
-  /** The heap needed per byte of the file: ciphertext, plaintext and the parsed objects. */
-  private static final int HEAP_FACTOR = 8;
+  /** The heap needed per byte of the file. Parsed tasks alone take about 7 times their size. */
+  private static final int HEAP_FACTOR = 12;
 
   private final Path file;
   private final RaftSnapshot snapshot;

@@ -270,7 +270,7 @@ class DockerLogReplayTest {
   @Test
   void fileThatGrewPastItsPreallocatedSpaceMayEndInARecord() throws Exception {
     Secret filler = secret("a", "x".repeat(1_000_000));
-    // Entries before a snapshot are not decrypted, which halves the test's time.
+    // The snapshot spares the reader from decrypting these entries.
     while (log.position() < 63_000_000) {
       log.append(transaction(UPDATE, filler));
     }
