@@ -54,6 +54,29 @@ final class DemotionImpact {
         .toList();
   }
 
+  /** Whether the operator has marked the node as a former manager. */
+  static boolean isLabelled(Node node) {
+    return node.spec().getAnnotations().containsLabels(LABEL);
+  }
+
+  /** Returns the commands that undo the constraint changes which the operator has already made. */
+  static List<String> restoreCommands(AdoptionScope scope) {
+    return scope.services().stream()
+        .filter(
+            service ->
+                service
+                    .spec()
+                    .getTask()
+                    .getPlacement()
+                    .getConstraintsList()
+                    .contains(LABEL_CONSTRAINT))
+        .map(
+            service ->
+                new DemotionImpact(scope, service)
+                    .update("swarm", List.of(LABEL_CONSTRAINT), List.of(MANAGER_CONSTRAINT)))
+        .toList();
+  }
+
   /** Returns the service's constraints that exclude workers, as the user wrote them. */
   static List<String> roleConstraints(Service service) {
     List<Constraint> parsed = service.template().policy().constraints();

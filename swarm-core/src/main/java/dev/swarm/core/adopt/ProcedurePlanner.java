@@ -5,6 +5,7 @@ import dev.swarm.core.adopt.AdoptionReport.Procedure;
 import dev.swarm.core.adopt.AdoptionReport.Step;
 import dev.swarm.core.model.Node;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 
 /**
@@ -13,6 +14,7 @@ import java.util.List;
  * @param address the {@code host:port} of this manager
  */
 record ProcedurePlanner(AdoptionScope scope, String address, List<AffectedService> affected) {
+  private static final int ADDED_MANAGERS = 2;
   private static final String SPARE = "the spare machine";
   private static final String STOP_DOCKER = "systemctl stop docker.socket docker.service";
   private static final String FINISH = "swarm adopt --finish";
@@ -174,15 +176,15 @@ record ProcedurePlanner(AdoptionScope scope, String address, List<AffectedServic
             List.of(FINISH)));
   }
 
-  /** Restores the number of managers, and then the services that need a manager. */
+  /** Adds managers, and then restores the services that need a manager. */
   private void complete(String manager, List<Node> former, List<Step> steps) {
-    int wanted = scope.docker().members().size() - 1;
-    for (Node node : former.stream().filter(one -> !one.isDown()).limit(wanted).toList()) {
+    for (Node node : nextManagers(former)) {
       steps.add(
           new Step(
               node.name(),
-              "To make this node a manager again, install Swarm, start its daemon and convert the"
-                  + " node. It keeps its ID and labels, and its tasks restart.",
+              "For high availability, make this or another node a manager: install Swarm, start its"
+                  + " daemon and convert the node. It keeps its ID and labels, and its tasks"
+                  + " restart.",
               List.of(STOP_DOCKER, "swarm adopt --detach", START_DOCKER)));
       steps.add(
           new Step(
@@ -190,6 +192,14 @@ record ProcedurePlanner(AdoptionScope scope, String address, List<AffectedServic
               "Promote the node when it is Ready.",
               List.of("swarm node promote " + scope.argument(node))));
       steps.add(new Step(node.name(), "Delete Docker's state of this node.", List.of(FINISH)));
+    }
+    List<String> restores = DemotionImpact.restoreCommands(scope);
+    if (!restores.isEmpty()) {
+      steps.add(
+          new Step(
+              manager,
+              "Restore the constraints that you replaced with a node label, also in stack files.",
+              restores));
     }
     if (!affected.isEmpty()) {
       steps.add(
@@ -199,6 +209,31 @@ record ProcedurePlanner(AdoptionScope scope, String address, List<AffectedServic
                   .formatted(affectedNames()),
               List.of()));
     }
+  }
+
+  /**
+   * Returns the nodes to promote. After the demotions, the state no longer shows the former
+   * managers, so a swarm that is large enough gets two nodes, labelled former managers first.
+   */
+  private List<Node> nextManagers(List<Node> former) {
+    if (!scope.otherManagers().isEmpty()) {
+      return former.stream()
+          .filter(node -> !node.isDown())
+          .limit(scope.otherManagers().size())
+          .toList();
+    }
+    List<Node> candidates =
+        scope.state().nodes().stream()
+            .filter(node -> !node.isDown())
+            .filter(node -> former.contains(node) || !node.id().equals(scope.self().id()))
+            .filter(node -> !node.description().getPlatform().getOs().equals("windows"))
+            .sorted(
+                Comparator.comparing(
+                        (Node node) -> !former.contains(node) && !DemotionImpact.isLabelled(node))
+                    .thenComparing(Node::name))
+            .limit(ADDED_MANAGERS)
+            .toList();
+    return candidates.size() == ADDED_MANAGERS ? candidates : List.of();
   }
 
   private String affectedNames() {

@@ -339,6 +339,24 @@ class AdoptionCheckTest {
   }
 
   @Test
+  void afterTheDemotionsTheStepsPromoteFormerManagersAndRestoreConstraints() {
+    swarm.worker("a");
+    swarm.worker("b");
+    swarm.worker("m2").getSpecBuilder().getAnnotationsBuilder().putLabels("former-manager", "true");
+    swarm.service(constraint(replicated("proxy", 1), "node.labels.former-manager==true"));
+
+    List<String> commands = commands(swarm.report(STOPPED).procedures().getFirst().steps());
+
+    assertEquals(
+        List.of("m1$ swarm node promote m2", "m1$ swarm node promote a"),
+        commands.stream().filter(command -> command.contains("promote")).toList());
+    assertEquals(
+        "m1$ swarm service update --constraint-rm node.labels.former-manager==true"
+            + " --constraint-add node.role==manager proxy",
+        commands.getLast());
+  }
+
+  @Test
   void singleNodeIsOfferedASpareMachineOnlyWhileItRunsTasks() {
     assertEquals(1, swarm.report().procedures().size());
     swarm.running(swarm.service(bind(replicated("web", 1), SOCKET)), 1, SELF);
