@@ -64,6 +64,24 @@ final class LocalEngine {
     return host.privileges();
   }
 
+  /**
+   * Returns why this daemon's configuration would cut the engine's tasks off from their overlay
+   * networks.
+   *
+   * @param hasDockerPeers whether Docker Engine nodes share those networks
+   */
+  Optional<String> overlayLimitation(boolean hasDockerPeers) {
+    if (!isConfigured()) {
+      return Optional.empty();
+    }
+    if (!host.providesOverlays()) {
+      return Optional.of("this daemon was started without overlay networking");
+    }
+    return hasDockerPeers && !host.gossips()
+        ? Optional.of("Docker Engine nodes cannot reach them, because this daemon has --no-gossip")
+        : Optional.empty();
+  }
+
   /** Returns empty if no engine answers. */
   Optional<Info> info() {
     return observe().info();

@@ -12,9 +12,13 @@ import dev.swarm.core.store.Snapshot;
 import dev.swarm.manager.ca.ManagerCredentials;
 import dev.swarm.worker.address.NodeAddresses;
 import dev.swarm.worker.api.InvalidRequestException;
+import dev.swarm.worker.network.Places;
+import docker.swarmkit.v1.Task;
+import docker.swarmkit.v1.TaskState;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Makes this node the successor of Docker's last manager, with its node ID and addresses. */
 final class ManagerTakeover implements PreparedAdoption {
@@ -81,11 +85,31 @@ final class ManagerTakeover implements PreparedAdoption {
   public List<String> obstacles() {
     // Docker's manager, or its successor, holds the port for as long as it runs.
     boolean portInUse = facts.dockerRunning() || context.manager().get().isPresent();
-    return addresses
-        .foreign(report.hostname().equals(NodeAddresses.hostname()))
-        .or(() -> portInUse ? Optional.empty() : addresses.unbindable())
-        .stream()
-        .toList();
+    Optional<String> address =
+        addresses
+            .foreign(report.hostname().equals(NodeAddresses.hostname()))
+            .or(() -> portInUse ? Optional.empty() : addresses.unbindable());
+    return Stream.concat(address.stream(), overlayObstacle().stream()).toList();
+  }
+
+  /** This node's tasks restart here without the scheduler, which would check the node's support. */
+  private Optional<String> overlayObstacle() {
+    return context
+        .engine()
+        .overlayLimitation(docker.nodes().size() > 1)
+        .filter(_ -> docker.tasks().stream().anyMatch(this::isLocalOverlayTask))
+        .map(
+            limitation ->
+                "this node's tasks use overlay networks, but %s: change the daemon's options, or drain this node first"
+                    .formatted(limitation));
+  }
+
+  private boolean isLocalOverlayTask(Task task) {
+    return task.getNodeId().equals(docker.nodeId())
+        && task.getSpec().hasContainer()
+        && task.getDesiredStateValue() < TaskState.SHUTDOWN_VALUE
+        && task.getStatus().getStateValue() <= TaskState.RUNNING_VALUE
+        && !Places.of(task).isEmpty();
   }
 
   @Override

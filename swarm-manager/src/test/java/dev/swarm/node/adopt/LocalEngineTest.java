@@ -48,6 +48,16 @@ class LocalEngineTest implements EngineHost {
   }
 
   @Override
+  public boolean providesOverlays() {
+    return true;
+  }
+
+  @Override
+  public boolean gossips() {
+    return false;
+  }
+
+  @Override
   public Optional<JsonNode> info() {
     connections++;
     return info;
@@ -91,6 +101,12 @@ class LocalEngineTest implements EngineHost {
     engine.observe();
     info = Optional.empty();
     assertEquals(Path.of("/seen/swarm"), engine.observe().swarmDirectory());
+  }
+
+  @Test
+  void disabledGossipLimitsOverlaysOnlyBesideDockerEngineNodes() {
+    assertEquals(Optional.empty(), engine.overlayLimitation(false));
+    assertTrue(engine.overlayLimitation(true).orElseThrow().contains("--no-gossip"));
   }
 
   @Test

@@ -202,6 +202,7 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
     cables.clear();
     locals.clear();
     encryption.keys(List.of());
+    engineMode = EngineSwarmMode.INACTIVE;
     return follow().thenRun(file::delete);
   }
 

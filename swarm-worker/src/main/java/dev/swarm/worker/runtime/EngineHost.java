@@ -23,6 +23,12 @@ public interface EngineHost {
   /** The privileges that tasks may have. */
   Set<Privilege> privileges();
 
+  /** Whether the node is configured to provide overlay networks. */
+  boolean providesOverlays();
+
+  /** Whether the node exchanges overlay endpoints with Docker Engine nodes. */
+  boolean gossips();
+
   /** The engine's reply to {@code GET /info}; empty if it does not answer. Blocks. */
   Optional<JsonNode> info();
 
@@ -50,6 +56,16 @@ public interface EngineHost {
       }
 
       @Override
+      public boolean providesOverlays() {
+        return docker.pluginDirectory().isPresent() || docker.inheritedPlugin().isPresent();
+      }
+
+      @Override
+      public boolean gossips() {
+        return docker.gossip();
+      }
+
+      @Override
       public Optional<JsonNode> info() {
         if (socket().isEmpty()) {
           return Optional.empty();
@@ -63,7 +79,7 @@ public interface EngineHost {
 
       @Override
       public void removeSwarmModeLeftovers(Path execRoot) throws IOException {
-        if (docker.pluginDirectory().isPresent() || docker.inheritedPlugin().isPresent()) {
+        if (providesOverlays()) {
           new SwarmModeLeftovers(new KernelPrograms(List.of(), pipes)).remove(execRoot);
         }
       }
