@@ -187,6 +187,7 @@ public final class SwarmNode implements AutoCloseable {
    * @param force required on a manager, and on a node that is locked or in an error state
    */
   public void leave(boolean force) {
+    adoption.beforeLeave();
     lifecycle.leave(force);
   }
 

@@ -144,7 +144,7 @@ class FormerIdentitiesTest {
             .build();
     NodeCleanup cleanup = new NodeCleanup(other.nodeId(), docker, Optional.of(new Overlays()));
 
-    cleanup.removeContainers(new NodeDirectory(disk.resolve("data"), random));
+    cleanup.removeContainers(new NodeDirectory(disk.resolve("data"), random), Runnable::run);
     cleanup.releaseHost();
     assertEquals(REMOVAL, changes());
     assertEquals(List.of(other.nodeId()), removedNamespaces);

@@ -1,6 +1,7 @@
 package dev.swarm.node.adopt;
 
 import dev.swarm.core.PublicApi;
+import dev.swarm.core.adopt.RevertPreview;
 import dev.swarm.worker.api.ConflictException;
 import dev.swarm.worker.api.InvalidRequestException;
 import dev.swarm.worker.api.InvalidUnlockKeyException;
@@ -44,6 +45,28 @@ public interface Adoption {
 
   /** The progress of the latest adoption on this node. */
   AdoptionStatus status();
+
+  /**
+   * Reports what {@link #revert} would lose and what prevents it, and changes nothing.
+   *
+   * @param unlockKey the unlock key at the time of the adoption; may be empty if that key is still
+   *     current and this node's manager runs
+   * @throws InvalidUnlockKeyException if Docker's state is locked and no key opens it
+   * @throws ConflictException if nothing was adopted, or the adoption is finished
+   */
+  RevertPreview previewRevert(String unlockKey);
+
+  /**
+   * Stops this node, removes its tasks and its swarm state, and moves Docker's directory back. The
+   * caller then restarts Docker Engine. Other nodes keep running their tasks. A repeated call
+   * completes an interrupted revert.
+   *
+   * @param unlockKey as for {@link #previewRevert}
+   * @throws InvalidUnlockKeyException if Docker's state is locked and no key opens it
+   * @throws ConflictException if nothing was adopted, the adoption is finished, or the preview
+   *     lists a refusal
+   */
+  AdoptionStatus revert(String unlockKey);
 
   /**
    * Deletes Docker's set-aside state, which contains every secret. A revert is then impossible. A

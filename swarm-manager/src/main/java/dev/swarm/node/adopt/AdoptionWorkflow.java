@@ -2,6 +2,7 @@ package dev.swarm.node.adopt;
 
 import dev.swarm.core.adopt.AdoptionFacts;
 import dev.swarm.core.adopt.AdoptionReport;
+import dev.swarm.core.adopt.RevertPreview;
 import dev.swarm.core.pki.PeerIdentity;
 import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.Reason;
@@ -56,6 +57,7 @@ public final class AdoptionWorkflow implements Adoption, AutoCloseable {
   private final AdoptionPreconditions preconditions;
   private final OrchestrationHold hold;
   private final AdoptionProgress progress;
+  private final AdoptionRevert revert;
 
   /**
    * The node on which adoptions run.
@@ -89,6 +91,7 @@ public final class AdoptionWorkflow implements Adoption, AutoCloseable {
     preconditions = new AdoptionPreconditions(context);
     hold = new OrchestrationHold(context, threads);
     progress = new AdoptionProgress(context, hold);
+    revert = new AdoptionRevert(context);
   }
 
   /**
@@ -147,6 +150,9 @@ public final class AdoptionWorkflow implements Adoption, AutoCloseable {
 
   private PreparedAdoption prepare(
       DockerSource source, AdoptRequest request, LocalEngine.Observation engine) {
+    if (source.directory().identity().role() == NodeRole.WORKER) {
+      return new WorkerConversion(context).prepare(source.directory());
+    }
     AdoptionFacts facts =
         new AdoptionFacts(
             source.from().toString(),
@@ -328,6 +334,26 @@ public final class AdoptionWorkflow implements Adoption, AutoCloseable {
     } catch (SwarmException e) {
       return Optional.of(Reason.of(e));
     }
+  }
+
+  @Override
+  public RevertPreview previewRevert(String unlockKey) {
+    return revert.preview(requireEntry("revert"), unlockKey);
+  }
+
+  @Override
+  public AdoptionStatus revert(String unlockKey) {
+    return lifecycle.exclusively(
+        () -> {
+          JournalEntry entry = requireEntry("revert");
+          revert.revert(entry, unlockKey);
+          return AdoptionProgress.none(Optional.of(entry.source()));
+        });
+  }
+
+  /** Call before the node leaves its swarm. */
+  public void beforeLeave() {
+    revert.beforeLeave();
   }
 
   @Override

@@ -12,6 +12,7 @@ import dev.swarm.worker.runtime.NodeCleanup;
 import dev.swarm.worker.task.AdoptedTasks;
 import java.io.IOException;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -150,7 +151,8 @@ final class MembershipController {
   }
 
   /** See {@link NodeLifecycle#abandon}. */
-  void abandon(String nodeId, boolean removeTasks, Runnable commit) throws IOException {
+  void abandon(String nodeId, boolean removeTasks, Runnable commit, Executor blocking)
+      throws IOException {
     Optional<Membership> member = machine.membership();
     // The manager stops first, or it would reschedule this node's tasks to the workers.
     member.ifPresent(now -> now.manager().close());
@@ -167,7 +169,7 @@ final class MembershipController {
     try {
       if (removeTasks) {
         member.ifPresent(now -> now.leave(true));
-        cleanup.removeContainers(directory);
+        cleanup.removeContainers(directory, blocking);
       }
     } finally {
       member.ifPresent(Membership::close);

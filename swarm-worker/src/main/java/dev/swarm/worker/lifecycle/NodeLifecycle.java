@@ -239,7 +239,7 @@ public final class NodeLifecycle implements AutoCloseable {
    *     the node restarts
    */
   public void abandon(String nodeId, boolean removeTasks, Runnable commit) throws IOException {
-    membershipController.abandon(nodeId, removeTasks, commit);
+    membershipController.abandon(nodeId, removeTasks, commit, blocking);
   }
 
   public void join(JoinRequest request) {

@@ -8,6 +8,7 @@ import dev.swarm.worker.secret.SecretFiles;
 import java.io.IOException;
 import java.net.URI;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 
 /**
  * Removes what a stopped node has left on this host, so that Docker's swarm mode can run here under
@@ -28,13 +29,15 @@ public final class NodeCleanup {
   /**
    * Removes the node's task containers, secret files and networks from Docker Engine. The engine
    * must not be in a swarm, because its own tasks would carry the same node ID.
+   *
+   * @param executor needs a thread per container
    */
-  public void removeContainers(NodeDirectory directory) throws IOException {
+  public void removeContainers(NodeDirectory directory, Executor executor) throws IOException {
     if (docker.socket().isEmpty()) {
       return;
     }
     URI socket = URI.create("unix://" + docker.socket().get());
-    try (NodeLeftovers engine = new NodeLeftovers(socket, Thread::startVirtualThread)) {
+    try (NodeLeftovers engine = new NodeLeftovers(socket, executor)) {
       engine.remove(nodeId, new SecretFiles(SecretFiles.place(directory.secrets()))::remove);
     } catch (ApiException e) {
       throw new IOException(e.getMessage(), e);
