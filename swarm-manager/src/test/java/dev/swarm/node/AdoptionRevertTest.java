@@ -186,15 +186,10 @@ class AdoptionRevertTest {
             .map(task -> task.getId() + " " + task.getStatus().getState())
             .toList());
 
-    worker.adoption().revert("");
-
-    assertReverted(worker, "worker", workerFrom, workerFiles);
-    assertEquals(List.of(), tasksOf(engine));
-    assertEquals(node.getSpec(), client.nodes().get(WORKER_ID).getSpec());
-
-    worker.adoption().adopt(request(workerFrom));
-    await("the task runs again", () -> tasksOf(engine).equals(List.of(TASK_ID)));
+    Path setAside = workerFrom.resolveSibling("swarm.adopted");
+    assertEquals(workerFiles, FileTree.of(setAside));
     assertEquals(Phase.FINISHED, worker.adoption().finish().phase());
+    assertFalse(Files.exists(setAside));
     assertThrows(ConflictException.class, () -> worker.adoption().revert(""));
     manager
         .client()
