@@ -10,6 +10,7 @@ import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.spec.ServiceMode;
+import dev.swarm.core.spec.Storage;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.Table;
 import dev.swarm.core.text.Printable;
@@ -246,10 +247,17 @@ public final class LostChanges {
             add(
                 Kind.TASK,
                 service.name(),
-                "%d of %d will stop; Docker's manager starts replacements as needed"
-                    .formatted(count, running.getOrDefault(id, count)));
+                "%d of %d will stop; Docker's manager starts replacements as needed%s"
+                    .formatted(count, running.getOrDefault(id, count), volumeRisk(service)));
           }
         });
+  }
+
+  /** Docker's scheduler does not return a replica to the node that has its volume. */
+  private static String volumeRisk(Service service) {
+    return !service.isGlobal() && Storage.of(service.spec().getTask()) == Storage.LOCAL
+        ? ", on any node that the constraints allow, even without the local volume's data"
+        : "";
   }
 
   private boolean isKeptByDocker(Task task) {

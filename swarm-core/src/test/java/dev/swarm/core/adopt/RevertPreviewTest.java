@@ -13,6 +13,7 @@ import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Secret;
 import dev.swarm.core.model.TaskState;
+import dev.swarm.core.stage.ServiceSpecFixtures;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
 import docker.swarmkit.v1.ConfigSpec;
@@ -123,6 +124,17 @@ class RevertPreviewTest {
                 + " nginx:1.27)",
             "TASK web: 2 of 3 will stop; Docker's manager starts replacements as needed"),
         changes());
+  }
+
+  @Test
+  void managersOwnTaskIsListedWithTheRiskToItsVolume() {
+    cluster.create(ServiceSpecFixtures.volume(ControlApiFixture.spec("db"), "data"));
+    cluster.task("db", 1, manager, TaskState.RUNNING);
+
+    List<LostChange> lost = LostChanges.between(cluster.snapshot, cluster.snapshot, manager);
+
+    assertEquals(List.of("db"), lost.stream().map(LostChange::name).toList());
+    assertTrue(lost.getFirst().effect().endsWith("without the local volume's data"));
   }
 
   @Test
