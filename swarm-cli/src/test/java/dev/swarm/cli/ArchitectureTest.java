@@ -199,7 +199,7 @@ class ArchitectureTest {
           "dev.swarm.worker.engine.SimpleEngine", // a thread per task
           "dev.swarm.cli.terminal.Sleeper", // a terminal's clock
           "dev.swarm.cli.client.command.framework.InterruptHook", // a shutdown hook
-          "dev.swarm.cli.client.command.exec.LocalTerminal", // a shutdown hook
+          "dev.swarm.cli.client.command.framework.LocalTerminal", // a shutdown hook
           "dev.swarm.cli.client.command.exec.ExecStreams", // blocks on standard input
           // composition roots
           "dev.swarm.manager.Manager",

@@ -1,5 +1,6 @@
 package dev.swarm.cli.client.command.backup;
 
+import dev.swarm.cli.client.command.framework.KeyReader;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.cli.client.command.flag.InvalidValueException;
 import dev.swarm.cli.client.command.flag.NumberParser;
@@ -93,7 +94,7 @@ public final class BackupCommand {
         file.map(to -> to.resolveSibling(".")).orElseGet(() -> Path.of(parsedFlags.text("to")));
     ObjectNode request = Json.object();
     if (keyFile.isPresent() && Files.exists(keyFile.get())) {
-      request.put("Key", BackupKeyStore.read(keyFile.get()));
+      request.put("Key", KeyReader.read(keyFile.get()));
     }
     try (FileDownloadResponse fileDownloadResponse =
             commandContext.api().download(RequestTarget.of("swarm", "backup"), request);
@@ -129,7 +130,7 @@ public final class BackupCommand {
   }
 
   private static int inspect(CommandContext commandContext, Path file) throws IOException {
-    try (InputStream in = BackupKeyStore.open(file)) {
+    try (InputStream in = KeyReader.open(file)) {
       BackupHead head = BackupFileStore.read(in);
       commandContext.print(Printable.lines(head.text()));
       commandContext.line("Size: " + Files.size(file) + " bytes, checksum verified");

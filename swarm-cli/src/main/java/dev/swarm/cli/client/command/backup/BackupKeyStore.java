@@ -1,5 +1,6 @@
 package dev.swarm.cli.client.command.backup;
 
+import dev.swarm.cli.client.command.framework.KeyReader;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.core.port.Reason;
 import dev.swarm.core.text.TextDecoder;
@@ -12,46 +13,16 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** Reads backup encryption keys from files or standard input, and saves new keys. */
+/** Asks for backup encryption keys, and saves new keys. */
 final class BackupKeyStore {
   /** The HTTP header that carries the backup encryption key. */
   static final String HEADER = "Swarm-Backup-Key";
 
-  private static final int BYTES_MAX = 4096;
-
   private BackupKeyStore() {}
-
-  static InputStream open(Path file) throws IOException {
-    try {
-      return Files.newInputStream(file);
-    } catch (NoSuchFileException e) {
-      throw new IOException("no such file: " + file, e);
-    } catch (IOException e) {
-      throw new IOException(file + " cannot be read: " + Reason.of(e), e);
-    }
-  }
-
-  /**
-   * Returns the file's first non-blank line as the backup key. Only the daemon checks its format.
-   */
-  static String read(Path file) throws IOException {
-    try (InputStream in = open(file)) {
-      String key = TextDecoder.firstNonBlankLine(in, file.toString(), BYTES_MAX);
-      if (key.isEmpty()) {
-        throw new IOException("no key found in " + file);
-      }
-      return key;
-    }
-  }
 
   /** Reads the backup encryption key from standard input, with a prompt on a terminal. */
   static String ask(CommandContext commandContext) throws IOException {
-    if (commandContext.clientEnvironment().terminal()) {
-      commandContext.print("Enter the backup key: ");
-    }
-    String key =
-        TextDecoder.firstNonBlankLine(
-            commandContext.clientEnvironment().in(), "the key", BYTES_MAX);
+    String key = KeyReader.ask(commandContext, "the backup key");
     if (key.isEmpty()) {
       throw new IOException(
           "the backup key is required: enter it on standard input, or use --key-file");

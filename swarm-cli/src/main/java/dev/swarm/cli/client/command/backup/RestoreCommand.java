@@ -1,5 +1,6 @@
 package dev.swarm.cli.client.command.backup;
 
+import dev.swarm.cli.client.command.framework.KeyReader;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.client.command.cluster.SwarmSpecFlags;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
@@ -73,10 +74,10 @@ public final class RestoreCommand {
           "'swarm restore' requires a backup file, or --finish to complete a restore");
     }
     Path file = Path.of(operands.getFirst());
-    try (InputStream backup = BackupKeyStore.open(file)) {
+    try (InputStream backup = KeyReader.open(file)) {
       String key =
           parsedFlags.has("key-file")
-              ? BackupKeyStore.read(Path.of(parsedFlags.text("key-file")))
+              ? KeyReader.read(Path.of(parsedFlags.text("key-file")))
               : BackupKeyStore.ask(commandContext);
       RequestTarget requestTarget =
           RequestTarget.of("swarm", "restore")

@@ -1,5 +1,7 @@
 package dev.swarm.cli.client.command.cluster;
 
+import dev.swarm.cli.client.command.framework.KeyReader;
+import dev.swarm.cli.http.DaemonErrorException;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
@@ -11,8 +13,6 @@ import java.util.List;
 
 /** Implements {@code swarm unlock}, which unlocks an autolocked manager. */
 public final class UnlockCommand {
-  private static final int KEY_BYTES_MAX = 4096;
-
   private UnlockCommand() {}
 
   public static Command command() {
@@ -29,21 +29,24 @@ public final class UnlockCommand {
   private static int run(
       CommandContext commandContext, ParsedFlags parsedFlags, List<String> operands)
       throws IOException {
-    String state = commandContext.info().path("Swarm").path("LocalNodeState").asText();
-    switch (state) {
+    switch (state(commandContext)) {
       case "locked" -> {}
       case "inactive" -> throw new IOException("this node is not part of a swarm");
       default -> throw new IOException("this node is not locked");
     }
-    if (commandContext.clientEnvironment().terminal()) {
-      commandContext.print("Enter unlock key: ");
-    }
-    String key =
-        TextDecoder.firstNonBlankLine(
-            commandContext.clientEnvironment().in(), "the unlock key", KEY_BYTES_MAX);
+    String key = KeyReader.ask(commandContext, "the unlock key");
     commandContext
         .api()
         .post(RequestTarget.of("swarm", "unlock"), Json.object().put("UnlockKey", key));
     return 0;
+  }
+
+  private static String state(CommandContext commandContext) throws IOException {
+    try {
+      return commandContext.info().path("Swarm").path("LocalNodeState").asText();
+    } catch (DaemonErrorException engineStopped) {
+      // Unlocking needs no engine, and the daemon rejects it if the node is not locked.
+      return "locked";
+    }
   }
 }

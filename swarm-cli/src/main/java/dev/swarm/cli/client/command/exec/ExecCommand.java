@@ -1,5 +1,6 @@
 package dev.swarm.cli.client.command.exec;
 
+import dev.swarm.cli.client.command.framework.LocalTerminal;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.flag.UsageError;

@@ -1,5 +1,6 @@
 package dev.swarm.cli.client.command.exec;
 
+import dev.swarm.cli.client.command.framework.LocalTerminal;
 import dev.swarm.cli.http.ExecFrame;
 import dev.swarm.cli.http.UpgradedConnection;
 import dev.swarm.cli.terminal.Signals;

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.swarm.cli.client.command.framework.KeyReader;
 import dev.swarm.cli.FakeDaemon;
 import dev.swarm.cli.client.command.CommandRunner;
 import dev.swarm.cli.client.command.CommandRunner.Outcome;
@@ -95,7 +96,7 @@ class InputEncodingTest {
     assertEquals(
         "POST /swarm/unlock {\"UnlockKey\":\"SWMKEY-1-k\"}",
         client().withStdin(MARK + "\r\n\r\nSWMKEY-1-k\r\n").run("unlock").changes());
-    assertEquals("key", BackupKeyStore.read(windowsFile("key", "\n key \n", UTF_16LE)));
+    assertEquals("key", KeyReader.read(windowsFile("key", "\n key \n", UTF_16LE)));
     assertEquals(
         "-----BEGIN X-----\r\n",
         SwarmSpecFlags.pem(windowsFile("pem", "-----BEGIN X-----\n", UTF_16LE).toString()));

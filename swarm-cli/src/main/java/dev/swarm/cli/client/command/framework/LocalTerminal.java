@@ -1,4 +1,4 @@
-package dev.swarm.cli.client.command.exec;
+package dev.swarm.cli.client.command.framework;
 
 import java.io.File;
 import java.io.IOException;
@@ -12,18 +12,18 @@ import java.util.Optional;
  * Reads and changes the settings of the user's terminal. Uses {@code stty}, because the layout of
  * the underlying system calls differs between platforms.
  */
-final class LocalTerminal {
+public final class LocalTerminal {
   private static final Redirect STANDARD_INPUT = Redirect.INHERIT;
   private static final Redirect CONTROLLING_TERMINAL = Redirect.from(new File("/dev/tty"));
 
   private LocalTerminal() {}
 
-  record Size(int rows, int columns) {
+  public record Size(int rows, int columns) {
     static final Size DEFAULT = new Size(24, 80);
   }
 
   /** Returns the terminal's size, or a default if there is no terminal or it has no size. */
-  static Size size() {
+  public static Size size() {
     return stty(STANDARD_INPUT, "size")
         .or(() -> stty(CONTROLLING_TERMINAL, "size"))
         .filter(text -> text.matches("[1-9][0-9]{0,3} [1-9][0-9]{0,3}"))
@@ -33,7 +33,7 @@ final class LocalTerminal {
   }
 
   /** Returns the current settings, or empty if standard input is not a terminal. */
-  static Optional<String> settings() {
+  public static Optional<String> settings() {
     return stty(STANDARD_INPUT, "-g");
   }
 
@@ -42,11 +42,21 @@ final class LocalTerminal {
    *
    * @return restores {@code settings}; this also happens if a signal ends the client
    */
-  static Runnable enterRawMode(String settings) throws IOException {
+  public static Runnable enterRawMode(String settings) throws IOException {
+    return change(settings, "switch the terminal to raw mode", "raw", "-echo", "-iexten");
+  }
+
+  /** Hides what the user types. Returns the same as {@link #enterRawMode}. */
+  static Runnable disableEcho(String settings) throws IOException {
+    return change(settings, "turn off the terminal's echo", "-echo");
+  }
+
+  private static Runnable change(String settings, String operation, String... arguments)
+      throws IOException {
     Runnable restore = () -> stty(STANDARD_INPUT, settings);
     Runtime.getRuntime().addShutdownHook(new Thread(restore));
-    if (stty(STANDARD_INPUT, "raw", "-echo", "-iexten").isEmpty()) {
-      throw new IOException("cannot switch the terminal to raw mode");
+    if (stty(STANDARD_INPUT, arguments).isEmpty()) {
+      throw new IOException("cannot " + operation);
     }
     return restore;
   }
