@@ -32,6 +32,11 @@ public final class EngineChecks {
             + " --engine");
   }
 
+  /** Returns whether an engine with this {@code LocalNodeState} is in a Docker swarm. */
+  public static boolean isSwarmMember(String swarmState) {
+    return List.of("active", "pending", "locked").contains(swarmState);
+  }
+
   public static List<Finding> of(Engine engine) {
     String name = (engine.docker() ? "Docker Engine " : "container engine ") + engine.version();
     Optional<SoftwareVersion> version =
@@ -60,12 +65,13 @@ public final class EngineChecks {
               name + " is rootless and cannot use overlay networks",
               "use an engine that runs as root"));
     }
-    if (List.of("active", "pending", "locked").contains(engine.swarmState())) {
+    if (isSwarmMember(engine.swarmState())) {
       problems.add(
           Finding.failed(
               CHECK,
               "Docker Engine is already part of a Docker swarm, which uses the same ports",
-              "move its tasks to other nodes, then run 'docker swarm leave'"));
+              "run 'swarm adopt --check' to take over that swarm or this node, or drain the node and"
+                  + " run 'docker swarm leave'"));
     }
     return problems.isEmpty() ? List.of(Finding.ok(CHECK, name)) : problems;
   }

@@ -92,6 +92,8 @@ public final class InitCommand {
     if (parsedFlags.on("force-new-cluster")) {
       commandContext.warn(commandContext.info()); // reports any lost data
       commandContext.warn(OTHER_MANAGERS);
+    } else {
+      AdoptionHint.print(commandContext);
     }
     return 0;
   }
@@ -100,6 +102,7 @@ public final class InitCommand {
     try {
       return commandContext.api().post(RequestTarget.of("swarm", "init"), request).asText();
     } catch (DaemonErrorException e) {
+      AdoptionHint.print(commandContext);
       String message = String.valueOf(e.getMessage());
       if (message.contains("could not choose an IP address to advertise")
           || message.contains("could not find the system's IP address")) {

@@ -70,10 +70,12 @@ public final class JoinCommand {
     try {
       commandContext.api().post(RequestTarget.of("swarm", "join"), request);
     } catch (DaemonErrorException e) {
+      AdoptionHint.print(commandContext);
       throw PendingJoinErrorRewriter.explained(commandContext, e);
     }
     boolean manager = commandContext.info().path("Swarm").path("ControlAvailable").asBoolean();
     commandContext.line("This node joined a swarm as a " + (manager ? "manager." : "worker."));
+    AdoptionHint.print(commandContext);
     return 0;
   }
 

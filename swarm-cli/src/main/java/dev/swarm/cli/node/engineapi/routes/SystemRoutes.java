@@ -1,5 +1,6 @@
 package dev.swarm.cli.node.engineapi.routes;
 
+import dev.swarm.core.doctor.EngineChecks;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -138,9 +139,12 @@ final class SystemRoutes {
     LocalNodeStatus status = node.status();
     ObjectNode out =
         engine.map(inner -> engineInfo(inner, apiExchange)).orElseGet(() -> bareInfo(status));
+    List<String> ours = new ArrayList<>();
+    if (EngineChecks.isSwarmMember(out.path("Swarm").path("LocalNodeState").asText())) {
+      ours.add(dockerSwarmWarning(status));
+    }
     ObjectNode swarmBlock = swarmInfo(status);
     out.set("Swarm", swarmBlock);
-    List<String> ours = new ArrayList<>();
     open.forEach(address -> ours.add(warning(address)));
     swarmBlock.path("Warnings").forEach(warning -> ours.add(warning.asText()));
     node.warnings().forEach(warning -> ours.add("WARNING: " + warning));
@@ -151,6 +155,14 @@ final class SystemRoutes {
       ours.forEach(warnings::add);
     }
     apiExchange.reply(200, out);
+  }
+
+  private static String dockerSwarmWarning(LocalNodeStatus status) {
+    return "WARNING: Docker Engine on this machine is part of a Docker swarm. To take over that"
+        + " swarm or this node, run "
+        + (status.state() == LocalNodeStatus.State.INACTIVE
+            ? "'swarm adopt --check'."
+            : "'swarm adopt --check'; this daemon must leave its own swarm first.");
   }
 
   private static String warning(String address) {
