@@ -70,6 +70,17 @@ public final class ApiClient implements Closeable {
     return upload(requestTarget, body == null ? null : json(body), headers);
   }
 
+  /** Like {@link #post}, for an operation that may take arbitrarily long. */
+  public JsonNode postWithoutTimeout(RequestTarget requestTarget, JsonNode body)
+      throws IOException {
+    try (HttpConnection connection = HttpConnection.open(endpoint, CONNECT_TIMEOUT)) {
+      HttpReply reply =
+          connection.exchange("POST", requestTarget.toString(), Map.of(), json(body), FOREVER);
+      check(reply);
+      return Json.read(reply.body());
+    }
+  }
+
   /** Posts a body of any content type and returns the JSON response. */
   public JsonNode upload(
       RequestTarget requestTarget, @Nullable RequestBody body, Map<String, String> headers)
@@ -172,8 +183,8 @@ public final class ApiClient implements Closeable {
     }
     String text =
         new String(reply.body().readNBytes(ERROR_BYTES_MAX), StandardCharsets.UTF_8).strip();
-    throw new DaemonErrorException(
-        reply.status(), DockerCommandHintRewriter.of(message(reply, text)));
+    String message = message(reply, text);
+    throw new DaemonErrorException(reply.status(), DockerCommandHintRewriter.of(message), message);
   }
 
   private static String message(HttpReply reply, String text) {

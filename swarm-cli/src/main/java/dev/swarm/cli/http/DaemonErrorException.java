@@ -9,10 +9,21 @@ public final class DaemonErrorException extends IOException {
   private static final long serialVersionUID = 1;
 
   private final int status;
+  private final String verbatim;
 
   public DaemonErrorException(int status, String message) {
+    this(status, message, message);
+  }
+
+  DaemonErrorException(int status, String message, String verbatim) {
     super(message);
     this.status = status;
+    this.verbatim = verbatim;
+  }
+
+  /** Returns this error without the changes of {@link DockerCommandHintRewriter}. */
+  public DaemonErrorException verbatim() {
+    return new DaemonErrorException(status, verbatim);
   }
 
   public int status() {

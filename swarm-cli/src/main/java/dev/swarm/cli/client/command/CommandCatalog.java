@@ -1,5 +1,6 @@
 package dev.swarm.cli.client.command;
 
+import dev.swarm.cli.client.command.adopt.AdoptCommand;
 import dev.swarm.cli.client.command.backup.BackupCommand;
 import dev.swarm.cli.client.command.backup.RestoreCommand;
 import dev.swarm.cli.client.command.cluster.CaCommand;
@@ -84,6 +85,7 @@ final class CommandCatalog {
           "join-token ls",
           "join-token rm",
           "leave",
+          "adopt",
           "info",
           "health",
           "stats",
@@ -160,7 +162,7 @@ final class CommandCatalog {
   static final List<HelpSection> HELP_SECTIONS =
       List.of(
           new HelpSection(
-              "Cluster", List.of("init", "join", "join-token", "leave", "update", "node")),
+              "Cluster", List.of("init", "join", "join-token", "leave", "adopt", "update", "node")),
           new HelpSection(
               "Workloads",
               List.of(
@@ -191,6 +193,7 @@ final class CommandCatalog {
           case "join-token ls", "join-token list" -> JoinTokenLsCommand.command();
           case "join-token rm", "join-token remove" -> JoinTokenRmCommand.command();
           case "leave" -> LeaveCommand.command();
+          case "adopt" -> AdoptCommand.command();
           case "info" -> InfoCommand.command();
           case "health" -> HealthCommand.command();
           case "stats" -> StatsCommand.command();

@@ -111,6 +111,12 @@ class ApiAuthorizationTest {
           POST /swarm/address
           POST /swarm/rejoin
           POST /swarm/restore
+          POST /swarm/adopt/check
+          POST /swarm/adopt
+          GET /swarm/adopt
+          POST /swarm/adopt/revert/check
+          POST /swarm/adopt/revert
+          POST /swarm/adopt/finish
           POST /swarm/leave
           GET /swarm/unlockkey
           POST /swarm/unlock

@@ -53,6 +53,12 @@ class BadRequestsTest {
       POST /swarm/restore | /swarm/restore?listenAddr=a%20b | no backup | 400 | listenAddr
       GET /swarm/restore | /v1.9/swarm/restore | | 400 | client version 1.9 is too old
       POST /swarm/restore/finish | /v1.9/swarm/restore/finish | | 400 | client version 1.9 is too old
+      POST /swarm/adopt/check | /swarm/adopt/check | {"From":"swarm"} | 400 | From: must be an absolute path
+      POST /swarm/adopt | /swarm/adopt | {"Grace":-1} | 400 | Grace
+      GET /swarm/adopt | /v1.9/swarm/adopt | | 400 | client version 1.9 is too old
+      POST /swarm/adopt/revert/check | /swarm/adopt/revert/check | {"UnlockKey":7} | 400 | UnlockKey: expected a string
+      POST /swarm/adopt/revert | /swarm/adopt/revert | {"UnlockKey":[]} | 400 | UnlockKey: expected a string
+      POST /swarm/adopt/finish | /v1.9/swarm/adopt/finish | | 400 | client version 1.9 is too old
       POST /swarm/address | /swarm/address | {"AdvertiseAddr":""} | 400 | AdvertiseAddr
       POST /swarm/exec | /swarm/exec | {"Target":"web","Cmd":"sh"} | 400 | Cmd: expected a list
       POST /swarm/exec | /swarm/exec | {"Target":"web","Cmd":["sh"],"Tty":true,"ConsoleSize":[1]} | 400 | ConsoleSize

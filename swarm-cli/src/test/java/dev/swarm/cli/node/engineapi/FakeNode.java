@@ -1,5 +1,6 @@
 package dev.swarm.cli.node.engineapi;
 
+import dev.swarm.node.adopt.Adoption;
 import dev.swarm.cli.node.engineapi.http.ApiErrorException;
 import dev.swarm.cli.node.engineapi.routes.LocalSwarmOperations;
 import dev.swarm.core.health.HealthFacts;
@@ -92,6 +93,13 @@ final class FakeNode implements LocalSwarmOperations {
   public String restore(RestoreRequest request) {
     requests.add(request);
     return "n1";
+  }
+
+  final FakeAdoption adoption = new FakeAdoption(requests);
+
+  @Override
+  public Adoption adoption() {
+    return adoption;
   }
 
   @Override

@@ -1,5 +1,6 @@
 package dev.swarm.cli.node.engineapi.routes;
 
+import dev.swarm.node.adopt.Adoption;
 import dev.swarm.cli.node.engineapi.http.ApiErrorException;
 import dev.swarm.core.health.HealthReport;
 import dev.swarm.node.Backup;
@@ -73,6 +74,9 @@ public interface LocalSwarmOperations {
    * @return the node's id
    */
   String restore(RestoreRequest request);
+
+  /** Returns the operations that take over a Docker swarm. They work in any state of the node. */
+  Adoption adoption();
 
   /** Joins a swarm, and returns once this node is a member. */
   void join(JoinRequest request);

@@ -38,6 +38,7 @@ public final class RouteTable {
     SystemRoutes system =
         new SystemRoutes(advertisedApiVersions, node, client, advertisedApiVersions.engine(), open);
     SwarmRoutes swarm = new SwarmRoutes(client, node);
+    AdoptionRoutes adoption = new AdoptionRoutes(node);
     HealthRoutes health = new HealthRoutes(node);
     MaintenanceRoutes maintenance = new MaintenanceRoutes(client);
     BackupRestoreRoutes recovery = new BackupRestoreRoutes(node, client);
@@ -81,6 +82,12 @@ public final class RouteTable {
         Route.extension("POST", "/swarm/restore", watched(recovery::restore, swarmEventWatcher)),
         Route.extension("GET", "/swarm/restore", recovery::describe),
         Route.extension("POST", "/swarm/restore/finish", recovery::finish),
+        Route.extension("POST", "/swarm/adopt/check", adoption::check),
+        Route.extension("POST", "/swarm/adopt", watched(adoption::adopt, swarmEventWatcher)),
+        Route.extension("GET", "/swarm/adopt", adoption::status),
+        Route.extension("POST", "/swarm/adopt/revert/check", adoption::checkRevert),
+        Route.extension("POST", "/swarm/adopt/revert", adoption::revert),
+        Route.extension("POST", "/swarm/adopt/finish", adoption::finish),
         Route.of("POST", "/swarm/init", watched(swarm::init, swarmEventWatcher)),
         Route.of("POST", "/swarm/join", watched(swarm::join, swarmEventWatcher)),
         Route.extension("POST", "/swarm/rejoin", swarm::rejoin),
@@ -143,7 +150,7 @@ public final class RouteTable {
   }
 
   /**
-   * Wraps an init, join or restore handler so that the daemon then subscribes to the leader's
+   * Wraps a handler that enters a swarm, so that the daemon then subscribes to the leader's
    * events immediately, and records the swarm's first events.
    */
   private static Route.Action watched(Route.Action action, SwarmEventWatcher events) {

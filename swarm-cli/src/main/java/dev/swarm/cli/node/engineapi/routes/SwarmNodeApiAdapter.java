@@ -1,5 +1,6 @@
 package dev.swarm.cli.node.engineapi.routes;
 
+import dev.swarm.node.adopt.Adoption;
 import dev.swarm.cli.node.engineapi.http.ApiErrorException;
 import dev.swarm.cli.node.engineapi.http.SwarmExceptionMapper;
 import dev.swarm.core.health.HealthReport;
@@ -120,6 +121,11 @@ public final class SwarmNodeApiAdapter implements LocalSwarmOperations {
   @Override
   public String restore(RestoreRequest request) {
     return call(() -> node.restore(request));
+  }
+
+  @Override
+  public Adoption adoption() {
+    return call(node::adoption);
   }
 
   @Override

@@ -1,0 +1,286 @@
+package dev.swarm.cli.client.command.adopt;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.swarm.cli.client.command.flag.DurationParser;
+import dev.swarm.cli.client.command.flag.InvalidValueException;
+import dev.swarm.cli.client.command.flag.ParsedFlags;
+import dev.swarm.cli.client.command.flag.UsageError;
+import dev.swarm.cli.client.command.framework.Command;
+import dev.swarm.cli.client.command.framework.CommandContext;
+import dev.swarm.cli.client.command.framework.ConfirmationPrompt;
+import dev.swarm.cli.client.command.framework.KeyReader;
+import dev.swarm.cli.client.command.framework.LocalTerminal;
+import dev.swarm.cli.client.render.AdoptionCheckFormatter;
+import dev.swarm.cli.client.render.AdoptionStatusFormatter;
+import dev.swarm.cli.client.render.InspectOutputFormatter;
+import dev.swarm.cli.client.render.RevertPreviewFormatter;
+import dev.swarm.cli.http.Json;
+import dev.swarm.cli.terminal.Flag;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+
+/** Implements {@code swarm adopt}, which takes over a Docker swarm or one of its workers. */
+public final class AdoptCommand {
+  /** The exit code of a check that ran, and found that the operation would be rejected. */
+  private static final int BLOCKED = 2;
+
+  private static final Duration GRACE_MAX = Duration.ofHours(24);
+
+  private static final List<Flag> FLAGS =
+      List.of(
+          Flag.toggle(
+              "check",
+              "Only report what the adoption or --revert would do; exit with 2 if it is not"
+                  + " possible"),
+          Flag.toggle("detach", "Do not wait for the other nodes to reconnect").withLetter('d'),
+          Flag.toggle("finish", "Delete Docker's old state, which --revert needs"),
+          Flag.value("format", "string", "With --check or --status: \"json\" or a Go template")
+              .withLetter('f'),
+          Flag.value(
+                  "from",
+                  "directory",
+                  "Docker's swarm directory (default swarm/ in the engine's data root)")
+              .notEmpty(),
+          Flag.value(
+              "grace",
+              "duration",
+              "Time for the other nodes to reconnect before their tasks are rescheduled (default"
+                  + " 5m)"),
+          Flag.value(
+                  "key-file",
+                  "file",
+                  "File with the unlock key; if omitted, the key is prompted for when needed")
+              .notEmpty(),
+          Flag.toggle("revert", "Return to Docker's swarm mode, and lose the changes made since"),
+          Flag.toggle("status", "Show the progress of this node's adoption"),
+          Flag.toggle("yes", "Do not prompt for confirmation").withLetter('y'));
+
+  private final CommandContext context;
+  private final ParsedFlags flags;
+  private final BooleanSupplier interactive;
+  private final AdoptionClient client;
+
+  private AdoptCommand(CommandContext context, ParsedFlags flags, BooleanSupplier interactive)
+      throws IOException {
+    this.context = context;
+    this.flags = flags;
+    this.interactive = interactive;
+    String key = flags.has("key-file") ? KeyReader.read(Path.of(flags.text("key-file"))) : "";
+    client = new AdoptionClient(context, key);
+  }
+
+  public static Command command() {
+    return command(() -> LocalTerminal.settings().isPresent());
+  }
+
+  /**
+   * Returns the command.
+   *
+   * @param interactive whether standard input is a terminal
+   */
+  static Command command(BooleanSupplier interactive) {
+    return Command.of(
+        "adopt",
+        "",
+        0,
+        0,
+        "Take over a running Docker swarm, or one of its workers",
+        FLAGS,
+        (context, flags, _) -> {
+          requireCompatible(flags);
+          return new AdoptCommand(context, flags, interactive).run();
+        });
+  }
+
+  private static void requireCompatible(ParsedFlags flags) {
+    if (flags.on("status")) {
+      allowOnly(flags, "--status", "format");
+    } else if (flags.on("finish")) {
+      allowOnly(flags, "--finish", "yes");
+    } else if (flags.on("revert") && flags.on("check")) {
+      allowOnly(flags, "--revert --check", "format", "key-file");
+    } else if (flags.on("revert")) {
+      allowOnly(flags, "--revert", "key-file", "yes");
+    } else if (flags.on("check")) {
+      allowOnly(flags, "--check", "format", "from", "key-file");
+    } else if (flags.has("format")) {
+      throw UsageError.conflict("--format requires --check or --status");
+    }
+  }
+
+  private static void allowOnly(ParsedFlags flags, String mode, String... allowed) {
+    for (Flag flag : FLAGS) {
+      boolean given =
+          flag.kind() == Flag.Kind.SWITCH ? flags.on(flag.name()) : flags.has(flag.name());
+      if (given && !mode.contains(flag.display()) && !List.of(allowed).contains(flag.name())) {
+        throw UsageError.conflict(mode + " cannot be combined with " + flag.display());
+      }
+    }
+  }
+
+  private int run() throws IOException {
+    if (flags.on("check")) {
+      return flags.on("revert")
+          ? report(client.checkRevert(), RevertPreviewFormatter::render, "Allowed")
+          : report(client.check(from()), AdoptionCheckFormatter::render, "Supported");
+    }
+    if (flags.on("status")) {
+      print(client.status(), AdoptionStatusFormatter::render);
+    } else if (flags.on("finish")) {
+      finish();
+    } else if (flags.on("revert")) {
+      revert();
+    } else {
+      adopt();
+    }
+    return 0;
+  }
+
+  private int report(JsonNode report, Function<JsonNode, String> text, String verdict) {
+    print(report, text);
+    return report.path(verdict).asBoolean() ? 0 : BLOCKED;
+  }
+
+  private void print(JsonNode report, Function<JsonNode, String> text) {
+    String format = flags.text("format");
+    context.print(
+        switch (format) {
+          case "" -> text.apply(report);
+          case "json" -> Json.text(report) + "\n";
+          default -> InspectOutputFormatter.render(List.of(report), format);
+        });
+  }
+
+  /** The daemon has another working directory, so the client resolves a relative path. */
+  private Optional<Path> from() {
+    return flags.value("from", text -> Path.of(text).toAbsolutePath());
+  }
+
+  private static long graceNanos(String text) {
+    long nanos = DurationParser.parseNanos(text);
+    if (nanos > GRACE_MAX.toNanos()) {
+      throw new InvalidValueException("a duration of at most 24h", text);
+    }
+    return nanos;
+  }
+
+  private void adopt() throws IOException {
+    Optional<Long> grace = flags.value("grace", AdoptCommand::graceNanos);
+    Optional<Path> from = from();
+    JsonNode status = client.status();
+    String phase = status.path("Phase").asText();
+    if (phase.equals("finished") && !status.path("LocalNodeState").asText().equals("inactive")) {
+      context.print(AdoptionStatusFormatter.render(status));
+      return;
+    }
+    status =
+        switch (phase) {
+          case "none", "interrupted", "finished" -> begin(from, grace);
+          case "waiting", "adopted" -> resume(status, from, grace);
+          default -> throw wrongPhase("adopt", status);
+        };
+    context.print(AdoptionStatusFormatter.adopted(status));
+    if (!flags.on("detach")) {
+      status = new ReconnectionWatcher(context).await(status);
+    }
+    context.print(AdoptionStatusFormatter.outcome(status));
+  }
+
+  private JsonNode begin(Optional<Path> from, Optional<Long> grace) throws IOException {
+    JsonNode preview = client.check(from);
+    if (!preview.path("Ready").asBoolean()) {
+      throw new IOException(AdoptionCheckFormatter.rejection(preview));
+    }
+    context.print(AdoptionCheckFormatter.summary(preview));
+    confirm("Adopt it?");
+    return client.adopt(from, grace);
+  }
+
+  /** Continues an adoption that has already made this node a member. */
+  private JsonNode resume(JsonNode current, Optional<Path> from, Optional<Long> grace)
+      throws IOException {
+    if (from.isPresent() && !isSource(from.get(), current)) {
+      throw new IOException(
+          "cannot adopt %s: this node has already adopted %s"
+              .formatted(from.get(), current.path("From").asText()));
+    }
+    JsonNode status = current;
+    if (status.path("LocalNodeState").asText().equals("locked")) {
+      client.unlock();
+      status = client.status();
+    }
+    if (grace.isEmpty()) {
+      return status; // another request would reset the grace period to its default
+    }
+    String missing = AdoptionStatusFormatter.missing(status);
+    if (grace.get() == 0 && status.path("Phase").asText().equals("waiting") && !missing.isEmpty()) {
+      context.line("Nodes that have not reconnected: " + missing);
+      confirm("Their tasks will be rescheduled, and will run twice if they still run. Continue?");
+    }
+    return client.adopt(from, grace);
+  }
+
+  /** The daemon reports the directory with the symbolic links in its parent resolved. */
+  private static boolean isSource(Path from, JsonNode status) {
+    Path path = from.normalize();
+    try {
+      path = path.resolveSibling(".").toRealPath().resolve(String.valueOf(path.getFileName()));
+    } catch (IOException unreadable) {
+      // Only root may enter the engine's data root, so compare the path as it was given.
+    }
+    return List.of(status.path("From").asText(), status.path("SetAside").asText())
+        .contains(path.toString());
+  }
+
+  private void revert() throws IOException {
+    JsonNode preview = client.checkRevert();
+    if (!preview.path("Allowed").asBoolean()) {
+      throw new IOException(RevertPreviewFormatter.rejection(preview));
+    }
+    context.print(RevertPreviewFormatter.losses(preview));
+    confirm("Return to Docker's swarm mode?");
+    client.revert();
+    context.print(RevertPreviewFormatter.reverted(preview));
+  }
+
+  private void finish() throws IOException {
+    JsonNode status = client.status();
+    switch (status.path("Phase").asText()) {
+      case "adopted", "left", "finishing" -> {
+        context.print(AdoptionStatusFormatter.beforeFinish(status));
+        confirm("Delete it?");
+        status = client.finish();
+      }
+      case "finished" -> {}
+      default -> throw wrongPhase("finish the adoption", status);
+    }
+    context.print(AdoptionStatusFormatter.finished(status));
+  }
+
+  /** Piped input may hold the unlock key, so only a terminal can confirm. */
+  private void confirm(String question) throws IOException {
+    if (flags.on("yes")) {
+      return;
+    }
+    if (!interactive.getAsBoolean()) {
+      throw new IOException(
+          "cannot ask for confirmation, because standard input is not a terminal: add --yes."
+              + " Nothing was changed.");
+    }
+    if (!ConfirmationPrompt.confirm(context, question)) {
+      throw new IOException("cancelled: nothing was changed");
+    }
+  }
+
+  private static IOException wrongPhase(String operation, JsonNode status) {
+    String advice = status.path("Advice").asText();
+    return new IOException(
+        "cannot %s: %s"
+            .formatted(operation, advice.isEmpty() ? "this node has not been adopted" : advice));
+  }
+}

@@ -1,0 +1,108 @@
+package dev.swarm.cli.node.engineapi.routes;
+
+import dev.swarm.cli.node.engineapi.http.ApiErrorException;
+import dev.swarm.cli.node.engineapi.http.ApiExchange;
+import dev.swarm.cli.node.engineapi.json.AdoptionJsonWriter;
+import dev.swarm.cli.node.engineapi.json.JsonValueWithPath.Members;
+import dev.swarm.cli.node.engineapi.json.ScalarJsonConverter;
+import dev.swarm.node.adopt.AdoptRequest;
+import dev.swarm.node.adopt.Adoption;
+import dev.swarm.node.adopt.AdoptionStatus;
+import java.io.IOException;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import org.eclipse.jetty.unixdomain.server.UnixDomainServerConnector;
+
+/**
+ * Serves {@code /swarm/adopt}. The unlock key is accepted only in the body, so that it never
+ * appears in logged paths.
+ */
+final class AdoptionRoutes {
+  private static final int TEXT_LENGTH_MAX = 4096;
+
+  private final LocalSwarmOperations node;
+
+  AdoptionRoutes(LocalSwarmOperations node) {
+    this.node = node;
+  }
+
+  void check(ApiExchange exchange) throws IOException {
+    Adoption adoption = adoption(exchange);
+    exchange.reply(200, AdoptionJsonWriter.preview(adoption.check(request(exchange))));
+  }
+
+  void adopt(ApiExchange exchange) throws IOException {
+    Adoption adoption = adoption(exchange);
+    reply(exchange, adoption.adopt(request(exchange)));
+  }
+
+  void status(ApiExchange exchange) throws IOException {
+    reply(exchange, adoption(exchange).status());
+  }
+
+  void checkRevert(ApiExchange exchange) throws IOException {
+    Adoption adoption = adoption(exchange);
+    String key = text(exchange.body().members(), "UnlockKey");
+    exchange.reply(200, AdoptionJsonWriter.revertPreview(adoption.previewRevert(key)));
+  }
+
+  void revert(ApiExchange exchange) throws IOException {
+    Adoption adoption = adoption(exchange);
+    reply(exchange, adoption.revert(text(exchange.body().members(), "UnlockKey")));
+  }
+
+  void finish(ApiExchange exchange) throws IOException {
+    reply(exchange, adoption(exchange).finish());
+  }
+
+  /** These routes read, move and delete local directories, so remote clients may not use them. */
+  private Adoption adoption(ApiExchange exchange) {
+    if (!(exchange.request().getConnectionMetaData().getConnector()
+        instanceof UnixDomainServerConnector)) {
+      throw new ApiErrorException(
+          403,
+          "adoption is not available over TCP: run 'swarm adopt' on the node itself, through the"
+              + " daemon's Unix socket");
+    }
+    return node.adoption();
+  }
+
+  private void reply(ApiExchange exchange, AdoptionStatus status) throws IOException {
+    exchange.reply(200, AdoptionJsonWriter.status(status, node.currentStatus().state()));
+  }
+
+  private static AdoptRequest request(ApiExchange exchange) throws IOException {
+    Members in = exchange.body().members();
+    Duration grace =
+        in.get("Grace")
+            .map(value -> Duration.ofNanos((Long) ScalarJsonConverter.AMOUNT.read(value)))
+            .orElse(AdoptRequest.DEFAULT_GRACE);
+    return new AdoptRequest(from(in), text(in, "UnlockKey"), grace);
+  }
+
+  private static Optional<Path> from(Members in) {
+    String text = text(in, "From");
+    if (text.isEmpty()) {
+      return Optional.empty();
+    }
+    if (!text.startsWith("/")) {
+      throw in.bad("From", "must be an absolute path");
+    }
+    try {
+      return Optional.of(Path.of(text));
+    } catch (InvalidPathException e) {
+      throw in.bad("From", "is not a valid path: " + e.getReason());
+    }
+  }
+
+  private static String text(Members in, String name) {
+    String text =
+        in.get(name).map(value -> (String) ScalarJsonConverter.STRING.read(value)).orElse("");
+    if (text.length() > TEXT_LENGTH_MAX) {
+      throw in.bad(name, "must be at most " + TEXT_LENGTH_MAX + " characters long");
+    }
+    return text;
+  }
+}
