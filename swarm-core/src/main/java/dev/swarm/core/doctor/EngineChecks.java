@@ -70,8 +70,8 @@ public final class EngineChecks {
           Finding.failed(
               CHECK,
               "Docker Engine is already part of a Docker swarm, which uses the same ports",
-              "run 'swarm adopt --check' to take over that swarm or this node, or drain the node and"
-                  + " run 'docker swarm leave'"));
+              "run 'swarm adopt --check' to take over that swarm or this node, or drain the node"
+                  + " and run 'docker swarm leave'"));
     }
     return problems.isEmpty() ? List.of(Finding.ok(CHECK, name)) : problems;
   }

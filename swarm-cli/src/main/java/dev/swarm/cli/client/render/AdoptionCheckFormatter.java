@@ -181,7 +181,10 @@ public final class AdoptionCheckFormatter {
             2,
             2,
             "Convert this node. Repeat --from if you used it.",
-            List.of("systemctl stop docker.socket docker.service", "swarm adopt --yes", AdoptionStatusFormatter.START_DOCKER))
+            List.of(
+                "systemctl stop docker.socket docker.service",
+                "swarm adopt --yes",
+                AdoptionStatusFormatter.START_DOCKER))
         .step(
             2,
             3,

@@ -51,7 +51,9 @@ public final class AdoptionStatusFormatter {
     String node = text(status, "NodeID");
     if (isWorker(status)) {
       return report()
-          .line("Node adopted: this node (%s) is now a worker that runs the Swarm daemon.".formatted(node))
+          .line(
+              "Node adopted: this node (%s) is now a worker that runs the Swarm daemon."
+                  .formatted(node))
           .toString();
     }
     ReportTextBuilder out =
@@ -114,7 +116,7 @@ public final class AdoptionStatusFormatter {
                 2,
                 ++step,
                 "Promote converted workers until there are three managers. A revert requires"
- + " demoting them again.",
+                    + " demoting them again.",
                 List.of("swarm node promote NODE"));
       }
     }

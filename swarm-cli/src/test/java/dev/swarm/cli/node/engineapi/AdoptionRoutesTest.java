@@ -17,7 +17,6 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -57,10 +56,12 @@ class AdoptionRoutesTest {
       for (String path : POSTS) {
         RequestTarget target = RequestTarget.of(path.split("/", -1));
         assertEquals(
-            403, assertThrows(DaemonErrorException.class, () -> client.post(target, null)).status());
+            403,
+            assertThrows(DaemonErrorException.class, () -> client.post(target, null)).status());
       }
       RequestTarget status = RequestTarget.of("swarm", "adopt");
-      assertEquals(403, assertThrows(DaemonErrorException.class, () -> client.get(status)).status());
+      assertEquals(
+          403, assertThrows(DaemonErrorException.class, () -> client.get(status)).status());
     }
     assertEquals(List.of(), List.copyOf(api.node.requests));
   }

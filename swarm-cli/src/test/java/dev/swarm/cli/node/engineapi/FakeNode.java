@@ -1,6 +1,5 @@
 package dev.swarm.cli.node.engineapi;
 
-import dev.swarm.node.adopt.Adoption;
 import dev.swarm.cli.node.engineapi.http.ApiErrorException;
 import dev.swarm.cli.node.engineapi.routes.LocalSwarmOperations;
 import dev.swarm.core.health.HealthFacts;
@@ -9,6 +8,7 @@ import dev.swarm.core.health.HealthRules;
 import dev.swarm.node.Backup;
 import dev.swarm.node.InitRequest;
 import dev.swarm.node.RestoreRequest;
+import dev.swarm.node.adopt.Adoption;
 import dev.swarm.worker.api.AttachmentRequest;
 import dev.swarm.worker.api.ContainerAttachment;
 import dev.swarm.worker.api.JoinRequest;

@@ -1,8 +1,8 @@
 package dev.swarm.cli.client.command.adopt;
 
-import dev.swarm.cli.client.command.framework.DaemonPoller;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.client.command.framework.CommandContext;
+import dev.swarm.cli.client.command.framework.DaemonPoller;
 import dev.swarm.cli.client.command.framework.InterruptHook;
 import dev.swarm.cli.client.render.AdoptionStatusFormatter;
 import dev.swarm.cli.terminal.Sleeper;

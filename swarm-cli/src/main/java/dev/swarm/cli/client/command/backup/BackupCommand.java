@@ -1,6 +1,5 @@
 package dev.swarm.cli.client.command.backup;
 
-import dev.swarm.cli.client.command.framework.KeyReader;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.cli.client.command.flag.InvalidValueException;
 import dev.swarm.cli.client.command.flag.NumberParser;
@@ -8,6 +7,7 @@ import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.flag.UsageError;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
+import dev.swarm.cli.client.command.framework.KeyReader;
 import dev.swarm.cli.http.FileDownloadResponse;
 import dev.swarm.cli.http.Json;
 import dev.swarm.cli.http.RequestTarget;

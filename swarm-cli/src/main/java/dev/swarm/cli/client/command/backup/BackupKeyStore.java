@@ -1,15 +1,11 @@
 package dev.swarm.cli.client.command.backup;
 
-import dev.swarm.cli.client.command.framework.KeyReader;
 import dev.swarm.cli.client.command.framework.CommandContext;
+import dev.swarm.cli.client.command.framework.KeyReader;
 import dev.swarm.core.port.Reason;
-import dev.swarm.core.text.TextDecoder;
 import dev.swarm.host.DurableFiles;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Optional;
 

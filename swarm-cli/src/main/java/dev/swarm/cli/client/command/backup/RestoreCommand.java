@@ -1,6 +1,5 @@
 package dev.swarm.cli.client.command.backup;
 
-import dev.swarm.cli.client.command.framework.KeyReader;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.client.command.cluster.SwarmSpecFlags;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
@@ -8,6 +7,7 @@ import dev.swarm.cli.client.command.flag.UsageError;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.framework.ConfirmationPrompt;
+import dev.swarm.cli.client.command.framework.KeyReader;
 import dev.swarm.cli.http.RequestBody;
 import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.terminal.Flag;

@@ -1,13 +1,12 @@
 package dev.swarm.cli.client.command.cluster;
 
-import dev.swarm.cli.client.command.framework.KeyReader;
-import dev.swarm.cli.http.DaemonErrorException;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
+import dev.swarm.cli.client.command.framework.KeyReader;
+import dev.swarm.cli.http.DaemonErrorException;
 import dev.swarm.cli.http.Json;
 import dev.swarm.cli.http.RequestTarget;
-import dev.swarm.core.text.TextDecoder;
 import java.io.IOException;
 import java.util.List;
 

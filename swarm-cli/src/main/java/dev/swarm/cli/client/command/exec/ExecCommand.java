@@ -1,11 +1,11 @@
 package dev.swarm.cli.client.command.exec;
 
-import dev.swarm.cli.client.command.framework.LocalTerminal;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.flag.UsageError;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
+import dev.swarm.cli.client.command.framework.LocalTerminal;
 import dev.swarm.cli.http.ExecFrame;
 import dev.swarm.cli.http.Json;
 import dev.swarm.cli.http.RequestTarget;

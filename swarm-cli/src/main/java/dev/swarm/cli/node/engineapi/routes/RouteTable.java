@@ -150,8 +150,8 @@ public final class RouteTable {
   }
 
   /**
-   * Wraps a handler that enters a swarm, so that the daemon then subscribes to the leader's
-   * events immediately, and records the swarm's first events.
+   * Wraps a handler that enters a swarm, so that the daemon then subscribes to the leader's events
+   * immediately, and records the swarm's first events.
    */
   private static Route.Action watched(Route.Action action, SwarmEventWatcher events) {
     return apiExchange -> {

@@ -1,6 +1,5 @@
 package dev.swarm.cli.node.engineapi.routes;
 
-import dev.swarm.core.doctor.EngineChecks;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -13,6 +12,7 @@ import dev.swarm.cli.node.engineapi.json.ClusterJsonMappings;
 import dev.swarm.cli.node.engineapi.proxy.AdvertisedApiVersions;
 import dev.swarm.cli.node.engineapi.proxy.EngineVersionInfo;
 import dev.swarm.cli.node.engineapi.proxy.LocalEngineClient;
+import dev.swarm.core.doctor.EngineChecks;
 import dev.swarm.worker.api.LocalNodeStatus;
 import docker.swarmkit.v1.ListClustersResponse;
 import docker.swarmkit.v1.ListNodesRequest;

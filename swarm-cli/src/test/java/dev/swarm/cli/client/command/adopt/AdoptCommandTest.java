@@ -379,7 +379,8 @@ class AdoptCommandTest {
     on(REVERT, ok("{'Phase':'none'}"));
     Outcome outcome = run("adopt --revert --yes");
     assertEquals(List.of(CHECK_REVERT, REVERT), posts(outcome.requests()));
-    assertInOrder(outcome.out(), "service web: is removed", "Adoption reverted:", "Restart Docker.");
+    assertInOrder(
+        outcome.out(), "service web: is removed", "Adoption reverted:", "Restart Docker.");
   }
 
   @ParameterizedTest

@@ -6,11 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.swarm.cli.client.command.framework.KeyReader;
 import dev.swarm.cli.FakeDaemon;
 import dev.swarm.cli.client.command.CommandRunner;
 import dev.swarm.cli.client.command.CommandRunner.Outcome;
 import dev.swarm.cli.client.command.cluster.SwarmSpecFlags;
+import dev.swarm.cli.client.command.framework.KeyReader;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
