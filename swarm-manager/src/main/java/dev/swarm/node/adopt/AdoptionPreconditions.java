@@ -1,6 +1,7 @@
 package dev.swarm.node.adopt;
 
 import dev.swarm.worker.api.NodePhase;
+import docker.swarmkit.v1.NodeRole;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -57,9 +58,13 @@ final class AdoptionPreconditions {
   List<String> directory(DockerSource source, LocalEngine.Observation engine) {
     List<String> obstacles = new ArrayList<>();
     if (source.isUsedBy(engine)) {
+      boolean isManager = source.directory().identity().role() == NodeRole.MANAGER;
       obstacles.add(
-          "Docker Engine is still running on %s: complete the steps that 'swarm adopt --check' lists, then %s"
-              .formatted(source.directory().path(), LocalEngine.STOP));
+          "Docker Engine is still running on %s: %s%s"
+              .formatted(
+                  source.directory().path(),
+                  isManager ? "when it is the only manager, " : "",
+                  LocalEngine.STOP));
     } else if (engine.info().filter(LocalEngine.Info::isSwarmMember).isPresent()) {
       obstacles.add(
           ("this node's Docker Engine is a member of a Docker swarm, with its state in %s: adopt"
