@@ -2,7 +2,7 @@ package dev.swarm.manager.adopt.docker;
 
 import static dev.swarm.manager.adopt.docker.Fixtures.ONE_MANAGER;
 import static dev.swarm.manager.adopt.docker.Fixtures.assertFails;
-import static dev.swarm.manager.adopt.docker.Fixtures.create;
+import static dev.swarm.manager.adopt.docker.Fixtures.secretCreation;
 import static dev.swarm.manager.adopt.docker.Fixtures.overwrite;
 import static dev.swarm.manager.adopt.docker.Fixtures.read;
 import static dev.swarm.manager.adopt.docker.Fixtures.resize;
@@ -81,13 +81,13 @@ class DockerLogReplayTest {
 
   @Test
   void entryOfANewLeaderReplacesUncommittedEntriesInEarlierSegments() throws Exception {
-    log.append(create("kept"));
+    log.append(secretCreation("kept"));
     long kept = log.lastIndex();
-    log.append(create("lost1"));
-    log.append(create("lost2"));
+    log.append(secretCreation("lost1"));
+    log.append(secretCreation("lost2"));
     log.cut();
     log.newTermAfter(kept);
-    log.append(create("new"));
+    log.append(secretCreation("new"));
 
     assertEquals(List.of("kept", "new"), secretIds(dir));
   }
@@ -95,7 +95,7 @@ class DockerLogReplayTest {
   @Test
   void entryThatReplacesACommittedEntryIsDamage() throws Exception {
     log.newTermAfter(log.lastIndex() - 1);
-    log.append(create("a"));
+    log.append(secretCreation("a"));
 
     assertFails(Reason.DAMAGED, "replaces a committed entry", () -> read(dir));
   }
@@ -103,7 +103,7 @@ class DockerLogReplayTest {
   @Test
   void gapInTheIndexesIsDamage() throws Exception {
     log.newTermAfter(22);
-    log.append(create("a"));
+    log.append(secretCreation("a"));
 
     assertFails(Reason.DAMAGED, "entries 21 to 22 are missing", () -> read(dir));
   }
@@ -120,7 +120,7 @@ class DockerLogReplayTest {
   void missingSegmentIsDamageUnlessASnapshotCoversIt() throws Exception {
     for (String id : List.of("a", "b")) {
       log.cut();
-      log.append(create(id));
+      log.append(secretCreation(id));
     }
     Files.delete(log.segments().get(1));
     assertFails(Reason.DAMAGED, "segment before this one is missing", () -> read(dir));
@@ -136,7 +136,7 @@ class DockerLogReplayTest {
   @Test
   void segmentThatLostItsLastRecordIsDamage() throws Exception {
     long end = log.position();
-    log.append(create("a"));
+    log.append(secretCreation("a"));
     log.cut();
     resize(log.segments().getFirst(), end);
 
@@ -146,9 +146,9 @@ class DockerLogReplayTest {
   @Test
   void incompleteSnapshotIsSkippedOnlyIfTheLogReplacesIt() throws Exception {
     log.cut();
-    log.append(create("a"));
+    log.append(secretCreation("a"));
     Path older = log.snapshot(snapshotWith(secret("a", "")));
-    log.append(create("b"));
+    log.append(secretCreation("b"));
     Path newer = log.snapshot(snapshotWith(secret("a", ""), secret("b", "")));
     Files.delete(log.segments().getFirst());
     resize(newer, 100);
@@ -161,7 +161,7 @@ class DockerLogReplayTest {
   @Test
   void logThatEndsBeforeItsSnapshotIsDamage() throws Exception {
     long end = log.position();
-    log.append(create("a"));
+    log.append(secretCreation("a"));
     log.snapshot(snapshotWith(secret("a", "")));
     resize(tail(), end);
 
@@ -170,8 +170,8 @@ class DockerLogReplayTest {
 
   @Test
   void snapshotFromTheLeaderDropsConflictingEntriesAfterIt() throws Exception {
-    log.append(create("lost1"));
-    log.append(create("lost2"));
+    log.append(secretCreation("lost1"));
+    log.append(secretCreation("lost2"));
     log.newTermAfter(log.lastIndex() - 1);
     log.snapshot(snapshotWith(secret("leader", "")));
     log.commit();
@@ -184,12 +184,12 @@ class DockerLogReplayTest {
     byte[] next = key(1);
     writer.writeKeyFile(dir, List.of(writer.dek(), next));
     log.useKey(next);
-    log.append(create("a"));
+    log.append(secretCreation("a"));
     assertEquals(List.of("a"), secretIds(dir));
 
     log.snapshot(snapshotWith(secret("a", "")));
     writer.writeKeyFile(dir, List.of(next));
-    log.append(create("b"));
+    log.append(secretCreation("b"));
     assertEquals(List.of("a", "b"), secretIds(dir));
   }
 
@@ -238,9 +238,9 @@ class DockerLogReplayTest {
 
   @Test
   void lastRecordWithAnUnwrittenSectorIsDropped() throws Exception {
-    log.append(create("a"));
+    log.append(secretCreation("a"));
     long sector = nextSector();
-    log.append(create("torn"));
+    log.append(secretCreation("torn"));
     overwrite(tail(), sector, new byte[SECTOR]);
 
     assertEquals(List.of("a"), secretIds(dir));
@@ -250,8 +250,8 @@ class DockerLogReplayTest {
   void zeroedSectorOrLengthBeforeLaterRecordsIsDamage() throws Exception {
     long start = log.position();
     long sector = nextSector();
-    log.append(create("a"));
-    log.append(create("b"));
+    log.append(secretCreation("a"));
+    log.append(secretCreation("b"));
 
     overwrite(tail(), sector, new byte[SECTOR]);
     assertFails(Reason.DAMAGED, "missing from the record at byte " + start, () -> read(dir));
@@ -261,7 +261,7 @@ class DockerLogReplayTest {
 
   @Test
   void preallocatedFileThatEndsInARecordIsDamage() throws Exception {
-    log.append(create("a"));
+    log.append(secretCreation("a"));
     resize(tail(), log.position() - 100);
 
     assertFails(Reason.DAMAGED, "data is missing", () -> read(dir));

@@ -34,8 +34,8 @@ final class Fixtures {
         .build();
   }
 
-  /** Creates a secret that is large enough to span several disk sectors. */
-  static StoreTransaction create(String id) {
+  /** Returns a transaction that creates a secret large enough to span several disk sectors. */
+  static StoreTransaction secretCreation(String id) {
     return DockerLogWriter.transaction(StoreAction.Kind.CREATE, secret(id, "x".repeat(2000)));
   }
 
