@@ -32,7 +32,6 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.ShrinkingMode;
 import net.jqwik.api.lifecycle.AfterProperty;
-import net.jqwik.api.lifecycle.BeforeProperty;
 
 /**
  * Damages an autolocked directory with a snapshot, three segments, a replaced entry and an
@@ -45,12 +44,11 @@ class DockerDirectoryDamageProperties {
   /** The index of the last entry, by the end of each record in the last segment. */
   private final NavigableMap<Long, Long> lastIndexAt = new TreeMap<>();
 
-  private Path dir;
-  private Path tail;
-  private DockerState intact;
+  private final Path dir;
+  private final Path tail;
+  private final DockerState intact;
 
-  @BeforeProperty
-  void writeDirectory() throws IOException, DockerDirectoryException {
+  DockerDirectoryDamageProperties() throws IOException, DockerDirectoryException {
     dir = Files.createTempDirectory("docker-swarm");
     try (var log = DockerDirectoryWriter.of(swarm.build()).writeAndKeepOpen(dir)) {
       log.cut();

@@ -2,11 +2,11 @@ package dev.swarm.manager.adopt.docker;
 
 import static dev.swarm.manager.adopt.docker.Fixtures.ONE_MANAGER;
 import static dev.swarm.manager.adopt.docker.Fixtures.assertFails;
-import static dev.swarm.manager.adopt.docker.Fixtures.secretCreation;
 import static dev.swarm.manager.adopt.docker.Fixtures.overwrite;
 import static dev.swarm.manager.adopt.docker.Fixtures.read;
 import static dev.swarm.manager.adopt.docker.Fixtures.resize;
 import static dev.swarm.manager.adopt.docker.Fixtures.secret;
+import static dev.swarm.manager.adopt.docker.Fixtures.secretCreation;
 import static dev.swarm.manager.adopt.docker.Fixtures.secretIds;
 import static dev.swarm.testing.DockerLogWriter.transaction;
 import static docker.storage.v1.StoreAction.Kind.CREATE;
