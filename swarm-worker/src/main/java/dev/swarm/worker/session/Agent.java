@@ -254,8 +254,7 @@ public final class Agent {
                       }
                       if (error != null) {
                         retry(
-                            "cannot get the node description from the engine: "
-                                + error.getMessage());
+                            "cannot get the node description from the engine: " + Reason.of(error));
                       } else {
                         register(description);
                       }
