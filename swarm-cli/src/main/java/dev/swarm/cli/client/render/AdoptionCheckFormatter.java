@@ -19,8 +19,13 @@ public final class AdoptionCheckFormatter {
     this.preview = preview;
   }
 
-  public static String render(JsonNode preview) {
-    return new AdoptionCheckFormatter(preview).report();
+  /**
+   * Returns the whole report.
+   *
+   * @param repeatFrom whether the user named the directory, so that the next steps must too
+   */
+  public static String render(JsonNode preview, boolean repeatFrom) {
+    return new AdoptionCheckFormatter(preview).report(repeatFrom);
   }
 
   /** Returns what the user must know to confirm an adoption that is ready to run. */
@@ -51,7 +56,7 @@ public final class AdoptionCheckFormatter {
     return out + "Nothing was changed.";
   }
 
-  private String report() {
+  private String report(boolean repeatFrom) {
     heading();
     out.section("Affected by demoting the other managers:", list("Affected"), this::affected);
     out.section("Cannot be adopted:", list("Blockers"), this::finding);
@@ -62,7 +67,8 @@ public final class AdoptionCheckFormatter {
     }
     out.section("Before 'swarm adopt' can run:", preview.path("Obstacles"));
     if (isWorker()) {
-      workerSteps();
+      String directory = text(preview, "From").replace("'", "'\\''");
+      workerSteps(repeatFrom ? " --from '" + directory + "'" : "");
     } else {
       procedures(list("Procedures"));
     }
@@ -95,7 +101,8 @@ public final class AdoptionCheckFormatter {
   private void effects() {
     if (isWorker()) {
       out.paragraph("The node keeps its ID, labels and volumes.")
-          .line("Stopping Docker stops its containers. Tasks that stay assigned to it restart.");
+          .line("Stopping Docker stops its containers. Tasks that stay assigned to it restart.")
+          .line("If the node goes Down meanwhile, replicas may move without their volumes.");
       return;
     }
     JsonNode imported = preview.path("Imported");
@@ -168,7 +175,7 @@ public final class AdoptionCheckFormatter {
     }
   }
 
-  private void workerSteps() {
+  private void workerSteps(String from) {
     String node = text(preview, "NodeID");
     out.paragraph("Next steps:")
         .step(
@@ -180,10 +187,10 @@ public final class AdoptionCheckFormatter {
         .step(
             2,
             2,
-            "Convert this node. Repeat --from if you used it.",
+            "Convert this node.",
             List.of(
                 "systemctl stop docker.socket docker.service",
-                "swarm adopt --yes",
+                "swarm adopt --yes" + from,
                 AdoptionStatusFormatter.START_DOCKER))
         .step(
             2,

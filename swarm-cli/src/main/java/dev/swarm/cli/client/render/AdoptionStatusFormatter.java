@@ -41,7 +41,7 @@ public final class AdoptionStatusFormatter {
       out.line("Grace ends:     " + text(status, "HoldEndsAt"));
     }
     if (!text(status, "Advice").isEmpty()) {
-      out.paragraph(text(status, "Advice"));
+      out.line("Note:           " + text(status, "Advice"));
     }
     return out.toString();
   }

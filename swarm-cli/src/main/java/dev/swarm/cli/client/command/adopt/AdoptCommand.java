@@ -127,7 +127,7 @@ public final class AdoptCommand {
     if (flags.on("check")) {
       return flags.on("revert")
           ? report(client.checkRevert(), RevertPreviewFormatter::render, "Allowed")
-          : report(client.check(from()), AdoptionCheckFormatter::render, "Supported");
+          : report(client.check(from()), preview -> AdoptionCheckFormatter.render(preview, flags.has("from")), "Supported");
     }
     if (flags.on("status")) {
       print(client.status(), AdoptionStatusFormatter::render);
@@ -197,7 +197,7 @@ public final class AdoptCommand {
       throw new IOException(AdoptionCheckFormatter.rejection(preview));
     }
     context.print(AdoptionCheckFormatter.summary(preview));
-    confirm("Adopt it?");
+    confirm(preview.path("Role").asText().equals("worker") ? "Convert this worker?" : "Adopt the swarm?");
     return client.adopt(from, grace);
   }
 
@@ -253,7 +253,7 @@ public final class AdoptCommand {
     switch (status.path("Phase").asText()) {
       case "adopted", "left", "finishing" -> {
         context.print(AdoptionStatusFormatter.beforeFinish(status));
-        confirm("Delete it?");
+        confirm("Delete Docker's state?");
         status = client.finish();
       }
       case "finished" -> {}

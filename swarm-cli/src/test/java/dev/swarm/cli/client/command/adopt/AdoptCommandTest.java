@@ -183,9 +183,10 @@ class AdoptCommandTest {
   }
 
   @Test
-  void relativeDirectoryIsResolvedByTheClient() throws IOException {
-    on(CHECK, preview(READY));
+  void relativeDirectoryIsResolvedByTheClientAndRepeatedInAWorkersSteps() throws IOException {
+    on(CHECK, ok("{'Role':'worker','From':'/d/it\\u0027s'," + READY + "}"));
     Outcome outcome = run("adopt --check --from old/swarm");
+    assertInOrder(outcome.out(), "is a worker", "swarm adopt --yes --from '/d/it'\\''s'\n");
     assertEquals(
         Path.of("old/swarm").toAbsolutePath().toString(),
         Json.parse(outcome.requests().getFirst().body()).path("From").asText());
