@@ -127,7 +127,10 @@ public final class AdoptCommand {
     if (flags.on("check")) {
       return flags.on("revert")
           ? report(client.checkRevert(), RevertPreviewFormatter::render, "Allowed")
-          : report(client.check(from()), preview -> AdoptionCheckFormatter.render(preview, flags.has("from")), "Supported");
+          : report(
+              client.check(from()),
+              preview -> AdoptionCheckFormatter.render(preview, flags.has("from")),
+              "Supported");
     }
     if (flags.on("status")) {
       print(client.status(), AdoptionStatusFormatter::render);
@@ -197,7 +200,10 @@ public final class AdoptCommand {
       throw new IOException(AdoptionCheckFormatter.rejection(preview));
     }
     context.print(AdoptionCheckFormatter.summary(preview));
-    confirm(preview.path("Role").asText().equals("worker") ? "Convert this worker?" : "Adopt the swarm?");
+    confirm(
+        preview.path("Role").asText().equals("worker")
+            ? "Convert this worker?"
+            : "Adopt the swarm?");
     return client.adopt(from, grace);
   }
 
