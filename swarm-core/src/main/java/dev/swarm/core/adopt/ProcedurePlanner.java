@@ -184,8 +184,8 @@ record ProcedurePlanner(AdoptionScope scope, String address, List<AffectedServic
               node.name(),
               "For high availability, make this or another node a manager: install Swarm, start its"
                   + " daemon and convert the node. It keeps its ID and labels, and its tasks"
-                  + " restart.",
-              List.of(STOP_DOCKER, "swarm adopt --detach", START_DOCKER)));
+                  + " restart; 'swarm adopt --check' there shows how to drain it first.",
+              List.of(STOP_DOCKER, "swarm adopt --yes", START_DOCKER)));
       steps.add(
           new Step(
               manager,

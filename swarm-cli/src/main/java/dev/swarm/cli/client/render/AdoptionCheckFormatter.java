@@ -135,7 +135,9 @@ public final class AdoptionCheckFormatter {
           .add(text(restart, "Task"));
     }
     out.section(
-        "Tasks that would restart:",
+        list("Procedures").size() > 1
+            ? "Tasks that would restart (option 1):"
+            : "Tasks that would restart:",
         List.copyOf(groups.entrySet()),
         group -> out.item(ReportTextBuilder.names(group.getValue(), NAMES_MAX) + group.getKey()));
   }

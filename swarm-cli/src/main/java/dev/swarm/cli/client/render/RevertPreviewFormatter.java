@@ -50,7 +50,8 @@ public final class RevertPreviewFormatter {
   }
 
   private void change(JsonNode change) {
-    String subject = change.path("Kind").asText() + " " + change.path("Name").asText();
+    String kind = change.path("Kind").asText();
+    String subject = (kind.equals("task") ? "tasks of" : kind) + " " + change.path("Name").asText();
     out.item(subject.strip() + ": " + change.path("Effect").asText());
   }
 }

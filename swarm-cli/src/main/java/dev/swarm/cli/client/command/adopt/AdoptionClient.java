@@ -1,5 +1,6 @@
 package dev.swarm.cli.client.command.adopt;
 
+import dev.swarm.core.port.Reason;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.cli.client.command.framework.CommandContext;
@@ -102,6 +103,12 @@ final class AdoptionClient {
     } catch (DaemonErrorException e) {
       // The docker commands in these messages are meant for Docker's own managers.
       throw e.verbatim();
+    } catch (IOException e) {
+      throw new IOException(
+          Reason.of(e)
+              + "\nWhen the daemon runs again, repeat this command; an interrupted operation"
+              + " continues. 'swarm adopt --status' shows the state.",
+          e);
     }
   }
 }

@@ -343,6 +343,16 @@ class AdoptCommandTest {
   }
 
   @Test
+  void lostConnectionDuringTheAdoptionSaysHowToContinue() throws IOException {
+    on(STATUS, ok("{'Phase':'none'}"));
+    on(CHECK, preview(READY));
+    on(ADOPT, "");
+    Outcome outcome = run("adopt --yes");
+    assertEquals(1, outcome.code());
+    assertInOrder(outcome.err(), "repeat this command", "swarm adopt --status");
+  }
+
+  @Test
   void detachDoesNotPoll() throws IOException {
     on(STATUS, status("waiting", 2, 0, ""));
     Outcome outcome = run("adopt --detach");
