@@ -1,6 +1,5 @@
 package dev.swarm.cli.client.command.adopt;
 
-import dev.swarm.core.port.Reason;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.cli.client.command.framework.CommandContext;
@@ -8,6 +7,7 @@ import dev.swarm.cli.client.command.framework.KeyReader;
 import dev.swarm.cli.http.DaemonErrorException;
 import dev.swarm.cli.http.Json;
 import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.core.port.Reason;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
