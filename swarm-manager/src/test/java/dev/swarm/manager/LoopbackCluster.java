@@ -16,6 +16,7 @@ import dev.swarm.host.SystemClock;
 import dev.swarm.manager.ca.ClusterBootstrap;
 import dev.swarm.manager.raft.storage.UnlockKey;
 import dev.swarm.manager.tls.ManagerChannels;
+import dev.swarm.testing.FreePorts;
 import docker.swarmkit.v1.ClusterSpec;
 import docker.swarmkit.v1.IssueNodeCertificateRequest;
 import docker.swarmkit.v1.JoinTokens;
@@ -29,10 +30,8 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyPair;
@@ -119,18 +118,12 @@ final class LoopbackCluster implements AutoCloseable {
     throw new AssertionError("it did not come about");
   }
 
-  private static int freePort() {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
   private Machine machine(String name, NodeIdentity identity) {
     Machine machine =
         new Machine(
-            new IdentityHolder(identity, new SystemClock()), directory.resolve(name), freePort());
+            new IdentityHolder(identity, new SystemClock()),
+            directory.resolve(name),
+            FreePorts.port());
     machines.put(name, machine);
     return machine;
   }

@@ -1,5 +1,6 @@
 package dev.swarm.node;
 
+import dev.swarm.testing.FreePorts;
 import dev.swarm.worker.api.LocalNodeStatus;
 import dev.swarm.worker.api.UnavailableException;
 import dev.swarm.worker.engine.Engine;
@@ -7,8 +8,6 @@ import dev.swarm.worker.engine.SimpleEngine;
 import dev.swarm.worker.node.WorkerNode;
 import java.io.File;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -20,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -29,10 +27,6 @@ import org.jspecify.annotations.Nullable;
 /** Starts real nodes on loopback ports, and closes them in reverse order. */
 final class EmbeddedNodes implements AutoCloseable {
   static final Duration TIMEOUT = Duration.ofMinutes(2);
-
-  /** Below the ephemeral range, so that no outgoing connection takes a stopped node's port. */
-  private static final AtomicInteger NEXT_PORT =
-      new AtomicInteger(12_000 + (int) (ProcessHandle.current().pid() % 150) * 100);
 
   private final Path directory;
   private final Map<String, String> addresses = new HashMap<>();
@@ -48,18 +42,7 @@ final class EmbeddedNodes implements AutoCloseable {
 
   /** The node's listen address; stable across restarts. */
   String address(String name) {
-    return addresses.computeIfAbsent(name, _ -> freeAddress());
-  }
-
-  private static String freeAddress() {
-    while (true) {
-      int port = NEXT_PORT.getAndIncrement();
-      try (ServerSocket _ = new ServerSocket(port, 1, InetAddress.ofLiteral("127.0.0.1"))) {
-        return "127.0.0.1:" + port;
-      } catch (IOException inUse) {
-        // Try the next port.
-      }
-    }
+    return addresses.computeIfAbsent(name, _ -> FreePorts.address());
   }
 
   Engine engine() {

@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import dev.swarm.core.net.HostPort;
 import dev.swarm.core.pki.CredentialException;
 import dev.swarm.manager.Manager;
+import dev.swarm.testing.FreePorts;
 import docker.swarmkit.v1.Annotations;
 import docker.swarmkit.v1.ConfigSpec;
 import docker.swarmkit.v1.ControlGrpc;
@@ -14,8 +15,6 @@ import docker.swarmkit.v1.CreateConfigRequest;
 import docker.swarmkit.v1.ListConfigsRequest;
 import docker.swarmkit.v1.ListNodesRequest;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
@@ -58,7 +57,8 @@ class EmbeddedSwarmTest {
   @Timeout(60)
   void clusterStateOnDiskSurvivesManagerRestart(@TempDir Path directory)
       throws IOException, CredentialException {
-    DurableManager program = new DurableManager(directory, new HostPort("127.0.0.1", freePort()));
+    DurableManager program =
+        new DurableManager(directory, new HostPort("127.0.0.1", FreePorts.port()));
     String node;
     try (Manager first = program.start()) {
       first.ready().toCompletableFuture().join();
@@ -91,12 +91,6 @@ class EmbeddedSwarmTest {
         .listNodes(ListNodesRequest.getDefaultInstance())
         .getNodes(0)
         .getId();
-  }
-
-  private static int freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
-      return socket.getLocalPort();
-    }
   }
 
   /**

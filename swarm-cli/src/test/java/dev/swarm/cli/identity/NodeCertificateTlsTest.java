@@ -17,6 +17,7 @@ import dev.swarm.core.pki.TlsContexts;
 import dev.swarm.manager.tls.Caller;
 import dev.swarm.manager.tls.ForwardedCaller;
 import dev.swarm.manager.tls.ManagerChannels;
+import dev.swarm.testing.FreePorts;
 import dev.swarm.worker.identity.DispatcherChannels;
 import dev.swarm.worker.identity.JoinClient;
 import dev.swarm.worker.identity.JoinException;
@@ -38,7 +39,6 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
@@ -147,10 +147,7 @@ class NodeCertificateTlsTest {
     assertEquals(JoinException.Kind.FINGERPRINT, wrongCluster.kind());
     assertTrue(wrongCluster.getMessage().startsWith("remote CA does not match fingerprint"));
 
-    int nobody;
-    try (ServerSocket socket = new ServerSocket(0)) {
-      nobody = socket.getLocalPort();
-    }
+    int nobody = FreePorts.port();
     assertEquals(JoinException.Kind.UNREACHABLE, failedJoin(nobody, server.workerToken).kind());
 
     server.reply = reply -> reply.toBuilder().clearCertificate().build();

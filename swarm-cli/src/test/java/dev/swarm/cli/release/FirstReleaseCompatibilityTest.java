@@ -11,14 +11,12 @@ import dev.swarm.manager.RandomIds;
 import dev.swarm.manager.ca.Founding;
 import dev.swarm.manager.log.UnlockKey;
 import dev.swarm.manager.loop.SystemClock;
+import dev.swarm.testing.FreePorts;
 import docker.swarmkit.v1.ClusterSpec;
 import docker.swarmkit.v1.ControlGrpc;
 import docker.swarmkit.v1.CreateServiceRequest;
 import docker.swarmkit.v1.NodeSpec;
-import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.Optional;
@@ -39,7 +37,7 @@ class FirstReleaseCompatibilityTest {
     Optional<UnlockKey> key =
         Optional.of(
             new UnlockKey(founding.cluster().object().getUnlockKeys(0).getKey().toByteArray()));
-    int port = freePort();
+    int port = FreePorts.port();
     ManagerOptions options =
         ManagerOptions.onDisk(
                 new IdentityHolder(founding.identity(), clock),
@@ -93,11 +91,5 @@ class FirstReleaseCompatibilityTest {
         .join()
         .serviceNamed("web")
         .orElseThrow();
-  }
-
-  private static int freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
-    }
   }
 }

@@ -6,10 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.node.SwarmNode;
+import dev.swarm.testing.FreePorts;
 import docker.swarmkit.v1.Config;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,20 +34,14 @@ class LeaderFailureTest {
     return node;
   }
 
-  private static String freeAddress() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return "127.0.0.1:" + socket.getLocalPort();
-    }
-  }
-
   @Test
   void writesDuringALeaderChangeTakeEffectOnce() throws IOException {
-    String address = freeAddress();
+    String address = FreePorts.address();
     SwarmNode first = start(address);
     first.init(address);
     SwarmClient setup = first.client().withTimeout(TIMEOUT);
     for (int i = 0; i < 2; i++) {
-      SwarmNode node = start(freeAddress());
+      SwarmNode node = start(FreePorts.address());
       node.join(setup.joinTokens().manager(), address);
       setup.nodes().awaitReady(node.id(), TIMEOUT);
     }

@@ -2,6 +2,7 @@ package dev.swarm.cli.node.daemon;
 
 import dev.swarm.node.InitRequest;
 import dev.swarm.node.SwarmNode;
+import dev.swarm.testing.FreePorts;
 import dev.swarm.worker.api.JoinRequest;
 import dev.swarm.worker.identity.IdentityFiles;
 import dev.swarm.worker.identity.NodeDirectory;
@@ -18,8 +19,6 @@ import docker.swarmkit.v1.NodeSpec;
 import docker.swarmkit.v1.UpdateClusterRequest;
 import docker.swarmkit.v1.UpdateNodeRequest;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -71,10 +70,8 @@ public final class InProcessNodes implements AutoCloseable {
     return testNode;
   }
 
-  static String freeAddress() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
-      return "127.0.0.1:" + socket.getLocalPort();
-    }
+  static String freeAddress() {
+    return FreePorts.address();
   }
 
   /** A node under test, which can be stopped and restarted with the same data directory. */

@@ -14,11 +14,11 @@ import dev.swarm.core.gossip.Message.Ping;
 import dev.swarm.core.gossip.MessageCodec;
 import dev.swarm.core.network.Ipv4;
 import dev.swarm.host.ThreadEventLoop;
+import dev.swarm.testing.FreePorts;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -43,9 +43,7 @@ class GossipTransportTest {
   private final GossipTransport port;
 
   GossipTransportTest() throws IOException {
-    try (ServerSocket free = new ServerSocket(0, 1, host)) {
-      address = new MemberAddress(Ipv4.of("127.0.0.1"), free.getLocalPort());
-    }
+    address = new MemberAddress(Ipv4.of("127.0.0.1"), FreePorts.port());
     port = open();
   }
 

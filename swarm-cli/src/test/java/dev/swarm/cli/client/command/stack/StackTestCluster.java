@@ -18,6 +18,7 @@ import dev.swarm.cli.terminal.Sleeper;
 import dev.swarm.host.SystemClock;
 import dev.swarm.manager.RandomIds;
 import dev.swarm.node.SwarmNode;
+import dev.swarm.testing.FreePorts;
 import dev.swarm.worker.engine.EngineOffer;
 import dev.swarm.worker.engine.SimpleEngine;
 import dev.swarm.worker.engine.TaskContext;
@@ -25,8 +26,6 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -60,10 +59,7 @@ final class StackTestCluster implements AutoCloseable {
   private final String host;
 
   StackTestCluster(Path directory) throws IOException {
-    String address;
-    try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
-      address = "127.0.0.1:" + free.getLocalPort();
-    }
+    String address = FreePorts.address();
     manager = node(directory, "manager").listen(address).start();
     worker = node(directory, "worker").start();
     var _ = manager.init(address);
