@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
@@ -63,7 +65,11 @@ public final class DaemonProcess {
   }
 
   public String url() {
-    return "unix://" + host.disk().resolve("swarm.sock");
+    return "unix://" + socket();
+  }
+
+  private Path socket() {
+    return host.disk().resolve("swarm.sock");
   }
 
   public Path data() {
@@ -83,6 +89,8 @@ public final class DaemonProcess {
         START_LIMIT,
         () -> {
           assertTrue(process != null && process.isAlive(), "it ended: see " + host.log("swarm"));
+          // Throws until the daemon listens. A CLI per poll would take CPU from its startup.
+          SocketChannel.open(UnixDomainSocketAddress.of(socket())).close();
           return quietly("version").succeeded();
         });
   }
