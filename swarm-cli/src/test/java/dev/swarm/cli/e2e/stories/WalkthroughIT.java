@@ -112,11 +112,14 @@ final class WalkthroughIT {
     String token = swarm.workerToken();
     refusedJoin(altered(token, token.length() - 3), swarm.endpoint(), "valid join token");
     refusedJoin(altered(token, 20), swarm.endpoint(), "fingerprint");
-    // The manager may still appear, so the join is retried until 'leave' cancels it.
-    worker0
-        .swarm("join", "--token", token, "10.89.0.200:2377")
-        .assertRejected("this node has not joined the swarm yet");
-    worker0.swarm("leave").ok();
+    // This takes 20 s and does not depend on the engine, so it runs with only one.
+    if (engines == EngineKind.STOCK) {
+      // The manager may still appear, so the join is retried until 'leave' cancels it.
+      worker0
+          .swarm("join", "--token", token, "10.89.0.200:2377")
+          .assertRejected("this node has not joined the swarm yet");
+      worker0.swarm("leave").ok();
+    }
     refusedJoin("nonsense", swarm.endpoint(), "token");
     assertEquals(1, manager.swarm("node", "ls").table().rows().size());
   }
