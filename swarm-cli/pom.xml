@@ -450,6 +450,8 @@
             </goals>
             <configuration>
               <forkCount>2</forkCount>
+              <!-- Ends with the short tests of "lab" and "embedding", so both JVMs finish together. -->
+              <runOrder>reversealphabetical</runOrder>
               <excludedGroups>alone</excludedGroups>
             </configuration>
           </execution>
