@@ -32,6 +32,8 @@
     <skipTests>false</skipTests>
     <!-- Whether -Dtest=NAME recompiles a whole module after a change, or only the changed files. -->
     <recompile.module>true</recompile.module>
+    <!-- Many unit tests wait for elections and timeouts, so two JVMs share the test classes. -->
+    <test.forks>2</test.forks>
 
     <grpc.version>1.85.1</grpc.version>
     <protoc-gen-grpc-java.version>1.83.1</protoc-gen-grpc-java.version>
@@ -516,7 +518,12 @@
               <include>**/*Test.java</include>
               <include>**/*Properties.java</include>
             </includes>
-            <argLine>-Xmx2g -XX:+UseSerialGC --sun-misc-unsafe-memory-access=allow</argLine>
+            <forkCount>${test.forks}</forkCount>
+            <!-- The simulations, which use every core, come after the tests with real timeouts. -->
+            <runOrder>alphabetical</runOrder>
+            <!-- The initial sizes avoid full collections, which can outlast an election timeout.
+                 FreePorts reads test.fork. -->
+            <argLine>-Xms1g -Xmx2g -XX:MetaspaceSize=256m -XX:+UseSerialGC --sun-misc-unsafe-memory-access=allow -Dtest.fork=${surefire.forkNumber}</argLine>
             <trimStackTrace>true</trimStackTrace>
             <!-- A test that hangs fails with the stacks of all threads; a JVM that hangs is ended. -->
             <forkedProcessTimeoutInSeconds>1200</forkedProcessTimeoutInSeconds>
@@ -634,6 +641,7 @@
       <properties>
         <maven.test.skip>false</maven.test.skip>
         <maven.compiler.useIncrementalCompilation>${recompile.module}</maven.compiler.useIncrementalCompilation>
+        <test.forks>1</test.forks>
         <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
       </properties>
     </profile>
