@@ -4,28 +4,31 @@ import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.junit.jupiter.api.Assumptions;
 
 /**
  * A Debian root filesystem with a container engine other than the installed one. It is built with
- * mmdebstrap and cached in the build directory.
+ * {@code engine-root.sh} and cached in the build directory.
  */
 enum EngineRootFilesystem {
   /** The newest Docker Engine, from Debian unstable. */
-  DOCKER("sid", "docker.io,docker-cli"),
-  PODMAN("trixie", "podman,runc,aardvark-dns");
+  DOCKER,
+  PODMAN;
 
   private static final Duration LIMIT = Duration.ofMinutes(5);
-  private static final String TOOLS = ",iptables,nftables,iproute2,procps,conntrack";
+  private static final String SCRIPT = "engine-root.sh";
 
   /**
    * A script that runs a command in the root filesystem, sharing the host's /proc, /sys, /dev, /run
@@ -39,14 +42,6 @@ enum EngineRootFilesystem {
       mount --bind /etc/resolv.conf etc/resolv.conf || exit 1
       pivot_root . mnt && cd / && umount -l /mnt && exec "$@"
       """;
-
-  private final String suite;
-  private final String packages;
-
-  EngineRootFilesystem(String suite, String packages) {
-    this.suite = suite;
-    this.packages = packages;
-  }
 
   List<String> inside(List<String> command) {
     List<String> words =
@@ -67,7 +62,7 @@ enum EngineRootFilesystem {
       try (FileChannel file = FileChannel.open(roots.resolve(name() + ".lock"), CREATE, WRITE);
           FileLock _ = file.lock()) {
         if (!Files.isDirectory(root)) {
-          make(roots, root);
+          make(roots);
         }
       }
     } catch (IOException e) {
@@ -76,28 +71,16 @@ enum EngineRootFilesystem {
     return root;
   }
 
-  private void make(Path roots, Path root) {
-    Path unfinished = roots.resolve(name() + ".unfinished");
-    ExternalCommands.run(List.of("rm", "-rf", unfinished.toString())).ok();
-    CommandResult made = ExternalCommands.run(program(unfinished), Map.of(), LIMIT);
+  private void make(Path roots) throws IOException {
+    String script;
+    try (InputStream text = EngineRootFilesystem.class.getResourceAsStream(SCRIPT)) {
+      script = new String(Objects.requireNonNull(text).readAllBytes(), StandardCharsets.UTF_8);
+    }
+    List<String> command = List.of("bash", "-c", script, SCRIPT, roots.toString(), name());
+    CommandResult made = ExternalCommands.run(command, Map.of(), LIMIT);
     if (!made.succeeded() && !Boolean.parseBoolean(System.getenv("CI"))) {
       Assumptions.abort("no root for " + this + " can be made: " + made);
     }
     made.ok();
-    ExternalCommands.run(List.of("touch", unfinished.resolve("etc/resolv.conf").toString())).ok();
-    ExternalCommands.run(List.of("mv", unfinished.toString(), root.toString())).ok();
-  }
-
-  private List<String> program(Path root) {
-    return List.of(
-        "mmdebstrap",
-        "--quiet",
-        "--variant=minbase",
-        "--include=" + packages + TOOLS,
-        "--keyring=/usr/share/keyrings/debian-archive-keyring.gpg",
-        "--aptopt=Apt::Install-Recommends \"false\"",
-        "--aptopt=Acquire::Check-Valid-Until \"false\"",
-        suite,
-        root.toString());
   }
 }
