@@ -132,4 +132,42 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- .ci/run installs packages while Maven compiles. From this module on, tests run the
+           machine's programs and have real timeouts, so they wait until the installation ends. -->
+      <id>await-ci-prepare</id>
+      <activation>
+        <property>
+          <name>env.CI_PREPARE_PID</name>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>exec-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>await-ci-prepare</id>
+                <phase>process-test-classes</phase>
+                <goals>
+                  <goal>exec</goal>
+                </goals>
+                <configuration>
+                  <executable>tail</executable>
+                  <arguments>
+                    <argument>--pid=${env.CI_PREPARE_PID}</argument>
+                    <argument>--follow</argument>
+                    <argument>/dev/null</argument>
+                  </arguments>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>
