@@ -584,6 +584,13 @@
                   <!-- Switched off: identity of shared immutable values is what the store compares by; numbers
                        of enums and arrays in records are met on the wire; the rest is taste. -->
                   <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/jmh_generated/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -Xep:MissingSummary:OFF -Xep:InvalidBlockTag:OFF -Xep:ReferenceEquality:OFF -Xep:IdentityHashMapUsage:OFF -Xep:EnumOrdinal:OFF -Xep:ArrayRecordComponent:OFF -Xep:ImmutableEnumChecker:OFF -Xep:AddressSelection:OFF -Xep:StringSplitter:OFF -Xep:StringConcatToTextBlock:OFF -Xep:ListRemoveAmbiguous:OFF -Xep:JdkObsolete:OFF -Xep:AvoidCommonTypeNames:OFF -Xep:VoidUsed:OFF -Xep:UndefinedEquals:OFF -Xep:InlineMeSuggester:OFF</arg>
+                  <!-- The compiler ends before C2 pays off. Only Linux knows the huge pages option. -->
+                  <arg>-J-XX:TieredStopAtLevel=1</arg>
+                  <arg>-J-XX:ReservedCodeCacheSize=240m</arg>
+                  <arg>-J-XX:+UseSerialGC</arg>
+                  <arg>-J-Xms1g</arg>
+                  <arg>-J-XX:+IgnoreUnrecognizedVMOptions</arg>
+                  <arg>-J-XX:+UseTransparentHugePages</arg>
                   <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
                   <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
                   <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>

@@ -63,7 +63,11 @@
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>
           <showWarnings>false</showWarnings>
-          <compilerArgs combine.self="override"/>
+          <compilerArgs combine.self="override">
+            <arg>-J-XX:TieredStopAtLevel=1</arg>
+            <arg>-J-XX:+UseSerialGC</arg>
+            <arg>-J-Xms1g</arg>
+          </compilerArgs>
           <annotationProcessorPaths combine.self="override"/>
           <proc>none</proc>
         </configuration>
