@@ -75,6 +75,16 @@ final class AdoptionPreconditions {
           "Docker Engine is stopped, but systemd starts it again on the next connection to its"
               + " socket: "
               + LocalEngine.STOP);
+    } else if (source.isDuplicatedIn(engine)) {
+      obstacles.add(
+          ("%s holds the same node as %s, so Docker Engine would rejoin the swarm under this"
+                  + " node's ID: %s")
+              .formatted(
+                  engine.swarmDirectory(),
+                  source.directory().path(),
+                  source.isSetAside()
+                      ? "move one of the two out of the engine's data root"
+                      : "adopt the engine's directory instead, or move it out of the data root"));
     }
     if (!source.isSetAside()) {
       new SetAsideDirectory(source.from()).obstacle().ifPresent(obstacles::add);

@@ -94,8 +94,8 @@ final class AdoptionRevert {
     } catch (IOException e) {
       throw new SwarmException(
           ("the revert is incomplete, and this node is out of service: %s. Fix the cause and run"
-                  + " 'swarm adopt --revert' again")
-              .formatted(Reason.of(e)),
+                  + " 'swarm adopt --revert' again. To skip the removal of containers, first %s")
+              .formatted(Reason.of(e), LocalEngine.STOP),
           e);
     }
     context.journal().delete();

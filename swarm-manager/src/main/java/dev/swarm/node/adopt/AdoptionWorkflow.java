@@ -151,7 +151,7 @@ public final class AdoptionWorkflow implements Adoption, AutoCloseable {
   private PreparedAdoption prepare(
       DockerSource source, AdoptRequest request, LocalEngine.Observation engine) {
     if (source.directory().identity().role() == NodeRole.WORKER) {
-      return new WorkerConversion(context).prepare(source.directory());
+      return new WorkerConversion(context, runsContainers()).prepare(source.directory());
     }
     AdoptionFacts facts =
         new AdoptionFacts(

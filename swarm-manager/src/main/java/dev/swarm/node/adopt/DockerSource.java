@@ -101,6 +101,19 @@ record DockerSource(Path from, DockerDirectory directory, boolean isSetAside) {
     return isInUse() || (!isSetAside && engine.runs() && engine.owns(from));
   }
 
+  /** Whether the engine's own directory is not this one, but holds the same node. */
+  boolean isDuplicatedIn(LocalEngine.Observation engine) {
+    if (!isSetAside && engine.owns(from)) {
+      return false;
+    }
+    try {
+      String own = DockerDirectory.open(engine.swarmDirectory()).identity().nodeId();
+      return own.equals(directory.identity().nodeId());
+    } catch (DockerDirectoryException noUsableState) {
+      return false;
+    }
+  }
+
   static SwarmException translate(DockerDirectoryException e) {
     String message = String.valueOf(e.getMessage());
     return switch (e.reason()) {

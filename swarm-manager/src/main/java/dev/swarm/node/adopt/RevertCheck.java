@@ -183,9 +183,14 @@ final class RevertCheck {
     } else if (entry.step() != JournalEntry.Step.STARTED
         && context.engine().isConfigured()
         && context.engine().info().isEmpty()) {
-      refusals.add(
-          "Docker Engine does not respond, so this node's containers and networks cannot be"
-              + " removed: run 'systemctl start docker' first");
+      String cause =
+          "Docker Engine does not respond, so this node's containers and networks cannot be removed";
+      if (entry.step() == JournalEntry.Step.REVERTING) {
+        // This node's state is already gone, so a broken engine must not block the way back.
+        warnings.add(cause + ": remove any that remain with 'docker rm' and 'docker network rm'");
+      } else {
+        refusals.add(cause + ": run 'systemctl start docker' first");
+      }
     }
   }
 

@@ -22,9 +22,11 @@ import java.util.List;
  */
 final class WorkerConversion {
   private final AdoptionContext context;
+  private final boolean runsContainers;
 
-  WorkerConversion(AdoptionContext context) {
+  WorkerConversion(AdoptionContext context, boolean runsContainers) {
     this.context = context;
+    this.runsContainers = runsContainers;
   }
 
   /** Reads and validates a worker's directory. Changes nothing. */
@@ -39,10 +41,29 @@ final class WorkerConversion {
                 + " and try again");
       }
       return new PreparedWorker(
-          context.lifecycle(), identity, addresses(docker.settings(), managers));
+          context.lifecycle(), identity, addresses(docker.settings(), managers), obstacles());
     } catch (IllegalArgumentException e) {
       throw invalid(docker, "it contains an invalid address: " + Reason.of(e));
     }
+  }
+
+  /**
+   * The node's tasks restart here without the scheduler, which would check the node's support. Only
+   * the managers know those tasks and the other nodes, so this assumes overlays and Docker peers.
+   */
+  private List<String> obstacles() {
+    if (!runsContainers) {
+      return List.of(
+          "this daemon has no container engine, so the worker's tasks could not restart: start the"
+              + " daemon with --engine set to Docker's socket");
+    }
+    return context.engine().overlayLimitation(true).stream()
+        .map(
+            limitation ->
+                ("the worker's tasks may use overlay networks, but %s: change the daemon's options,"
+                        + " at least until the worker is converted")
+                    .formatted(limitation))
+        .toList();
   }
 
   private NodeIdentity identity(DockerDirectory docker) {
@@ -100,7 +121,7 @@ final class WorkerConversion {
   }
 
   private record PreparedWorker(
-      NodeLifecycle lifecycle, NodeIdentity identity, NodeDirectory.State addresses)
+      NodeLifecycle lifecycle, NodeIdentity identity, NodeDirectory.State addresses, List<String> obstacles)
       implements PreparedAdoption {
     @Override
     public String address() {
@@ -109,11 +130,6 @@ final class WorkerConversion {
 
     @Override
     public List<String> awaited() {
-      return List.of();
-    }
-
-    @Override
-    public List<String> obstacles() {
       return List.of();
     }
 
