@@ -8,7 +8,7 @@ import java.util.Set;
  * The state of Docker Engine's own swarm mode, which competes with this node for VXLAN IDs. The two
  * can share a host if they are different nodes and use different VXLAN ports.
  *
- * @param nodeId the engine's node ID; empty if the engine is locked or in no swarm
+ * @param nodeId the engine's node ID; empty while its swarm node is not running, as when locked
  * @param vxlanPort the data path port of the engine's swarm; 0 if unknown, as on a worker
  */
 public record EngineSwarmMode(boolean isMember, String nodeId, int vxlanPort) {
@@ -23,9 +23,12 @@ public record EngineSwarmMode(boolean isMember, String nodeId, int vxlanPort) {
   /** Reads the engine's reply to {@code GET /info}. */
   public static EngineSwarmMode of(JsonNode info) {
     JsonNode swarm = info.path("Swarm");
-    return MEMBER_STATES.contains(swarm.path("LocalNodeState").asText())
+    String state = swarm.path("LocalNodeState").asText();
+    String nodeId = swarm.path("NodeID").asText();
+    // After a failure, the engine restarts its swarm node but can keep reporting the error.
+    return MEMBER_STATES.contains(state) || (state.equals("error") && !nodeId.isEmpty())
         ? new EngineSwarmMode(
-            true, swarm.path("NodeID").asText(), swarm.path("Cluster").path("DataPathPort").asInt())
+            true, nodeId, swarm.path("Cluster").path("DataPathPort").asInt())
         : INACTIVE;
   }
 

@@ -17,6 +17,9 @@ class EngineSwarmModeTest {
     "active, other, 4790, '', ''",
     "active, other, 0, '', ''",
     "locked, '', 0, File exists, member of a Docker swarm",
+    "error, '', 0, File exists, File exists",
+    "error, self, 0, '', with this node",
+    "pending, self, 0, '', with this node",
     "active, self, 4790, '', with this node"
   })
   void overlaysAreRefusedOnlyIfTheEnginesSwarmConflicts(

@@ -430,7 +430,10 @@ public final class DockerEngine implements Engine {
           TaskHandle taskHandle = handles.computeIfAbsent(taskId, id -> new TaskHandle());
           taskHandle.lock.lock();
           try {
-            containers.delete(taskId);
+            // In a conflict, the engine's own agent may run a task with this ID.
+            if (swarmModeConflict().isEmpty()) {
+              containers.delete(taskId);
+            }
             files.remove(taskId);
             networks.removeUnused();
           } finally {
@@ -463,8 +466,9 @@ public final class DockerEngine implements Engine {
   @Override
   public CompletionStage<List<String>> list() {
     // In a conflict, the containers with this node's ID are the engine's, and must not be removed.
+    // The swarm mode is read here too, because an agent lists containers before it describes.
     return async(
-        () -> swarmModeConflict().isPresent() ? List.of() : containers.tasksOf(nodeId.get()));
+        () -> recordSwarmMode(api.get("/info")).isPresent() ? List.of() : containers.tasksOf(nodeId.get()));
   }
 
   /** Detects changes that produced no event. */

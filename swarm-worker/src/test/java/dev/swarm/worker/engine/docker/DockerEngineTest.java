@@ -125,6 +125,27 @@ class DockerEngineTest {
   }
 
   @Test
+  void containersOfTheSameNodeInTheEnginesSwarmModeAreKeptBeforeTheFirstDescription() {
+    joinDockerSwarmAs("n1");
+
+    assertEquals(List.of(), done(engine.list()));
+    done(engine.remove("t1"));
+
+    assertEquals(0, asked("GET", "/containers") + asked("DELETE", "/containers"));
+  }
+
+  @Test
+  void listIsRetryableWhileTheEngineIsDownAndNeedsNoSwarmSection() throws IOException {
+    docker.stop();
+    assertTrue(failure(engine.list()).isAway());
+    docker.begin();
+
+    done(engine.list());
+
+    assertEquals(1, asked("GET", "/containers/json"));
+  }
+
+  @Test
   void engineThatIsAnotherNodeInItsOwnSwarmModeRunsTasks() {
     joinDockerSwarmAs("n2");
     done(engine.describe());
