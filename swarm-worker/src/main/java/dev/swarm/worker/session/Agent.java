@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -254,7 +255,8 @@ public final class Agent {
                       }
                       if (error != null) {
                         retry(
-                            "cannot get the node description from the engine: " + Reason.of(error));
+                            "cannot get the node description from the engine: " + Reason.of(error),
+ pauses::nextEnginePoll);
                       } else {
                         register(description);
                       }
@@ -292,12 +294,16 @@ public final class Agent {
   }
 
   private void retry(String cause) {
+    retry(cause, pauses::next);
+  }
+
+  private void retry(String cause, Function<RandomGenerator, Duration> delay) {
     attempt++;
     timer.cancel();
     if (closed) {
       return;
     }
-    Duration wait = pauses.next(random);
+    Duration wait = delay.apply(random);
     failureLogThrottle
         .count(cause, clock.nanoTime())
         .ifPresent(

@@ -8,7 +8,11 @@ import java.util.random.RandomGenerator;
 final class ReconnectBackoff {
   // Docker Engine agents back off up to 8 s; native agents reconnect sooner.
   static final Backoff BOUNDS = new Backoff(Duration.ofMillis(100), Duration.ofSeconds(2));
+  private static final Duration ENGINE_POLL = Duration.ofMillis(250);
+  private static final int ENGINE_POLLS_MAX = 40;
+
   private Duration bound = BOUNDS.first();
+  private int enginePolls;
 
   Duration next(RandomGenerator random) {
     Duration wait = Duration.ofNanos(random.nextLong(bound.toNanos()));
@@ -16,7 +20,20 @@ final class ReconnectBackoff {
     return wait;
   }
 
+  /**
+   * The delay after the local engine gave no description. That puts no load on a manager, and the
+   * heartbeat timeout is running, so the first 10 s have no backoff.
+   */
+  Duration nextEnginePoll(RandomGenerator random) {
+    if (enginePolls == ENGINE_POLLS_MAX) {
+      return next(random);
+    }
+    enginePolls++;
+    return ENGINE_POLL;
+  }
+
   void reset() {
+    enginePolls = 0;
     bound = BOUNDS.first();
   }
 }

@@ -7,6 +7,7 @@ import dev.swarm.core.port.AgentLink;
 import dev.swarm.core.port.Cancellable;
 import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.EventLoop;
+import dev.swarm.core.sim.VirtualTime;
 import docker.swarmkit.v1.AssignmentsMessage;
 import docker.swarmkit.v1.NodeDescription;
 import docker.swarmkit.v1.SubscriptionMessage;
@@ -45,6 +46,28 @@ class AgentInternalErrorRecoveryTest {
     assertTrue(described >= 3, "described " + described + " times");
     assertEquals(
         "internal error in the agent: java.lang.IllegalStateException: planted", refused.get(1));
+  }
+
+  @Test
+  void stoppedEngineIsPolledWithoutBackoffForTenSeconds() {
+    VirtualTime time = new VirtualTime();
+    new Agent(
+            time,
+            time,
+            new SplittableRandom(1),
+            address -> {
+              throw new AssertionError("a node without a description must not connect");
+            },
+            new Managers(List.of("192.0.2.1:2377")),
+            () -> CompletableFuture.failedFuture(new IllegalStateException("no engine")),
+            new RecordingWork(),
+            new AgentListener() {})
+        .start();
+
+    time.passMillis(9_900);
+    assertEquals(40, refused.size());
+    time.passMillis(60_000);
+    assertTrue(refused.size() < 140, refused.size() + " tries");
   }
 
   private CompletionStage<NodeDescription> describe() {
