@@ -36,14 +36,17 @@ public final class AdoptedTasks {
     expected = disk.readAll().containsKey(MARKER);
   }
 
-  /** Returns the status from which the agent runs a task that it has no record of. */
-  TaskStatus initialStatus(Task task) {
-    boolean restarts =
-        expected
+  /** Whether a task that the agent has no record of gets a new container. */
+  boolean restarts(Task task) {
+    return expected
             && task.getSpec().hasContainer()
             && !Step.ended(task.getStatus().getState())
             && task.getDesiredStateValue() < TaskState.SHUTDOWN_VALUE;
-    return restarts
+  }
+
+  /** Returns the status from which the agent runs a task that it has no record of. */
+  TaskStatus initialStatus(Task task) {
+    return restarts(task)
         ? TaskStatus.newBuilder().setState(TaskState.ASSIGNED).build()
         : task.getStatus();
   }

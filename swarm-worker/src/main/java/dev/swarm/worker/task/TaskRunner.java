@@ -76,6 +76,7 @@ final class TaskRunner {
   private boolean stopUnconfirmed;
 
   private boolean stoppedForRemoval;
+  private boolean replacesContainer;
 
   private Step busy = Step.HOLD;
   private long turn;
@@ -175,6 +176,14 @@ final class TaskRunner {
     }
   }
 
+  /**
+   * Removes any container of the task before preparing it. A killed Docker Engine leaves exited
+   * containers, which the engine's prepare would reuse.
+   */
+  void replaceContainer() {
+    replacesContainer = true;
+  }
+
   /** Delays preparing and starting the task until {@link #release}. */
   void hold() {
     held = true;
@@ -265,6 +274,14 @@ final class TaskRunner {
 
   private void prepare() {
     report(TaskState.PREPARING, "preparing");
+    if (replacesContainer) {
+      run(
+          Step.PREPARE,
+          () -> engine.remove(id()),
+          gone -> replacesContainer = false,
+          error -> fail(Step.PREPARE, error));
+      return;
+    }
     run(
         Step.PREPARE,
         () -> engine.prepare(task, dependencies.get()),

@@ -271,6 +271,9 @@ public final class TaskSet {
     TaskRecord record =
         TaskRecord.newBuilder().setTask(task).setStatus(adoptedTasks.initialStatus(task)).build();
     TaskRunner runner = runner(record, !stale.isEmpty());
+    if (adoptedTasks.restarts(task)) {
+      runner.replaceContainer();
+    }
     runners.put(task.getId(), runner);
     changed(runner);
     runner.advance();

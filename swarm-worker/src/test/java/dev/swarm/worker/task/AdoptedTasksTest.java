@@ -102,6 +102,22 @@ final class AdoptedTasksTest implements TaskSet.Listener {
   }
 
   @Test
+  void exitedContainerOfAKilledEngineIsReplacedBeforeTheOrphanCleanerRuns() throws IOException {
+    AdoptedTasks.expect(disk);
+    ScriptedEngine.FakeContainer exited = new ScriptedEngine.FakeContainer();
+    exited.ended.complete(null);
+    engine.boxes.put("db", exited);
+    engine.away = true;
+    TaskSet tasks = startAgent();
+    engine.away = false;
+
+    assign(tasks, task("db", RUNNING, RUNNING));
+
+    assertEquals(RUNNING, reported.get("db"));
+    assertTrue(engine.isRunning("db"));
+  }
+
+  @Test
   void onlyTheFirstAssignmentSetIsRestarted() throws IOException {
     AdoptedTasks.expect(disk);
     TaskSet first = startAgent();
