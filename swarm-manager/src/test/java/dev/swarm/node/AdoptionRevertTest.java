@@ -25,7 +25,6 @@ import dev.swarm.worker.api.NodePhase;
 import dev.swarm.worker.api.SwarmException;
 import dev.swarm.worker.engine.Engine;
 import dev.swarm.worker.identity.NodeDirectory;
-import dev.swarm.worker.runtime.DockerRuntime;
 import docker.swarmkit.v1.Node;
 import docker.swarmkit.v1.RestartPolicy;
 import docker.swarmkit.v1.Service;
@@ -275,61 +274,6 @@ class AdoptionRevertTest {
     assertEquals(NodePhase.FAILED, failed.phase());
     failed.adoption().revert(key);
     assertReverted(failed, "manager1", managerFrom, original);
-  }
-
-  private SwarmNode.Builder onDocker(String name) {
-    return SwarmNode.builder(nodes.dataDir(name))
-        .docker(DockerRuntime.builder(root.resolve("d.sock")).build());
-  }
-
-  private void assertNotAdopted(SwarmNode node, Path from, String cause) {
-    assertTrue(node.adoption().check(request(from)).obstacles().toString().contains(cause));
-    var error = assertThrows(ConflictException.class, () -> node.adoption().adopt(request(from)));
-    assertTrue(String.valueOf(error.getMessage()).contains(cause), error.getMessage());
-    assertEquals(Phase.NONE, node.adoption().status().phase());
-    assertTrue(Files.exists(from));
-  }
-
-  @Test
-  void copyIsNotAdoptedWhileTheEnginesDirectoryHoldsTheSameNode() throws Exception {
-    writeManager();
-    Path copy = root.resolve("copy");
-    DockerDirectoryWriter.of(docker.build()).write(copy);
-    try (var _ = new BrokenDockerEngine(root.resolve("d.sock"), root.resolve("docker"))) {
-      SwarmNode node = nodes.start(onDocker("manager1"));
-
-      assertNotAdopted(node, copy, managerFrom + " holds the same node");
-
-      Files.move(managerFrom, root.resolve("moved"));
-      assertEquals(List.of(), node.adoption().check(request(copy)).obstacles());
-    }
-  }
-
-  @Test
-  void revertThatCannotRemoveContainersCompletesOnceTheEngineIsStopped() throws Exception {
-    FileTree original = writeManager();
-    SwarmNode node = adoptManager(onDocker("manager1"));
-    Files.createDirectory(managerFrom);
-    assertRefused(node, "", "does not respond");
-    try (var _ = new BrokenDockerEngine(root.resolve("d.sock"), root.resolve("docker"))) {
-      var error = assertThrows(SwarmException.class, () -> node.adoption().revert(""));
-      assertTrue(String.valueOf(error.getMessage()).contains("To skip"), error.getMessage());
-    }
-    assertTrue(node.adoption().previewRevert("").warnings().toString().contains("docker rm"));
-
-    node.adoption().revert("");
-
-    assertReverted(node, "manager1", managerFrom, original);
-  }
-
-  @Test
-  void workerIsNotAdoptedWithoutAnEngineOrOverlayNetworking() throws Exception {
-    addWorker();
-    writeWorker();
-
-    assertNotAdopted(
-        nodes.start(SwarmNode.builder(nodes.dataDir("bare"))), workerFrom, "no container engine");
-    assertNotAdopted(nodes.start(onDocker("worker")), workerFrom, "without overlay networking");
   }
 
   @Test

@@ -1,4 +1,4 @@
-package dev.swarm.node;
+package dev.swarm.cli.node.daemon;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
