@@ -184,7 +184,8 @@ final class RevertCheck {
         && context.engine().isConfigured()
         && context.engine().info().isEmpty()) {
       String cause =
-          "Docker Engine does not respond, so this node's containers and networks cannot be removed";
+          "Docker Engine does not respond, so this node's containers and networks cannot be"
+              + " removed";
       if (entry.step() == JournalEntry.Step.REVERTING) {
         // This node's state is already gone, so a broken engine must not block the way back.
         warnings.add(cause + ": remove any that remain with 'docker rm' and 'docker network rm'");

@@ -121,7 +121,10 @@ final class WorkerConversion {
   }
 
   private record PreparedWorker(
-      NodeLifecycle lifecycle, NodeIdentity identity, NodeDirectory.State addresses, List<String> obstacles)
+      NodeLifecycle lifecycle,
+      NodeIdentity identity,
+      NodeDirectory.State addresses,
+      List<String> obstacles)
       implements PreparedAdoption {
     @Override
     public String address() {

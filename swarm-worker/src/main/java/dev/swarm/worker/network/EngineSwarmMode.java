@@ -27,8 +27,7 @@ public record EngineSwarmMode(boolean isMember, String nodeId, int vxlanPort) {
     String nodeId = swarm.path("NodeID").asText();
     // After a failure, the engine restarts its swarm node but can keep reporting the error.
     return MEMBER_STATES.contains(state) || (state.equals("error") && !nodeId.isEmpty())
-        ? new EngineSwarmMode(
-            true, nodeId, swarm.path("Cluster").path("DataPathPort").asInt())
+        ? new EngineSwarmMode(true, nodeId, swarm.path("Cluster").path("DataPathPort").asInt())
         : INACTIVE;
   }
 

@@ -256,7 +256,7 @@ public final class Agent {
                       if (error != null) {
                         retry(
                             "cannot get the node description from the engine: " + Reason.of(error),
- pauses::nextEnginePoll);
+                            pauses::nextEnginePoll);
                       } else {
                         register(description);
                       }

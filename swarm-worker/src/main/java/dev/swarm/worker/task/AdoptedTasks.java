@@ -39,9 +39,9 @@ public final class AdoptedTasks {
   /** Whether a task that the agent has no record of gets a new container. */
   boolean restarts(Task task) {
     return expected
-            && task.getSpec().hasContainer()
-            && !Step.ended(task.getStatus().getState())
-            && task.getDesiredStateValue() < TaskState.SHUTDOWN_VALUE;
+        && task.getSpec().hasContainer()
+        && !Step.ended(task.getStatus().getState())
+        && task.getDesiredStateValue() < TaskState.SHUTDOWN_VALUE;
   }
 
   /** Returns the status from which the agent runs a task that it has no record of. */

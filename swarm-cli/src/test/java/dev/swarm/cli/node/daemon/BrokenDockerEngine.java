@@ -19,7 +19,8 @@ final class BrokenDockerEngine implements AutoCloseable {
 
   BrokenDockerEngine(Path socket, Path dataRoot) throws IOException {
     info =
-        "{\"DockerRootDir\":\"%s\",\"Swarm\":{\"LocalNodeState\":\"inactive\"}}".formatted(dataRoot);
+        "{\"DockerRootDir\":\"%s\",\"Swarm\":{\"LocalNodeState\":\"inactive\"}}"
+            .formatted(dataRoot);
     server = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
     server.bind(UnixDomainSocketAddress.of(socket));
     Thread.ofVirtual().start(this::serve);
@@ -30,7 +31,12 @@ final class BrokenDockerEngine implements AutoCloseable {
       try (SocketChannel connection = server.accept()) {
         BufferedReader request = new BufferedReader(Channels.newReader(connection, UTF_8));
         boolean isInfo =
-            request.lines().takeWhile(line -> !line.isEmpty()).toList().toString().contains("/info ");
+            request
+                .lines()
+                .takeWhile(line -> !line.isEmpty())
+                .toList()
+                .toString()
+                .contains("/info ");
         String body = isInfo ? info : "{\"message\":\"device is busy\"}";
         String reply =
             "HTTP/1.1 %d X\r\nConnection: close\r\nContent-Length: %d\r\n\r\n%s"

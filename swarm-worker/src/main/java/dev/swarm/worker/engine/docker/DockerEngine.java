@@ -468,7 +468,10 @@ public final class DockerEngine implements Engine {
     // In a conflict, the containers with this node's ID are the engine's, and must not be removed.
     // The swarm mode is read here too, because an agent lists containers before it describes.
     return async(
-        () -> recordSwarmMode(api.get("/info")).isPresent() ? List.of() : containers.tasksOf(nodeId.get()));
+        () ->
+            recordSwarmMode(api.get("/info")).isPresent()
+                ? List.of()
+                : containers.tasksOf(nodeId.get()));
   }
 
   /** Detects changes that produced no event. */
