@@ -450,8 +450,8 @@
             </goals>
             <configuration>
               <forkCount>2</forkCount>
-              <!-- Ends with the short tests of "lab" and "embedding", so both JVMs finish together. -->
-              <runOrder>reversealphabetical</runOrder>
+              <!-- Shorter tests follow the longest, WalkthroughIT, so both JVMs finish together. -->
+              <runOrder>alphabetical</runOrder>
               <excludedGroups>alone</excludedGroups>
             </configuration>
           </execution>
