@@ -94,7 +94,7 @@ final class RaftDirectory {
       ReplayedStore store, RecordDecrypter decrypter, List<Path> corrupt)
       throws IOException, DockerDirectoryException {
     for (Path file : list(path.resolve(SNAPSHOTS), SnapshotFile.NAME).reversed()) {
-      Optional<SnapshotFile> snapshot = SnapshotFile.read(file);
+      Optional<SnapshotFile> snapshot = SnapshotFile.read(file, Runtime.getRuntime().maxMemory());
       if (snapshot.isPresent()) {
         store.restore(snapshot.get().decrypt(decrypter), file);
         return snapshot.get().metadata();

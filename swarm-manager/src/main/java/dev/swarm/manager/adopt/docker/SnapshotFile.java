@@ -39,13 +39,14 @@ final class SnapshotFile {
   }
 
   /** Reads a snapshot, or nothing if the file is incomplete or corrupt. */
-  static Optional<SnapshotFile> read(Path file) throws IOException, DockerDirectoryException {
+  static Optional<SnapshotFile> read(Path file, long heapBytes)
+      throws IOException, DockerDirectoryException {
     long size = DirectoryFiles.sizeOf(file);
     if (size > BYTES_MAX) {
       throw DockerDirectoryException.unsupported(file, "the snapshot is larger than 1 GiB");
     }
     // The daemon exits when it runs out of memory.
-    if (size * HEAP_FACTOR > Runtime.getRuntime().maxMemory()) {
+    if (size * HEAP_FACTOR > heapBytes) {
       throw new DockerDirectoryException(
           Reason.UNREADABLE,
           file,

@@ -17,6 +17,7 @@ import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -110,6 +111,7 @@ final class WalSegment implements Closeable {
       return;
     }
     if (frame.word() == 0 && !continues) {
+      requireNotFull();
       return;
     }
     if (!frame.cutShort() && !hasUnwrittenSector(frame)) {
@@ -127,6 +129,21 @@ final class WalSegment implements Closeable {
               + " of the log");
     }
     LOG.info("Ignoring the incompletely written last record at byte {} of {}", offset, file);
+  }
+
+  /**
+   * Docker starts the next segment with the write that fills this one, or with the write after it.
+   * A running manager, which locks its segments, may be between those steps.
+   */
+  private void requireNotFull() throws IOException, DockerDirectoryException {
+    if (offset >= PREALLOCATED_BYTES && !FileLocks.anyLocked(List.of(file))) {
+      throw new DockerDirectoryException(
+          Reason.DAMAGED,
+          file,
+          "it is full, and the log segment after it is missing; use another manager or a complete"
+              + " copy of the directory. If no file was lost, Docker stopped before it created that"
+              + " segment: start Docker, change a node label, and stop Docker again");
+    }
   }
 
   /** Whether another frame starts after the current length word. Ciphertext never looks so. */

@@ -28,8 +28,11 @@ import docker.storage.v1.StoreAction;
 import docker.storage.v1.StoreTransaction;
 import docker.swarmkit.v1.Secret;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -279,6 +282,36 @@ class DockerLogReplayTest {
     resize(tail(), 64_000_000);
 
     assertEquals(log.lastIndex() - 1, read(dir).lastIndex());
+  }
+
+  /** One test for both limits, because writing 64 MiB is slow. */
+  @Test
+  void oversizedUncommittedLogAndFullLastSegmentAreRejected() throws Exception {
+    for (int i = 0; i < 64; i++) {
+      log.append(transaction(UPDATE, secret("a", "x".repeat(1024 * 1024))));
+    }
+    assertFails(Reason.UNSUPPORTED_FORMAT, "64 MiB of uncommitted", () -> read(dir));
+
+    log.snapshot(snapshotWith());
+    assertFails(Reason.DAMAGED, "segment after it is missing", () -> read(dir));
+
+    // A running manager is about to create the next segment.
+    try (FileChannel file = FileChannel.open(tail(), StandardOpenOption.WRITE);
+        FileLock _ = file.lock()) {
+      assertEquals(log.lastIndex(), read(dir).lastIndex());
+    }
+
+    log.cut();
+    assertEquals(log.lastIndex(), read(dir).lastIndex());
+  }
+
+  @Test
+  void snapshotOverATwelfthOfTheHeapIsRejectedWithARemedy() throws Exception {
+    Path snapshot = log.snapshot(snapshotWith());
+    long heap = 12 * Files.size(snapshot);
+
+    assertTrue(SnapshotFile.read(snapshot, heap).isPresent());
+    assertFails(Reason.UNREADABLE, "-Xmx", () -> SnapshotFile.read(snapshot, heap - 1));
   }
 
   @Test
