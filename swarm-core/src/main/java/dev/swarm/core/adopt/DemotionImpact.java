@@ -7,6 +7,7 @@ import dev.swarm.core.model.Node;
 import dev.swarm.core.model.Service;
 import docker.swarmkit.v1.Mount;
 import docker.swarmkit.v1.TaskSpec;
+import docker.swarmkit.v1.TaskState;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -19,8 +20,8 @@ import java.util.stream.Stream;
  * when Docker's managers are demoted.
  *
  * <p>Docker evicts a task when its node no longer meets the service's current constraints. It keeps
- * a task if an update changes only the placement and the node still matches. Replacing the role
- * constraint with a node label therefore restarts nothing.
+ * a task whose spec differs from the service's only in the placement, if the node still matches.
+ * Replacing the role constraint with a node label therefore restarts no up-to-date task.
  */
 final class DemotionImpact {
   private static final String LABEL = "former-manager";
@@ -62,19 +63,16 @@ final class DemotionImpact {
   /** Returns the commands that undo the constraint changes which the operator has already made. */
   static List<String> restoreCommands(AdoptionScope scope) {
     return scope.services().stream()
-        .filter(
-            service ->
-                service
-                    .spec()
-                    .getTask()
-                    .getPlacement()
-                    .getConstraintsList()
-                    .contains(LABEL_CONSTRAINT))
+        .filter(DemotionImpact::isPrepared)
         .map(
             service ->
                 new DemotionImpact(scope, service)
                     .update("swarm", List.of(LABEL_CONSTRAINT), List.of(MANAGER_CONSTRAINT)))
         .toList();
+  }
+
+  private static boolean isPrepared(Service service) {
+    return service.spec().getTask().getPlacement().getConstraintsList().contains(LABEL_CONSTRAINT);
   }
 
   /** Returns the service's constraints that exclude workers, as the user wrote them. */
@@ -102,7 +100,7 @@ final class DemotionImpact {
 
   private Stream<AffectedService> describe() {
     boolean evicted = !roleConstraints.isEmpty();
-    if (!evicted && !mountsSocket) {
+    if (!evicted && (!mountsSocket || isPrepared(service))) {
       return Stream.empty();
     }
     List<Node> hosts =
@@ -167,11 +165,7 @@ final class DemotionImpact {
         new Step(
             here,
             "Before you demote a manager, replace the constraint with a node label. "
-                + (hasSortedMounts()
-                    ? "The tasks keep running."
-                    : "The docker CLI also sorts this service's mounts, which restarts its tasks"
-                        + " once; to avoid that, change the constraint in the stack file and deploy"
-                        + " the stack instead.")
+                + effectOfUpdate()
                 + (mountsSocket
                     ? " On a demoted node, the service sees no further changes to the swarm."
                     : "")
@@ -183,6 +177,33 @@ final class DemotionImpact {
             "After the adoption, restore the constraint. Tasks on workers then move to an active"
                 + " manager, so promote their nodes first if they must stay there.",
             List.of(update("swarm", List.of(LABEL_CONSTRAINT), roleConstraints))));
+  }
+
+  private String effectOfUpdate() {
+    if (RestartForecast.isPaused(service)) {
+      return "First correct the service or roll it back: its update is paused, and this change"
+          + " would resume the update and overwrite the spec that a rollback restores.";
+    }
+    if (hasTaskWithOtherPullOptions()) {
+      return "Its tasks that were created with other registry credentials than the service now has"
+          + " restart once.";
+    }
+    return hasSortedMounts()
+        ? "The tasks keep running."
+        : "The docker CLI also sorts this service's mounts, which restarts its tasks once; to avoid"
+            + " that, change the constraint in the stack file and deploy the stack instead.";
+  }
+
+  /**
+   * Docker ignores new credentials only if the placement is unchanged. The imported tasks cannot
+   * show the difference, because the import gives them the service's credentials.
+   */
+  private boolean hasTaskWithOtherPullOptions() {
+    var wanted = service.spec().getTask().getContainer().getPullOptions();
+    return scope.docker().tasks().stream()
+        .filter(task -> task.getServiceId().equals(service.id().value()))
+        .filter(task -> task.getDesiredStateValue() <= TaskState.RUNNING_VALUE)
+        .anyMatch(task -> !task.getSpec().getContainer().getPullOptions().equals(wanted));
   }
 
   /** {@code docker service update} sorts the mounts, and Docker treats a new order as a change. */

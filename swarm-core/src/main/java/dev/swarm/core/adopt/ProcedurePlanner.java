@@ -7,6 +7,7 @@ import dev.swarm.core.model.Node;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Writes the operator's next steps for one swarm.
@@ -21,7 +22,10 @@ record ProcedurePlanner(AdoptionScope scope, String address, List<AffectedServic
   private static final String START_DOCKER = "systemctl start docker";
 
   List<Procedure> plan() {
-    return scope.offersSpareMachine() ? List.of(inPlace(), spareMachine()) : List.of(inPlace());
+    boolean isSpare = scope.self().isDrained() && scope.localTasks().isEmpty();
+    return scope.offersSpareMachine() && !isSpare
+        ? List.of(inPlace(), spareMachine())
+        : List.of(inPlace());
   }
 
   private Procedure inPlace() {
@@ -38,7 +42,7 @@ record ProcedurePlanner(AdoptionScope scope, String address, List<AffectedServic
       stopDocker(here, steps);
     }
     adopt(here, from, facts.hasEngine(), steps);
-    complete(here, scope.otherManagers(), steps);
+    complete(here, !scope.keepsLocalTasks(), scope.otherManagers(), steps);
 
     int tasks = scope.localTasks().size();
     String effect;
@@ -83,7 +87,7 @@ record ProcedurePlanner(AdoptionScope scope, String address, List<AffectedServic
             List.of("docker info --format '{{json .Swarm.RemoteManagers}}'")));
     stopDocker(SPARE, steps);
     adopt(SPARE, "", true, steps);
-    complete(SPARE, scope.managers(), steps);
+    complete(SPARE, true, scope.managers(), steps);
     return new Procedure(
         "spare-machine",
         "Adopt the swarm on a spare machine",
@@ -177,19 +181,28 @@ record ProcedurePlanner(AdoptionScope scope, String address, List<AffectedServic
   }
 
   /** Adds managers, and then restores the services that need a manager. */
-  private void complete(String manager, List<Node> former, List<Step> steps) {
-    for (Node node : nextManagers(former)) {
+  private void complete(String manager, boolean drained, List<Node> former, List<Step> steps) {
+    List<Node> promoted = nextManagers(former, drained);
+    String purpose =
+        promoted.size() > 1
+            ? "For high availability"
+            : drained ? "For services that must run on a manager" : "To have two managers again";
+    for (Node node : promoted) {
       steps.add(
           new Step(
               node.name(),
-              "For high availability, make this or another node a manager: install Swarm, start its"
-                  + " daemon and convert the node. It keeps its ID and labels, and its tasks"
-                  + " restart; 'swarm adopt --check' there shows how to drain it first.",
+              purpose
+                  + ", make this or another node a manager: install Swarm, start its daemon and"
+                  + " convert the node. It keeps its ID and labels, and its tasks restart or move;"
+                  + " 'swarm adopt --check' there shows how to drain it first.",
               List.of(STOP_DOCKER, "swarm adopt --yes", START_DOCKER)));
       steps.add(
           new Step(
               manager,
-              "Promote the node when it is Ready.",
+              "Promote the node when it is Ready."
+                  + (promoted.size() == 1
+                      ? " Two managers tolerate no failure, so add a third if you can."
+                      : ""),
               List.of("swarm node promote " + scope.argument(node))));
       steps.add(new Step(node.name(), "Delete Docker's state of this node.", List.of(FINISH)));
     }
@@ -212,28 +225,32 @@ record ProcedurePlanner(AdoptionScope scope, String address, List<AffectedServic
   }
 
   /**
-   * Returns the nodes to promote. After the demotions, the state no longer shows the former
-   * managers, so a swarm that is large enough gets two nodes, labelled former managers first.
+   * Returns the nodes to promote: former managers first, and at least two if possible. After the
+   * demotions, only a label identifies a former manager.
+   *
+   * @param drained whether the adopting manager runs no tasks, so that services which need a
+   *     manager depend on a promotion
    */
-  private List<Node> nextManagers(List<Node> former) {
-    if (!scope.otherManagers().isEmpty()) {
-      return former.stream()
-          .filter(node -> !node.isDown())
-          .limit(scope.otherManagers().size())
-          .toList();
-    }
+  private List<Node> nextManagers(List<Node> former, boolean drained) {
     List<Node> candidates =
-        scope.state().nodes().stream()
+        Stream.concat(
+                former.stream(),
+                scope.state().nodes().stream()
+                    .filter(node -> !node.id().equals(scope.self().id()))
+                    .sorted(
+                        Comparator.comparing((Node node) -> !DemotionImpact.isLabelled(node))
+                            .thenComparing(Node::name)))
+            .distinct()
             .filter(node -> !node.isDown())
-            .filter(node -> former.contains(node) || !node.id().equals(scope.self().id()))
             .filter(node -> !node.description().getPlatform().getOs().equals("windows"))
-            .sorted(
-                Comparator.comparing(
-                        (Node node) -> !former.contains(node) && !DemotionImpact.isLabelled(node))
-                    .thenComparing(Node::name))
-            .limit(ADDED_MANAGERS)
+            .limit(Math.max(ADDED_MANAGERS, scope.otherManagers().size()))
             .toList();
-    return candidates.size() == ADDED_MANAGERS ? candidates : List.of();
+    return drained
+            || candidates.size() >= ADDED_MANAGERS
+            || candidates.stream()
+                .anyMatch(node -> former.contains(node) || DemotionImpact.isLabelled(node))
+        ? candidates
+        : List.of();
   }
 
   private String affectedNames() {
