@@ -161,11 +161,20 @@ final class ConvergenceChecker {
                       task ->
                           task.serviceId().equals(service.id())
                               && isWanted(task)
+                              && !isGlobalOnPausedNode(now, task)
                               && !image(task)
                                   .equals(service.spec().getTask().getContainer().getImage()))
               ? "it has tasks of an old spec"
               : "";
     };
+  }
+
+  private static boolean isGlobalOnPausedNode(Snapshot now, Task task) {
+    return task.slot() instanceof Slot.OnNode
+        && now.nodes()
+            .find(task.node())
+            .filter(node -> node.spec().getAvailability() == Availability.PAUSE)
+            .isPresent();
   }
 
   private static String image(Task task) {

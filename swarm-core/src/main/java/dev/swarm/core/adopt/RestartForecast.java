@@ -132,7 +132,10 @@ record RestartForecast(List<Restart> restarts, Set<ServiceId> revived) {
   /** A rolling update replaces only a few tasks in its first plan. */
   private static void addIfOutdated(Snapshot before, Task task, Map<TaskId, String> reasons) {
     Service service = before.services().get(task.serviceId());
-    if (service != null && !service.template().isCurrent(task) && !isPaused(service)) {
+    if (service != null
+        && !service.template().isCurrent(task)
+        && !isPaused(service)
+        && !UpdateRules.skips(service, task.slot(), before.nodes()::get)) {
       reasons.putIfAbsent(
           task.id(),
           service.isUpdating()

@@ -58,7 +58,7 @@ final class RollingUpdater {
           new RollingUpdater(snapshot, service, now, plan)
               .proceed(tasks.update(), tasks.slots().size());
       case UNKNOWN, COMPLETED, ROLLBACK_COMPLETED, UNRECOGNIZED -> {
-        if (!tasks.outdated().isEmpty()) {
+        if (UpdateRules.hasSlotsToUpdate(snapshot, service)) {
           new RollingUpdater(snapshot, service, now, plan).begin();
         }
       }

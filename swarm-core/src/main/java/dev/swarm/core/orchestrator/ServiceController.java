@@ -70,6 +70,14 @@ public final class ServiceController implements Controller<ServiceKey> {
     if (delta.massReceded() || delta.nodes().stream().anyMatch(ServiceController::changesDown)) {
       wakeUpdating(now, now.globals().keys(), wake);
     }
+    // An update skips a global service's slots on nodes that are not active.
+    if (delta.nodes().stream().anyMatch(ServiceController::changesActive)) {
+      now.globals().keys().stream()
+          .filter(id -> isUpdating(now, id) || !now.tasksOf(id).outdated().isEmpty())
+          .sorted()
+          .map(ServiceKey::new)
+          .forEach(wake);
+    }
     for (Changed<Node> changed : delta.nodes()) {
       if (changesDown(changed)) {
         wakeUpdating(now, now.tasksOn(changed.latest().id()).load().perService().keys(), wake);
@@ -100,6 +108,11 @@ public final class ServiceController implements Controller<ServiceKey> {
   private static boolean changesDown(Changed<Node> changed) {
     return changed.before().filter(Node::isDown).isPresent()
         != changed.after().filter(Node::isDown).isPresent();
+  }
+
+  private static boolean changesActive(Changed<Node> changed) {
+    return changed.before().filter(node -> !node.isActive()).isPresent()
+        != changed.after().filter(node -> !node.isActive()).isPresent();
   }
 
   private static void wakeUpdating(

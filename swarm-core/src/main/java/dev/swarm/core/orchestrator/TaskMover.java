@@ -106,7 +106,7 @@ final class TaskMover {
       case UPDATING, ROLLBACK_STARTED -> true;
       case PAUSED, ROLLBACK_PAUSED -> false;
       case UNKNOWN, COMPLETED, ROLLBACK_COMPLETED, UNRECOGNIZED ->
-          !snapshot.tasksOf(service.id()).outdated().isEmpty();
+          UpdateRules.hasSlotsToUpdate(snapshot, service);
     };
   }
 

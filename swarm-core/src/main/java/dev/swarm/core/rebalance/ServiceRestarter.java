@@ -12,6 +12,7 @@ import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.UpdateRules;
 import dev.swarm.v1.MovePlan;
 import dev.swarm.v1.RestartServiceRequest;
 import java.time.Instant;
@@ -74,7 +75,7 @@ public final class ServiceRestarter {
     if (service.isUpdating()) {
       return Optional.of("an update is in progress; wait until it has finished");
     }
-    if (!snapshot.tasksOf(service.id()).outdated().isEmpty()) {
+    if (UpdateRules.hasSlotsToUpdate(snapshot, service)) {
       return Optional.of("its update is paused or about to begin; finish it or roll it back first");
     }
     if (tasks.isEmpty()) {

@@ -40,6 +40,10 @@ final class NodeTasksBuilder {
     node = base.node();
   }
 
+  @Nullable Node node() {
+    return node;
+  }
+
   void put(@Nullable Node newest) {
     node = newest;
     forgetGone();

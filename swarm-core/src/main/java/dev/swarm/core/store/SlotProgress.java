@@ -8,7 +8,7 @@ import java.util.List;
  * One slot's part in a rolling update. It does not depend on the current time, so it stays valid
  * until the slot's tasks, their nodes or the service change.
  *
- * @param surplus old tasks to stop because another old task serves the slot
+ * @param surplus tasks to stop because another, old task serves the slot
  * @param replaced the serving old task if its replacement is ready; otherwise {@link TaskId#NONE}
  * @param failure a new task that failed during the monitor period; otherwise {@link TaskId#NONE}
  * @param onDownNode the old tasks of a global service's slot whose node is Down

@@ -1,5 +1,6 @@
 package dev.swarm.core.store;
 
+import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Slot;
@@ -12,6 +13,7 @@ import dev.swarm.core.store.SlotProgress.Stage;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Derives the {@link SlotProgress} of the slots of a service that is being updated. */
@@ -20,15 +22,20 @@ final class SlotProgressClassifier {
   private final UpdatePolicy policy;
   private final Table.Builder<TaskId, Task> tasks;
   private final Table.Builder<NodeId, NodeId> down;
+  private final Function<NodeId, @Nullable Node> nodes;
 
   /** A task that was created at or after this time belongs to the update. */
   private final Instant startedAt;
 
   SlotProgressClassifier(
-      Service service, Table.Builder<TaskId, Task> tasks, Table.Builder<NodeId, NodeId> down) {
+      Service service,
+      Table.Builder<TaskId, Task> tasks,
+      Table.Builder<NodeId, NodeId> down,
+      Function<NodeId, @Nullable Node> nodes) {
     this.service = service;
     this.tasks = tasks;
     this.down = down;
+    this.nodes = nodes;
     policy = UpdateRules.policy(service);
     startedAt =
         Durations.toJava(service.updateStatus().orElseThrow().getStartedAt()).minusMillis(1);
@@ -67,6 +74,16 @@ final class SlotProgressClassifier {
       List<TaskId> absent = idsExcept(old, null);
       return new SlotProgress(
           Stage.IDLE, surplus, replaced, failed, absent, false, Instant.MIN, Instant.MIN);
+    }
+    boolean assigned = replacement != null && !replacement.state().isBefore(TaskState.ASSIGNED);
+    if (!assigned && UpdateRules.skips(service, slot, nodes)) {
+      // The node was paused before the replacement reached it, so the old task keeps serving.
+      List<TaskId> unneeded = new ArrayList<>(surplus);
+      if (serving != null && replacement != null) {
+        unneeded.add(replacement.id());
+      }
+      return new SlotProgress(
+          Stage.IDLE, unneeded, TaskId.NONE, failed, List.of(), false, Instant.MIN, Instant.MIN);
     }
 
     Stage stage = Stage.IDLE;

@@ -304,8 +304,9 @@ final class SnapshotEditor {
     } else if (old != null && old.isDown()) {
       down.remove(made.id());
     }
-    if (made.isDown() != (old != null && old.isDown())) {
-      tasks.downChanged(made.id());
+    if (made.isDown() != (old != null && old.isDown())
+        || made.isActive() != (old == null || old.isActive())) {
+      tasks.nodeStateChanged(made.id());
     }
     changedNodes.add(changed(old, made));
   }
@@ -333,7 +334,9 @@ final class SnapshotEditor {
     if (old != null) {
       if (old.isDown()) {
         down.remove(id);
-        tasks.downChanged(id);
+      }
+      if (old.isDown() || !old.isActive()) {
+        tasks.nodeStateChanged(id);
       }
       tasks.tasksOn(id).put(null);
       addresses.node(old, null);

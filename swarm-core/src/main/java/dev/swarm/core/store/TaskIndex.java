@@ -1,5 +1,6 @@
 package dev.swarm.core.store;
 
+import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
@@ -91,7 +92,8 @@ final class TaskIndex {
     return onDownNodes.build();
   }
 
-  void downChanged(NodeId node) {
+  /** Reindexes the tasks of a node that became, or ceased to be, Down or active. */
+  void nodeStateChanged(NodeId node) {
     for (TaskId id : tasksOn(node).tasks.build().keys()) {
       Task task = tasks.get(id);
       if (task != null) {
@@ -122,9 +124,18 @@ final class TaskIndex {
     }
     if (!edit.stale.isEmpty()) {
       Service service = Objects.requireNonNull(services.get(id));
-      edit.refreshUpdate(new SlotProgressClassifier(service, tasks, down));
+      edit.refreshUpdate(new SlotProgressClassifier(service, tasks, down, this::node));
     }
     tasksOf.put(id, edit.build());
+  }
+
+  private @Nullable Node node(NodeId id) {
+    NodeTasksBuilder open = openNodes.get(id);
+    if (open != null) {
+      return open.node();
+    }
+    NodeTasks stored = tasksOn.get(id);
+    return stored == null ? null : stored.node();
   }
 
   private void close(NodeId id, NodeTasksBuilder edit) {

@@ -1,6 +1,9 @@
 package dev.swarm.core.store;
 
+import dev.swarm.core.model.Node;
+import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Service;
+import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.spec.RestartPolicy;
@@ -8,6 +11,8 @@ import dev.swarm.core.spec.UpdatePolicy;
 import docker.swarmkit.v1.UpdateStatus;
 import docker.swarmkit.v1.UpdateStatus.UpdateState;
 import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** The rules of rolling updates that both the orchestrator and {@link UpdateProgress} apply. */
 public final class UpdateRules {
@@ -30,6 +35,28 @@ public final class UpdateRules {
     return isRollback(service)
         ? UpdatePolicy.parse(service.spec().hasRollback(), service.spec().getRollback())
         : UpdatePolicy.parse(service.spec().hasUpdate(), service.spec().getUpdate());
+  }
+
+  /**
+   * Whether an update skips the slot: it belongs to a global service, and its node accepts no new
+   * task of that service. The slot is updated when the node is active again.
+   */
+  public static boolean skips(Service service, Slot slot, Function<NodeId, @Nullable Node> nodes) {
+    if (!(slot instanceof Slot.OnNode(NodeId id))) {
+      return false;
+    }
+    Node node = nodes.apply(id);
+    return node != null && !node.isActive() && !service.isSystem();
+  }
+
+  /** Whether the service has an outdated task in a slot that an update does not skip. */
+  public static boolean hasSlotsToUpdate(Snapshot snapshot, Service service) {
+    for (Slot slot : snapshot.tasksOf(service.id()).outdated().keys()) {
+      if (!skips(service, slot, snapshot.nodes()::get)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /**

@@ -4,6 +4,7 @@ import static dev.swarm.core.adopt.DockerSwarmFixture.LIVE;
 import static dev.swarm.core.adopt.DockerSwarmFixture.SELF;
 import static dev.swarm.core.stage.ServiceSpecFixtures.bind;
 import static dev.swarm.core.stage.ServiceSpecFixtures.constraint;
+import static dev.swarm.core.stage.ServiceSpecFixtures.global;
 import static dev.swarm.core.stage.ServiceSpecFixtures.image;
 import static dev.swarm.core.stage.ServiceSpecFixtures.job;
 import static dev.swarm.core.stage.ServiceSpecFixtures.label;
@@ -296,9 +297,10 @@ class AdoptionCheckTest {
         .getSpecBuilder()
         .getAnnotationsBuilder()
         .putLabels("former-manager", "true");
-    var proxy = swarm.service(constraint(replicated("proxy", 1), "node.role==manager"));
+    ServiceSpec spec = bind(replicated("proxy", 1), SOCKET);
+    var proxy = swarm.service(constraint(spec, "node.role==manager"));
     swarm.running(proxy, 1, "m2");
-    swarm.update(proxy, constraint(replicated("proxy", 1), "node.labels.former-manager==true"));
+    swarm.update(proxy, constraint(spec, "node.labels.former-manager==true"));
 
     assertEquals(List.of(), swarm.report().affected());
     assertEquals(List.of(), swarm.report().restarts());
@@ -371,6 +373,74 @@ class AdoptionCheckTest {
     assertEquals(1, stopped.procedures().size());
     assertEquals(
         "m1$ swarm adopt --detach", commands(stopped.procedures().getFirst().steps()).getFirst());
+  }
+
+  @Test
+  void singleNodeThatUsesASpareMachineIsPromotedAgain() {
+    swarm.running(swarm.service(constraint(replicated("proxy", 1), "node.role==manager")), 1, SELF);
+    List<Procedure> procedures = swarm.report().procedures();
+
+    assertFalse(procedures.getFirst().toString().contains("promote"));
+    assertTrue(
+        commands(procedures.getLast().steps())
+            .contains("the spare machine$ swarm node promote m1"));
+    assertTrue(procedures.getLast().toString().contains("Two managers tolerate no failure"));
+  }
+
+  @Test
+  void spareMachineIsNotOfferedAnotherSpareMachine() {
+    swarm.manager("m2");
+    swarm.node(SELF).getSpecBuilder().setAvailability(Availability.DRAIN);
+
+    assertEquals(
+        List.of("in-place"), swarm.report().procedures().stream().map(Procedure::id).toList());
+  }
+
+  @Test
+  void drainedManagerPromotesTheOnlyOtherNode() {
+    swarm.worker("old");
+    assertFalse(swarm.report().procedures().toString().contains("promote"));
+
+    swarm.node(SELF).getSpecBuilder().setAvailability(Availability.DRAIN);
+
+    assertTrue(
+        commands(swarm.report().procedures().getFirst().steps())
+            .contains("m1$ swarm node promote old"));
+  }
+
+  @Test
+  void constraintChangeWarnsOfOtherCredentialsAndOfAPausedUpdate() {
+    var proxy = swarm.service(constraint(replicated("proxy", 1), "node.role==manager"));
+    swarm.running(proxy, 1, SELF);
+    assertTrue(swarm.report().affected().toString().contains("The tasks keep running"));
+
+    swarm.update(
+        proxy,
+        with(
+            proxy.getSpec(),
+            s ->
+                s.getTaskBuilder()
+                    .getContainerBuilder()
+                    .getPullOptionsBuilder()
+                    .setRegistryAuth("new")));
+    assertTrue(swarm.report().affected().toString().contains("restart once"));
+
+    proxy.getUpdateStatusBuilder().setState(UpdateState.PAUSED);
+    assertTrue(
+        swarm.report().affected().toString().contains("correct the service or roll it back"));
+  }
+
+  @Test
+  void outdatedGlobalTaskOnAPausedNodeIsNotRestarted() {
+    swarm.worker("w1").getSpecBuilder().setAvailability(Availability.PAUSE);
+    var agent = swarm.service(global("agent"));
+    String id = swarm.running(agent, 0, "w1").getId();
+    swarm.update(agent, image(agent.getSpec(), "two"));
+
+    assertEquals(List.of(), swarm.report().restarts());
+    assertTrue(
+        swarm.adopt().tasks().stream()
+            .anyMatch(task -> task.id().value().equals(id) && task.isRunnable()));
   }
 
   @Test

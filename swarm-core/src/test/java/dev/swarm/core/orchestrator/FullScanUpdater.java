@@ -79,8 +79,20 @@ final class FullScanUpdater {
     failure.map(Task::id).ifPresent(failures::add);
 
     boolean unreachable = old.stream().anyMatch(task -> snapshot.down().contains(task.node()));
+    boolean skipped =
+        !service.isSystem()
+            && slot instanceof Slot.OnNode(NodeId node)
+            && snapshot.nodes().find(node).filter(n -> !n.isActive() && !n.isDown()).isPresent()
+            && made.stream().allMatch(task -> task.state().isBefore(TaskState.ASSIGNED));
     if (!unreachable && !old.isEmpty()) {
-      stopOld(old, made);
+      stopOld(old, skipped ? Optional.empty() : made);
+    }
+    if (skipped) {
+      made.filter(_ -> !old.isEmpty())
+          .ifPresent(
+              task ->
+                  plan.add(Command.callOff(task.id(), TaskState.SHUTDOWN, Cause.Plain.SUPERSEDED)));
+      return;
     }
     if (slot instanceof Slot.OnNode(NodeId node) && snapshot.down().contains(node)) {
       old.forEach(task -> absent.add(task.id()));

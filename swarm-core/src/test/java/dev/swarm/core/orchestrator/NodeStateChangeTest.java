@@ -11,13 +11,16 @@ import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.model.TaskStatus;
+import dev.swarm.core.orchestrator.ServiceController.ServiceKey;
 import dev.swarm.core.orchestrator.SlotController.SlotKey;
 import dev.swarm.core.stage.ClusterFixture;
 import dev.swarm.core.stage.ServiceSpecFixtures;
 import dev.swarm.core.store.Change;
+import dev.swarm.core.store.UpdateRules;
 import docker.swarmkit.v1.NodeSpec.Availability;
 import docker.swarmkit.v1.RestartPolicy.RestartCondition;
 import docker.swarmkit.v1.ServiceSpec;
+import docker.swarmkit.v1.UpdateStatus.UpdateState;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -274,6 +277,64 @@ class NodeStateChangeTest {
     clusterFixture.run();
     assertEquals(Set.of(a, b, paused, late), nodesOf(id));
     clusterFixture.liveTasks(id).forEach(t -> assertEquals(new Slot.OnNode(t.node()), t.slot()));
+  }
+
+  @Test
+  void globalUpdateSkipsAPausedNodeUntilItIsActive() {
+    NodeId paused = clusterFixture.node("paused");
+    ServiceSpec spec = ServiceSpecFixtures.global("agent");
+    ServiceId id = running(spec);
+    Task old = clusterFixture.only(clusterFixture.liveTasks(id));
+    NodeId active = clusterFixture.node("active");
+    clusterFixture.run();
+    clusterFixture.availability(paused, Availability.PAUSE);
+
+    clusterFixture.update(id, ServiceSpecFixtures.image(spec, "two"));
+    finishUpdate(id);
+
+    assertEquals(Set.of(active), updatedNodes(id));
+    Task kept = clusterFixture.only(clusterFixture.snapshot().tasksIn(id, old.slot()));
+    assertEquals(old.id(), kept.id());
+    assertTrue(kept.isRunnable());
+
+    clusterFixture.availability(paused, Availability.ACTIVE);
+    finishUpdate(id);
+
+    assertEquals(Set.of(active, paused), updatedNodes(id));
+    assertEquals(2, clusterFixture.liveTasks(id).size());
+  }
+
+  @Test
+  void nodePausedBeforeItsReplacementIsAssignedKeepsTheOldGlobalTask() {
+    NodeId node = clusterFixture.node("a");
+    ServiceSpec spec = ServiceSpecFixtures.global("agent");
+    ServiceId id = running(spec);
+    Task old = clusterFixture.only(clusterFixture.liveTasks(id));
+    clusterFixture.update(id, ServiceSpecFixtures.image(spec, "two"));
+    for (int pass = 0; pass < 2; pass++) {
+      clusterFixture.carryOut(clusterFixture.reconcileKey(new ServiceKey(id)));
+    }
+    assertEquals(2, clusterFixture.liveTasks(id).size());
+
+    clusterFixture.availability(node, Availability.PAUSE);
+    finishUpdate(id);
+
+    assertEquals(old.id(), clusterFixture.only(clusterFixture.liveTasks(id)).id());
+  }
+
+  private void finishUpdate(ServiceId id) {
+    for (int i = 0; i < 3; i++) {
+      clusterFixture.run();
+      clusterFixture.advanceTime(Duration.ofMinutes(1));
+    }
+    assertEquals(UpdateState.COMPLETED, UpdateRules.state(clusterFixture.service(id)));
+  }
+
+  private Set<NodeId> updatedNodes(ServiceId id) {
+    return clusterFixture.liveTasks(id).stream()
+        .filter(clusterFixture.service(id).template()::isCurrent)
+        .map(Task::node)
+        .collect(Collectors.toSet());
   }
 
   @Test

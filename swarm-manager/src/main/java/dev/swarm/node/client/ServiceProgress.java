@@ -30,7 +30,8 @@ import java.util.stream.Stream;
  *
  * @param tasks all of the service's tasks, including its history
  * @param upToDate the IDs of the tasks that have the service's current spec
- * @param unavailableNodes the IDs of the nodes that are down, drained or have never registered
+ * @param unavailableNodes the IDs of the nodes that are down, drained or have never registered, and
+ *     of paused nodes that a global service's update skips
  */
 record ServiceProgress(
     Service service, List<Task> tasks, Set<String> upToDate, Set<String> unavailableNodes) {
@@ -57,10 +58,21 @@ record ServiceProgress(
                         !node.hasDescription()
                             || node.getStatus().getState() == NodeStatus.State.DOWN
                             || (node.getSpec().getAvailability() == NodeSpec.Availability.DRAIN
-                                && !SystemService.isSet(service.getSpec())))
+                                && !SystemService.isSet(service.getSpec()))
+                            || progress.updateSkips(node))
                 .map(Node::getId)
                 .collect(Collectors.toSet());
     return new ServiceProgress(service, tasks, upToDate, unavailable);
+  }
+
+  private boolean updateSkips(Node node) {
+    return node.getSpec().getAvailability() == NodeSpec.Availability.PAUSE
+        && isGlobal()
+        && !SystemService.isSet(service.getSpec())
+        && tasks.stream()
+            .anyMatch(
+                task ->
+                    task.getNodeId().equals(node.getId()) && isActive(task) && !isCurrent(task));
   }
 
   /**

@@ -92,6 +92,20 @@ class RolloutTest {
   }
 
   @Test
+  void globalUpdateDoesNotWaitForAPausedNode() {
+    String second = swarm.addWorker("second");
+    ServiceBuilder agent = container("agent", "nginx:1").global().constraint("node.role==worker");
+    monitor(agent, Duration.ofMillis(1), FailureAction.PAUSE);
+    client.services().create(agent).awaitRunning(TIMEOUT);
+    client.nodes().setAvailability("first", NodeSpec.Availability.PAUSE);
+
+    List<Task> updated =
+        client.services().update("agent", a -> a.image("nginx:2")).awaitRunning(TIMEOUT);
+
+    assertEquals(List.of(second), updated.stream().map(Task::getNodeId).toList());
+  }
+
+  @Test
   void timeoutExplainsWhyATaskIsNotScheduled() {
     Rollout web =
         client.services().create(container("web", "nginx").constraint("node.labels.disk==ssd"));
