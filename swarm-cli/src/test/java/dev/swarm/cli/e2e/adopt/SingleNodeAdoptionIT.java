@@ -50,7 +50,7 @@ final class SingleNodeAdoptionIT {
       String report = adopt.run("--check").ok();
       soft.check(
           "the check lists the restarts",
-          () -> assertContains(report, "Tasks that would restart:", "client.1", "counter.1"));
+          () -> assertContains(report, "Tasks that would restart", "client.1", "counter.1"));
       if (engineCrashes) {
         node.engine().kill(); // leaves containers, VXLAN devices and firewall rules behind
       } else {

@@ -85,7 +85,10 @@ final class SwarmInspector {
         .toList();
   }
 
-  /** Describes every task of these services, one per line. */
+  /**
+   * Describes every task of these services, one per line. Omits the port status, which Docker
+   * workers can drop when they reconnect to a manager of either kind.
+   */
   List<String> tasks(List<String> services) {
     List<String> ids = lines(List.of("service", "ps", "-q", "--no-trunc"), services);
     assertFalse(ids.isEmpty());
