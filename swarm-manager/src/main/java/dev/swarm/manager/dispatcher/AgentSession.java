@@ -48,6 +48,7 @@ final class AgentSession {
   private volatile boolean open = true;
   private @Nullable SentAssignmentsTracker assigned;
   private @Nullable StreamReceiver<AssignmentsMessage> assignments;
+  private @Nullable StreamReceiver<AssignmentsMessage> deferredAssignments;
   SessionMessage lastSent = SessionMessage.getDefaultInstance();
 
   /** The tasks that the node reported after a restore from backup. Thread-safe. */
@@ -197,7 +198,22 @@ final class AgentSession {
     assignments = receiver;
   }
 
+  /** Keeps an assignments stream that gets no message until orchestration resumes. */
+  void deferAssignments(StreamReceiver<AssignmentsMessage> receiver) {
+    deferredAssignments = receiver;
+  }
+
+  Optional<StreamReceiver<AssignmentsMessage>> takeDeferredAssignments() {
+    Optional<StreamReceiver<AssignmentsMessage>> deferred =
+        Optional.ofNullable(deferredAssignments);
+    deferredAssignments = null;
+    return deferred;
+  }
+
   void stopAssignments(StreamReceiver<AssignmentsMessage> receiver) {
+    if (deferredAssignments == receiver) {
+      deferredAssignments = null;
+    }
     if (assignments == receiver) {
       assignments = null;
       assigned = null;
@@ -220,6 +236,7 @@ final class AgentSession {
       return;
     }
     open = false;
+    deferredAssignments = null;
     messages.closed(why);
     if (requests != null) {
       List.copyOf(requests.values())

@@ -360,12 +360,10 @@ public final class Dispatcher implements CommitListener {
             return;
           }
           if (seen.holdsStill()) {
-            return; // During a restore the node keeps its tasks, so no assignments are sent.
+            session.deferAssignments(receiver); // without assignments, the node keeps its tasks
+          } else {
+            startAssignments(session, receiver);
           }
-          SentAssignmentsTracker set =
-              new SentAssignmentsTracker(node, (task, why) -> refuse(node, task, why));
-          session.startAssignments(set, receiver);
-          notifier.sendOrDrop(session, () -> receiver.next(set.complete(seen)));
         });
     return () ->
         afterNextRound(
@@ -375,6 +373,16 @@ public final class Dispatcher implements CommitListener {
                 session.stopAssignments(receiver);
               }
             });
+  }
+
+  private void startAssignments(AgentSession session, StreamReceiver<AssignmentsMessage> receiver) {
+    SentAssignmentsTracker set = newTracker(session.node);
+    session.startAssignments(set, receiver);
+    notifier.sendOrDrop(session, () -> receiver.next(set.complete(seen)));
+  }
+
+  private SentAssignmentsTracker newTracker(NodeId node) {
+    return new SentAssignmentsTracker(node, (task, why) -> refuse(node, task, why));
   }
 
   /** A handle for resuming or cancelling a node's stream of assignments and network state. */
@@ -396,11 +404,10 @@ public final class Dispatcher implements CommitListener {
             receiver.closed(SESSION_INVALID);
             return;
           }
-          SentAssignmentsTracker set =
-              new SentAssignmentsTracker(node, (task, why) -> refuse(node, task, why));
           if (seen.holdsStill()) {
             return;
           }
+          SentAssignmentsTracker set = newTracker(node);
           notifier.sendOrDrop(
               session, () -> feed.complete(nativeUpdates.follow(session, set, seen, receiver)));
         });
@@ -610,9 +617,11 @@ public final class Dispatcher implements CommitListener {
     AgentChangeBuffer.Changes changed = changes.take();
     boolean held = seen.holdsStill();
     seen = changed.snapshot();
-    if (changed.resync() || (held && !seen.holdsStill())) {
+    if (changed.resync()) {
       endAll();
       notifier.allNodesChanged();
+    } else if (held && !seen.holdsStill()) {
+      resumeSessions();
     }
     // Send the node before its tasks: Docker Engine needs the node's attachment to a task's
     // network.
@@ -621,6 +630,26 @@ public final class Dispatcher implements CommitListener {
     Map<NodeId, List<TaskId>> tasks = changed.tasks();
     tasks.keySet().removeIf(node -> !sessions.contains(node));
     return new UpdatePacer.Round(assignmentQueue.add(tasks), networkUpdates);
+  }
+
+  /**
+   * Starts to serve the agents after orchestration was paused. Docker Engine nodes keep their
+   * sessions: a node that registered a moment ago still lists gossip peers as managers, and could
+   * try those for longer than it has to register again.
+   */
+  private void resumeSessions() {
+    nativeUpdates.clear();
+    notifier.allNodesChanged();
+    for (AgentSession session : List.copyOf(sessions.all())) {
+      if (session.isNative) {
+        sessions.drop(session, "node must disconnect");
+      } else {
+        notifier.sendSession(session, false);
+        session
+            .takeDeferredAssignments()
+            .ifPresent(receiver -> startAssignments(session, receiver));
+      }
+    }
   }
 
   private void sendAssignments(NodeId node, List<TaskId> tasks) {

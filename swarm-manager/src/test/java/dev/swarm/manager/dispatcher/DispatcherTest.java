@@ -194,6 +194,25 @@ class DispatcherTest {
     return session.messages.getFirst().getSessionId();
   }
 
+  private void pauseOrchestration(boolean paused) {
+    var object = docker.swarmkit.v1.Cluster.newBuilder().setHoldsStill(paused).build();
+    commit(List.of(new Change.PutCluster(new Cluster("cluster", Meta.NONE, object))));
+  }
+
+  @Test
+  void dockerEngineNodeKeepsItsSessionAndGetsItsTasksWhenOrchestrationResumes() {
+    pauseOrchestration(true);
+    RecordingReceiver<SessionMessage> session = register(NODE);
+    RecordingReceiver<AssignmentsMessage> stream = assignments(NODE, sessionId(session));
+    assertEquals(List.of(), stream.messages);
+
+    pauseOrchestration(false);
+
+    assertEquals("", session.closed);
+    assertEquals(1, stream.messages.size());
+    assertEquals(Set.of("mine"), FakeAgent.of(stream.messages.getFirst()).tasks.keySet());
+  }
+
   @Test
   void registeredNodeIsReadyAndReceivesSessionMessage() {
     RecordingReceiver<SessionMessage> session = register(NODE);
