@@ -94,8 +94,8 @@ final class SwarmInspector {
     assertFalse(ids.isEmpty());
     String format =
         SPEC
-            + " {{.Slot}} {{.NodeID}} {{.DesiredState}} {{.Status.State}} {{json"
-            + " .Status.PortStatus}}{{range .NetworksAttachments}} {{.Addresses}}{{end}}";
+            + " {{.Slot}} {{.NodeID}} {{.DesiredState}} {{.Status.State}}{{range"
+            + " .NetworksAttachments}} {{.Addresses}}{{end}}";
     return lines(List.of("inspect", "--type=task", "--format=" + format), ids);
   }
 
