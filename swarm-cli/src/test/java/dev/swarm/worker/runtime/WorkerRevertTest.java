@@ -16,6 +16,8 @@ import dev.swarm.testing.DockerStateBuilder;
 import dev.swarm.worker.api.ConflictException;
 import dev.swarm.worker.api.NodePhase;
 import dev.swarm.worker.api.SwarmException;
+import dev.swarm.worker.engine.Engine;
+import dev.swarm.worker.engine.SimpleEngine;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -44,10 +46,16 @@ class WorkerRevertTest {
     root = directory.toRealPath();
     from = root.resolve("docker/swarm");
     writeWorkerOfANewSwarm(from);
+    // A node with Docker Engine is converted only with overlay networking, which needs root.
+    try (Engine standIn = SimpleEngine.of("container", _ -> {});
+        SwarmNode first = SwarmNode.builder(root.resolve("data")).engine(standIn).start()) {
+      first.adoption().adopt(AdoptRequest.defaults().withFrom(from));
+      assertThrows(
+          ConflictException.class, first.adoption()::finish, "the node has not registered");
+    }
     DockerRuntime docker = DockerRuntime.builder(root.resolve("swarm.sock")).build();
     node = SwarmNode.builder(root.resolve("data")).docker(docker).start();
     adoption = node.adoption();
-    adoption.adopt(AdoptRequest.defaults().withFrom(from));
   }
 
   @AfterEach
@@ -95,7 +103,6 @@ class WorkerRevertTest {
 
   @Test
   void revertNeedsNoEngineIfTheEngineHasNotRunSinceTheAdoption() {
-    assertThrows(ConflictException.class, adoption::finish);
     assertReverts();
   }
 
