@@ -22,6 +22,9 @@ final class ConnectionLimiter {
   private static final Duration MEMBER_REMEMBERED = Duration.ofHours(1);
   private static final int BURST_SECONDS = 4;
 
+  /** One connection fetches the root CA, and one requests the certificate. */
+  private static final int HANDSHAKES_PER_JOIN = 2;
+
   private final ConnectionLimits connectionLimits;
   private final NodeAddresses nodeAddresses;
   private final Clock clock;
@@ -161,6 +164,13 @@ final class ConnectionLimiter {
     return room
         ? new Admission.Admitted(new ConnectionPermit(source, among), wait.getAsLong())
         : new Admission.Refused("too many open connections without a client certificate");
+  }
+
+  /** Returns a successful join's handshakes to the rate that all unknown sources share. */
+  void refundJoin() {
+    for (int i = 0; i < HANDSHAKES_PER_JOIN; i++) {
+      unknownSourcesRate.refund();
+    }
   }
 
   /**

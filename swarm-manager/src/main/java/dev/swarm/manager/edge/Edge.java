@@ -83,6 +83,7 @@ public final class Edge {
     server
         .channelFactory(this::newPort)
         .addStreamTracerFactory(budgets)
+        .intercept(new JoinRefundInterceptor(connectionLimiter::refundJoin))
         .maxConcurrentCallsPerConnection(PeerKind.MANAGER.allowance.callsAtOnce())
         .maxRstFramesPerWindow(RESETS_MAX, RESETS_SECONDS)
         .maxInboundMetadataSize(HEADER_BYTES_MAX)

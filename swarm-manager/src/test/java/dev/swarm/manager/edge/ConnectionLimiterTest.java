@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class ConnectionLimiterTest {
@@ -95,6 +96,21 @@ class ConnectionLimiterTest {
     for (int i = 0; i < each; i++) {
       assertEquals(1, undelayed(arrive("10.3." + i / 250 + "." + i % 250, 1)));
     }
+  }
+
+  @Test
+  void successfulJoinsDoNotUseUpTheRateOfUnknownSources() {
+    for (int node = 0; node < 5 * LIMITS.handshakeBurst(); node++) {
+      List<ConnectionLimiter.Admission.Admitted> connections = arrive("10.4.0." + node, 2);
+      assertEquals(2, undelayed(connections));
+      connectionLimiter.refundJoin();
+      connections.forEach(connection -> connection.permit().release());
+    }
+    long others =
+        IntStream.range(0, 2 * LIMITS.handshakeBurst())
+            .mapToLong(client -> undelayed(arrive("10.5.0." + client, 1)))
+            .sum();
+    assertEquals(LIMITS.handshakeBurst(), others);
   }
 
   @Test
