@@ -20,8 +20,14 @@ record HeartbeatTiming(Duration period, Duration timeout, Duration dockerEngineT
   private static final Duration PARTITION_DELAY_DOCKER_ENGINE = Duration.ofMillis(3400);
   private static final Duration SLACK = Duration.ofMillis(100);
 
-  /** The approximate time between two groups of heartbeats; see {@link #alignedPeriod}. */
-  static final Duration TICK = Duration.ofMillis(100);
+  /** The minimum time between two groups of heartbeats; see {@link #alignedPeriod}. */
+  static final Duration TICK_MIN = Duration.ofMillis(100);
+
+  /** Larger groups cost less CPU time per heartbeat, but occupy the event loops for longer. */
+  static final Duration TICK_MAX = Duration.ofMillis(500);
+
+  /** Between those limits, a period has this many groups. */
+  private static final int GROUPS = 5;
 
   /**
    * A heartbeat that arrives up to this long before a tick belongs to that tick. The agent then
@@ -60,7 +66,9 @@ record HeartbeatTiming(Duration period, Duration timeout, Duration dockerEngineT
     if (period.compareTo(PERIOD_MIN) < 0 || period.compareTo(ALIGNED_PERIOD_MAX) > 0) {
       return period;
     }
-    long tick = period.toNanos() / (period.toNanos() / TICK.toNanos());
+    long nanos = period.toNanos();
+    long tick =
+        nanos / (nanos / Math.clamp(nanos / GROUPS, TICK_MIN.toNanos(), TICK_MAX.toNanos()));
     long early = EARLY_ARRIVAL.toNanos();
     long sinceTick = Math.floorMod(nowNanos + early, tick) - early;
     return period.minusNanos(sinceTick);

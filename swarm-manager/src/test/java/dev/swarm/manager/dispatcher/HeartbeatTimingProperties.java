@@ -37,7 +37,8 @@ class HeartbeatTimingProperties {
     HeartbeatTiming plan = adapted(nodes);
     Duration shortenedBy = plan.period().minus(plan.alignedPeriod(nowNanos));
     assertTrue(shortenedBy.compareTo(HeartbeatTiming.EARLY_ARRIVAL.negated()) >= 0);
-    assertTrue(shortenedBy.compareTo(HeartbeatTiming.TICK.multipliedBy(3).dividedBy(2)) < 0);
+    assertTrue(shortenedBy.compareTo(HeartbeatTiming.TICK_MAX.multipliedBy(3).dividedBy(2)) < 0);
+    assertTrue(shortenedBy.compareTo(plan.period().dividedBy(3)) <= 0);
   }
 
   @Example
@@ -50,7 +51,7 @@ class HeartbeatTimingProperties {
       arrivals.add(second % plan.period().toNanos());
       assertEquals(plan.period(), plan.alignedPeriod(second));
     }
-    assertEquals(plan.period().dividedBy(HeartbeatTiming.TICK), arrivals.size());
+    assertEquals(plan.period().dividedBy(HeartbeatTiming.TICK_MAX), arrivals.size());
   }
 
   @Property
