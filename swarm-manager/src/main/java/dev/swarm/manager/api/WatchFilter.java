@@ -10,7 +10,6 @@ import docker.swarmkit.v1.Secret;
 import docker.swarmkit.v1.WatchActionKind;
 import docker.swarmkit.v1.WatchMessage.Event;
 import docker.swarmkit.v1.WatchRequest.WatchEntry;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -38,7 +37,8 @@ final class WatchFilter {
   private record Entry(String kind, int actions, List<WatchSelector> selectors) {
     boolean admits(int action, Event event) {
       return (actions & action) != 0
-          && selectors.stream().allMatch(selector -> selector.holds(event.getObject()));
+          && (selectors.isEmpty()
+              || selectors.stream().allMatch(selector -> selector.holds(event.getObject())));
     }
   }
 
@@ -130,8 +130,10 @@ final class WatchFilter {
       Function<T, Object.Builder> toWire,
       boolean withOld,
       Consumer<Event> to) {
-    List<Entry> wanted = new ArrayList<>();
-    entries.stream().filter(entry -> entry.kind().equals(kind)).forEach(wanted::add);
+    if (changes.isEmpty()) {
+      return;
+    }
+    List<Entry> wanted = entries.stream().filter(entry -> entry.kind().equals(kind)).toList();
     if (wanted.isEmpty()) {
       return;
     }
@@ -143,8 +145,11 @@ final class WatchFilter {
         change.before().map(toWire).ifPresent(event::setOldObject);
       }
       Event built = event.build();
-      if (wanted.stream().anyMatch(entry -> entry.admits(action.getNumber(), built))) {
-        to.accept(built);
+      for (Entry entry : wanted) {
+        if (entry.admits(action.getNumber(), built)) {
+          to.accept(built);
+          break;
+        }
       }
     }
   }
