@@ -349,6 +349,7 @@
                 <ignored>org.immutables:value-annotations</ignored>
                 <!-- Loaded by name. -->
                 <ignored>software.amazon.cryptools:AmazonCorrettoCryptoProvider</ignored>
+                <ignored>io.netty:netty-tcnative-boringssl-static</ignored>
               </ignoredUnusedDeclaredDependencies>
               <ignoredNonTestScopedDependencies>
                 <!-- The scope of a test would take them from whatever needs them at run time. -->

@@ -14,8 +14,8 @@
   <properties>
     <!-- As Debian names it; the runtime in the packages is that of the machine that builds. -->
     <package.architecture>${os.arch}</package.architecture>
-    <!-- On other platforms the native library does not load, and the daemon uses the JDK's. -->
-    <corretto-crypto.classifier>linux-x86_64</corretto-crypto.classifier>
+    <!-- On other platforms the native libraries do not load, and the daemon uses the JDK's. -->
+    <native.classifier>linux-x86_64</native.classifier>
     <!-- "full" or "quick": see src/dist/Assemble.java. -->
     <distribution.mode>full</distribution.mode>
     <packages.phase>package</packages.phase>
@@ -83,8 +83,22 @@
       <groupId>software.amazon.cryptools</groupId>
       <artifactId>AmazonCorrettoCryptoProvider</artifactId>
       <version>${corretto-crypto.version}</version>
-      <classifier>${corretto-crypto.classifier}</classifier>
+      <classifier>${native.classifier}</classifier>
       <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <!-- Loaded by Netty for manager.tls.NativeServerSslContext. -->
+      <groupId>io.netty</groupId>
+      <artifactId>netty-tcnative-boringssl-static</artifactId>
+      <classifier>${native.classifier}</classifier>
+      <scope>runtime</scope>
+      <exclusions>
+        <!-- The libraries for the other platforms. -->
+        <exclusion>
+          <groupId>io.netty</groupId>
+          <artifactId>netty-tcnative-boringssl-static</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>info.picocli</groupId>
@@ -500,7 +514,7 @@
       </activation>
       <properties>
         <package.architecture>arm64</package.architecture>
-        <corretto-crypto.classifier>linux-aarch_64</corretto-crypto.classifier>
+        <native.classifier>linux-aarch_64</native.classifier>
       </properties>
     </profile>
   </profiles>

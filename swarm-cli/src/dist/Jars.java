@@ -24,7 +24,7 @@ import java.util.zip.ZipOutputStream;
 final class Jars {
   /**
    * Native libraries, which make up a third of the largest jars. They are for other platforms or
-   * for OpenSSL, which the daemon does not use, or {@link NativeLibraries} has unpacked them.
+   * unused, or {@link NativeLibraries} has unpacked them.
    */
   private static final Pattern NATIVE = Pattern.compile(".*\\.(?:dll|a|so|jnilib|dylib)");
 

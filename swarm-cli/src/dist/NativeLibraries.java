@@ -3,18 +3,16 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.Collections;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 
 /**
- * Unpacks the crypto provider's native library into {@code lib/native}. Otherwise each start of the
- * daemon would unpack 10 MB into {@code /tmp}, which may be read-only or mounted {@code noexec}.
+ * Unpacks the native libraries for cryptography and TLS into {@code lib/native}. Otherwise each
+ * start of the daemon would unpack 13 MB into {@code /tmp}, which may be read-only or mounted
+ * {@code noexec}.
  */
 final class NativeLibraries {
-  private static final String JAR = "AmazonCorrettoCryptoProvider-*.jar";
-  private static final String PACKAGE = "com/amazon/corretto/crypto/provider/";
-  private static final String LIBRARY = "libamazonCorrettoCryptoProvider.so";
-
   private NativeLibraries() {}
 
   static Path folder(Path home) {
@@ -23,19 +21,33 @@ final class NativeLibraries {
 
   /** Must run before {@link Jars#slim}, which removes native libraries from the jars. */
   static void unpack(Path home) throws IOException {
-    Path library = Files.createDirectories(folder(home)).resolve(LIBRARY);
-    try (DirectoryStream<Path> jars = Files.newDirectoryStream(home.resolve("lib/daemon"), JAR)) {
+    unpack(home, "AmazonCorrettoCryptoProvider-*.jar", "libamazonCorrettoCryptoProvider.so");
+    unpack(home, "netty-tcnative-boringssl-static-*.jar", "libnetty_tcnative_linux_*.so");
+  }
+
+  private static void unpack(Path home, String jarGlob, String libraryGlob) throws IOException {
+    Path folder = Files.createDirectories(folder(home));
+    var library = folder.getFileSystem().getPathMatcher("glob:" + libraryGlob);
+    try (DirectoryStream<Path> jars =
+        Files.newDirectoryStream(home.resolve("lib/daemon"), jarGlob)) {
       for (Path jar : jars) {
         try (ZipFile zip = new ZipFile(jar.toFile())) {
-          ZipEntry entry = zip.getEntry(PACKAGE + LIBRARY);
-          if (entry != null) {
-            Files.copy(zip.getInputStream(entry), library, StandardCopyOption.REPLACE_EXISTING);
+          for (ZipEntry entry : Collections.list(zip.entries())) {
+            Path name = Path.of(entry.getName()).getFileName();
+            if (name != null && library.matches(name)) {
+              Files.copy(
+                  zip.getInputStream(entry),
+                  folder.resolve(name),
+                  StandardCopyOption.REPLACE_EXISTING);
+            }
           }
         }
       }
     }
-    if (!Files.exists(library)) {
-      throw new IOException("no " + JAR + " in lib/daemon contains " + LIBRARY);
+    try (DirectoryStream<Path> unpacked = Files.newDirectoryStream(folder, libraryGlob)) {
+      if (!unpacked.iterator().hasNext()) {
+        throw new IOException("no " + jarGlob + " in lib/daemon contains " + libraryGlob);
+      }
     }
   }
 }

@@ -11,6 +11,7 @@ import dev.swarm.manager.tls.Caller;
 import dev.swarm.manager.tls.CallerAddress;
 import dev.swarm.manager.tls.ManagerPort;
 import dev.swarm.manager.tls.OpenCalls;
+import dev.swarm.manager.tls.P521NodeDetector;
 import dev.swarm.manager.tls.PortLoops;
 import dev.swarm.v1.DrainsGrpc;
 import dev.swarm.v1.MaintenanceGrpc;
@@ -36,6 +37,7 @@ import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.inprocess.InProcessServerBuilder;
 import io.grpc.netty.NettyServerBuilder;
+import io.netty.handler.ssl.SslContext;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
@@ -90,7 +92,8 @@ final class GrpcServers implements AutoCloseable {
       LeaderGate gate,
       Authority authority,
       OpenCalls calls,
-      Edge edge)
+      Edge edge,
+      P521NodeDetector p521Nodes)
       throws IOException {
     GrpcServers opened = new GrpcServers(edge);
     try {
@@ -102,7 +105,8 @@ final class GrpcServers implements AutoCloseable {
       opened.start(local, services, options, gate, calls);
       if (options.listen().isPresent()) {
         InetSocketAddress address = options.listen().get();
-        NettyServerBuilder port = ManagerPort.builder(address, options.identity(), authority);
+        SslContext tls = ManagerPort.sslContext(options.identity(), p521Nodes::found);
+        NettyServerBuilder port = ManagerPort.builder(address, tls, authority);
         PortLoops loops = new PortLoops();
         opened.loops = Optional.of(loops);
         loops.serve(port);

@@ -78,6 +78,7 @@ import dev.swarm.manager.stats.StatsService;
 import dev.swarm.manager.tls.Authority;
 import dev.swarm.manager.tls.Caller;
 import dev.swarm.manager.tls.OpenCalls;
+import dev.swarm.manager.tls.P521NodeDetector;
 import dev.swarm.v1.ClusterCheckupGrpc;
 import dev.swarm.v1.ListSilencesRequest;
 import dev.swarm.v1.ManagerCheckupGrpc;
@@ -376,6 +377,8 @@ public final class Manager implements AutoCloseable {
             new ResourceService(control, Caller::currentNode),
             watch,
             health));
+    P521NodeDetector p521Nodes = new P521NodeDetector();
+    control.listen(p521Nodes);
     NodeAddresses nodeAddresses = new NodeAddresses();
     control.listen(nodeAddresses);
     DirectCalls directCalls =
@@ -385,7 +388,7 @@ public final class Manager implements AutoCloseable {
                 leads() ? authority.authorizedNode(session, method) : Optional.empty());
     Edge edge = new Edge(nodeAddresses, portCalls, clock, new RemoteLog(), directCalls);
     return GrpcServers.open(
-        options, localName, services, log.service(), gate, authority, calls, edge);
+        options, localName, services, log.service(), gate, authority, calls, edge, p521Nodes);
   }
 
   /**

@@ -23,6 +23,7 @@ import java.security.Security;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
@@ -55,7 +56,9 @@ public interface CryptoOperations {
     CryptoOperations node = new Node();
     List<byte[]> root = node.createRoot();
     List<byte[]> request = node.createRequest();
-    node.connect(root.getFirst(), node.issue(root, request.getFirst()), request.getLast());
+    byte[] certificate = node.issue(root, request.getFirst());
+    node.connect(root.getFirst(), certificate, request.getLast());
+    NativeTlsCheck.connect(Node.identity(root.getFirst(), certificate, request.getLast()));
     byte[] key = new byte[32];
     byte[] plain = new byte[100_000];
     if (!Arrays.equals(plain, node.decrypt(key, node.encrypt(key, plain)))) {
@@ -103,16 +106,33 @@ public interface CryptoOperations {
 
     @Override
     public void connect(byte[] root, byte[] certificate, byte[] key) throws Exception {
-      NodeIdentity identity =
-          NodeIdentity.of(RootCertificate.parse(root), certificate, PrivateKeys.decode(key));
-      IdentityHolder holder = new IdentityHolder(identity, new SystemClock());
+      IdentityHolder holder = identity(root, certificate, key);
+      connect(
+          holder,
+          () -> {
+            SSLEngine server = holder.serverContext().createSSLEngine();
+            server.setUseClientMode(false);
+            server.setNeedClientAuth(true);
+            return server;
+          });
+    }
+
+    static IdentityHolder identity(byte[] root, byte[] certificate, byte[] key)
+        throws CredentialException {
+      return new IdentityHolder(
+          NodeIdentity.of(RootCertificate.parse(root), certificate, PrivateKeys.decode(key)),
+          new SystemClock());
+    }
+
+    static void connect(IdentityHolder holder, Supplier<SSLEngine> servers) throws Exception {
       for (String version : List.of("TLSv1.3", "TLSv1.2")) {
-        connect(holder, version, "x25519", "secp256r1");
-        connect(holder, version, "secp256r1");
+        connect(holder, servers.get(), version, "x25519", "secp256r1");
+        connect(holder, servers.get(), version, "secp256r1");
       }
     }
 
-    private static void connect(IdentityHolder holder, String version, String... groups)
+    private static void connect(
+        IdentityHolder holder, SSLEngine server, String version, String... groups)
         throws Exception {
       SSLEngine client = holder.clientContext(PeerIdentity.MANAGER_NAME).createSSLEngine();
       client.setUseClientMode(true);
@@ -120,9 +140,6 @@ public interface CryptoOperations {
       parameters.setProtocols(new String[] {version});
       parameters.setNamedGroups(groups);
       client.setSSLParameters(parameters);
-      SSLEngine server = holder.serverContext().createSSLEngine();
-      server.setUseClientMode(false);
-      server.setNeedClientAuth(true);
 
       ByteBuffer message = ByteBuffer.wrap(CONTEXT);
       ByteBuffer received = ByteBuffer.allocate(BUFFER_BYTES);

@@ -65,6 +65,7 @@ final class FakeManagerServer implements AutoCloseable {
   volatile CertificateAuthority authority;
   volatile RootCertificate served;
   volatile JoinToken workerToken;
+  volatile boolean jdkTls;
   volatile Caller lastCaller = Caller.Anonymous.INSTANCE;
   volatile UnaryOperator<NodeCertificateStatusResponse> reply = UnaryOperator.identity();
 
@@ -76,19 +77,18 @@ final class FakeManagerServer implements AutoCloseable {
     served = authority.root();
     workerToken = JoinToken.generate(served, random);
     manager = new IdentityHolder(node(NodeRole.MANAGER), clock);
-    server = start(ManagerPort.sslContext(manager));
+    server = start(ManagerPort.sslContext(manager, () -> jdkTls));
   }
 
   Server start(SslContext sslContext) throws IOException {
     Authority rights = new Authority(CLUSTER, this::standing, Map.of());
     OpenCalls calls = new OpenCalls(rights, Runnable::run);
     return ManagerPort.builder(
-            new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), manager, rights)
+            new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), sslContext, rights)
         .addService(ServerInterceptors.intercept(new Ca(), calls))
         .addService(ServerInterceptors.intercept(new NodeCa(), calls))
         .addService(ServerInterceptors.intercept(new Health(), calls))
         .addService(ServerInterceptors.intercept(new Dispatcher(), calls))
-        .sslContext(sslContext)
         .build()
         .start();
   }
@@ -109,7 +109,10 @@ final class FakeManagerServer implements AutoCloseable {
   }
 
   NodeIdentity node(NodeRole role) throws CredentialException {
-    KeyPair keys = PrivateKeys.generate(random);
+    return node(role, PrivateKeys.generate(random));
+  }
+
+  NodeIdentity node(NodeRole role, KeyPair keys) throws CredentialException {
     String id = new RandomIds(random).next();
     roles.put(id, role);
     byte[] chain =

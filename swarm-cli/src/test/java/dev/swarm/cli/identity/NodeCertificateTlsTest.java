@@ -1,6 +1,7 @@
 package dev.swarm.cli.identity;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -17,6 +18,7 @@ import dev.swarm.core.pki.TlsContexts;
 import dev.swarm.manager.tls.Caller;
 import dev.swarm.manager.tls.ForwardedCaller;
 import dev.swarm.manager.tls.ManagerChannels;
+import dev.swarm.manager.tls.ManagerPort;
 import dev.swarm.testing.FreePorts;
 import dev.swarm.worker.identity.DispatcherChannels;
 import dev.swarm.worker.identity.JoinClient;
@@ -36,9 +38,15 @@ import io.grpc.Server;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
+import io.netty.handler.ssl.ReferenceCountedOpenSslEngine;
+import io.netty.util.ReferenceCountUtil;
+import java.io.IOException;
 import java.net.InetAddress;
+import java.net.SocketException;
+import java.security.KeyPairGenerator;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
@@ -46,18 +54,29 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** Runs each test with both TLS implementations of the manager's port: BoringSSL and the JDK. */
+@ParameterizedClass(name = "JDK: {0}")
+@ValueSource(booleans = {false, true})
 class NodeCertificateTlsTest {
   private final MovableClock clock = new MovableClock();
   private final ExecutorService executor = Executors.newCachedThreadPool();
   private final DispatcherChannels channels = new DispatcherChannels(executor, clock);
   private final FakeManagerServer server = newServer();
+
+  NodeCertificateTlsTest(boolean jdkTls) {
+    server.jdkTls = jdkTls;
+  }
 
   private FakeManagerServer newServer() {
     try {
@@ -270,6 +289,56 @@ class NodeCertificateTlsTest {
       assertEquals("h2", socket.getApplicationProtocol());
       assertEquals("TLSv1.3", socket.getSession().getProtocol());
     }
+  }
+
+  @Test
+  void portUsesTheSelectedImplementation() {
+    SSLEngine engine =
+        ManagerPort.sslContext(server.manager, () -> server.jdkTls)
+            .newEngine(ByteBufAllocator.DEFAULT);
+    assertEquals(!server.jdkTls, engine instanceof ReferenceCountedOpenSslEngine);
+    ReferenceCountUtil.release(engine);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"TLSv1.2", "TLSv1.3"})
+  void clientCannotResumeASessionAfterItsCertificateExpires(String version) throws Exception {
+    NodeIdentity worker = server.node(NodeRole.WORKER);
+    // This client keeps its sessions, and its clock stays behind.
+    SSLContext context =
+        new IdentityHolder(worker, new MovableClock()).clientContext(PeerIdentity.MANAGER_NAME);
+    assertTrue(isServed(context, version));
+
+    clock.now = clock.now.plus(Duration.ofDays(100));
+
+    assertFalse(isServed(context, version));
+  }
+
+  /** Whether the server sends its HTTP/2 settings. Reading them also receives session tickets. */
+  private boolean isServed(SSLContext context, String version) throws IOException {
+    try (SSLSocket socket =
+        (SSLSocket) context.getSocketFactory().createSocket("127.0.0.1", server.port())) {
+      socket.setEnabledProtocols(new String[] {version});
+      return socket.getInputStream().read() >= 0;
+    } catch (SSLException | SocketException e) {
+      return false;
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"EC, 384", "EC, 521", "RSA, 2048"})
+  void managerAndWorkerMayUseAnyKeyThatTheCaSigns(String algorithm, int bits) throws Exception {
+    KeyPairGenerator keys = KeyPairGenerator.getInstance(algorithm);
+    keys.initialize(bits);
+    server.manager.replace(server.node(NodeRole.MANAGER, keys.generateKeyPair()));
+    // P521NodeTest covers a worker with a P-521 key.
+    keys.initialize(bits == 521 ? 256 : bits);
+    NodeIdentity worker = server.node(NodeRole.WORKER, keys.generateKeyPair());
+
+    heartbeatAs(worker);
+
+    Caller.Node caller = assertInstanceOf(Caller.Node.class, server.lastCaller);
+    assertEquals(worker.nodeId(), caller.nodeId().value());
   }
 
   @Test

@@ -45,7 +45,10 @@ public final class IdentityHolder {
   public SSLContext serverContext() {
     NodeIdentity identity = current;
     return TlsContexts.make(
-        new NodeKeyManager(identity),
-        new PeerTrustManager(identity.root(), PeerIdentity.MANAGER_NAME, clock));
+        new NodeKeyManager(identity), TlsContexts.clientVerifier(identity.root(), this));
+  }
+
+  Clock clock() {
+    return clock;
   }
 }

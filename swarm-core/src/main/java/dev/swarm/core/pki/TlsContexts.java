@@ -34,6 +34,11 @@ public final class TlsContexts {
     return make(null, new UnverifiedTrustManager());
   }
 
+  /** Returns the checks that a server applies to client certificates, with the node's clock. */
+  public static X509ExtendedTrustManager clientVerifier(RootCertificate root, IdentityHolder node) {
+    return new PeerTrustManager(root, PeerIdentity.MANAGER_NAME, node.clock());
+  }
+
   static SSLContext make(@Nullable KeyManager keys, X509ExtendedTrustManager trust) {
     try {
       SSLContext context = SSLContext.getInstance("TLS");

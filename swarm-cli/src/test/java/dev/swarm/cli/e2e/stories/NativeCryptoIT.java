@@ -18,6 +18,7 @@ final class NativeCryptoIT {
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final String NATIVE = "cryptography provider: AmazonCorrettoCryptoProvider";
   private static final String FALLBACK = "cannot load the native cryptography library";
+  private static final String TLS_FALLBACK = "cannot load the native TLS library";
 
   @TempDir Path directory;
   private final ScenarioLog scenarioLog =
@@ -41,6 +42,9 @@ final class NativeCryptoIT {
       Poller.await("the second manager warns", LIMIT, () -> lines("second", FALLBACK) > 0);
       assertEquals(0, lines("first", FALLBACK));
       assertEquals(1, lines("second", FALLBACK));
+      assertEquals(0, lines("first", TLS_FALLBACK));
+      Poller.await(
+          "the second manager warns about TLS", LIMIT, () -> lines("second", TLS_FALLBACK) == 1);
     }
   }
 

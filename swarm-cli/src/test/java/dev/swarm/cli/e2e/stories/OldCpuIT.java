@@ -58,7 +58,7 @@ class OldCpuIT {
     assertTrue(swarm("daemon", "--hostname", "westmere", "--show-config").contains("westmere"));
   }
 
-  /** The native library selects its code by CPU features at run time. */
+  /** The native libraries select their code by CPU features at run time. */
   @Test
   void nativeCryptographyWorks() throws URISyntaxException {
     Path real = DaemonProcess.program().resolveSibling("..").normalize();

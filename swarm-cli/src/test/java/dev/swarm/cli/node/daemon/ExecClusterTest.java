@@ -210,7 +210,8 @@ class ExecClusterTest {
     assertNotRun("exec --node worker web other", "the task's runtime does not support exec");
     assertNotRun("exec nope cat", "service or task nope not found");
     assertNotRun("exec web -i cat", "flags such as -i must come before the service or task");
-    assertThrows(NotFoundException.class, () -> second.client().exec(ExecRequest.of("no-such-task", "cat")));
+    assertThrows(
+        NotFoundException.class, () -> second.client().exec(ExecRequest.of("no-such-task", "cat")));
     assertTrue(engine.started.isEmpty());
   }
 
