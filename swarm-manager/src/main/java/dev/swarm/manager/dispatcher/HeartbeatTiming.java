@@ -30,10 +30,13 @@ record HeartbeatTiming(Duration period, Duration timeout, Duration dockerEngineT
   private static final int GROUPS = 5;
 
   /**
-   * A heartbeat that arrives up to this long before a tick belongs to that tick. The agent then
-   * waits longer than one period, so this must not exceed {@link #SLACK}.
+   * A heartbeat that arrives up to this fraction of a tick early belongs to that tick. The agent
+   * then waits up to 60 ms longer than one period, which must not exceed {@link #SLACK}.
    */
-  static final Duration EARLY_ARRIVAL = Duration.ofMillis(10);
+  private static final int EARLY_ARRIVAL_DIVISOR = 10;
+
+  /** With a period up to this value, {@code swarm daemon} uses a small cluster's short timeouts. */
+  static final Duration SMALL_CLUSTER_PERIOD_MAX = Duration.ofSeconds(2);
 
   /**
    * Longer periods are not aligned, because {@code swarm daemon} clamps the period to this value.
@@ -69,9 +72,15 @@ record HeartbeatTiming(Duration period, Duration timeout, Duration dockerEngineT
     long nanos = period.toNanos();
     long tick =
         nanos / (nanos / Math.clamp(nanos / GROUPS, TICK_MIN.toNanos(), TICK_MAX.toNanos()));
-    long early = EARLY_ARRIVAL.toNanos();
+    long early = tick / EARLY_ARRIVAL_DIVISOR;
     long sinceTick = Math.floorMod(nowNanos + early, tick) - early;
-    return period.minusNanos(sinceTick);
+    Duration aligned = period.minusNanos(sinceTick);
+    if (period.compareTo(SMALL_CLUSTER_PERIOD_MAX) > 0
+        && aligned.compareTo(SMALL_CLUSTER_PERIOD_MAX) <= 0) {
+      // The agent reaches its group over several heartbeats.
+      return SMALL_CLUSTER_PERIOD_MAX.plusMillis(1);
+    }
+    return aligned;
   }
 
   private static Duration ifLong(Duration period) {

@@ -36,9 +36,16 @@ class HeartbeatTimingProperties {
       @ForAll @IntRange(max = NODES_MAX) int nodes, @ForAll long nowNanos) {
     HeartbeatTiming plan = adapted(nodes);
     Duration shortenedBy = plan.period().minus(plan.alignedPeriod(nowNanos));
-    assertTrue(shortenedBy.compareTo(HeartbeatTiming.EARLY_ARRIVAL.negated()) >= 0);
+    assertTrue(shortenedBy.compareTo(Duration.ofMillis(-60)) >= 0);
     assertTrue(shortenedBy.compareTo(HeartbeatTiming.TICK_MAX.multipliedBy(3).dividedBy(2)) < 0);
     assertTrue(shortenedBy.compareTo(plan.period().dividedBy(3)) <= 0);
+  }
+
+  @Property
+  void agentsOfALargeClusterNeverGetASmallClustersPeriod(
+      @ForAll @IntRange(min = 801, max = 1200) int nodes, @ForAll long nowNanos) {
+    Duration period = adapted(nodes).alignedPeriod(nowNanos);
+    assertTrue(period.compareTo(HeartbeatTiming.SMALL_CLUSTER_PERIOD_MAX) > 0, period::toString);
   }
 
   @Example
