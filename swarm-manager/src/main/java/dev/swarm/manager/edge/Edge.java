@@ -50,7 +50,8 @@ public final class Edge {
 
   /**
    * @param nodeAddresses clients at these addresses do not queue behind unknown clients
-   * @param pool runs TLS handshakes and the calls that may block; must add threads as needed
+   * @param pool runs the JDK's TLS handshakes and the calls that may block; must add threads as
+   *     needed
    */
   public Edge(
       NodeAddresses nodeAddresses,

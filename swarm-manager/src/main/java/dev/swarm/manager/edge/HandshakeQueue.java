@@ -9,9 +9,10 @@ import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the computations of TLS handshakes on a few threads, and starts a new handshake only when
- * little work is queued. If thousands of handshakes advanced together, all would finish too late
- * for their clients. A client that stalls during its handshake occupies nothing here.
+ * Starts a new TLS handshake only when little handshake work is queued. If thousands of handshakes
+ * advanced together, all would finish too late for their clients. The JDK's computations run on a
+ * few threads; BoringSSL's are short and run on the event loop. A client that stalls during its
+ * handshake occupies nothing here.
  *
  * <p>The newest waiting handshake starts first: under overload, the oldest clients are about to
  * time out. The connection quotas limit the number of waiting handshakes. Thread-safe.

@@ -1,10 +1,12 @@
 package dev.swarm.manager.edge;
 
+import dev.swarm.manager.tls.PortLoops;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.util.ReferenceCountUtil;
 import java.util.ArrayDeque;
 import java.util.Queue;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,7 +33,9 @@ final class HandshakeStartHandler extends ChannelInboundHandlerAdapter {
       ctx.channel().config().setAutoRead(false);
     }
     if (start == null) {
-      start = new HandshakeQueue.Start(ctx.executor(), () -> release(ctx));
+      // Established connections get a turn between two batches of handshakes.
+      Executor loop = task -> PortLoops.afterNextPoll(ctx.executor(), task);
+      start = new HandshakeQueue.Start(loop, () -> release(ctx));
       handshakes.add(start);
     }
   }

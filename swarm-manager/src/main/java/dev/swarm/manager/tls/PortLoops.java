@@ -48,13 +48,23 @@ public final class PortLoops implements AutoCloseable {
   }
 
   /**
-   * Completes after the loop's next socket poll. Queues twice because the first task may run before
-   * that poll.
+   * Runs {@code task} on the loop after its next socket poll, or when the loop shuts down. Netty
+   * keeps running ordinary tasks, including new ones, for up to 1 s between polls, but it collects
+   * scheduled tasks only once per poll.
+   *
+   * @throws RejectedExecutionException if the loop has shut down
    */
+  public static void afterNextPoll(EventExecutor loop, Runnable task) {
+    loop.execute(
+        () -> {
+          var _ = loop.schedule(() -> {}, 0, TimeUnit.NANOSECONDS).addListener(_ -> task.run());
+        });
+  }
+
   private static CompletableFuture<Void> hop(EventExecutor loop) {
     CompletableFuture<Void> done = new CompletableFuture<>();
     try {
-      loop.execute(() -> loop.execute(() -> done.complete(null)));
+      afterNextPoll(loop, () -> done.complete(null));
     } catch (RejectedExecutionException closing) {
       done.complete(null);
     }
