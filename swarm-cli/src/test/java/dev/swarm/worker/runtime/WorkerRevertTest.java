@@ -102,6 +102,12 @@ class WorkerRevertTest {
   }
 
   @Test
+  void restartedWorkerThatNeverRegisteredKeepsTheWayBack() {
+    assertThrows(ConflictException.class, adoption::finish);
+    assertReverts();
+  }
+
+  @Test
   void revertNeedsNoEngineIfTheEngineHasNotRunSinceTheAdoption() {
     assertReverts();
   }

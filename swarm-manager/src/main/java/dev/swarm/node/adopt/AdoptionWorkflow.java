@@ -17,6 +17,7 @@ import dev.swarm.worker.api.NodePhase;
 import dev.swarm.worker.api.NodeStateException;
 import dev.swarm.worker.api.SwarmException;
 import dev.swarm.worker.engine.Engine;
+import dev.swarm.worker.lifecycle.Membership;
 import dev.swarm.worker.lifecycle.NodeLifecycle;
 import dev.swarm.worker.runtime.EngineHost;
 import docker.swarmkit.v1.ContainerSpec;
@@ -384,15 +385,24 @@ public final class AdoptionWorkflow implements Adoption, AutoCloseable {
     String obstacle =
         switch (progress.phase(entry)) {
           case INTERRUPTED, WAITING, REVERTING -> progress.advice(entry);
-          case ADOPTED ->
-              lifecycle.status().state() == LocalNodeStatus.State.ACTIVE
-                  ? ""
-                  : "this node is not active in the swarm; 'swarm info' shows why";
+          case ADOPTED -> whyNotWorking(entry);
           case NONE, LEFT, FINISHING, FINISHED -> "";
         };
     if (!obstacle.isEmpty()) {
       throw new ConflictException("cannot delete Docker's swarm state yet: " + obstacle);
     }
+  }
+
+  private String whyNotWorking(JournalEntry entry) {
+    if (lifecycle.status().state() != LocalNodeStatus.State.ACTIVE) {
+      return "this node is not active in the swarm; 'swarm info' shows why";
+    }
+    // After a restart, a worker is active even if no manager has ever accepted it.
+    return entry.source().role() == NodeRole.WORKER
+            && lifecycle.membership().filter(Membership::hasRegistered).isEmpty()
+        ? "this node has not registered with a manager since its daemon started; the daemon log"
+            + " shows why"
+        : "";
   }
 
   private void deleteSetAside(JournalEntry entry) {

@@ -37,6 +37,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -263,6 +264,11 @@ public final class Membership implements AutoCloseable {
           "cannot save the list of manager addresses to the data directory: " + e.getMessage();
       LOG.error(problem);
     }
+  }
+
+  /** Whether the agent has registered with a manager since this membership started. */
+  public boolean hasRegistered() {
+    return registered.state() == Future.State.SUCCESS;
   }
 
   /**
