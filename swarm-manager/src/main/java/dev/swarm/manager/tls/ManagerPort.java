@@ -2,11 +2,11 @@ package dev.swarm.manager.tls;
 
 import dev.swarm.core.pki.IdentityHolder;
 import dev.swarm.core.wire.MessageLimits;
+import dev.swarm.host.tls.TolerantSslContext;
 import io.grpc.netty.NettyServerBuilder;
 import io.netty.handler.ssl.SslContext;
 import java.net.SocketAddress;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 
 /** Configures the gRPC server on the manager's cluster port (2377 by default). */
 public final class ManagerPort {
@@ -17,12 +17,9 @@ public final class ManagerPort {
   /**
    * Returns a server TLS context. A client certificate is optional, but must chain to the current
    * root CA.
-   *
-   * @param jdkRequired whether a new connection must not use BoringSSL; see {@link
-   *     P521NodeDetector}
    */
-  public static SslContext sslContext(IdentityHolder identity, BooleanSupplier jdkRequired) {
-    return new NativeServerSslContext(identity, jdkRequired);
+  public static SslContext sslContext(IdentityHolder identity) {
+    return TolerantSslContext.server(identity);
   }
 
   /**
@@ -30,9 +27,9 @@ public final class ManagerPort {
    * MiB) and handshakes, and frequent keepalive pings permitted.
    */
   public static NettyServerBuilder builder(
-      SocketAddress address, SslContext tls, Authority authority) {
+      SocketAddress address, IdentityHolder identity, Authority authority) {
     return NettyServerBuilder.forAddress(address)
-        .sslContext(tls)
+        .sslContext(sslContext(identity))
         .intercept(new CallerInterceptor(authority))
         .maxInboundMessageSize(MessageLimits.CALLED_BYTES_MAX)
         .handshakeTimeout(HANDSHAKE_SECONDS_MAX, TimeUnit.SECONDS)

@@ -49,7 +49,7 @@ final class GuardedServer {
     InetAddress loopback = InetAddress.getLoopbackAddress();
     NettyServerBuilder builder =
         NettyServerBuilder.forAddress(new InetSocketAddress(loopback, 0))
-            .sslContext(ManagerPort.sslContext(identity, () -> true));
+            .sslContext(ManagerPort.sslContext(identity));
     services.forEach(builder::addService);
     loops.serve(builder);
     new Edge(new NodeAddresses(), pool, clock, new RemoteLog(), directCalls).guard(builder);

@@ -24,8 +24,9 @@ import org.junit.jupiter.api.Assumptions;
  */
 enum EngineRootFilesystem {
   /** The newest Docker Engine, from Debian unstable. */
-  DOCKER,
-  PODMAN;
+  DOCKER(""),
+  /** Must stay unchanged: a concurrent {@link DisposableDebian} lists its files. */
+  PODMAN("var/cache var/lib var/tmp");
 
   private static final Duration LIMIT = Duration.ofMinutes(5);
   private static final String SCRIPT = "engine-root.sh";
@@ -36,17 +37,25 @@ enum EngineRootFilesystem {
    */
   private static final String ENTER =
       """
-      root=$1; shift
+      root=$1; scratch=$2; shift 2
       mount --bind "$root" "$root" && cd "$root" || exit 1
       for dir in proc sys dev run tmp; do mount --rbind /$dir $dir || exit 1; done
+      for dir in $scratch; do mount -t tmpfs tmpfs $dir || exit 1; done
       mount --bind /etc/resolv.conf etc/resolv.conf || exit 1
       pivot_root . mnt && cd / && umount -l /mnt && exec "$@"
       """;
 
+  /** The directories that each command gets as an empty tmpfs, separated by spaces. */
+  private final String scratch;
+
+  EngineRootFilesystem(String scratch) {
+    this.scratch = scratch;
+  }
+
   List<String> inside(List<String> command) {
     List<String> words =
         new ArrayList<>(List.of("unshare", "--mount", "--propagation", "private", "sh", "-c"));
-    words.addAll(List.of(ENTER, "root", path().toString()));
+    words.addAll(List.of(ENTER, "root", path().toString(), scratch));
     words.addAll(command);
     return words;
   }
