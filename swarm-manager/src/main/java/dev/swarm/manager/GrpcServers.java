@@ -37,7 +37,6 @@ import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.inprocess.InProcessServerBuilder;
 import io.grpc.netty.NettyServerBuilder;
-import io.netty.handler.ssl.SslContext;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
@@ -105,8 +104,9 @@ final class GrpcServers implements AutoCloseable {
       opened.start(local, services, options, gate, calls);
       if (options.listen().isPresent()) {
         InetSocketAddress address = options.listen().get();
-        SslContext tls = ManagerPort.sslContext(options.identity(), p521Nodes::found);
-        NettyServerBuilder port = ManagerPort.builder(address, tls, authority);
+        NettyServerBuilder port =
+            ManagerPort.builder(address, options.identity(), authority)
+                .sslContext(ManagerPort.nativeSslContext(options.identity(), p521Nodes::found));
         PortLoops loops = new PortLoops();
         opened.loops = Optional.of(loops);
         loops.serve(port);

@@ -77,18 +77,19 @@ final class FakeManagerServer implements AutoCloseable {
     served = authority.root();
     workerToken = JoinToken.generate(served, random);
     manager = new IdentityHolder(node(NodeRole.MANAGER), clock);
-    server = start(ManagerPort.sslContext(manager, () -> jdkTls));
+    server = start(ManagerPort.nativeSslContext(manager, () -> jdkTls));
   }
 
   Server start(SslContext sslContext) throws IOException {
     Authority rights = new Authority(CLUSTER, this::standing, Map.of());
     OpenCalls calls = new OpenCalls(rights, Runnable::run);
     return ManagerPort.builder(
-            new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), sslContext, rights)
+            new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), manager, rights)
         .addService(ServerInterceptors.intercept(new Ca(), calls))
         .addService(ServerInterceptors.intercept(new NodeCa(), calls))
         .addService(ServerInterceptors.intercept(new Health(), calls))
         .addService(ServerInterceptors.intercept(new Dispatcher(), calls))
+        .sslContext(sslContext)
         .build()
         .start();
   }

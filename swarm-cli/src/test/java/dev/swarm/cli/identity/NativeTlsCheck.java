@@ -12,7 +12,7 @@ final class NativeTlsCheck {
 
   static void connect(IdentityHolder identity) throws Exception {
     OpenSsl.ensureAvailability();
-    SslContext port = ManagerPort.sslContext(identity, () -> false);
+    SslContext port = ManagerPort.nativeSslContext(identity, () -> false);
     CryptoOperations.Node.connect(identity, () -> port.newEngine(ByteBufAllocator.DEFAULT));
   }
 }

@@ -294,7 +294,7 @@ class NodeCertificateTlsTest {
   @Test
   void portUsesTheSelectedImplementation() {
     SSLEngine engine =
-        ManagerPort.sslContext(server.manager, () -> server.jdkTls)
+        ManagerPort.nativeSslContext(server.manager, () -> server.jdkTls)
             .newEngine(ByteBufAllocator.DEFAULT);
     assertEquals(!server.jdkTls, engine instanceof ReferenceCountedOpenSslEngine);
     ReferenceCountUtil.release(engine);

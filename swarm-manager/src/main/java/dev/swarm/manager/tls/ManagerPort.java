@@ -7,6 +7,7 @@ import io.grpc.netty.NettyServerBuilder;
 import io.netty.handler.ssl.SslContext;
 import java.net.SocketAddress;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 /** Configures the gRPC server on the manager's cluster port (2377 by default). */
 public final class ManagerPort {
@@ -20,6 +21,15 @@ public final class ManagerPort {
    */
   public static SslContext sslContext(IdentityHolder identity) {
     return TolerantSslContext.server(identity);
+  }
+
+  /**
+   * Like {@link #sslContext}, but uses BoringSSL if it is available.
+   *
+   * @param jdkRequired whether a new connection must use the JDK; see {@link P521NodeDetector}
+   */
+  public static SslContext nativeSslContext(IdentityHolder identity, BooleanSupplier jdkRequired) {
+    return new NativeServerSslContext(identity, jdkRequired);
   }
 
   /**
