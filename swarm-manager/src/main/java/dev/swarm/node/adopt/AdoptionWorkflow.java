@@ -282,14 +282,7 @@ public final class AdoptionWorkflow implements Adoption, AutoCloseable {
   }
 
   private void start(JournalEntry entry, PreparedAdoption prepared) {
-    try {
-      context.engine().removeSwarmModeLeftovers();
-    } catch (IOException e) {
-      LOG.warn(
-          "cannot remove the network configuration that Docker's swarm mode left in the kernel;"
-              + " if overlay networks fail on this node, reboot it: {}",
-          Reason.of(e));
-    }
+    context.engine().tryRemoveSwarmModeLeftovers();
     AdoptionStatus.Source source = entry.source();
     boolean manager = source.role() == NodeRole.MANAGER;
     try {

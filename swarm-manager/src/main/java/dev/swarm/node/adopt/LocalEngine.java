@@ -2,6 +2,7 @@ package dev.swarm.node.adopt;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.swarm.core.port.Reason;
 import dev.swarm.core.spec.Privilege;
 import dev.swarm.worker.network.names.DockerdProcess;
 import dev.swarm.worker.runtime.EngineHost;
@@ -15,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.LoggerFactory;
 
 /**
  * Finds out whether this machine's Docker Engine runs, and where it keeps its files, even while it
@@ -140,6 +142,19 @@ final class LocalEngine {
     // A running engine must confirm that it no longer uses that state.
     if (!now.runs() || now.info().filter(info -> !info.isSwarmMember()).isPresent()) {
       host.removeSwarmModeLeftovers(directory(EXEC_ROOT, "var/run/docker"));
+    }
+  }
+
+  /** Like {@link #removeSwarmModeLeftovers}, but only logs a failure. */
+  void tryRemoveSwarmModeLeftovers() {
+    try {
+      removeSwarmModeLeftovers();
+    } catch (IOException e) {
+      LoggerFactory.getLogger(LocalEngine.class)
+          .warn(
+              "cannot remove the network configuration that Docker's swarm mode left in the kernel;"
+                  + " if overlay networks fail on this node, reboot it: {}",
+              Reason.of(e));
     }
   }
 

@@ -122,6 +122,8 @@ final class OrchestrationHold implements AutoCloseable {
       if (!missing.isEmpty() && waited < entry.grace().toNanos()) {
         return;
       }
+      // An exec root that dockerd gets as a flag may have been unknown while dockerd was stopped.
+      context.engine().tryRemoveSwarmModeLeftovers();
       resume(manager.get(), missing);
     }
     recordResumed();

@@ -54,7 +54,11 @@ final class AdoptionRevertIT {
     manager.engine().stop();
     List<String> files = DiskContents.listing(swarmDirectory(manager));
 
+    String leftover = leaveOverlayNamespace();
+
     adoptWithCrash();
+    soft.check(
+        "Docker's leftover VXLAN device is gone", () -> assertEquals("", vxlanDevices(leftover)));
     soft.check("objects are equal", () -> assertSameLines(objects, swarm.objects()));
     soft.check("the overlay works under Swarm", this::awaitOverlay);
     changeSwarm();
@@ -96,6 +100,27 @@ final class AdoptionRevertIT {
       createService(manager, "on-" + role, flags, SERVER);
     }
     docker.awaitServices("on-manager 1/1", "on-worker 1/1");
+  }
+
+  /**
+   * Leaves what a stopping dockerd sometimes leaves, under an exec root that the daemon cannot know
+   * until dockerd runs again. Returns the namespace's file.
+   */
+  private String leaveOverlayNamespace() {
+    String namespace = manager.disk().resolve("run/netns/99-leftover").toString();
+    String script =
+        "mkdir -p \"${0%/*}\" && touch \"$0\" && unshare --net=\"$0\" ip link add vxlan0 type vxlan"
+            + " id 4999 dstport 4789";
+    manager.run("sh", "-c", script, namespace).ok();
+    assertContains(vxlanDevices(namespace), "vxlan0");
+    return namespace;
+  }
+
+  private String vxlanDevices(String namespace) {
+    return manager
+        .run("nsenter", "--net=" + namespace, "ip", "link", "show", "type", "vxlan")
+        .ok()
+        .strip();
   }
 
   private void adoptWithCrash() {
