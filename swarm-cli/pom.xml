@@ -290,7 +290,7 @@
             <configuration>
               <outputDirectory>${project.build.directory}/swarm/lib/daemon</outputDirectory>
               <includeScope>runtime</includeScope>
-              <!-- Those of the last build lack the classes that it did not need. -->
+              <!-- The last build removed the native libraries from its copies. -->
               <overWriteReleases>true</overWriteReleases>
             </configuration>
           </execution>

@@ -20,7 +20,7 @@ import java.util.zip.Deflater;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 
-/** Shrinks the bundled jars by removing unused classes, native code, signatures and debug data. */
+/** Shrinks the bundled jars by removing native code, signatures and debug data. */
 final class Jars {
   /**
    * Native libraries, which make up a third of the largest jars. They are for other platforms or
@@ -44,13 +44,11 @@ final class Jars {
                   : element);
 
   private final ClassFile classes;
-  private final Unreached unreached;
 
   /**
    * @param loader resolves the classes that the jars refer to
    */
-  private Jars(ClassLoader loader, Unreached unreached) {
-    this.unreached = unreached;
+  private Jars(ClassLoader loader) {
     // Drop local variable names, but keep line numbers for stack traces.
     classes =
         ClassFile.of(
@@ -71,7 +69,7 @@ final class Jars {
       urls[i] = jars.get(i).toUri().toURL();
     }
     try (URLClassLoader loader = new URLClassLoader(urls)) {
-      Jars all = new Jars(loader, Unreached.among(jars));
+      Jars all = new Jars(loader);
       for (Path jar : jars) {
         all.slimOne(jar);
       }
@@ -95,9 +93,8 @@ final class Jars {
     Files.move(slim, jar, StandardCopyOption.REPLACE_EXISTING);
   }
 
-  private boolean isLeftOut(JarEntry entry) {
-    return unreached.has(entry)
-        || NATIVE.matcher(entry.getName()).matches()
+  private static boolean isLeftOut(JarEntry entry) {
+    return NATIVE.matcher(entry.getName()).matches()
         || SIGNATURE.matcher(entry.getName()).matches();
   }
 
