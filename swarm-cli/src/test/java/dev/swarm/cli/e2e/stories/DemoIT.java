@@ -29,7 +29,6 @@ final class DemoIT {
   void demoRunsAndLeavesNoProcessesOrFiles(@TempDir Path home) throws IOException {
     Files.setPosixFilePermissions(
         home, java.nio.file.attribute.PosixFilePermissions.fromString("rwxrwxrwx"));
-    long start = System.nanoTime();
     CommandResult demo =
         ExternalCommands.run(
             asAnyone(),
@@ -41,10 +40,7 @@ final class DemoIT {
                 "SWARM_DAEMON_JAVA_OPTS",
                 "-Djava.io.tmpdir=" + home),
             LIMIT);
-    Duration took = Duration.ofNanos(System.nanoTime() - start);
-    ScenarioLog scenarioLog = ScenarioLog.of("demo", records());
-    scenarioLog.ran(demo);
-    scenarioLog.measurement("demo", took, Duration.ofMinutes(1));
+    ScenarioLog.of("demo", records()).ran(demo);
     String out = demo.ok();
     for (String said :
         List.of(

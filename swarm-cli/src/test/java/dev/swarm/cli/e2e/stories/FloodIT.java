@@ -6,7 +6,6 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.swarm.cli.e2e.lab.Host;
 import dev.swarm.cli.e2e.lab.NeedsHosts;
 import dev.swarm.cli.e2e.lab.Poller;
-import dev.swarm.cli.e2e.lab.ScenarioLog;
 import dev.swarm.cli.e2e.lab.TestEnvironment;
 import dev.swarm.cli.hostile.TrafficFloodGenerator;
 import dev.swarm.cli.http.ApiClient;
@@ -17,7 +16,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -26,8 +24,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Tests that three managers keep serving, and log little, while an unauthenticated client floods
- * the leader in several ways. Reports a follower's API latency with and without the flood; the
- * flooding process shares the same CPUs.
+ * the leader in several ways.
  */
 @NeedsHosts
 final class FloodIT {
@@ -35,17 +32,11 @@ final class FloodIT {
   private static final List<String> KINDS =
       List.of("CONNECTIONS", "HANDSHAKES", "RESETS", "SETTINGS", "NOISE", "STREAMS");
   private static final int FLOOD_SECONDS = 6;
-  private static final int SAMPLES = 40;
+  private static final int REQUESTS = 40;
   private static final Duration LIMIT = Duration.ofMinutes(2);
-
-  /** The target maximum ratio of latency under a flood to idle latency. */
-  private static final int RATIO = 2;
 
   /** The maximum growth of the leader's daemon log during one flood. */
   private static final long LOG_BYTES_MAX = 64 << 10;
-
-  /** API latencies at a follower: the median read, the median write and the slowest write. */
-  private record Latencies(Duration answer, Duration write, Duration worstWrite) {}
 
   private int written;
 
@@ -70,40 +61,21 @@ final class FloodIT {
       }
       awaitManagers(leader);
       try (ApiClient follower = new ApiClient(Endpoint.parse(managers.get(1).daemon().url()))) {
-        testEnvironment.journal().step("quiet");
-        measure(follower); // JIT warm-up
-        Latencies quiet = measure(follower);
-        testEnvironment
-            .journal()
-            .measurement("quiet, an answer of the leader", quiet.answer(), quiet.answer());
-        testEnvironment.journal().measurement("quiet, a write", quiet.write(), quiet.write());
         for (String kind : KINDS) {
           testEnvironment.journal().step(kind.toLowerCase(Locale.ROOT));
           long log = logBytes(leader);
-          Latencies flooded = flooded(stranger, leader, kind, follower);
-          figures(testEnvironment.journal(), kind.toLowerCase(Locale.ROOT), quiet, flooded);
+          flood(stranger, leader, kind, follower);
           long grown = logBytes(leader) - log;
           assertTrue(grown <= LOG_BYTES_MAX, kind + " cost " + grown + " bytes of log");
           awaitManagers(leader);
         }
         testEnvironment.journal().step("quiet again");
-        Latencies after = measure(follower);
-        figures(testEnvironment.journal(), "afterwards", quiet, after);
+        readAndWrite(follower);
       }
     }
   }
 
-  private static void figures(
-      ScenarioLog scenarioLog, String when, Latencies quiet, Latencies now) {
-    scenarioLog.measurement(
-        when + ", an answer of the leader", now.answer(), quiet.answer().multipliedBy(RATIO));
-    scenarioLog.measurement(when + ", a write", now.write(), quiet.write().multipliedBy(RATIO));
-    scenarioLog.measurement(
-        when + ", the slowest write", now.worstWrite(), quiet.worstWrite().multipliedBy(RATIO));
-  }
-
-  private Latencies flooded(Host stranger, Host leader, String kind, ApiClient follower)
-      throws Exception {
+  private void flood(Host stranger, Host leader, String kind, ApiClient follower) throws Exception {
     String java = Path.of(System.getProperty("java.home"), "bin/java").toString();
     Path log = stranger.log("flood-" + kind);
     Process flood =
@@ -125,39 +97,32 @@ final class FloodIT {
             Map.of(),
             log);
     Poller.await("the flood has begun", LIMIT, () -> Files.readString(log).contains("begun"));
-    Latencies latencies = measure(follower);
+    readAndWrite(follower);
     assertTrue(flood.waitFor(LIMIT.toSeconds(), TimeUnit.SECONDS), "the flood ends by itself");
-    return latencies;
   }
 
-  private Latencies measure(ApiClient follower) throws IOException {
-    List<Duration> answers = new ArrayList<>();
-    List<Duration> writes = new ArrayList<>();
-    for (int i = 0; i < SAMPLES; i++) {
-      answers.add(wait(() -> follower.get(RequestTarget.of("nodes"))));
-      writes.add(
-          wait(
-              () ->
-                  follower.post(
-                      RequestTarget.of("configs", "create"),
-                      JSON.createObjectNode().put("Name", "c" + written++).put("Data", "eA=="))));
+  private void readAndWrite(ApiClient follower) throws IOException {
+    for (int i = 0; i < REQUESTS; i++) {
+      awaitSuccess(() -> follower.get(RequestTarget.of("nodes")));
+      awaitSuccess(
+          () ->
+              follower.post(
+                  RequestTarget.of("configs", "create"),
+                  JSON.createObjectNode().put("Name", "c" + written++).put("Data", "eA==")));
     }
-    answers.sort(null);
-    writes.sort(null);
-    return new Latencies(answers.get(SAMPLES / 2), writes.get(SAMPLES / 2), writes.getLast());
   }
 
   private interface ApiRequest {
     Object ask() throws IOException;
   }
 
-  /** Times a request until it succeeds, including retries after rejections during an election. */
-  private static Duration wait(ApiRequest apiRequest) throws IOException {
+  /** Repeats a request that is rejected, as it is during an election. */
+  private static void awaitSuccess(ApiRequest apiRequest) throws IOException {
     long start = System.nanoTime();
     while (true) {
       try {
         apiRequest.ask();
-        return Duration.ofNanos(System.nanoTime() - start);
+        return;
       } catch (DaemonErrorException refused) {
         if (System.nanoTime() - start > LIMIT.toNanos()) {
           throw refused;

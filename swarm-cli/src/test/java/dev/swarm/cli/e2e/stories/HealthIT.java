@@ -103,11 +103,7 @@ final class HealthIT {
             leader.metric("swarm_failover_detection_seconds_count") >= 1
                 && leader.metric("swarm_failover_replacement_seconds_count") >= 1
                 && leader.metric("swarm_health_status") == 1);
-    scenarioLog.measurement(
-        "a dead worker's task runs elsewhere",
-        Duration.ofMillis(
-            Math.round(1000 * leader.metric("swarm_failover_replacement_seconds_max"))),
-        Duration.ofSeconds(30));
+    assertTrue(leader.metric("swarm_failover_replacement_seconds_max") > 0);
     checkFormat(leader.scrape());
 
     second.losePower();

@@ -13,7 +13,6 @@ import dev.swarm.cli.e2e.lab.TestEnvironment;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -118,25 +117,21 @@ final class HostNetworkingIT {
     worker.run("nft", "flush", "ruleset").ok();
 
     // A request that arrives before the rules are back hangs, so each attempt is short.
-    Duration took =
-        Poller.await(
-            "the published port answers",
-            SwarmDriver.LIMIT,
-            () ->
-                third
-                    .run(
-                        "timeout",
-                        "0.5",
-                        "bash",
-                        "-c",
-                        REQUEST,
-                        worker.address(),
-                        Integer.toString(PORT))
-                    .out()
-                    .contains("200 OK"));
-    testEnvironment
-        .journal()
-        .measurement("published port after 'nft flush ruleset'", took, Duration.ofSeconds(2));
+    Poller.await(
+        "the published port answers",
+        SwarmDriver.LIMIT,
+        () ->
+            third
+                .run(
+                    "timeout",
+                    "0.5",
+                    "bash",
+                    "-c",
+                    REQUEST,
+                    worker.address(),
+                    Integer.toString(PORT))
+                .out()
+                .contains("200 OK"));
   }
 
   private void aNodeWhoseNftCrashesGetsNoOverlayTasks() throws IOException {

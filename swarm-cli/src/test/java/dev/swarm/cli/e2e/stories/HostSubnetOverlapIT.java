@@ -13,7 +13,6 @@ import dev.swarm.cli.e2e.lab.Poller;
 import dev.swarm.cli.e2e.lab.SwarmDriver;
 import dev.swarm.cli.e2e.lab.TestEnvironment;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -101,14 +100,10 @@ final class HostSubnetOverlapIT {
           () -> SharedOverlayFixture.resolvedAddressCount(worker, "tasks.web") == 4);
       stopped.daemon().stop();
       manager.powerOff();
-      Duration took =
-          Poller.await(
-              "one replica is left out",
-              LIMIT,
-              () -> SharedOverlayFixture.resolvedAddressCount(worker, "tasks.web") == 3);
-      testEnvironment
-          .journal()
-          .measurement("a dead manager's replica leaves DNS", took, Duration.ofSeconds(10));
+      Poller.await(
+          "one replica is left out",
+          LIMIT,
+          () -> SharedOverlayFixture.resolvedAddressCount(worker, "tasks.web") == 3);
       String requests =
           "for i in $(busybox seq 40); do busybox timeout 5 wget -q -O - http://web || exit 1;"
               + " done";

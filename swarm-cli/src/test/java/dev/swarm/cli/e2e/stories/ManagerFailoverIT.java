@@ -1,7 +1,6 @@
 package dev.swarm.cli.e2e.stories;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.cli.e2e.lab.CommandResult;
 import dev.swarm.cli.e2e.lab.Host;
@@ -22,11 +21,8 @@ import org.junit.jupiter.api.Test;
 final class ManagerFailoverIT {
   private static final Duration LIMIT = Duration.ofSeconds(60);
 
-  /** The target failover time, including the time to run one CLI command. */
-  private static final Duration TO_LEAD = Duration.ofSeconds(3);
-
-  /** The factor by which a measurement may exceed its target, since the machine may be busy. */
-  private static final int SLACK = 10;
+  /** An election takes about a second, but the machine may be busy. */
+  private static final Duration ELECTION_LIMIT = Duration.ofSeconds(30);
 
   @Test
   void clusterSurvivesPromotionFailoverDemotionAndQuorumLoss() {
@@ -53,15 +49,10 @@ final class ManagerFailoverIT {
       SwarmDriver.of(third).awaitReplicas("idle", 4);
 
       testEnvironment.journal().step("the leader loses power");
-      long cut = System.nanoTime();
       first.powerOff();
       SwarmDriver left = SwarmDriver.of(second);
-      Poller.await("another leads", LIMIT, () -> second.daemon().docker("node", "ls").succeeded());
-      Duration toLead = Duration.ofNanos(System.nanoTime() - cut);
-      testEnvironment
-          .journal()
-          .measurement("leader's power cut to the next leader's answer", toLead, TO_LEAD);
-      assertTrue(toLead.compareTo(TO_LEAD.multipliedBy(SLACK)) < 0, "after " + toLead);
+      Poller.await(
+          "another leads", ELECTION_LIMIT, () -> second.daemon().docker("node", "ls").succeeded());
       left.awaitStatus(first, "Down");
       left.awaitReplicas("idle", 4);
       assertEquals(0, left.count("idle", first));

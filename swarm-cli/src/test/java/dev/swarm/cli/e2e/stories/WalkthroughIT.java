@@ -255,15 +255,10 @@ final class WalkthroughIT {
 
   private void losePower(Host busy, Host other) {
     testEnvironment.journal().step("7. " + busy + " loses power");
-    long start = System.nanoTime();
     busy.powerOff();
     swarm.awaitStatus(busy, "Down");
-    testEnvironment.journal().measurement("power cut to Down", since(start), Duration.ofSeconds(3));
     List<String> moved = List.of("webserver.1 " + other);
     Poller.await("a replacement runs", LIMIT, () -> swarm.placement("webserver").equals(moved));
-    testEnvironment
-        .journal()
-        .measurement("power cut to replacement Running", since(start), Duration.ofSeconds(5));
     CommandResult commandResult = manager.swarm("service", "ps", "webserver");
     CliTable tasks = commandResult.table();
     assertEquals(List.of("webserver.1", "\\_ webserver.1"), tasks.column("NAME"));
@@ -273,10 +268,6 @@ final class WalkthroughIT {
         tasks.column("CURRENT STATE").getLast().startsWith("Running "), commandResult::toString);
     assertEquals("1/1", swarm.replicas("webserver"));
     awaitPage(manager, other);
-  }
-
-  private static Duration since(long start) {
-    return Duration.ofNanos(System.nanoTime() - start);
   }
 
   private void comeBack(Host busy, Host other) {
@@ -322,12 +313,8 @@ final class WalkthroughIT {
     manager.daemon().kill();
     CommandResult silent = manager.swarm("node", "ls");
     assertEquals(1, silent.code(), silent::toString);
-    long start = System.nanoTime();
     manager.daemon().start();
     Poller.await("the CLI answers", LIMIT, () -> manager.swarm("node", "ls").succeeded());
-    testEnvironment
-        .journal()
-        .measurement("manager's restart to node ls", since(start), Duration.ofSeconds(10));
     for (Host node : List.of(manager, worker0, worker1)) {
       swarm.awaitReady(node);
     }

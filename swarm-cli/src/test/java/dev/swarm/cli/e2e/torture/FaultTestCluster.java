@@ -161,6 +161,14 @@ final class FaultTestCluster {
         });
   }
 
+  static long runningSlots(List<FaultTestNode> machines) {
+    return machines.stream()
+        .flatMap(one -> one.tasks().stream())
+        .map(RunningTask::slot)
+        .distinct()
+        .count();
+  }
+
   private boolean allAreReady(FaultTestNode asked) throws IOException {
     int ready = 0;
     for (JsonNode node : nodes(asked)) {

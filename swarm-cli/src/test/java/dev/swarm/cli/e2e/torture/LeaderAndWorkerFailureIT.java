@@ -2,7 +2,6 @@ package dev.swarm.cli.e2e.torture;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.cli.e2e.lab.NeedsHosts;
 import dev.swarm.cli.e2e.lab.Poller;
@@ -17,11 +16,8 @@ import org.junit.jupiter.api.Test;
  */
 @NeedsHosts
 final class LeaderAndWorkerFailureIT {
-  private static final Duration LIMIT = Duration.ofMinutes(1);
-  private static final Duration ELSEWHERE = Duration.ofSeconds(8);
-
-  /** The factor by which a measurement may exceed its target, since the machine may be busy. */
-  private static final int SLACK = 3;
+  /** Rescheduling takes under 8 s, but the machine may be busy. */
+  private static final Duration RESCHEDULING_LIMIT = Duration.ofSeconds(24);
 
   /** Longer than any heartbeat timeout for a node that did not announce a restart. */
   private static final Duration BREAK = Duration.ofSeconds(10);
@@ -55,16 +51,13 @@ final class LeaderAndWorkerFailureIT {
       List<FaultTestNode> lost = List.of(leader, worker);
       List<FaultTestNode> others =
           faultTestCluster.machines().stream().filter(one -> !lost.contains(one)).toList();
-      long start = System.nanoTime();
       lost.forEach(one -> one.host().partition());
-      Poller.await("all run elsewhere", LIMIT, () -> slots(others) == REPLICAS);
-      Duration elsewhere = Duration.ofNanos(System.nanoTime() - start);
-      testEnvironment
-          .journal()
-          .measurement("leader and worker lost to tasks elsewhere", elsewhere, ELSEWHERE);
+      Poller.await(
+          "all run elsewhere",
+          RESCHEDULING_LIMIT,
+          () -> FaultTestCluster.runningSlots(others) == REPLICAS);
       lost.forEach(one -> one.host().heal());
       faultTestCluster.awaitConvergence();
-      assertTrue(elsewhere.compareTo(ELSEWHERE.multipliedBy(SLACK)) < 0, elsewhere::toString);
     }
   }
 
@@ -84,13 +77,5 @@ final class LeaderAndWorkerFailureIT {
     Poller.assertStaysTrue("its tasks run on", BREAK, () -> worker.tasks().containsAll(before));
     relay.host().heal();
     faultTestCluster.awaitConvergence();
-  }
-
-  private static long slots(List<FaultTestNode> machines) {
-    return machines.stream()
-        .flatMap(one -> one.tasks().stream())
-        .map(RunningTask::slot)
-        .distinct()
-        .count();
   }
 }

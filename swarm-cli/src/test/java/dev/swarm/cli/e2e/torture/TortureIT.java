@@ -24,9 +24,6 @@ import org.junit.jupiter.api.Timeout;
  */
 @NeedsHosts
 final class TortureIT {
-  private static final Duration MEDIAN_GAP = Duration.ofMillis(1500);
-  private static final Duration WORST_GAP = Duration.ofSeconds(3);
-
   /** The hard limit on a write outage, which must hold even on a busy machine. */
   private static final Duration MAX_OUTAGE = Duration.ofSeconds(15);
 
@@ -38,9 +35,6 @@ final class TortureIT {
   private final Random random = new Random(seed);
   private final OperationHistory operationHistory = new OperationHistory();
   private final AcknowledgedWrites acknowledgedWrites = new AcknowledgedWrites();
-
-  /** For each leader failure, the longest gap between acknowledged writes before the next fault. */
-  private final List<Duration> losses = new ArrayList<>();
 
   @Test
   @Timeout(value = 1, unit = TimeUnit.DAYS)
@@ -62,7 +56,6 @@ final class TortureIT {
       }
       testEnvironment.journal().step(acknowledgedWrites.count() + " writes were acknowledged");
       assertEquals(List.of(), operationHistory.violations());
-      reportOutages(testEnvironment);
     }
   }
 
@@ -92,8 +85,8 @@ final class TortureIT {
     fault.heal(hit);
     awaitWrites();
     if (hit == leader && fault.forcesElection()) {
-      losses.add(acknowledgedWrites.longestGapSince(struck));
-      testEnvironment.journal().step("no write for " + losses.getLast().toMillis() + " ms");
+      Duration outage = acknowledgedWrites.longestGapSince(struck);
+      assertTrue(outage.compareTo(MAX_OUTAGE) < 0, "no write was acknowledged for " + outage);
     }
   }
 
@@ -107,16 +100,5 @@ final class TortureIT {
     int before = acknowledgedWrites.count();
     Poller.await(
         "clients write", LIMIT, () -> acknowledgedWrites.count() > before + WRITES_BETWEEN);
-  }
-
-  private void reportOutages(TestEnvironment testEnvironment) {
-    List<Duration> gaps = losses.stream().sorted().toList();
-    if (!gaps.isEmpty()) {
-      Duration median = gaps.get(gaps.size() / 2);
-      String of = "no write acknowledged after a leader's loss, of " + gaps.size() + ": ";
-      testEnvironment.journal().measurement(of + "median", median, MEDIAN_GAP);
-      testEnvironment.journal().measurement(of + "longest", gaps.getLast(), WORST_GAP);
-      assertTrue(gaps.getLast().compareTo(MAX_OUTAGE) < 0, "after " + gaps.getLast());
-    }
   }
 }
