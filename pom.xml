@@ -34,6 +34,10 @@
     <recompile.module>true</recompile.module>
     <!-- Many unit tests wait for elections and timeouts, so two JVMs share the test classes. -->
     <test.forks>2</test.forks>
+    <!-- The profile "random-order" overrides these. -->
+    <order.seed>0</order.seed>
+    <test.class.order>alphabetical</test.class.order>
+    <test.method.order>org.junit.jupiter.api.MethodOrderer$MethodName</test.method.order>
 
     <grpc.version>1.85.1</grpc.version>
     <protoc-gen-grpc-java.version>1.83.1</protoc-gen-grpc-java.version>
@@ -495,6 +499,22 @@
                 </resources>
               </configuration>
             </execution>
+            <execution>
+              <!-- If this build ends with .ci/TestReport.java, a failed test does not stop it, so
+                   that one run reports the failures of all modules. -->
+              <id>defer-test-failures</id>
+              <phase>generate-test-sources</phase>
+              <goals>
+                <goal>regex-property</goal>
+              </goals>
+              <configuration>
+                <name>test.failures.deferred</name>
+                <value>${session.goals} ${session.projects}</value>
+                <regex>\[(clean, )?verify\] .*:swarm-cli:.*</regex>
+                <replacement>true</replacement>
+                <failIfNoMatch>false</failIfNoMatch>
+              </configuration>
+            </execution>
           </executions>
         </plugin>
         <plugin>
@@ -522,8 +542,9 @@
               <include>**/*Properties.java</include>
             </includes>
             <forkCount>${test.forks}</forkCount>
-            <!-- The simulations, which use every core, come after the tests with real timeouts. -->
-            <runOrder>alphabetical</runOrder>
+            <runOrder>${test.class.order}</runOrder>
+            <redirectTestOutputToFile>true</redirectTestOutputToFile>
+            <testFailureIgnore>${test.failures.deferred}</testFailureIgnore>
             <!-- The initial sizes avoid full collections, which can outlast an election timeout.
                  FreePorts reads test.fork. -->
             <argLine>-Xms1g -Xmx2g -XX:MetaspaceSize=256m -XX:+UseSerialGC --sun-misc-unsafe-memory-access=allow -Dtest.fork=${surefire.forkNumber}</argLine>
@@ -535,6 +556,8 @@
                 junit.jupiter.execution.timeout.default = 5 m
                 junit.jupiter.execution.timeout.thread.mode.default = SEPARATE_THREAD
                 junit.jupiter.execution.timeout.threaddump.enabled = true
+                junit.jupiter.testmethod.order.default = ${test.method.order}
+                junit.jupiter.execution.order.random.seed = ${order.seed}
                 jqwik.reporting.onlyfailures = true
                 jqwik.database =
               </configurationParameters>
@@ -653,6 +676,21 @@
         <maven.compiler.useIncrementalCompilation>${recompile.module}</maven.compiler.useIncrementalCompilation>
         <test.forks>1</test.forks>
         <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
+      </properties>
+    </profile>
+    <profile>
+      <!-- -Dorder.seed=N: shuffles the test classes, and the methods of each class. -->
+      <id>random-order</id>
+      <activation>
+        <property>
+          <name>order.seed</name>
+        </property>
+      </activation>
+      <properties>
+        <test.class.order>random</test.class.order>
+        <test.method.order>org.junit.jupiter.api.MethodOrderer$Random</test.method.order>
+        <surefire.runOrder.random.seed>${order.seed}</surefire.runOrder.random.seed>
+        <failsafe.runOrder.random.seed>${order.seed}</failsafe.runOrder.random.seed>
       </properties>
     </profile>
     <profile>

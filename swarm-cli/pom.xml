@@ -319,6 +319,24 @@
               </arguments>
             </configuration>
           </execution>
+          <execution>
+            <!-- Fails the build if a test of any module failed. -->
+            <id>test-report</id>
+            <phase>verify</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <skip>${skipTests}</skip>
+              <executable>java</executable>
+              <arguments>
+                <argument>${project.basedir}/../.ci/TestReport.java</argument>
+                <argument>${project.basedir}/..</argument>
+                <argument>${project.build.directory}</argument>
+                <argument>${session.startTime.time}</argument>
+              </arguments>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
       <plugin>
@@ -440,7 +458,9 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
-          <argLine>-Xmx256m -XX:+UseSerialGC</argLine>
+          <argLine>-Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Dtest.fork=${surefire.forkNumber}</argLine>
+          <runOrder>${test.class.order}</runOrder>
+          <redirectTestOutputToFile>true</redirectTestOutputToFile>
           <skipITs>${skipTests}</skipITs>
           <forkedProcessTimeoutInSeconds>3600</forkedProcessTimeoutInSeconds>
           <trimStackTrace>true</trimStackTrace>
@@ -450,6 +470,8 @@
               junit.jupiter.execution.timeout.default = 10 m
               junit.jupiter.execution.timeout.thread.mode.default = SEPARATE_THREAD
               junit.jupiter.execution.timeout.threaddump.enabled = true
+              junit.jupiter.testmethod.order.default = ${test.method.order}
+              junit.jupiter.execution.order.random.seed = ${order.seed}
               junit.jupiter.execution.parallel.enabled = true
               junit.jupiter.execution.parallel.config.strategy = fixed
               junit.jupiter.execution.parallel.config.fixed.parallelism = 3
@@ -469,8 +491,6 @@
             </goals>
             <configuration>
               <forkCount>2</forkCount>
-              <!-- Shorter tests follow the longest, WalkthroughIT, so both JVMs finish together. -->
-              <runOrder>alphabetical</runOrder>
               <excludedGroups>alone</excludedGroups>
             </configuration>
           </execution>

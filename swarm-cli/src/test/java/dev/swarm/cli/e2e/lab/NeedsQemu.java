@@ -12,7 +12,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Retention(RetentionPolicy.RUNTIME)
 @ExtendWith(NeedsQemu.Condition.class)
 public @interface NeedsQemu {
-  final class Condition extends HostsCondition {
+  final class Condition extends ProgramsCondition {
     Condition() {
       super(List.of("qemu-x86_64"));
     }

@@ -10,7 +10,8 @@ import java.util.Locale;
 
 /**
  * The log of one end-to-end test. Writes steps, measurements, commands and their output to a file
- * under {@code target/e2e}. Steps and measurements also go to the console.
+ * under {@code target/e2e}. Steps and measurements also go to standard output. Only benchmarks take
+ * measurements, because a missed target does not fail.
  */
 public final class ScenarioLog {
   private final Path file;
@@ -30,6 +31,7 @@ public final class ScenarioLog {
       Files.createDirectories(directory);
       Path file = directory.resolve("story.log");
       Files.writeString(file, "");
+      say("Logs: " + directory.toAbsolutePath()); // read by .ci/TestReport.java
       return new ScenarioLog(story, file);
     } catch (IOException e) {
       throw new UncheckedIOException(e);

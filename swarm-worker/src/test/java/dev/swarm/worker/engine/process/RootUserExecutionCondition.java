@@ -10,18 +10,10 @@ final class RootUserExecutionCondition implements ExecutionCondition {
     if (System.getProperty("os.name", "").equals("Linux") && ProcessEngineContext.isRoot()) {
       return ConditionEvaluationResult.enabled("root, on Linux");
     }
-    String why = "tests of what a root daemon's processes may do need root, on Linux";
+    String why = "needs root, on Linux";
     if (Boolean.parseBoolean(System.getenv("CI"))) {
-      throw new IllegalStateException(why + "; CI must have it");
-    }
-    if (context.getTestMethod().isEmpty()) {
-      say("SKIPPED " + context.getDisplayName() + ": " + why);
+      throw new IllegalStateException("this test " + why + ", and CI=true forbids skipping it");
     }
     return ConditionEvaluationResult.disabled(why);
-  }
-
-  @SuppressWarnings("SystemOut")
-  private static void say(String text) {
-    System.out.println(text);
   }
 }
