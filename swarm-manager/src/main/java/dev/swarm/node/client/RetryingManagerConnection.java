@@ -60,14 +60,11 @@ final class RetryingManagerConnection {
   /** Sends a request that is safe to repeat to a gRPC service other than Control. */
   <S extends AbstractStub<S>, R> R callService(
       Function<Channel, S> factory, Function<S, R> request) {
-    return call(
-        control ->
-            request.apply(
-                factory
-                    .apply(control.getChannel())
-                    .withDeadline(control.getCallOptions().getDeadline())
-                    // A report on a large cluster exceeds gRPC's 4 MiB.
-                    .withMaxInboundMessageSize(Integer.MAX_VALUE)));
+    // A report on a large cluster exceeds gRPC's 4 MiB.
+    return retry(
+        factory.andThen(stub -> stub.withMaxInboundMessageSize(Integer.MAX_VALUE)),
+        request,
+        () -> {});
   }
 
   /**
@@ -76,6 +73,11 @@ final class RetryingManagerConnection {
    * @param outcomeUnknown called after each failed attempt that may have taken effect
    */
   <R> R call(Function<ControlBlockingStub, R> request, Runnable outcomeUnknown) {
+    return retry(ControlGrpc::newBlockingStub, request, outcomeUnknown);
+  }
+
+  private <S extends AbstractStub<S>, R> R retry(
+      Function<Channel, S> factory, Function<S, R> request, Runnable outcomeUnknown) {
     Deadline deadline = deadline();
     Duration attemptTimeout = FIRST_ATTEMPT_TIMEOUT;
     Status failure = Status.DEADLINE_EXCEEDED;
@@ -84,8 +86,7 @@ final class RetryingManagerConnection {
       Context callers = Context.ROOT.attach();
       try {
         return request.apply(
-            ControlGrpc.newBlockingStub(channel())
-                .withDeadline(deadline.minimum(after(attemptTimeout))));
+            factory.apply(channel()).withDeadline(deadline.minimum(after(attemptTimeout))));
       } catch (StatusRuntimeException e) {
         if (!isTransient(e.getStatus())) {
           throw translate(e.getStatus());

@@ -13,6 +13,8 @@ import dev.swarm.node.RestoreRequest;
 import dev.swarm.v1.DescribeRestoreRequest;
 import dev.swarm.v1.DescribeRestoreResponse;
 import dev.swarm.v1.FinishRestoreRequest;
+import dev.swarm.v1.RecoveryGrpc;
+import dev.swarm.v1.RecoveryGrpc.RecoveryBlockingStub;
 import dev.swarm.v1.UnknownTask;
 import dev.swarm.worker.address.AddressRules;
 import dev.swarm.worker.api.SwarmException;
@@ -81,7 +83,7 @@ final class BackupRestoreRoutes {
    */
   void describe(ApiExchange apiExchange) throws IOException {
     DescribeRestoreResponse said =
-        swarm.recovery().describeRestore(DescribeRestoreRequest.getDefaultInstance());
+        recovery().describeRestore(DescribeRestoreRequest.getDefaultInstance());
     ObjectNode out = JsonNodeFactory.instance.objectNode().put("HoldsStill", said.getHoldsStill());
     ArrayNode unknown = out.putArray("UnknownTasks");
     for (UnknownTask task : said.getUnknownList()) {
@@ -96,7 +98,11 @@ final class BackupRestoreRoutes {
   }
 
   void finish(ApiExchange apiExchange) throws IOException {
-    var _ = swarm.recovery().finishRestore(FinishRestoreRequest.getDefaultInstance());
+    var _ = recovery().finishRestore(FinishRestoreRequest.getDefaultInstance());
     apiExchange.reply(200);
+  }
+
+  private RecoveryBlockingStub recovery() {
+    return swarm.stub(RecoveryGrpc::newBlockingStub);
   }
 }

@@ -6,6 +6,8 @@ import dev.swarm.cli.node.engineapi.http.ApiExchange;
 import dev.swarm.cli.node.engineapi.json.JoinTokenJsonMappings;
 import dev.swarm.v1.CreateInvitationRequest;
 import dev.swarm.v1.CreateInvitationResponse;
+import dev.swarm.v1.InvitationsGrpc;
+import dev.swarm.v1.InvitationsGrpc.InvitationsBlockingStub;
 import dev.swarm.v1.ListInvitationsRequest;
 import dev.swarm.v1.RemoveInvitationRequest;
 import java.io.IOException;
@@ -20,8 +22,7 @@ final class JoinTokenRoutes {
 
   void list(ApiExchange apiExchange) throws IOException {
     ArrayNode out = JsonNodeFactory.instance.arrayNode();
-    swarm
-        .invitations()
+    invitations()
         .listInvitations(ListInvitationsRequest.getDefaultInstance())
         .getInvitationsList()
         .forEach(each -> out.add(JoinTokenJsonMappings.INVITATION.write(each)));
@@ -31,7 +32,7 @@ final class JoinTokenRoutes {
   void create(ApiExchange apiExchange) throws IOException {
     CreateInvitationRequest request =
         apiExchange.body(JoinTokenJsonMappings.REQUEST, CreateInvitationRequest.class);
-    CreateInvitationResponse made = swarm.invitations().createInvitation(request);
+    CreateInvitationResponse made = invitations().createInvitation(request);
     apiExchange.reply(
         201,
         JsonNodeFactory.instance
@@ -42,10 +43,13 @@ final class JoinTokenRoutes {
 
   void remove(ApiExchange apiExchange) throws IOException {
     var _ =
-        swarm
-            .invitations()
+        invitations()
             .removeInvitation(
                 RemoveInvitationRequest.newBuilder().setId(apiExchange.variable("id")).build());
     apiExchange.reply(204);
+  }
+
+  private InvitationsBlockingStub invitations() {
+    return swarm.stub(InvitationsGrpc::newBlockingStub);
   }
 }

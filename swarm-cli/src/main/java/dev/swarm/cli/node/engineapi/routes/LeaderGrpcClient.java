@@ -1,14 +1,6 @@
 package dev.swarm.cli.node.engineapi.routes;
 
 import dev.swarm.cli.node.engineapi.http.ApiErrorException;
-import dev.swarm.v1.InvitationsGrpc;
-import dev.swarm.v1.InvitationsGrpc.InvitationsBlockingStub;
-import dev.swarm.v1.RecoveryGrpc;
-import dev.swarm.v1.RecoveryGrpc.RecoveryBlockingStub;
-import dev.swarm.v1.RevisionsGrpc;
-import dev.swarm.v1.RevisionsGrpc.RevisionsBlockingStub;
-import dev.swarm.v1.WhatIfGrpc;
-import dev.swarm.v1.WhatIfGrpc.WhatIfBlockingStub;
 import docker.swarmkit.v1.Cluster;
 import docker.swarmkit.v1.ControlGrpc;
 import docker.swarmkit.v1.ControlGrpc.ControlBlockingStub;
@@ -70,22 +62,6 @@ final class LeaderGrpcClient {
         .withDeadlineAfter(CALL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
         // A list of many tasks is larger than gRPC's 4 MiB.
         .withMaxInboundMessageSize(Integer.MAX_VALUE);
-  }
-
-  RecoveryBlockingStub recovery() {
-    return stub(RecoveryGrpc::newBlockingStub);
-  }
-
-  RevisionsBlockingStub revisions() {
-    return stub(RevisionsGrpc::newBlockingStub);
-  }
-
-  WhatIfBlockingStub whatIf() {
-    return stub(WhatIfGrpc::newBlockingStub);
-  }
-
-  InvitationsBlockingStub invitations() {
-    return stub(InvitationsGrpc::newBlockingStub);
   }
 
   /**

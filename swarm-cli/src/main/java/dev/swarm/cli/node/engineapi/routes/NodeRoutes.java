@@ -5,6 +5,7 @@ import dev.swarm.cli.node.engineapi.http.ApiExchange;
 import dev.swarm.cli.node.engineapi.http.QueryFilters;
 import dev.swarm.cli.node.engineapi.json.NodeJsonMappings;
 import dev.swarm.v1.ReadmitNodeRequest;
+import dev.swarm.v1.RecoveryGrpc;
 import docker.swarmkit.v1.ListNodesRequest;
 import docker.swarmkit.v1.Node;
 import docker.swarmkit.v1.NodeRole;
@@ -72,7 +73,7 @@ final class NodeRoutes {
     String id = swarm.node(apiExchange.variable("id")).getId();
     String token =
         swarm
-            .recovery()
+            .stub(RecoveryGrpc::newBlockingStub)
             .readmitNode(ReadmitNodeRequest.newBuilder().setNodeId(id).build())
             .getToken();
     apiExchange.reply(200, JsonNodeFactory.instance.objectNode().put("Token", token));

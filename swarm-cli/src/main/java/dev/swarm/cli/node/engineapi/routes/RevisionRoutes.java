@@ -11,6 +11,8 @@ import dev.swarm.v1.FinishRevisionRequest;
 import dev.swarm.v1.ListRevisionsRequest;
 import dev.swarm.v1.RecordRevisionRequest;
 import dev.swarm.v1.RemoveRevisionsRequest;
+import dev.swarm.v1.RevisionsGrpc;
+import dev.swarm.v1.RevisionsGrpc.RevisionsBlockingStub;
 import dev.swarm.v1.RollBackStackRequest;
 import dev.swarm.v1.RotateDataRequest;
 import docker.swarmkit.v1.Annotations;
@@ -38,7 +40,7 @@ final class RevisionRoutes {
 
   private void apply(ApiExchange exchange, ApplyDataRequest.Builder request) throws IOException {
     request.setDryRun(exchange.strictFlag("dryRun"));
-    exchange.reply(200, RevisionJsonMappings.write(swarm.revisions().applyData(request.build())));
+    exchange.reply(200, RevisionJsonMappings.write(revisions().applyData(request.build())));
   }
 
   void rotateSecret(ApiExchange exchange) throws IOException {
@@ -57,13 +59,13 @@ final class RevisionRoutes {
             .setKind(kind)
             .setName(VersionNames.original(found.getName()))
             .build();
-    exchange.reply(200, RevisionJsonMappings.write(swarm.revisions().rotateData(request)));
+    exchange.reply(200, RevisionJsonMappings.write(revisions().rotateData(request)));
   }
 
   void list(ApiExchange exchange) throws IOException {
     var request = ListRevisionsRequest.newBuilder().setStack(stack(exchange)).build();
     exchange.replyList(
-        swarm.revisions().listRevisions(request).getRevisionsList(), RevisionJsonMappings::write);
+        revisions().listRevisions(request).getRevisionsList(), RevisionJsonMappings::write);
   }
 
   void record(ApiExchange exchange) throws IOException {
@@ -72,7 +74,7 @@ final class RevisionRoutes {
         exchange.body(RevisionJsonMappings.RECORD, RecordRevisionRequest.class).toBuilder()
             .setStack(stack)
             .build();
-    exchange.reply(200, RevisionJsonMappings.write(swarm.revisions().recordRevision(request)));
+    exchange.reply(200, RevisionJsonMappings.write(revisions().recordRevision(request)));
   }
 
   void finish(ApiExchange exchange) throws IOException {
@@ -81,12 +83,12 @@ final class RevisionRoutes {
         exchange.body(RevisionJsonMappings.FINISH, FinishRevisionRequest.class).toBuilder()
             .setStack(stack)
             .build();
-    exchange.reply(200, RevisionJsonMappings.write(swarm.revisions().finishRevision(request)));
+    exchange.reply(200, RevisionJsonMappings.write(revisions().finishRevision(request)));
   }
 
   void remove(ApiExchange exchange) throws IOException {
     var request = RemoveRevisionsRequest.newBuilder().setStack(stack(exchange)).build();
-    var _ = swarm.revisions().removeRevisions(request);
+    var _ = revisions().removeRevisions(request);
     exchange.reply(204);
   }
 
@@ -96,7 +98,7 @@ final class RevisionRoutes {
         exchange.body(RevisionJsonMappings.ROLLBACK, RollBackStackRequest.class).toBuilder()
             .setStack(stack)
             .build();
-    exchange.reply(200, RevisionJsonMappings.write(swarm.revisions().rollBackStack(request)));
+    exchange.reply(200, RevisionJsonMappings.write(revisions().rollBackStack(request)));
   }
 
   private static String stack(ApiExchange exchange) {
@@ -105,5 +107,9 @@ final class RevisionRoutes {
       throw ApiErrorException.missingName("stack");
     }
     return name;
+  }
+
+  private RevisionsBlockingStub revisions() {
+    return swarm.stub(RevisionsGrpc::newBlockingStub);
   }
 }

@@ -3,6 +3,7 @@ package dev.swarm.cli.node.engineapi.routes;
 import dev.swarm.cli.node.engineapi.http.ApiExchange;
 import dev.swarm.cli.node.engineapi.json.WhatIfJsonMappings;
 import dev.swarm.v1.Prediction;
+import dev.swarm.v1.WhatIfGrpc;
 import dev.swarm.v1.WhatIfRequest;
 import java.io.IOException;
 
@@ -16,7 +17,7 @@ final class WhatIfRoute {
 
   void predict(ApiExchange apiExchange) throws IOException {
     WhatIfRequest request = apiExchange.body(WhatIfJsonMappings.REQUEST, WhatIfRequest.class);
-    Prediction prediction = swarm.whatIf().predict(request);
+    Prediction prediction = swarm.stub(WhatIfGrpc::newBlockingStub).predict(request);
     apiExchange.reply(200, WhatIfJsonMappings.PREDICTION.write(prediction));
   }
 }
