@@ -1,8 +1,8 @@
 package dev.swarm.manager;
 
+import dev.swarm.core.model.NodeId;
 import dev.swarm.core.net.HostPort;
 import dev.swarm.core.pki.IdentityHolder;
-import dev.swarm.core.wire.Bounds;
 import dev.swarm.manager.ca.NodeCaService;
 import dev.swarm.manager.edge.Edge;
 import dev.swarm.manager.members.LeaderGate;
@@ -13,16 +13,7 @@ import dev.swarm.manager.tls.ManagerPort;
 import dev.swarm.manager.tls.OpenCalls;
 import dev.swarm.manager.tls.P521NodeDetector;
 import dev.swarm.manager.tls.PortLoops;
-import dev.swarm.v1.DrainsGrpc;
-import dev.swarm.v1.MaintenanceGrpc;
-import dev.swarm.v1.RevisionsGrpc;
-import dev.swarm.v1.StatsGrpc;
-import dev.swarm.v1.WhatIfGrpc;
-import docker.swarmkit.v1.ControlGrpc;
-import docker.swarmkit.v1.LogsGrpc;
 import docker.swarmkit.v1.NodeRole;
-import docker.swarmkit.v1.WatchGrpc;
-import io.grpc.BindableService;
 import io.grpc.Context;
 import io.grpc.Contexts;
 import io.grpc.Metadata;
@@ -34,7 +25,6 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerMethodDefinition;
-import io.grpc.ServerServiceDefinition;
 import io.grpc.inprocess.InProcessServerBuilder;
 import io.grpc.netty.NettyServerBuilder;
 import java.io.IOException;
@@ -44,32 +34,22 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 
 /** Serves a manager's gRPC services in-process and, if configured, on its TCP port. */
 final class GrpcServers implements AutoCloseable {
   private static final int SHUTDOWN_SECONDS_MAX = 3;
 
-  /** The services that a manager calls on behalf of API clients. */
-  private static final Set<String> CLIENT_SERVICES =
-      Set.of(
-          ControlGrpc.SERVICE_NAME,
-          WatchGrpc.SERVICE_NAME,
-          LogsGrpc.SERVICE_NAME,
-          DrainsGrpc.SERVICE_NAME,
-          MaintenanceGrpc.SERVICE_NAME,
-          StatsGrpc.SERVICE_NAME,
-          WhatIfGrpc.SERVICE_NAME,
-          RevisionsGrpc.SERVICE_NAME);
-
   private final List<Server> servers = new ArrayList<>();
   private final Edge edge;
+  private final OpenCalls calls;
   private Optional<PortLoops> loops = Optional.empty();
 
-  private GrpcServers(Edge edge) {
+  private GrpcServers(Edge edge, OpenCalls calls) {
+    this.calls = calls;
     this.edge = edge;
   }
 
@@ -77,8 +57,6 @@ final class GrpcServers implements AutoCloseable {
    * Starts the in-process server and, if configured, the TCP server. TCP connections wait until
    * {@link #acceptConnections} is called.
    *
-   * @param services served by both; all but the health checks run only on the leader
-   * @param log the Raft service, served over TCP only
    * @param calls authorizes calls, and ends those that lose permission
    * @param edge limits incoming connections and messages
    * @throws IOException with a user-facing message if the port is in use
@@ -86,22 +64,25 @@ final class GrpcServers implements AutoCloseable {
   static GrpcServers open(
       ManagerOptions options,
       String localName,
-      List<BindableService> services,
-      Optional<BindableService> log,
+      List<GrpcService> services,
       LeaderGate gate,
       Authority authority,
       OpenCalls calls,
       Edge edge,
       P521NodeDetector p521Nodes)
       throws IOException {
-    GrpcServers opened = new GrpcServers(edge);
+    GrpcServers opened = new GrpcServers(edge, calls);
     try {
       // In-process calls run on the caller's thread: a handoff costs more than most calls.
       InProcessServerBuilder local =
           InProcessServerBuilder.forName(localName)
               .directExecutor()
               .intercept(asManager(options.identity()));
-      opened.start(local, services, options, gate, calls);
+      List<GrpcService> inProcess =
+          services.stream()
+              .filter(service -> service.routing() != GrpcService.Routing.RAFT)
+              .toList();
+      opened.start(local, inProcess, options, gate);
       if (options.listen().isPresent()) {
         InetSocketAddress address = options.listen().get();
         NettyServerBuilder port =
@@ -110,12 +91,14 @@ final class GrpcServers implements AutoCloseable {
         PortLoops loops = new PortLoops();
         opened.loops = Optional.of(loops);
         loops.serve(port);
-        edge.guard(port);
+        edge.guard(
+            port,
+            services.stream()
+                .flatMap(service -> service.nonBlockingMethods().stream())
+                .collect(Collectors.toUnmodifiableSet()));
         edge.holdConnections(port);
-        log.ifPresent(
-            service -> port.addService(edge.guard(service.bindService(), Optional.empty())));
         try {
-          opened.start(port, services, options, gate, calls);
+          opened.start(port, services, options, gate);
         } catch (IOException e) {
           throw new IOException("listen tcp " + HostPort.of(address) + ": " + reason(e), e);
         }
@@ -128,29 +111,23 @@ final class GrpcServers implements AutoCloseable {
   }
 
   private void start(
-      ServerBuilder<?> server,
-      List<BindableService> services,
-      ManagerOptions options,
-      LeaderGate gate,
-      OpenCalls calls)
+      ServerBuilder<?> server, List<GrpcService> services, ManagerOptions options, LeaderGate gate)
       throws IOException {
-    for (BindableService service : services) {
-      ServerServiceDefinition behind =
-          ServerInterceptors.intercept(
-              service,
-              calls,
-              gate,
-              NodeCaService.program(),
-              new CallerAddress(options.advertise().host()));
-      server.addService(edge.guard(behind, Optional.of(bounds(behind))));
+    ServerInterceptor program = NodeCaService.program();
+    ServerInterceptor address = new CallerAddress(options.advertise().host());
+    for (GrpcService service : services) {
+      // The last interceptor runs first.
+      List<ServerInterceptor> interceptors =
+          switch (service.routing()) {
+            case LEADER -> List.of(calls, gate, program, address);
+            case ANY_MANAGER -> List.of(calls, program, address);
+            case RAFT -> List.of();
+          };
+      server.addService(
+          edge.guard(
+              ServerInterceptors.intercept(service.handlers(), interceptors), service.limits()));
     }
     servers.add(server.build().start());
-  }
-
-  private static Bounds bounds(ServerServiceDefinition service) {
-    return CLIENT_SERVICES.contains(service.getServiceDescriptor().getName())
-        ? Bounds.OF_PEOPLE
-        : Bounds.OF_NODES;
   }
 
   private static String reason(IOException e) {
@@ -183,6 +160,10 @@ final class GrpcServers implements AutoCloseable {
         .flatMap(service -> service.getMethods().stream())
         .<MethodDescriptor<?, ?>>map(ServerMethodDefinition::getMethodDescriptor)
         .toList();
+  }
+
+  int streamsOf(NodeId node) {
+    return calls.of(node.value());
   }
 
   Optional<Integer> port() {

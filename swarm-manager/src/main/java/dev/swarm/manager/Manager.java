@@ -1,5 +1,12 @@
 package dev.swarm.manager;
 
+import static dev.swarm.core.wire.Bounds.OF_NODES;
+import static dev.swarm.core.wire.Bounds.OF_PEOPLE;
+import static dev.swarm.manager.tls.Access.ANYONE;
+import static dev.swarm.manager.tls.Access.LOG_MEMBER;
+import static dev.swarm.manager.tls.Access.MANAGER;
+import static dev.swarm.manager.tls.Access.NODE;
+
 import dev.swarm.core.PublicApi;
 import dev.swarm.core.codec.EntryCodec;
 import dev.swarm.core.control.cluster.ClusterSecrets;
@@ -80,13 +87,15 @@ import dev.swarm.manager.tls.Caller;
 import dev.swarm.manager.tls.OpenCalls;
 import dev.swarm.manager.tls.P521NodeDetector;
 import dev.swarm.v1.ClusterCheckupGrpc;
+import dev.swarm.v1.ExecGrpc;
 import dev.swarm.v1.ListSilencesRequest;
 import dev.swarm.v1.ManagerCheckupGrpc;
 import dev.swarm.v1.ReadIndexRequest;
 import dev.swarm.v1.RecoveryGrpc;
 import dev.swarm.v1.TellFeatureLevelRequest;
+import docker.swarmkit.v1.CAGrpc;
+import docker.swarmkit.v1.LogBrokerGrpc;
 import docker.swarmkit.v1.NodeSpec;
-import io.grpc.BindableService;
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
@@ -97,6 +106,7 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -168,8 +178,6 @@ public final class Manager implements AutoCloseable {
   private final RoleKeeper roles;
   private final UnlockKeySync keySync;
   private final WatchService watch;
-  private final Authority authority;
-  private final OpenCalls calls;
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
   private final CompletableFuture<Void> entered = new CompletableFuture<>();
   private final HealthService health = new HealthService();
@@ -241,13 +249,6 @@ public final class Manager implements AutoCloseable {
     control.listen(stateConditionNotifier);
     watch = new WatchService(blocking);
     control.listen(watch);
-    authority =
-        new Authority(
-            options.identity().current().clusterId(),
-            certificate -> CertificateStanding.of(control.snapshot(), certificate),
-            ServiceAccess.LEVELS);
-    calls = new OpenCalls(authority, blocking);
-    control.listen(calls);
     String name = "swarm-" + ids.next();
     localChannel = InProcessChannelBuilder.forName(name).build();
     ownCheckup = new OwnCheckup(log.log(), localChannel, options.directory(), clock, blocking);
@@ -331,7 +332,8 @@ public final class Manager implements AutoCloseable {
     }
   }
 
-  private GrpcServers serve(String localName) throws IOException {
+  /** Registers every gRPC service that this manager serves. */
+  private List<GrpcService> services() {
     CertificateIssuer issuer =
         new CertificateIssuer(
             control,
@@ -341,42 +343,81 @@ public final class Manager implements AutoCloseable {
             options.certificateValidity(),
             new Cfssl(options.identity()),
             blocking);
-    List<BindableService> services = new ArrayList<>();
-    if (log.isShared()) {
-      services.add(
-          new ManagersService(control, log.log(), log::keys, log::dial, blocking, roles::enter));
-    }
     WhatIfService whatIf = new WhatIfService(control, voters::status, clock, portCalls);
-    services.addAll(
-        List.of(
-            new CaService(issuer),
-            new NodeCaService(issuer, new TokenGuesses(clock)),
-            new DispatcherService(dispatcher),
-            new NodeUpdatesService(dispatcher),
-            new AgentRequestsService(dispatcher.requests()),
-            new LogBrokerService(broker, Caller::currentNode, Replies::status),
-            new LogsService(broker, Replies::status),
-            new ExecService(execs),
+    List<GrpcService> services = new ArrayList<>();
+    Collections.addAll(
+        services,
+        // For joining nodes and agents.
+        GrpcService.of(new CaService(issuer), MANAGER, OF_NODES)
+            .except(CAGrpc.getGetRootCACertificateMethod(), ANYONE),
+        GrpcService.of(new NodeCaService(issuer, new TokenGuesses(clock)), ANYONE, OF_NODES),
+        GrpcService.of(new DispatcherService(dispatcher), NODE, OF_NODES).nonBlocking(),
+        GrpcService.of(new NodeUpdatesService(dispatcher), NODE, OF_NODES).nonBlocking(),
+        GrpcService.of(new AgentRequestsService(dispatcher.requests()), NODE, OF_NODES)
+            .nonBlocking(),
+        GrpcService.of(
+                new LogBrokerService(broker, Caller::currentNode, Replies::status), NODE, OF_NODES)
+            .nonBlocking(List.of(LogBrokerGrpc.getListenSubscriptionsMethod())),
+        GrpcService.of(new ResourceService(control, Caller::currentNode), NODE, OF_NODES),
+        // For other managers. Health checks must work without a leader.
+        GrpcService.of(health, LOG_MEMBER, OF_NODES).onAnyManager(),
+        GrpcService.of(
+                new ManagerCheckupService(ownCheckup, () -> control.snapshot().index()),
+                LOG_MEMBER,
+                OF_NODES)
+            .onAnyManager(),
+        GrpcService.of(
+            new ClusterCheckupService(
+                log.log(), dispatcher.heard()::all, dispatcher::silences, this::setAside),
+            MANAGER,
+            OF_NODES),
+        // For API clients, which call through a manager.
+        GrpcService.of(
             measured.reads(new ControlService(measured.requests(control), controlSettings())),
-            new ManagerCheckupService(ownCheckup, () -> control.snapshot().index()),
-            new StatsService(control, dispatcher.requests(), clock, blocking),
+            MANAGER,
+            OF_PEOPLE),
+        GrpcService.of(watch, MANAGER, OF_PEOPLE),
+        GrpcService.of(new LogsService(broker, Replies::status), MANAGER, OF_PEOPLE),
+        GrpcService.of(new ExecService(execs), MANAGER, OF_NODES)
+            .except(ExecGrpc.getAttachMethod(), NODE),
+        GrpcService.of(
+            new StatsService(control, dispatcher.requests(), clock, blocking), MANAGER, OF_PEOPLE),
+        GrpcService.of(
             new MaintenanceService(
                 control,
                 () -> new LeaderMaintenanceFacts(log.log(), log::dial, checkup, dispatcher.heard()),
                 clock,
                 ids,
                 portCalls),
-            new ClusterCheckupService(
-                log.log(), dispatcher.heard()::all, dispatcher::silences, this::setAside),
-            new RecoveryService(control, log.log(), dispatcher::returned),
-            new InvitationsService(control, secrets, clock),
-            new RevisionsService(control, blocking),
-            whatIf,
-            new DrainService(control, whatIf, clock, portCalls),
-            new TaskMovesService(control, clock, blocking),
-            new ResourceService(control, Caller::currentNode),
-            watch,
-            health));
+            MANAGER,
+            OF_PEOPLE),
+        GrpcService.of(
+            new RecoveryService(control, log.log(), dispatcher::returned), MANAGER, OF_NODES),
+        GrpcService.of(new InvitationsService(control, secrets, clock), MANAGER, OF_NODES),
+        GrpcService.of(new RevisionsService(control, blocking), MANAGER, OF_PEOPLE),
+        GrpcService.of(whatIf, MANAGER, OF_PEOPLE),
+        GrpcService.of(new DrainService(control, whatIf, clock, portCalls), MANAGER, OF_PEOPLE),
+        GrpcService.of(new TaskMovesService(control, clock, blocking), MANAGER, OF_NODES));
+    if (log.isShared()) {
+      services.add(
+          GrpcService.of(
+              new ManagersService(control, log.log(), log::keys, log::dial, blocking, roles::enter),
+              MANAGER,
+              OF_NODES));
+    }
+    log.service().map(GrpcService::raft).ifPresent(services::add);
+    return services;
+  }
+
+  private GrpcServers serve(String localName) throws IOException {
+    List<GrpcService> services = services();
+    Authority authority =
+        new Authority(
+            options.identity().current().clusterId(),
+            certificate -> CertificateStanding.of(control.snapshot(), certificate),
+            GrpcService.accessOf(services));
+    OpenCalls calls = new OpenCalls(authority, blocking);
+    control.listen(calls);
     P521NodeDetector p521Nodes = new P521NodeDetector();
     control.listen(p521Nodes);
     NodeAddresses nodeAddresses = new NodeAddresses();
@@ -387,8 +428,7 @@ public final class Manager implements AutoCloseable {
             (session, method) ->
                 leads() ? authority.authorizedNode(session, method) : Optional.empty());
     Edge edge = new Edge(nodeAddresses, portCalls, clock, new RemoteLog(), directCalls);
-    return GrpcServers.open(
-        options, localName, services, log.service(), gate, authority, calls, edge, p521Nodes);
+    return GrpcServers.open(options, localName, services, gate, authority, calls, edge, p521Nodes);
   }
 
   /**
@@ -484,7 +524,8 @@ public final class Manager implements AutoCloseable {
 
   /** Returns the number of open gRPC streams that {@code node} started or forwarded. */
   int streamsOf(NodeId node) {
-    return calls.of(node.value());
+    GrpcServers open = grpcServers;
+    return open == null ? 0 : open.streamsOf(node);
   }
 
   /** Registers a worker that will run in this JVM and connect through {@link #link}. */

@@ -14,6 +14,7 @@ import dev.swarm.core.pki.PrivateKeys;
 import dev.swarm.core.pki.RootCertificate;
 import dev.swarm.core.pki.Validity;
 import dev.swarm.manager.RandomIds;
+import dev.swarm.manager.tls.Access;
 import dev.swarm.manager.tls.Authority;
 import dev.swarm.manager.tls.Caller;
 import dev.swarm.manager.tls.ManagerPort;
@@ -81,7 +82,21 @@ final class FakeManagerServer implements AutoCloseable {
   }
 
   Server start(SslContext sslContext) throws IOException {
-    Authority rights = new Authority(CLUSTER, this::standing, Map.of());
+    Authority rights =
+        new Authority(
+            CLUSTER,
+            this::standing,
+            Map.of(
+                CAGrpc.SERVICE_NAME,
+                Access.MANAGER,
+                CAGrpc.getGetRootCACertificateMethod().getFullMethodName(),
+                Access.ANYONE,
+                NodeCAGrpc.SERVICE_NAME,
+                Access.ANYONE,
+                HealthGrpc.SERVICE_NAME,
+                Access.LOG_MEMBER,
+                DispatcherGrpc.SERVICE_NAME,
+                Access.NODE));
     OpenCalls calls = new OpenCalls(rights, Runnable::run);
     return ManagerPort.builder(
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), manager, rights)

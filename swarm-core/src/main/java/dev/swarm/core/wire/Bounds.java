@@ -58,7 +58,7 @@ public record Bounds(int textBytesMax, int elementsMax, Map<String, Limit> speci
               list("PublishLogsMessage.messages", 4 << 20, 10_000)));
 
   /**
-   * The limits for the Control, Watch and Logs services, which authenticated API clients call. Each
+   * The limits for services that only authenticated API clients call, such as Control. Each
    * object's own validation also applies.
    */
   public static final Bounds OF_PEOPLE = new Bounds(2 << 20, 20_000, Map.of());

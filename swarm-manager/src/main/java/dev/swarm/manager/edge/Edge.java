@@ -10,6 +10,7 @@ import io.netty.channel.ServerChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -78,9 +79,18 @@ public final class Edge {
     return received.guard(service, bounds);
   }
 
-  /** Installs the connection limits and executors on a server, which must use NIO event loops. */
+  /** Like {@link #guard(NettyServerBuilder, Set)}, for a server whose handlers may all block. */
   public void guard(NettyServerBuilder server) {
-    executors.install(server);
+    guard(server, Set.of());
+  }
+
+  /**
+   * Installs the connection limits and executors on a server, which must use NIO event loops.
+   *
+   * @param nonBlocking the full names of the methods that may run on an event loop
+   */
+  public void guard(NettyServerBuilder server, Set<String> nonBlocking) {
+    executors.install(server, nonBlocking);
     server
         .channelFactory(this::newPort)
         .addStreamTracerFactory(budgets)

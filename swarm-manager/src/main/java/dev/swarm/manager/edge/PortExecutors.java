@@ -1,14 +1,11 @@
 package dev.swarm.manager.edge;
 
-import dev.swarm.v1.AgentRequestsGrpc;
-import dev.swarm.v1.NodeUpdatesGrpc;
-import docker.swarmkit.v1.DispatcherGrpc;
-import docker.swarmkit.v1.LogBrokerGrpc;
 import io.grpc.Metadata;
-import io.grpc.MethodDescriptor;
 import io.grpc.ServerBuilder;
 import io.grpc.ServerCall;
+import io.grpc.ServerCallExecutorSupplier;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Executor;
 
 /**
@@ -32,15 +29,29 @@ final class PortExecutors {
     this.handshakes = handshakes;
   }
 
-  /** Configures {@code server}, which must also have an {@link InboundMemoryLimiter}. */
-  void install(ServerBuilder<?> server) {
-    server.executor(this::executeServerTask).callExecutor(this::executorOf);
+  /**
+   * Configures {@code server}, which must also have an {@link InboundMemoryLimiter}.
+   *
+   * @param nonBlocking the full names of the methods that may run on an event loop
+   */
+  void install(ServerBuilder<?> server, Set<String> nonBlocking) {
+    server
+        .executor(this::executeServerTask)
+        .callExecutor(
+            new ServerCallExecutorSupplier() {
+              @Override
+              public <Q, R> Executor getExecutor(ServerCall<Q, R> call, Metadata headers) {
+                return nonBlocking.contains(call.getMethodDescriptor().getFullMethodName())
+                    ? nonBlockingExecutor(headers)
+                    : pool;
+              }
+            });
   }
 
   /**
    * Runs a task of the gRPC server's default executor. A task that is itself an executor is a new
-   * call's callback queue: it runs inline, as it only looks up the method before moving to {@link
-   * #executorOf}. TLS handshake computations and brief cancellation notices run on a pool.
+   * call's callback queue: it runs inline, as it only looks up the method before moving to the
+   * call's own executor. TLS handshake computations and brief cancellation notices run on a pool.
    */
   private void executeServerTask(Runnable task) {
     if (task instanceof Executor) {
@@ -50,11 +61,9 @@ final class PortExecutors {
     }
   }
 
-  private Executor executorOf(ServerCall<?, ?> call, Metadata headers) {
+  private Executor nonBlockingExecutor(Metadata headers) {
     Optional<InboundMessageTracker> tracker = InboundMessageTracker.current();
-    if (tracker.isEmpty()
-        || !neverBlocks(call.getMethodDescriptor())
-        || headers.containsKey(ENCODING)) {
+    if (tracker.isEmpty() || headers.containsKey(ENCODING)) {
       return pool;
     }
     InboundMessageTracker request = tracker.get();
@@ -65,15 +74,5 @@ final class PortExecutors {
         pool.execute(task);
       }
     };
-  }
-
-  private static boolean neverBlocks(MethodDescriptor<?, ?> method) {
-    String service = method.getServiceName();
-    return DispatcherGrpc.SERVICE_NAME.equals(service)
-        || NodeUpdatesGrpc.SERVICE_NAME.equals(service)
-        || AgentRequestsGrpc.SERVICE_NAME.equals(service)
-        || method
-            .getFullMethodName()
-            .equals(LogBrokerGrpc.getListenSubscriptionsMethod().getFullMethodName());
   }
 }

@@ -18,13 +18,9 @@ import java.util.function.Supplier;
 
 /**
  * A gRPC interceptor that runs calls on the leader and forwards them from followers. Without a
- * leader, it holds calls for about the length of an election. The Raft and health check services
- * are exempt, because they must work without a leader.
+ * leader, it holds calls for about the length of an election.
  */
 public final class LeaderGate implements ServerInterceptor {
-  private static final Set<String> OPEN =
-      Set.of("dev.swarm.v1.Raft", "dev.swarm.v1.ManagerCheckup", "docker.swarmkit.v1.Health");
-
   /** Docker Engine's exact error text, which clients match on. */
   public static final String NO_LEADER =
       "The swarm does not have a leader. It's possible that too few managers are online. Make sure"
@@ -57,10 +53,6 @@ public final class LeaderGate implements ServerInterceptor {
   @Override
   public <Q, R> ServerCall.Listener<Q> interceptCall(
       ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
-    String service = String.valueOf(call.getMethodDescriptor().getServiceName());
-    if (OPEN.contains(service)) {
-      return next.startCall(call, headers);
-    }
     Optional<ServerCall.Listener<Q>> begun = begin(call, headers, next);
     if (begun.isPresent()) {
       return begun.get();

@@ -5,7 +5,6 @@ import dev.swarm.core.model.NodeId;
 import dev.swarm.core.pki.CredentialException;
 import dev.swarm.core.pki.PeerCertificate;
 import docker.swarmkit.v1.NodeRole;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
@@ -23,48 +22,25 @@ public final class Authority {
   public static final String NONE_ANY_MORE =
       "the manager that passed this call on has been demoted or removed";
 
-  private static final String PACKAGE = "docker.swarmkit.v1.";
-
-  /** The access level of each service; {@link #METHODS} has the exceptions. */
-  private static final Map<String, Access> SERVICES =
-      Map.of(
-          PACKAGE + "CA", Access.MANAGER,
-          PACKAGE + "NodeCA", Access.ANYONE,
-          PACKAGE + "Dispatcher", Access.NODE,
-          PACKAGE + "LogBroker", Access.NODE,
-          PACKAGE + "ResourceAllocator", Access.NODE,
-          PACKAGE + "Control", Access.MANAGER,
-          PACKAGE + "Logs", Access.MANAGER,
-          PACKAGE + "Health", Access.LOG_MEMBER,
-          PACKAGE + "Watch", Access.MANAGER);
-
-  private static final Map<String, Access> METHODS =
-      Map.of(
-          PACKAGE + "CA/GetRootCACertificate",
-          Access.ANYONE,
-          "dev.swarm.v1.Exec/Attach",
-          Access.NODE);
-
   private final String clusterId;
   private final Function<PeerCertificate, CertificateStanding> standing;
-  private final Map<String, Access> services;
+  private final Map<String, Access> levels;
 
   /**
    * Creates an authorizer.
    *
    * @param standing looks up a certificate in this manager's cluster state; runs per call on gRPC's
    *     threads, so must not block
-   * @param ownServices the access levels of additional services, by full service name
+   * @param levels the access levels, by full service name, and by full method name for exceptions;
+   *     all other calls are denied
    */
   public Authority(
       String clusterId,
       Function<PeerCertificate, CertificateStanding> standing,
-      Map<String, Access> ownServices) {
+      Map<String, Access> levels) {
     this.clusterId = clusterId;
     this.standing = standing;
-    Map<String, Access> all = new HashMap<>(ownServices);
-    all.putAll(SERVICES);
-    this.services = Map.copyOf(all);
+    this.levels = Map.copyOf(levels);
   }
 
   public sealed interface Verdict {
@@ -206,13 +182,13 @@ public final class Authority {
   }
 
   private Optional<Access> access(String method) {
-    Access exact = METHODS.get(method);
+    Access exact = levels.get(method);
     if (exact != null) {
       return Optional.of(exact);
     }
     int slash = method.lastIndexOf('/');
     return slash < 0
         ? Optional.empty()
-        : Optional.ofNullable(services.get(method.substring(0, slash)));
+        : Optional.ofNullable(levels.get(method.substring(0, slash)));
   }
 }

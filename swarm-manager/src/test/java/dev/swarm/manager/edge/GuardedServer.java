@@ -8,6 +8,7 @@ import dev.swarm.manager.loop.SystemClock;
 import dev.swarm.manager.tls.ManagerChannels;
 import dev.swarm.manager.tls.ManagerPort;
 import dev.swarm.manager.tls.PortLoops;
+import docker.swarmkit.v1.DispatcherGrpc;
 import docker.swarmkit.v1.NodeSpec;
 import io.grpc.BindableService;
 import io.grpc.ManagedChannel;
@@ -21,11 +22,15 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** A TLS server on loopback that is guarded by {@link Edge}, and a manager's channel to it. */
+/**
+ * A TLS server on loopback that is guarded by {@link Edge}, and a manager's channel to it. Only
+ * heartbeats are declared non-blocking.
+ */
 final class GuardedServer {
   private final PortLoops loops = new PortLoops();
   private final EventLoopGroup clientLoops =
@@ -52,7 +57,8 @@ final class GuardedServer {
             .sslContext(ManagerPort.sslContext(identity));
     services.forEach(builder::addService);
     loops.serve(builder);
-    new Edge(new NodeAddresses(), pool, clock, new RemoteLog(), directCalls).guard(builder);
+    new Edge(new NodeAddresses(), pool, clock, new RemoteLog(), directCalls)
+        .guard(builder, Set.of(DispatcherGrpc.getHeartbeatMethod().getFullMethodName()));
     server = builder.build().start();
     channel =
         new ManagerChannels(identity, clientLoops, Runnable::run)

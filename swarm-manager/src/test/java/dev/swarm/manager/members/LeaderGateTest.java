@@ -5,15 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import docker.swarmkit.v1.DispatcherGrpc;
-import docker.swarmkit.v1.HealthCheckRequest;
-import docker.swarmkit.v1.HealthCheckResponse;
-import docker.swarmkit.v1.HealthGrpc;
 import io.grpc.CallOptions;
 import io.grpc.Deadline;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerServiceDefinition;
-import io.grpc.Status;
 import io.grpc.Status.Code;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
@@ -332,39 +328,5 @@ class LeaderGateTest {
 
     managers.leads = true;
     assertEquals(List.of("own: hello"), managers.say("hello", headers, CallOptions.DEFAULT).all());
-  }
-
-  /** Clients use the health check to find out whether there is a leader. */
-  @Test
-  void healthCheckIsAnsweredWithoutALeader() {
-    var health =
-        new HealthGrpc.HealthImplBase() {
-          @Override
-          public void check(
-              HealthCheckRequest request, StreamObserver<HealthCheckResponse> answer) {
-            answer.onError(Status.INTERNAL.withDescription("own").asRuntimeException());
-          }
-        };
-    try (var alone = new ForwardingFixture(health.bindService(), other.service())) {
-      ResponseRecorder responseRecorder = new ResponseRecorder();
-      HealthGrpc.newStub(alone.channel)
-          .check(
-              HealthCheckRequest.getDefaultInstance(),
-              new StreamObserver<>() {
-                @Override
-                public void onNext(HealthCheckResponse response) {}
-
-                @Override
-                public void onError(Throwable failure) {
-                  responseRecorder.onError(failure);
-                }
-
-                @Override
-                public void onCompleted() {
-                  responseRecorder.onCompleted();
-                }
-              });
-      assertEquals("own", responseRecorder.end().description());
-    }
   }
 }

@@ -13,12 +13,8 @@ import dev.swarm.core.pki.Validity;
 import docker.swarmkit.v1.CAGrpc;
 import docker.swarmkit.v1.ControlGrpc;
 import docker.swarmkit.v1.DispatcherGrpc;
-import docker.swarmkit.v1.LogBrokerGrpc;
-import docker.swarmkit.v1.LogsGrpc;
 import docker.swarmkit.v1.NodeCAGrpc;
 import docker.swarmkit.v1.NodeRole;
-import docker.swarmkit.v1.ResourceAllocatorGrpc;
-import docker.swarmkit.v1.WatchGrpc;
 import io.grpc.Attributes;
 import io.grpc.Grpc;
 import io.grpc.Metadata;
@@ -58,7 +54,7 @@ class CallerInterceptorTest {
   private static final SSLSession FOREIGN = session("theirs", NodeRole.MANAGER, "m");
 
   private final Authority authority =
-      new Authority(CLUSTER, CallerInterceptorTest::standing, Map.of());
+      new Authority(CLUSTER, CallerInterceptorTest::standing, AccessFixture.LEVELS);
   private final CallerInterceptor outer = new CallerInterceptor(authority);
   private final OpenCalls inner = new OpenCalls(authority, Runnable::run);
 
@@ -225,19 +221,12 @@ class CallerInterceptorTest {
   }
 
   private static final List<MethodDescriptor<?, ?>> FOR_NODES =
-      methods(
-          DispatcherGrpc.getServiceDescriptor(),
-          LogBrokerGrpc.getServiceDescriptor(),
-          ResourceAllocatorGrpc.getServiceDescriptor());
+      methods(DispatcherGrpc.getServiceDescriptor());
 
   private static final List<MethodDescriptor<?, ?>> FOR_MANAGERS = forManagers();
 
   private static List<MethodDescriptor<?, ?>> forManagers() {
-    List<MethodDescriptor<?, ?>> methods =
-        methods(
-            ControlGrpc.getServiceDescriptor(),
-            LogsGrpc.getServiceDescriptor(),
-            WatchGrpc.getServiceDescriptor());
+    List<MethodDescriptor<?, ?>> methods = methods(ControlGrpc.getServiceDescriptor());
     methods.add(CAGrpc.getGetUnlockKeyMethod());
     return methods;
   }

@@ -15,12 +15,8 @@ import docker.swarmkit.v1.CAGrpc;
 import docker.swarmkit.v1.ControlGrpc;
 import docker.swarmkit.v1.DispatcherGrpc;
 import docker.swarmkit.v1.HealthGrpc;
-import docker.swarmkit.v1.LogBrokerGrpc;
-import docker.swarmkit.v1.LogsGrpc;
 import docker.swarmkit.v1.NodeCAGrpc;
 import docker.swarmkit.v1.NodeRole;
-import docker.swarmkit.v1.ResourceAllocatorGrpc;
-import docker.swarmkit.v1.WatchGrpc;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServiceDescriptor;
@@ -41,12 +37,8 @@ class RpcAuthorizationTest {
           CAGrpc.getServiceDescriptor(),
           NodeCAGrpc.getServiceDescriptor(),
           DispatcherGrpc.getServiceDescriptor(),
-          LogBrokerGrpc.getServiceDescriptor(),
-          ResourceAllocatorGrpc.getServiceDescriptor(),
           ControlGrpc.getServiceDescriptor(),
-          LogsGrpc.getServiceDescriptor(),
-          HealthGrpc.getServiceDescriptor(),
-          WatchGrpc.getServiceDescriptor());
+          HealthGrpc.getServiceDescriptor());
 
   private static final PeerCertificate WORKER = peer(CLUSTER, NodeRole.WORKER, "w");
   private static final PeerCertificate MANAGER = peer(CLUSTER, NodeRole.MANAGER, "m");
@@ -74,7 +66,7 @@ class RpcAuthorizationTest {
       new Authority(
           CLUSTER,
           peer -> STANDINGS.getOrDefault(peer, CertificateStanding.UNKNOWN),
-          Map.of("dev.swarm.v1.Raft", Access.LOG_MEMBER, "dev.swarm.v1.Managers", Access.MANAGER));
+          AccessFixture.LEVELS);
 
   private static PeerCertificate peer(String cluster, NodeRole role, String node) {
     return new PeerCertificate(new PeerIdentity(cluster, role, node), "1f");
@@ -122,19 +114,12 @@ class RpcAuthorizationTest {
     assertEquals(anyone, servicesOpenTo(NEW_WORKER));
 
     var node = new TreeSet<>(anyone);
-    node.addAll(
-        List.of(
-            "Dispatcher",
-            "LogBroker/ListenSubscriptions",
-            "LogBroker/PublishLogs",
-            "ResourceAllocator/AttachNetwork",
-            "ResourceAllocator/DetachNetwork"));
+    node.add("Dispatcher");
     assertEquals(node, servicesOpenTo(WORKER));
     assertEquals(node, servicesOpenTo(DEMOTED));
 
     var manager = new TreeSet<>(node);
-    manager.addAll(
-        List.of("CA/GetUnlockKey", "Control", "Health/Check", "Logs/SubscribeLogs", "Watch/Watch"));
+    manager.addAll(List.of("CA/GetUnlockKey", "Control", "Health/Check"));
     assertEquals(manager, servicesOpenTo(MANAGER));
   }
 
