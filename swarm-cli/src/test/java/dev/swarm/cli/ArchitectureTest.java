@@ -52,7 +52,7 @@ class ArchitectureTest {
           Map.entry("model", Set.of("constraint", "spec")),
           Map.entry("port", Set.of()),
           Map.entry("sim", Set.of("port")),
-          Map.entry("store", Set.of("model", "spec")),
+          Map.entry("store", Set.of("model", "spec", "wire")),
           Map.entry("network", Set.of("model", "spec", "store", "template")),
           Map.entry("kernel", Set.of("model", "network", "store")),
           Map.entry("gossip", Set.of("model", "network", "store")),

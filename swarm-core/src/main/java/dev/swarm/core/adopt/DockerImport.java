@@ -15,6 +15,7 @@ import dev.swarm.core.spec.Durations;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.SnapshotImage;
+import dev.swarm.core.store.StoredKinds;
 import dev.swarm.core.wire.FromWire;
 import docker.swarmkit.v1.Certificate;
 import docker.swarmkit.v1.NodeRole;
@@ -104,6 +105,14 @@ public final class DockerImport {
     List<Network> networks = NetworkConverter.convert(docker);
     List<Service> services = ServiceConverter.convert(docker, networks);
     TaskConverter.Result tasks = new TaskConverter(docker, services).convert(editSlot);
+    List<Change.Put<?>> objects = new ArrayList<>();
+    networks.forEach(network -> objects.add(new Change.Put<>(StoredKinds.NETWORKS, network)));
+    for (var secret : docker.secrets()) {
+      objects.add(new Change.Put<>(StoredKinds.SECRETS, FromWire.secret(secret)));
+    }
+    for (var config : docker.configs()) {
+      objects.add(new Change.Put<>(StoredKinds.CONFIGS, FromWire.config(config)));
+    }
     return new SnapshotImage(
             last.version(),
             last.updatedAt(),
@@ -112,14 +121,13 @@ public final class DockerImport {
             services,
             tasks.tasks(),
             tasks.slots(),
-            networks,
-            docker.secrets().stream().map(FromWire::secret).toList(),
-            docker.configs().stream().map(FromWire::config).toList(),
+            objects,
             List.of(),
             List.of(),
             NetworkConverter.removed(docker, networks),
+            NetworkConverter.cursors(networks, services),
             List.of(),
-            NetworkConverter.cursors(networks, services))
+            List.of())
         .toSnapshot();
   }
 

@@ -8,6 +8,8 @@ import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.TaskId;
 import dev.swarm.core.store.Change;
+import dev.swarm.core.store.StoredKind;
+import dev.swarm.core.store.StoredKinds;
 import dev.swarm.core.wire.FromWire;
 import dev.swarm.core.wire.ToWire;
 import dev.swarm.log.v1.Entry;
@@ -55,8 +57,8 @@ public final class EntryCodec {
     }
 
     /**
-     * Returns the changes that store a whole object or spec, such as a service or node. Only these
-     * can fail to decode, so only these need {@link EntryCodec#verify}.
+     * Returns the changes that may store a whole object or spec, such as a service or node. Only
+     * these can fail to decode, so only these need {@link EntryCodec#verify}.
      */
     public Encoded objects() {
       return new Encoded(changes.stream().filter(Encoded::isObject).toList());
@@ -64,30 +66,16 @@ public final class EntryCodec {
 
     private static boolean isObject(dev.swarm.log.v1.Change change) {
       return switch (change.getKindCase()) {
-        case PUT_CLUSTER,
-            PUT_NODE,
-            PUT_SERVICE,
-            PUT_NETWORK,
-            PUT_SECRET,
-            PUT_CONFIG,
-            PUT_INVITATION,
-            STACK_REVISION,
-            ATTACH_TASK ->
-            true;
         case REMOVE_NODE,
             REMOVE_SERVICE,
-            REMOVE_NETWORK,
-            REMOVE_SECRET,
-            REMOVE_CONFIG,
             CREATE_TASK,
             ADVANCE_TASK,
             ASSIGN_TASK,
             REMOVE_TASK,
-            REMOVE_INVITATION,
             SET_DATA_VERSION,
-            PUT_MOVE,
-            KIND_NOT_SET ->
+            PUT_MOVE ->
             false;
+        default -> true;
       };
     }
 
@@ -172,12 +160,6 @@ public final class EntryCodec {
           Change.RemoveNode _,
           Change.PutService _,
           Change.RemoveService _,
-          Change.PutNetwork _,
-          Change.RemoveNetwork _,
-          Change.PutSecret _,
-          Change.RemoveSecret _,
-          Change.PutConfig _,
-          Change.RemoveConfig _,
           Change.CreateTask _,
           Change.AdvanceTask _,
           Change.AssignTask _,
@@ -185,7 +167,9 @@ public final class EntryCodec {
           Change.RemoveTask _ ->
           FeatureLevel.FIRST;
       case Change.PutMove _ -> FeatureLevel.TASK_MOVES;
-      case Change.PutInvitation _, Change.RemoveInvitation _ -> FeatureLevel.INVITATIONS;
+      case Change.Put<?> put -> put.kind().featureLevel();
+      case Change.Remove remove -> remove.kind().featureLevel();
+      case Change.Shorthand shorthand -> levelOf(shorthand.expand());
       case Change.PutStackRevision _, Change.RemoveStackRevision _, Change.SetDataVersion _ ->
           FeatureLevel.REVISIONS;
     };
@@ -206,26 +190,24 @@ public final class EntryCodec {
       case Change.RemoveNode remove -> wire.setRemoveNode(remove.id().value());
       case Change.PutService put -> wire.setPutService(ToWire.service(put.service()));
       case Change.RemoveService remove -> wire.setRemoveService(remove.id().value());
-      case Change.PutNetwork put -> wire.setPutNetwork(ToWire.network(put.network()));
-      case Change.RemoveNetwork remove -> wire.setRemoveNetwork(remove.id());
-      case Change.PutSecret put -> wire.setPutSecret(ToWire.storedSecret(put.secret()));
-      case Change.RemoveSecret remove -> wire.setRemoveSecret(remove.id());
-      case Change.PutConfig put -> wire.setPutConfig(ToWire.config(put.config()));
-      case Change.RemoveConfig remove -> wire.setRemoveConfig(remove.id());
       case Change.CreateTask create -> wire.setCreateTask(TaskCodec.encode(create));
       case Change.AdvanceTask advance -> wire.setAdvanceTask(TaskCodec.encode(advance));
       case Change.AssignTask assign -> wire.setAssignTask(TaskCodec.encode(assign));
       case Change.AttachTask attach -> wire.setAttachTask(TaskCodec.encode(attach));
       case Change.RemoveTask remove -> wire.setRemoveTask(remove.id().value());
       case Change.PutMove put -> wire.setPutMove(MoveCodec.encode(put));
-      case Change.PutInvitation put ->
-          wire.setPutInvitation(JoinTokenCodec.encode(put.invitation()));
-      case Change.RemoveInvitation remove -> wire.setRemoveInvitation(remove.id());
+      case Change.Put<?> put -> encode(put, wire);
+      case Change.Remove remove -> remove.kind().codec().remove().set().accept(wire, remove.id());
+      case Change.Shorthand shorthand -> wire.mergeFrom(encode(level, shorthand.expand()));
       case Change.PutStackRevision put -> wire.setStackRevision(RevisionCodec.encode(put));
       case Change.RemoveStackRevision remove -> wire.setStackRevision(RevisionCodec.encode(remove));
       case Change.SetDataVersion set -> wire.setSetDataVersion(RevisionCodec.encode(set));
     }
     return wire.build();
+  }
+
+  private static <T> void encode(Change.Put<T> put, dev.swarm.log.v1.Change.Builder wire) {
+    put.kind().codec().encodePut(wire, put.object());
   }
 
   private static Change decode(dev.swarm.log.v1.Change wire) {
@@ -235,27 +217,33 @@ public final class EntryCodec {
       case REMOVE_NODE -> new Change.RemoveNode(new NodeId(wire.getRemoveNode()));
       case PUT_SERVICE -> new Change.PutService(FromWire.service(wire.getPutService()));
       case REMOVE_SERVICE -> new Change.RemoveService(new ServiceId(wire.getRemoveService()));
-      case PUT_NETWORK -> new Change.PutNetwork(FromWire.network(wire.getPutNetwork()));
-      case REMOVE_NETWORK -> new Change.RemoveNetwork(wire.getRemoveNetwork());
-      case PUT_SECRET -> new Change.PutSecret(FromWire.secret(wire.getPutSecret()));
-      case REMOVE_SECRET -> new Change.RemoveSecret(wire.getRemoveSecret());
-      case PUT_CONFIG -> new Change.PutConfig(FromWire.config(wire.getPutConfig()));
-      case REMOVE_CONFIG -> new Change.RemoveConfig(wire.getRemoveConfig());
       case CREATE_TASK -> TaskCodec.decode(wire.getCreateTask());
       case ADVANCE_TASK -> TaskCodec.decode(wire.getAdvanceTask());
       case ASSIGN_TASK -> TaskCodec.decode(wire.getAssignTask());
       case ATTACH_TASK -> TaskCodec.decode(wire.getAttachTask());
       case REMOVE_TASK -> new Change.RemoveTask(new TaskId(wire.getRemoveTask()));
       case PUT_MOVE -> MoveCodec.decode(wire.getPutMove());
-      case PUT_INVITATION ->
-          new Change.PutInvitation(JoinTokenCodec.decode(wire.getPutInvitation()));
-      case REMOVE_INVITATION -> new Change.RemoveInvitation(wire.getRemoveInvitation());
       case STACK_REVISION -> RevisionCodec.decode(wire.getStackRevision());
       case SET_DATA_VERSION -> RevisionCodec.decode(wire.getSetDataVersion());
-      case KIND_NOT_SET ->
-          throw new UnreadableEntryException(
-              "the Raft log contains a change type that this version does not support: upgrade this"
-                  + " manager");
+      default -> decodeObject(wire);
     };
+  }
+
+  private static Change decodeObject(dev.swarm.log.v1.Change wire) {
+    for (StoredKind<?> kind : StoredKinds.all()) {
+      if (wire.getKindCase() == kind.codec().put().name()) {
+        return decodePut(kind, wire);
+      }
+      if (wire.getKindCase() == kind.codec().remove().name()) {
+        return new Change.Remove(kind, kind.codec().remove().get().apply(wire));
+      }
+    }
+    throw new UnreadableEntryException(
+        "the Raft log contains a change type that this version does not support: upgrade this"
+            + " manager");
+  }
+
+  private static <T> Change decodePut(StoredKind<T> kind, dev.swarm.log.v1.Change wire) {
+    return new Change.Put<>(kind, kind.codec().decodePut(wire));
   }
 }

@@ -4,28 +4,27 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import dev.swarm.core.model.Cluster;
-import dev.swarm.core.model.Config;
 import dev.swarm.core.model.FeatureLevel;
-import dev.swarm.core.model.Invitation;
 import dev.swarm.core.model.Network;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
-import dev.swarm.core.model.Secret;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskId;
 import dev.swarm.core.model.TaskTemplate;
+import dev.swarm.core.store.Change;
+import dev.swarm.core.store.KindCodec;
 import dev.swarm.core.store.NodeTasks;
 import dev.swarm.core.store.Rotation;
 import dev.swarm.core.store.SlotTasks;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.SnapshotImage;
+import dev.swarm.core.store.StoredKind;
 import dev.swarm.core.wire.FromWire;
 import dev.swarm.log.v1.AddressCursor;
 import dev.swarm.log.v1.ImageHeader;
-import dev.swarm.log.v1.InvitationRecord;
 import dev.swarm.log.v1.NodeFailures;
 import dev.swarm.log.v1.NodeRecord;
 import dev.swarm.log.v1.ServiceRecord;
@@ -50,6 +49,7 @@ public final class ImageReader {
 
   private final InputStream in;
   private final TaskCodec.Reader taskReader = new TaskCodec.Reader();
+  private final List<Change.Put<?>> objects = new ArrayList<>();
 
   private ImageReader(InputStream in) {
     this.in = in;
@@ -97,18 +97,7 @@ public final class ImageReader {
     for (long i = 0; i < header.getSlots(); i++) {
       slots.add(slot(next(SlotRecord.parser())));
     }
-    List<Network> networks = new ArrayList<>();
-    for (var wire : many(header.getNetworks(), docker.swarmkit.v1.Network.parser())) {
-      networks.add(FromWire.network(wire));
-    }
-    List<Secret> secrets = new ArrayList<>();
-    for (var wire : many(header.getSecrets(), docker.swarmkit.v1.Secret.parser())) {
-      secrets.add(FromWire.secret(wire));
-    }
-    List<Config> configs = new ArrayList<>();
-    for (var wire : many(header.getConfigs(), docker.swarmkit.v1.Config.parser())) {
-      configs.add(FromWire.config(wire));
-    }
+    readObjects(header, ImageWriter.AFTER_SLOTS);
     List<SnapshotImage.NodeHistory> failures = new ArrayList<>();
     for (NodeFailures record : many(header.getNodeFailures(), NodeFailures.parser())) {
       failures.add(failures(record));
@@ -121,10 +110,7 @@ public final class ImageReader {
     for (var wire : many(header.getRemovedNetworks(), docker.swarmkit.v1.Network.parser())) {
       removed.add(FromWire.network(wire));
     }
-    List<Invitation> invitations = new ArrayList<>();
-    for (InvitationRecord record : many(header.getInvitations(), InvitationRecord.parser())) {
-      invitations.add(JoinTokenCodec.decode(record));
-    }
+    readObjects(header, ImageWriter.AFTER_REMOVED_NETWORKS);
     List<SnapshotImage.VolumeNode> volumeNodes = new ArrayList<>();
     for (VolumeNodeRecord record : many(header.getVolumeNodes(), VolumeNodeRecord.parser())) {
       volumeNodes.add(
@@ -134,6 +120,7 @@ public final class ImageReader {
               new NodeId(record.getNodeId())));
     }
     List<StackRevision> stackRevisions = many(header.getStackRevisions(), StackRevision.parser());
+    readObjects(header, ImageWriter.AT_END);
     return new SnapshotImage(
             header.getSequence(),
             Instant.ofEpochMilli(header.getAtEpochMillis()),
@@ -142,17 +129,30 @@ public final class ImageReader {
             services,
             tasks,
             slots,
-            networks,
-            secrets,
-            configs,
+            objects,
             failures,
             cursors,
             removed,
-            invitations,
             new Rotation(header.getLastSubnet(), header.getLastVxlanId(), header.getLastPort()),
             volumeNodes,
             stackRevisions)
         .toSnapshot();
+  }
+
+  private void readObjects(ImageHeader header, List<StoredKind<?>> kinds) throws IOException {
+    for (StoredKind<?> kind : kinds) {
+      readObjects(header, kind);
+    }
+  }
+
+  private <T> void readObjects(ImageHeader header, StoredKind<T> kind) throws IOException {
+    for (long i = 0; i < kind.codec().count().applyAsLong(header); i++) {
+      objects.add(new Change.Put<>(kind, nextObject(kind.codec())));
+    }
+  }
+
+  private <T, M extends MessageLite> T nextObject(KindCodec<T, M> codec) throws IOException {
+    return codec.decode().apply(next(codec.parser()));
   }
 
   private <M extends MessageLite> List<M> many(long count, Parser<M> parser) throws IOException {

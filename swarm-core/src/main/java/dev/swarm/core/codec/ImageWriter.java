@@ -11,6 +11,8 @@ import dev.swarm.core.store.NodeTasks;
 import dev.swarm.core.store.ServiceTasks;
 import dev.swarm.core.store.SlotTasks;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.StoredKind;
+import dev.swarm.core.store.StoredKinds;
 import dev.swarm.core.store.Table;
 import dev.swarm.core.wire.ToWire;
 import dev.swarm.log.v1.AddressCursor;
@@ -32,6 +34,15 @@ import java.util.Map;
  * copy in memory. Records are sorted by ID, so equal states give equal bytes.
  */
 public final class ImageWriter {
+  // The format fixes the positions of these kinds. Every other kind follows at the end.
+  static final List<StoredKind<?>> AFTER_SLOTS =
+      List.of(StoredKinds.NETWORKS, StoredKinds.SECRETS, StoredKinds.CONFIGS);
+  static final List<StoredKind<?>> AFTER_REMOVED_NETWORKS = List.of(StoredKinds.INVITATIONS);
+  static final List<StoredKind<?>> AT_END =
+      StoredKinds.all().stream()
+          .filter(kind -> !AFTER_SLOTS.contains(kind) && !AFTER_REMOVED_NETWORKS.contains(kind))
+          .toList();
+
   private final OutputStream out;
   private final Map<TaskTemplate, Integer> templates = new IdentityHashMap<>();
   private final java.util.ArrayList<TaskTemplate> templatesInOrder = new java.util.ArrayList<>();
@@ -61,9 +72,6 @@ public final class ImageWriter {
             .setServices(services.size())
             .setTasks(tasks.size())
             .setSlots(snapshot.tasksOf().stream().mapToInt(s -> s.slots().size()).sum())
-            .setNetworks(snapshot.networks().size())
-            .setSecrets(snapshot.secrets().size())
-            .setConfigs(snapshot.configs().size())
             .setNodeFailures(failing.size())
             .setAddressCursors(snapshot.addresses().size())
             .setRemovedNetworks(snapshot.removedNetworks().count())
@@ -71,9 +79,11 @@ public final class ImageWriter {
             .setLastVxlanId(snapshot.rotation().vxlanId())
             .setLastPort(snapshot.rotation().port())
             .setStackRevisions(snapshot.stackRevisions().stream().mapToInt(List::size).sum())
-            .setInvitations(snapshot.invitations().size())
             .setVolumeNodes(snapshot.volumeNodes().stream().mapToInt(Table::size).sum());
     snapshot.cluster().ifPresent(cluster -> header.setCluster(ToWire.cluster(cluster)));
+    for (StoredKind<?> kind : StoredKinds.all()) {
+      kind.codec().setCount().accept(header, snapshot.table(kind).size());
+    }
     put(header.build());
     for (TaskTemplate template : templatesInOrder) {
       put(template(template));
@@ -94,15 +104,7 @@ public final class ImageWriter {
     for (ServiceId service : snapshot.tasksOf().keys().stream().sorted().toList()) {
       putSlots(service, snapshot.tasksOf(service));
     }
-    for (var network : sorted(snapshot.networks(), Comparator.comparing(n -> n.id()))) {
-      put(ToWire.network(network));
-    }
-    for (var secret : sorted(snapshot.secrets(), Comparator.comparing(s -> s.id()))) {
-      put(ToWire.storedSecret(secret));
-    }
-    for (var config : sorted(snapshot.configs(), Comparator.comparing(c -> c.id()))) {
-      put(ToWire.config(config));
-    }
+    putObjects(snapshot, AFTER_SLOTS);
     for (var node : snapshot.tasksOn().keys().stream().sorted().toList()) {
       List<NodeTasks.Failure> failures = snapshot.tasksOn(node).failures();
       if (!failures.isEmpty()) {
@@ -128,9 +130,7 @@ public final class ImageWriter {
         snapshot.removedNetworks().sorted(Comparator.comparing(n -> n.id())).toList()) {
       put(ToWire.network(network));
     }
-    for (var invitation : sorted(snapshot.invitations(), Comparator.comparing(i -> i.id()))) {
-      put(JoinTokenCodec.encode(invitation));
-    }
+    putObjects(snapshot, AFTER_REMOVED_NETWORKS);
     for (ServiceId service : snapshot.volumeNodes().keys().stream().sorted().toList()) {
       putVolumeNodes(service, snapshot.volumeNodes().getOrDefault(service, Table.empty()));
     }
@@ -138,6 +138,20 @@ public final class ImageWriter {
       for (var revision : snapshot.stackRevisions().getOrDefault(stack, List.of())) {
         put(revision);
       }
+    }
+    putObjects(snapshot, AT_END);
+  }
+
+  private void putObjects(Snapshot snapshot, List<StoredKind<?>> kinds) throws IOException {
+    for (StoredKind<?> kind : kinds) {
+      putObjects(snapshot, kind);
+    }
+  }
+
+  private <T> void putObjects(Snapshot snapshot, StoredKind<T> kind) throws IOException {
+    for (var entry :
+        snapshot.table(kind).entries().stream().sorted(Map.Entry.comparingByKey()).toList()) {
+      put(kind.codec().encode().apply(entry.getValue()));
     }
   }
 

@@ -32,6 +32,29 @@ import java.util.Optional;
  */
 @PublicApi
 public sealed interface Change {
+  /** Creates an object, or replaces the object with the same ID. The store sets its version. */
+  record Put<T>(StoredKind<T> kind, T object) implements Change {}
+
+  record Remove(StoredKind<?> kind, String id) implements Change {}
+
+  /** Another way to write a {@link Put} or a {@link Remove}. A new kind of object needs none. */
+  sealed interface Shorthand extends Change {
+    /** Returns the change that this one stands for, and that decoding it gives. */
+    @PublicApi.Excluded
+    default Change expand() {
+      return switch (this) {
+        case PutNetwork put -> new Put<>(StoredKinds.NETWORKS, put.network());
+        case RemoveNetwork remove -> new Remove(StoredKinds.NETWORKS, remove.id());
+        case PutSecret put -> new Put<>(StoredKinds.SECRETS, put.secret());
+        case RemoveSecret remove -> new Remove(StoredKinds.SECRETS, remove.id());
+        case PutConfig put -> new Put<>(StoredKinds.CONFIGS, put.config());
+        case RemoveConfig remove -> new Remove(StoredKinds.CONFIGS, remove.id());
+        case PutInvitation put -> new Put<>(StoredKinds.INVITATIONS, put.invitation());
+        case RemoveInvitation remove -> new Remove(StoredKinds.INVITATIONS, remove.id());
+      };
+    }
+  }
+
   record PutCluster(Cluster cluster) implements Change {}
 
   record PutNode(Node node) implements Change {}
@@ -42,17 +65,17 @@ public sealed interface Change {
 
   record RemoveService(ServiceId id) implements Change {}
 
-  record PutNetwork(Network network) implements Change {}
+  record PutNetwork(Network network) implements Shorthand {}
 
-  record RemoveNetwork(String id) implements Change {}
+  record RemoveNetwork(String id) implements Shorthand {}
 
-  record PutSecret(Secret secret) implements Change {}
+  record PutSecret(Secret secret) implements Shorthand {}
 
-  record RemoveSecret(String id) implements Change {}
+  record RemoveSecret(String id) implements Shorthand {}
 
-  record PutConfig(Config config) implements Change {}
+  record PutConfig(Config config) implements Shorthand {}
 
-  record RemoveConfig(String id) implements Change {}
+  record RemoveConfig(String id) implements Shorthand {}
 
   /**
    * Creates a task in a slot, with the spec that the service has when the change is applied.
@@ -137,9 +160,9 @@ public sealed interface Change {
   /** Sets or clears the move of a slot. Ignored if the slot has no tasks. */
   record PutMove(ServiceId service, Slot slot, Optional<Move> move) implements Change {}
 
-  record PutInvitation(Invitation invitation) implements Change {}
+  record PutInvitation(Invitation invitation) implements Shorthand {}
 
-  record RemoveInvitation(String id) implements Change {}
+  record RemoveInvitation(String id) implements Shorthand {}
 
   /** Stores a stack revision, replacing the one with the same stack and number. */
   record PutStackRevision(StackRevision revision) implements Change {}

@@ -11,11 +11,13 @@ import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Task;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The cluster objects that a batch of changes created, updated or removed, each with its old and
  * new value, in order. An object may occur more than once.
  *
+ * @param objects the changes to objects of every {@link StoredKind}, such as networks and secrets
  * @param massReceded whether {@link Snapshot#massDownAt} is earlier than before
  * @param moves the services in which the move of a slot was set or cleared
  */
@@ -25,11 +27,30 @@ public record Delta(
     List<Changed<Node>> nodes,
     List<Changed<Service>> services,
     List<Changed<Task>> tasks,
-    List<Changed<Network>> networks,
-    List<Changed<Secret>> secrets,
-    List<Changed<Config>> configs,
+    List<Changed<?>> objects,
     boolean massReceded,
     List<ServiceId> moves) {
+  /** Creates a delta in which no objects of other kinds than the given ones changed. */
+  public Delta(
+      List<Changed<Cluster>> clusters,
+      List<Changed<Node>> nodes,
+      List<Changed<Service>> services,
+      List<Changed<Task>> tasks,
+      List<Changed<Network>> networks,
+      List<Changed<Secret>> secrets,
+      List<Changed<Config>> configs,
+      boolean massReceded,
+      List<ServiceId> moves) {
+    this(
+        clusters,
+        nodes,
+        services,
+        tasks,
+        Stream.of(networks, secrets, configs).<Changed<?>>flatMap(List::stream).toList(),
+        massReceded,
+        moves);
+  }
+
   /** Creates a delta in which no move changed. */
   public Delta(
       List<Changed<Cluster>> clusters,
@@ -49,6 +70,32 @@ public record Delta(
     public T latest() {
       return after.isPresent() ? after.get() : before.orElseThrow();
     }
+  }
+
+  /** Returns the changes to the objects of one kind. */
+  @PublicApi.Excluded
+  public <T> List<Changed<T>> of(StoredKind<T> kind) {
+    if (objects.isEmpty()) {
+      return List.of();
+    }
+    return objects.stream()
+        .filter(one -> kind.type.isInstance(one.latest()))
+        .map(
+            one ->
+                new Changed<T>(one.before().map(kind.type::cast), one.after().map(kind.type::cast)))
+        .toList();
+  }
+
+  public List<Changed<Network>> networks() {
+    return of(StoredKinds.NETWORKS);
+  }
+
+  public List<Changed<Secret>> secrets() {
+    return of(StoredKinds.SECRETS);
+  }
+
+  public List<Changed<Config>> configs() {
+    return of(StoredKinds.CONFIGS);
   }
 
   /**
@@ -81,9 +128,7 @@ public record Delta(
         && nodes.isEmpty()
         && services.isEmpty()
         && tasks.isEmpty()
-        && networks.isEmpty()
-        && secrets.isEmpty()
-        && configs.isEmpty()
+        && objects.isEmpty()
         && moves.isEmpty();
   }
 }

@@ -27,6 +27,7 @@ import java.util.stream.Stream;
  *
  * @param index the sequence number of the last applied Raft entry
  * @param at the timestamp of that entry
+ * @param objects the table of each kind that has objects, such as networks and secrets
  * @param servicesByName the index that keeps service names unique
  * @param tasksOf tasks of each service by slot; kept while tasks remain, even after the service
  * @param tasksOn every node with its tasks, and the remaining tasks of removed nodes
@@ -34,7 +35,6 @@ import java.util.stream.Stream;
  * @param down nodes that are Down
  * @param globals services in a global mode
  * @param addresses the allocated addresses of each network
- * @param invitations join tokens with limits
  * @param rotation the allocation cursors for subnets, VXLAN IDs and ports
  * @param massDownAt the time of the latest mass failure among Down nodes ({@link MassDown}), or
  *     {@link Instant#MIN}
@@ -55,9 +55,7 @@ public record Snapshot(
     Table<NodeId, Node> nodes,
     Table<ServiceId, Service> services,
     Table<TaskId, Task> tasks,
-    Table<String, Network> networks,
-    Table<String, Secret> secrets,
-    Table<String, Config> configs,
+    Table<StoredKind<?>, Table<String, ?>> objects,
     TakenNames secretNames,
     TakenNames configNames,
     Table<String, ServiceId> servicesByName,
@@ -67,7 +65,6 @@ public record Snapshot(
     Table<NodeId, NodeId> down,
     Table<ServiceId, ServiceId> globals,
     Table<String, Addresses> addresses,
-    Table<String, Invitation> invitations,
     Rotation rotation,
     Instant massDownAt,
     Table<ServiceId, Table<TaskId, TaskId>> onDownNodes,
@@ -156,12 +153,107 @@ public record Snapshot(
         Table.empty());
   }
 
+  /** Creates a snapshot that has no objects of other kinds than the given ones. */
+  public Snapshot(
+      long index,
+      Instant at,
+      Optional<Cluster> cluster,
+      Table<NodeId, Node> nodes,
+      Table<ServiceId, Service> services,
+      Table<TaskId, Task> tasks,
+      Table<String, Network> networks,
+      Table<String, Secret> secrets,
+      Table<String, Config> configs,
+      TakenNames secretNames,
+      TakenNames configNames,
+      Table<String, ServiceId> servicesByName,
+      Table<ServiceId, ServiceTasks> tasksOf,
+      Table<NodeId, NodeTasks> tasksOn,
+      Table<ServiceId, ServiceId> waiting,
+      Table<NodeId, NodeId> down,
+      Table<ServiceId, ServiceId> globals,
+      Table<String, Addresses> addresses,
+      Table<String, Invitation> invitations,
+      Rotation rotation,
+      Instant massDownAt,
+      Table<ServiceId, Table<TaskId, TaskId>> onDownNodes,
+      Table<ServiceId, Table<Slot, NodeId>> volumeNodes,
+      Table<NodeId, NodeId> gossipOnly,
+      Table<NodeId, NodeId> withoutGossip,
+      Table<Integer, Table<NodeId, NodeId>> nodesByLoad,
+      Table<String, List<StackRevision>> stackRevisions,
+      Table<ServiceId, PlacementRules> placementRules) {
+    this(
+        index,
+        at,
+        cluster,
+        nodes,
+        services,
+        tasks,
+        objects(networks, secrets, configs, invitations),
+        secretNames,
+        configNames,
+        servicesByName,
+        tasksOf,
+        tasksOn,
+        waiting,
+        down,
+        globals,
+        addresses,
+        rotation,
+        massDownAt,
+        onDownNodes,
+        volumeNodes,
+        gossipOnly,
+        withoutGossip,
+        nodesByLoad,
+        stackRevisions,
+        placementRules);
+  }
+
+  private static Table<StoredKind<?>, Table<String, ?>> objects(
+      Table<String, Network> networks,
+      Table<String, Secret> secrets,
+      Table<String, Config> configs,
+      Table<String, Invitation> invitations) {
+    Table.Builder<StoredKind<?>, Table<String, ?>> objects =
+        Table.<StoredKind<?>, Table<String, ?>>empty().edit();
+    StoredKinds.NETWORKS.setTable(objects, networks);
+    StoredKinds.SECRETS.setTable(objects, secrets);
+    StoredKinds.CONFIGS.setTable(objects, configs);
+    StoredKinds.INVITATIONS.setTable(objects, invitations);
+    return objects.build();
+  }
+
   /** The result of applying changes: the new snapshot and its difference from the old one. */
   public record Step(Snapshot snapshot, Delta delta) {}
 
   /** Applies the changes of Raft entry {@code index}. The result is the same on every manager. */
   public Step apply(long index, Instant at, List<Change> changes) {
     return new SnapshotEditor(this, index, at).apply(changes);
+  }
+
+  /** Returns the objects of one kind, by ID. */
+  @PublicApi.Excluded
+  public <T> Table<String, T> table(StoredKind<T> kind) {
+    return kind.typed(objects.get(kind));
+  }
+
+  public Table<String, Network> networks() {
+    return table(StoredKinds.NETWORKS);
+  }
+
+  public Table<String, Secret> secrets() {
+    return table(StoredKinds.SECRETS);
+  }
+
+  public Table<String, Config> configs() {
+    return table(StoredKinds.CONFIGS);
+  }
+
+  /** Returns the join tokens with limits. */
+  public Table<String, Invitation> invitations() {
+    return table(StoredKinds.INVITATIONS);
   }
 
   /** Whether orchestration is paused after a restore from backup. */

@@ -3,12 +3,12 @@ package dev.swarm.core.store;
 import dev.swarm.core.model.Cluster;
 import dev.swarm.core.model.Config;
 import dev.swarm.core.model.FeatureLevel;
-import dev.swarm.core.model.Invitation;
 import dev.swarm.core.model.IssuedCertificates;
 import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.Network;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
+import dev.swarm.core.model.Payload;
 import dev.swarm.core.model.Secret;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
@@ -34,9 +34,7 @@ final class SnapshotEditor {
   private Optional<Cluster> cluster;
   private final Table.Builder<NodeId, Node> nodes;
   private final Table.Builder<ServiceId, Service> services;
-  private final Table.Builder<String, Network> networks;
-  private final SecretOrConfigEditor<Secret> secrets;
-  private final SecretOrConfigEditor<Config> configs;
+  private final Table.Builder<StoredKind<?>, Table<String, ?>> objects;
   private final Table.Builder<String, ServiceId> servicesByName;
   private final Table.Builder<NodeId, NodeId> down;
   private final Table.Builder<NodeId, NodeId> gossipOnly;
@@ -44,18 +42,19 @@ final class SnapshotEditor {
   private final Table.Builder<ServiceId, ServiceId> globals;
   private final Table.Builder<ServiceId, PlacementRules> placementRules;
   private final AddressIndex addresses;
-  private final Table.Builder<String, Invitation> invitations;
   private final GroupedTableBuilder<ServiceId, Slot, NodeId> volumeNodes;
   private final StackRevisionEditor stackRevisions;
   private final TaskIndex tasks;
   private final TaskEditor edit;
   private final Instant massDownBefore;
   private Rotation rotation;
+  private TakenNames secretNames;
+  private TakenNames configNames;
 
   private final List<Changed<Cluster>> changedClusters = new ArrayList<>();
   private final List<Changed<Node>> changedNodes = new ArrayList<>();
   private final List<Changed<Service>> changedServices = new ArrayList<>();
-  private final List<Changed<Network>> changedNetworks = new ArrayList<>();
+  private final List<Changed<?>> changedObjects = new ArrayList<>();
 
   SnapshotEditor(Snapshot base, long index, Instant at) {
     this.index = index;
@@ -63,21 +62,20 @@ final class SnapshotEditor {
     cluster = base.cluster();
     nodes = base.nodes().edit();
     services = base.services().edit();
-    networks = base.networks().edit();
-    secrets = new SecretOrConfigEditor<>(base.secrets(), base.secretNames(), this::touch);
-    configs = new SecretOrConfigEditor<>(base.configs(), base.configNames(), this::touch);
+    objects = base.objects().edit();
+    secretNames = base.secretNames();
+    configNames = base.configNames();
     servicesByName = base.servicesByName().edit();
     down = base.down().edit();
     gossipOnly = base.gossipOnly().edit();
     withoutGossip = base.withoutGossip().edit();
     globals = base.globals().edit();
     placementRules = base.placementRules().edit();
-    invitations = base.invitations().edit();
     volumeNodes = new GroupedTableBuilder<>(base.volumeNodes());
     stackRevisions = new StackRevisionEditor(base.stackRevisions());
     rotation = base.rotation();
     massDownBefore = base.massDownAt();
-    addresses = new AddressIndex(base.addresses(), id -> networks.get(id) != null);
+    addresses = new AddressIndex(base.addresses(), id -> table(StoredKinds.NETWORKS).contains(id));
     tasks = new TaskIndex(base, at, services, down, addresses);
     edit = new TaskEditor(at, this::touch, services, nodes, tasks);
   }
@@ -94,9 +92,7 @@ final class SnapshotEditor {
             changedNodes,
             changedServices,
             tasks.changed(),
-            changedNetworks,
-            secrets.changed(),
-            configs.changed(),
+            changedObjects,
             after.massDownAt().isBefore(massDownBefore),
             edit.movedServices()));
   }
@@ -107,9 +103,7 @@ final class SnapshotEditor {
    */
   Snapshot restore(SnapshotImage image) {
     cluster = image.cluster();
-    image.networks().forEach(network -> networks.put(network.id(), network));
-    image.secrets().forEach(secrets::restore);
-    image.configs().forEach(configs::restore);
+    image.objects().forEach(this::restoreObject);
     for (Node stored : image.nodes()) {
       Node node = stored.withIssued(issued(null, stored));
       nodes.put(node.id(), node);
@@ -135,7 +129,6 @@ final class SnapshotEditor {
     }
     image.cursors().forEach(cursor -> addresses.restore(cursor.network(), cursor.last()));
     image.removed().forEach(addresses::networkRemoved);
-    image.invitations().forEach(invitation -> invitations.put(invitation.id(), invitation));
     image.volumeNodes().forEach(held -> volumeNodes.put(held.service(), held.slot(), held.node()));
     image.stackRevisions().forEach(stackRevisions::put);
     rotation = image.rotation();
@@ -177,11 +170,9 @@ final class SnapshotEditor {
         allNodes,
         services.build(),
         tasks.tasks(),
-        networks.build(),
-        secrets.build(),
-        configs.build(),
-        secrets.names(),
-        configs.names(),
+        objects.build(),
+        secretNames,
+        configNames,
         servicesByName.build(),
         tasks.byService(),
         tasks.byNode(),
@@ -189,7 +180,6 @@ final class SnapshotEditor {
         allDown,
         globals.build(),
         addresses.build(),
-        invitations.build(),
         rotation,
         recount ? MassDown.at(allNodes, allDown) : massDownBefore,
         tasks.onDownNodes(),
@@ -208,46 +198,74 @@ final class SnapshotEditor {
       case Change.RemoveNode remove -> removeNode(remove.id());
       case Change.PutService put -> putService(put.service());
       case Change.RemoveService remove -> removeService(remove.id());
-      case Change.PutNetwork put -> {
-        Network old = networks.get(put.network().id());
-        Network made = put.network().withMeta(touch(old == null ? Meta.NONE : old.meta()));
-        networks.put(made.id(), made);
-        if (old == null) {
-          rotation = rotation.after(made);
-          addresses.networkCreated(made.id());
-        }
-        changedNetworks.add(changed(old, made));
-      }
-      case Change.RemoveNetwork remove -> {
-        Network old = networks.remove(remove.id());
-        if (old != null) {
-          changedNetworks.add(changed(old, null));
-          addresses.networkRemoved(old);
-        }
-      }
-      case Change.PutSecret put -> secrets.put(put.secret());
-      case Change.RemoveSecret remove -> secrets.remove(remove.id());
-      case Change.PutConfig put -> configs.put(put.config());
-      case Change.RemoveConfig remove -> configs.remove(remove.id());
       case Change.CreateTask create -> edit.create(create);
       case Change.AdvanceTask advance -> advance(advance);
       case Change.AssignTask assign -> edit.assign(assign);
       case Change.AttachTask attach -> edit.attach(attach);
       case Change.RemoveTask remove -> edit.remove(remove.id());
       case Change.PutMove put -> edit.putMove(put);
-      // Nothing reacts to token changes, so the delta omits them.
-      case Change.PutInvitation put -> {
-        Invitation old = invitations.get(put.invitation().id());
-        Meta meta = touch(old == null ? Meta.NONE : old.meta());
-        invitations.put(put.invitation().id(), put.invitation().withMeta(meta));
-      }
-      case Change.RemoveInvitation remove -> invitations.remove(remove.id());
+      case Change.Put<?> put -> putObject(put);
+      case Change.Remove remove -> removeObject(remove.kind(), remove.id());
+      case Change.Shorthand shorthand -> apply(shorthand.expand());
       case Change.PutStackRevision put -> stackRevisions.put(put.revision());
       case Change.RemoveStackRevision remove ->
           stackRevisions.remove(remove.stack(), remove.number());
-      case Change.SetDataVersion set ->
-          (set.kind() == DataKind.DATA_KIND_SECRET ? secrets : configs)
-              .setVersion(set.id(), set.version());
+      case Change.SetDataVersion set when set.kind() == DataKind.DATA_KIND_SECRET ->
+          setDataVersion(StoredKinds.SECRETS, set);
+      case Change.SetDataVersion set -> setDataVersion(StoredKinds.CONFIGS, set);
+    }
+  }
+
+  private <T> Table<String, T> table(StoredKind<T> kind) {
+    return kind.typed(objects.get(kind));
+  }
+
+  private <T> void restoreObject(Change.Put<T> put) {
+    store(put.kind(), put.kind().id.apply(put.object()), put.object());
+  }
+
+  private <T> void putObject(Change.Put<T> put) {
+    StoredKind<T> kind = put.kind();
+    String id = kind.id.apply(put.object());
+    Meta meta = touch(table(kind).find(id).map(kind.meta).orElse(Meta.NONE));
+    changedObjects.add(store(kind, id, kind.withMeta.apply(put.object(), meta)));
+  }
+
+  private void removeObject(StoredKind<?> kind, String id) {
+    if (table(kind).contains(id)) {
+      changedObjects.add(store(kind, id, null));
+    }
+  }
+
+  private <T extends Payload<T>> void setDataVersion(
+      StoredKind<T> kind, Change.SetDataVersion set) {
+    T old = table(kind).get(set.id());
+    if (old != null) {
+      putObject(new Change.Put<>(kind, old.withDataVersion(set.version())));
+    }
+  }
+
+  /** Stores an object or, if {@code made} is null, removes it. */
+  private <T> Changed<T> store(StoredKind<T> kind, String id, @Nullable T made) {
+    Table.Builder<String, T> table = table(kind).edit();
+    T old = table.get(id);
+    table.compute(id, _ -> made);
+    kind.setTable(objects, table.build());
+    indexObject(old, made);
+    return changed(old, made);
+  }
+
+  /** Updates the indexes of the few kinds that have any. */
+  private void indexObject(@Nullable Object old, @Nullable Object made) {
+    if (old instanceof Secret || made instanceof Secret) {
+      secretNames = secretNames.after((Secret) old, (Secret) made);
+    } else if (old instanceof Config || made instanceof Config) {
+      configNames = configNames.after((Config) old, (Config) made);
+    } else if (old == null && made instanceof Network created) {
+      rotation = rotation.after(created);
+      addresses.networkCreated(created.id());
+    } else if (made == null && old instanceof Network removed) {
+      addresses.networkRemoved(removed);
     }
   }
 

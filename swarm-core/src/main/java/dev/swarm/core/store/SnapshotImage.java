@@ -1,12 +1,9 @@
 package dev.swarm.core.store;
 
 import dev.swarm.core.model.Cluster;
-import dev.swarm.core.model.Config;
-import dev.swarm.core.model.Invitation;
 import dev.swarm.core.model.Network;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
-import dev.swarm.core.model.Secret;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Slot;
@@ -19,6 +16,8 @@ import java.util.Optional;
 /**
  * The contents of a Raft snapshot: all cluster objects, plus state that cannot be derived from
  * them, such as restart times and IP allocation cursors. Indexes are not stored.
+ *
+ * @param objects the objects of every {@link StoredKind}; loading keeps their versions
  */
 public record SnapshotImage(
     long index,
@@ -28,52 +27,13 @@ public record SnapshotImage(
     List<Service> services,
     List<Task> tasks,
     List<SlotHistory> slots,
-    List<Network> networks,
-    List<Secret> secrets,
-    List<Config> configs,
+    List<Change.Put<?>> objects,
     List<NodeHistory> failures,
     List<Cursor> cursors,
     List<Network> removed,
-    List<Invitation> invitations,
     Rotation rotation,
     List<VolumeNode> volumeNodes,
     List<StackRevision> stackRevisions) {
-
-  public SnapshotImage(
-      long index,
-      Instant at,
-      Optional<Cluster> cluster,
-      List<Node> nodes,
-      List<Service> services,
-      List<Task> tasks,
-      List<SlotHistory> slots,
-      List<Network> networks,
-      List<Secret> secrets,
-      List<Config> configs,
-      List<NodeHistory> failures,
-      List<Cursor> cursors,
-      List<Network> removed,
-      List<Invitation> invitations,
-      Rotation rotation) {
-    this(
-        index,
-        at,
-        cluster,
-        nodes,
-        services,
-        tasks,
-        slots,
-        networks,
-        secrets,
-        configs,
-        failures,
-        cursors,
-        removed,
-        invitations,
-        rotation,
-        List.of(),
-        List.of());
-  }
 
   /** The node that last held a service replica's local volume. */
   public record VolumeNode(ServiceId service, Slot slot, NodeId node) {}

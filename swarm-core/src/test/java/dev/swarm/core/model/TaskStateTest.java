@@ -50,10 +50,9 @@ class TaskStateTest {
             List.of(),
             List.of(),
             List.of(),
+            Rotation.START,
             List.of(),
-            List.of(),
-            List.of(),
-            Rotation.START)
+            List.of())
         .toSnapshot();
   }
 

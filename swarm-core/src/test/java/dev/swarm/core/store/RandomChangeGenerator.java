@@ -12,7 +12,6 @@ import dev.swarm.core.model.Move;
 import dev.swarm.core.model.Network;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
-import dev.swarm.core.model.Secret;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Slot;
@@ -91,7 +90,7 @@ final class RandomChangeGenerator {
     NodeId node = new NodeId(alive("n" + dice.nextInt(NODES)));
     ServiceId service = new ServiceId(alive("s" + dice.nextInt(SERVICES)));
     Optional<Task> task = anyTask(dice);
-    return switch (dice.nextInt(16)) {
+    return switch (dice.nextInt(19)) {
       case 0 -> new Change.PutNode(node(node, dice));
       case 1 ->
           dice.nextInt(4) == 0
@@ -133,16 +132,10 @@ final class RandomChangeGenerator {
           task.map(found -> move(found, node, dice))
               .orElse(new Change.PutMove(service, new Slot.Replica(1), Optional.empty()));
       case 11 -> new Change.RemoveTask(task.map(Task::id).orElse(new TaskId("none")));
-      default ->
-          dice.nextBoolean()
-              ? new Change.PutSecret(
-                  new Secret(
-                      "secret" + dice.nextInt(2),
-                      Meta.NONE,
-                      docker.swarmkit.v1.Secret.newBuilder().setInternal(true).build()))
-              : new Change.PutCluster(
-                  new Cluster(
-                      "cluster", Meta.NONE, docker.swarmkit.v1.Cluster.getDefaultInstance()));
+      case 14 ->
+          new Change.PutCluster(
+              new Cluster("cluster", Meta.NONE, docker.swarmkit.v1.Cluster.getDefaultInstance()));
+      default -> RandomObjectChanges.next(dice);
     };
   }
 

@@ -31,19 +31,19 @@ public final class NextVersion {
           new Edit("model/FeatureLevel.java", "return KNOWN;", "return KNOWN + 1;"),
           new Edit(
               "codec/EntryCodec.java",
-              "case Change.PutConfig put -> wire.setPutConfig(ToWire.config(put.config()));",
+              "case Change.Put<?> put -> encode(put, wire);",
               """
-              case Change.PutConfig put when level < FeatureLevel.known() ->
-                  wire.setPutConfig(ToWire.config(put.config()));
-              case Change.PutConfig put ->
+              case Change.Put<?> put when level >= FeatureLevel.known()
+                  && put.object() instanceof dev.swarm.core.model.Config config ->
                   wire.setUnknownFields(
                       com.google.protobuf.UnknownFieldSet.newBuilder()
                           .addField(
                               10000,
                               com.google.protobuf.UnknownFieldSet.Field.newBuilder()
-                                  .addLengthDelimited(ToWire.config(put.config()).toByteString())
+                                  .addLengthDelimited(ToWire.config(config).toByteString())
                                   .build())
                           .build());
+              case Change.Put<?> put -> encode(put, wire);
               """),
           new Edit(
               "codec/EntryCodec.java",

@@ -1,4 +1,4 @@
-package dev.swarm.core.codec;
+package dev.swarm.core.store;
 
 import dev.swarm.core.model.Invitation;
 import dev.swarm.core.model.Meta;

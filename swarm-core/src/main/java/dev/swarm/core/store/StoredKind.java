@@ -1,0 +1,73 @@
+package dev.swarm.core.store;
+
+import dev.swarm.core.PublicApi;
+import dev.swarm.core.model.Meta;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A kind of object that the managers store by ID, such as secrets. It identifies the kind's table
+ * in a {@link Snapshot}.
+ */
+@PublicApi
+public final class StoredKind<T> {
+  final Class<T> type;
+  private final int featureLevel;
+  final Function<T, String> id;
+  final Function<T, Meta> meta;
+  final BiFunction<T, Meta, T> withMeta;
+  private final KindCodec<T, ?> codec;
+
+  StoredKind(
+      Class<T> type,
+      int featureLevel,
+      Function<T, String> id,
+      Function<T, Meta> meta,
+      BiFunction<T, Meta, T> withMeta,
+      KindCodec<T, ?> codec) {
+    this.type = type;
+    this.featureLevel = featureLevel;
+    this.id = id;
+    this.meta = meta;
+    this.withMeta = withMeta;
+    this.codec = codec;
+  }
+
+  /** Returns the lowest feature level at which a Raft entry may change objects of this kind. */
+  @PublicApi.Excluded
+  public int featureLevel() {
+    return featureLevel;
+  }
+
+  @PublicApi.Excluded
+  public KindCodec<T, ?> codec() {
+    return codec;
+  }
+
+  /** Restores the type of the table that {@link Snapshot#objects} has, or lacks, for this kind. */
+  @SuppressWarnings("unchecked")
+  Table<String, T> typed(@Nullable Table<String, ?> table) {
+    return table == null ? Table.empty() : (Table<String, T>) table;
+  }
+
+  /** Omits an empty table, so that a state is the same whether it was replayed or loaded. */
+  void setTable(Table.Builder<StoredKind<?>, Table<String, ?>> objects, Table<String, T> table) {
+    if (table.isEmpty()) {
+      objects.remove(this);
+    } else {
+      objects.put(this, table);
+    }
+  }
+
+  /** Unlike the identity hash, this gives a table of kinds the same order in every process. */
+  @Override
+  public int hashCode() {
+    return type.getName().hashCode();
+  }
+
+  @Override
+  public String toString() {
+    return type.getSimpleName();
+  }
+}

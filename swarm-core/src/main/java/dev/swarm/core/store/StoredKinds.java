@@ -1,0 +1,130 @@
+package dev.swarm.core.store;
+
+import dev.swarm.core.model.Config;
+import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.core.model.Invitation;
+import dev.swarm.core.model.Meta;
+import dev.swarm.core.model.Network;
+import dev.swarm.core.model.Secret;
+import dev.swarm.core.store.KindCodec.Field;
+import dev.swarm.core.wire.FromWire;
+import dev.swarm.core.wire.ToWire;
+import dev.swarm.log.v1.Change;
+import dev.swarm.log.v1.Change.KindCase;
+import dev.swarm.log.v1.ImageHeader;
+import dev.swarm.log.v1.InvitationRecord;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+
+/**
+ * Defines the kinds of object that are stored whole, by ID. A definition is all that the store
+ * needs to apply a kind's changes, report them in a {@link Delta}, check their feature level, and
+ * write the objects to Raft entries, Raft snapshots and backups.
+ *
+ * <p>The cluster, nodes, services, tasks and stack revisions have their own code, because applying
+ * a change to them does more than replace one object under a string ID.
+ */
+public final class StoredKinds {
+  private static final SortedMap<Integer, StoredKind<?>> BY_PUT_FIELD = new TreeMap<>();
+
+  public static final StoredKind<Network> NETWORKS =
+      define(
+          Network.class,
+          FeatureLevel.FIRST,
+          Network::id,
+          Network::meta,
+          Network::withMeta,
+          new KindCodec<>(
+              docker.swarmkit.v1.Network.parser(),
+              ToWire::network,
+              FromWire::network,
+              new Field<>(
+                  KindCase.PUT_NETWORK, Change::getPutNetwork, Change.Builder::setPutNetwork),
+              new Field<>(
+                  KindCase.REMOVE_NETWORK,
+                  Change::getRemoveNetwork,
+                  Change.Builder::setRemoveNetwork),
+              ImageHeader::getNetworks,
+              ImageHeader.Builder::setNetworks));
+
+  public static final StoredKind<Secret> SECRETS =
+      define(
+          Secret.class,
+          FeatureLevel.FIRST,
+          Secret::id,
+          Secret::meta,
+          Secret::withMeta,
+          new KindCodec<>(
+              docker.swarmkit.v1.Secret.parser(),
+              ToWire::storedSecret,
+              FromWire::secret,
+              new Field<>(KindCase.PUT_SECRET, Change::getPutSecret, Change.Builder::setPutSecret),
+              new Field<>(
+                  KindCase.REMOVE_SECRET, Change::getRemoveSecret, Change.Builder::setRemoveSecret),
+              ImageHeader::getSecrets,
+              ImageHeader.Builder::setSecrets));
+
+  public static final StoredKind<Config> CONFIGS =
+      define(
+          Config.class,
+          FeatureLevel.FIRST,
+          Config::id,
+          Config::meta,
+          Config::withMeta,
+          new KindCodec<>(
+              docker.swarmkit.v1.Config.parser(),
+              ToWire::config,
+              FromWire::config,
+              new Field<>(KindCase.PUT_CONFIG, Change::getPutConfig, Change.Builder::setPutConfig),
+              new Field<>(
+                  KindCase.REMOVE_CONFIG, Change::getRemoveConfig, Change.Builder::setRemoveConfig),
+              ImageHeader::getConfigs,
+              ImageHeader.Builder::setConfigs));
+
+  public static final StoredKind<Invitation> INVITATIONS =
+      define(
+          Invitation.class,
+          FeatureLevel.INVITATIONS,
+          Invitation::id,
+          Invitation::meta,
+          Invitation::withMeta,
+          new KindCodec<>(
+              InvitationRecord.parser(),
+              JoinTokenCodec::encode,
+              JoinTokenCodec::decode,
+              new Field<>(
+                  KindCase.PUT_INVITATION,
+                  Change::getPutInvitation,
+                  Change.Builder::setPutInvitation),
+              new Field<>(
+                  KindCase.REMOVE_INVITATION,
+                  Change::getRemoveInvitation,
+                  Change.Builder::setRemoveInvitation),
+              ImageHeader::getInvitations,
+              ImageHeader.Builder::setInvitations));
+
+  private StoredKinds() {}
+
+  /**
+   * Returns the kinds in the order of their field numbers in {@code log.proto}. Raft snapshots
+   * depend on this order, so it must not depend on the order of the definitions.
+   */
+  public static List<StoredKind<?>> all() {
+    return List.copyOf(BY_PUT_FIELD.values());
+  }
+
+  private static <T> StoredKind<T> define(
+      Class<T> type,
+      int featureLevel,
+      Function<T, String> id,
+      Function<T, Meta> meta,
+      BiFunction<T, Meta, T> withMeta,
+      KindCodec<T, ?> codec) {
+    StoredKind<T> kind = new StoredKind<>(type, featureLevel, id, meta, withMeta, codec);
+    BY_PUT_FIELD.put(codec.put().name().getNumber(), kind);
+    return kind;
+  }
+}
