@@ -32,8 +32,8 @@
     <skipTests>false</skipTests>
     <!-- Whether -Dtest=NAME recompiles a whole module after a change, or only the changed files. -->
     <recompile.module>true</recompile.module>
-    <!-- Many unit tests wait for elections and timeouts, so two JVMs share the test classes. -->
-    <test.forks>2</test.forks>
+    <!-- Many unit tests wait for elections and timeouts, so three JVMs share the test classes. -->
+    <test.forks>3</test.forks>
     <!-- The profile "random-order" overrides these. -->
     <order.seed>0</order.seed>
     <test.class.order>alphabetical</test.class.order>
@@ -545,9 +545,10 @@
             <runOrder>${test.class.order}</runOrder>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
             <testFailureIgnore>${test.failures.deferred}</testFailureIgnore>
-            <!-- The initial sizes avoid full collections, which can outlast an election timeout.
+            <!-- Only C1 runs, as in the daemon: C2 would use 40% of these JVMs' CPU time. The
+                 initial sizes avoid full collections, which can outlast an election timeout.
                  FreePorts reads test.fork. -->
-            <argLine>-Xms1g -Xmx2g -XX:MetaspaceSize=256m -XX:+UseSerialGC --sun-misc-unsafe-memory-access=allow -Dtest.fork=${surefire.forkNumber}</argLine>
+            <argLine>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xms1g -Xmx2g -XX:MetaspaceSize=256m -XX:+UseSerialGC --sun-misc-unsafe-memory-access=allow -Dtest.fork=${surefire.forkNumber}</argLine>
             <trimStackTrace>true</trimStackTrace>
             <!-- A test that hangs fails with the stacks of all threads; a JVM that hangs is ended. -->
             <forkedProcessTimeoutInSeconds>1200</forkedProcessTimeoutInSeconds>

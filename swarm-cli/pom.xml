@@ -484,13 +484,13 @@
         </configuration>
         <executions>
           <execution>
-            <!-- Each test has its own hosts and waits for them half of the time, so two run at once. -->
+            <!-- Each test has its own hosts and waits for them much of the time, so three run at once. -->
             <goals>
               <goal>integration-test</goal>
               <goal>verify</goal>
             </goals>
             <configuration>
-              <forkCount>2</forkCount>
+              <forkCount>3</forkCount>
               <excludedGroups>alone</excludedGroups>
             </configuration>
           </execution>

@@ -10,8 +10,8 @@ import java.net.ServerSocket;
  * assigns.
  */
 public final class FreePorts {
-  private static final int RANGES = 3;
-  private static final int RANGE_SIZE = 6_000;
+  private static final int RANGES = 4;
+  private static final int RANGE_SIZE = 5_000;
 
   /** Maven's JVMs are numbered from 1. All other JVMs share the first range. */
   private static final int FIRST =
