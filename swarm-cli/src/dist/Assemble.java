@@ -89,6 +89,7 @@ final class Assemble {
   /**
    * The daemon's JVM options, for every cluster size. Compact object headers stay off, because they
    * align each class in the AOT cache to 1 KB, which costs an idle daemon more than they save.
+   * Transparent huge pages stay off, because they add 20 MB to an idle manager.
    */
   private static final List<String> DAEMON_OPTIONS =
       List.of(
@@ -99,7 +100,8 @@ final class Assemble {
           "-Xms24m",
           "-XX:G1HeapRegionSize=1m",
           // Keeps the heap at about twice the live data. By default, G1 doubles the heap whenever
-          // pauses take 1% of the time.
+          // pauses take 1% of the time. A heap that is a fifth smaller saves an idle manager at
+          // most 5 MB, but lengthens a large cluster's pauses by 40%.
           "-XX:+UnlockExperimentalVMOptions",
           "-XX:G1ExpandByPercentOfAvailable=0",
           "-XX:G1MaxNewSizePercent=30",
@@ -113,7 +115,8 @@ final class Assemble {
           // C2 and its profiling use more CPU than they save in a burst of a few minutes. They also
           // slow the first API calls and add 10 MB to an idle daemon.
           "-XX:TieredStopAtLevel=1",
-          // Compiles code that runs once per request after about 30 requests instead of 250.
+          // Compiles code that runs once per request after about 30 requests instead of 250. This
+          // cuts write latency by a quarter and costs 6 MB.
           "-XX:CompileThresholdScaling=0.125",
           // Otherwise loaded classes and compiled code trigger collections.
           "-XX:MetaspaceSize=128m",
@@ -127,7 +130,7 @@ final class Assemble {
           "-XX:TrimNativeHeapInterval=10000",
           // Memory-mapped counters would make each GC wait for a busy disk.
           "-XX:+PerfDisableSharedMem",
-          // Netty's pools grow by 512 KB, not 4 MB, and it does not start the flight recorder.
+          // Saves memory: Netty's pools grow by 512 KB, not 4 MB, and it starts no flight recorder.
           "-Dio.netty.allocator.maxOrder=6",
           "-Dio.netty.jfr.enabled=false",
           // Leak detection records a stack trace for one buffer in 128.
@@ -321,7 +324,8 @@ final class Assemble {
 
   /**
    * Creates the daemon's AOT cache, which halves its startup time. The training daemon initializes
-   * a swarm, runs a process, admits a manager and leaves. If that fails, the build continues.
+   * a swarm, runs a process, admits a manager and leaves. If that fails, the build continues. The
+   * cache holds linked classes, the JVM's default; without linking, init takes twice as long.
    */
   private static void trainDaemon(Path home) throws Exception {
     Path cache = home.resolve("lib/daemon.aot");

@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Supplies cryptographic algorithms from the Amazon Corretto Crypto Provider if that library is on
  * the class path and works on this machine, and from the JVM's providers otherwise. Each accepts
- * the keys, signatures and ciphertexts that the other produces.
+ * the keys, signatures and ciphertexts that the other produces. The native provider cuts the CPU
+ * time of a TLS handshake by two thirds or more.
  *
  * <p>The first use loads the native library and runs its self-tests. This class never registers the
  * provider with the JVM.

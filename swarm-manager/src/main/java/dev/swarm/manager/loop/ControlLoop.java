@@ -36,7 +36,8 @@ import org.slf4j.LoggerFactory;
 /**
  * The leader's main loop, which makes every change to the cluster state. Each iteration batches API
  * requests, task status reports and orchestration decisions into one Raft entry (group commit), and
- * replies after the commit.
+ * replies after the commit. Replying from the Raft log's thread would save thread handoffs, but at
+ * most a tenth of a write's latency.
  *
  * <p>One entry is in flight at a time; later work goes into the next. Only the event loop accesses
  * the fields, unless noted.

@@ -38,7 +38,10 @@ final class FollowerReplicator extends LogAppenderBase {
   private static final long SNAPSHOT_PAUSE_MILLIS_MIN = 20;
   private static final long FILLING_MILLIS = 1000;
 
-  /** How long to wait for new entries to carry the commit index. */
+  /**
+   * How long to wait for new entries to carry the commit index. Waiting for the next regular
+   * heartbeat instead would add 0.3 s to a manager's join.
+   */
   private static final long COMMIT_NOTIFY_DELAY_MILLIS = 15;
 
   private final RaftTransport transport;

@@ -153,6 +153,7 @@ public final class EngineApiServer implements AutoCloseable {
       Clock clock,
       Optional<LocalEngineClient> engine)
       throws IOException {
+    // Platform threads would proxy slightly faster, but each open stream would occupy one.
     Server server = new Server(new VirtualThreadPool());
     Context.CancellableContext serving = Context.ROOT.withCancellation();
     List<SocketFile> files =

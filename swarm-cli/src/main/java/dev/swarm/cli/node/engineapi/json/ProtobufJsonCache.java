@@ -13,8 +13,8 @@ import java.nio.charset.StandardCharsets;
 
 /**
  * Caches the serialized JSON of protobuf messages that many responses or objects contain, such as
- * the spec that all tasks of a service share. The returned nodes hold JSON text: they can be
- * serialized, but not navigated or modified. Thread-safe.
+ * the spec that all tasks of a service share, to speed up lists. The returned nodes hold JSON text:
+ * they can be serialized, but not navigated or modified. Thread-safe.
  */
 final class ProtobufJsonCache implements JsonValueConverter {
   /** The approximate heap limit of one cache, enough for the specs of a few thousand services. */

@@ -32,6 +32,7 @@ final class EngineProxyHandler extends Handler.Abstract {
   public boolean handle(Request request, Response response, Callback callback) {
     SocketChannel engine;
     try {
+      // One connection per request: a reused one could leak a response to another client.
       engine = SocketChannel.open(UnixDomainSocketAddress.of(socket));
     } catch (IOException e) {
       JsonErrorHandler.send(response, engineUnreachable(socket, e), callback);
