@@ -189,14 +189,26 @@ class DocsTest {
   }
 
   @Test
-  void readmeLinksToEveryPage() throws IOException {
-    String readme = Files.readString(ROOT.resolve("README.md"));
-    assertEquals(
-        List.of(),
-        pages().stream()
-            .map(page -> ROOT.relativize(page).toString())
-            .filter(page -> page.matches("docs/(design/)?[^/]+") && !readme.contains("(" + page))
-            .toList());
+  void readmeLinksToEveryGuide() throws IOException {
+    assertEquals(List.of(), unlinked(ROOT.resolve("README.md"), ROOT.resolve("docs")));
+  }
+
+  @Test
+  void architectureLinksToEveryDesignPage() throws IOException {
+    Path design = ROOT.resolve("docs/design");
+    assertEquals(List.of(), unlinked(design.resolve("architecture.md"), design));
+  }
+
+  /** Returns the other pages in {@code folder} to which {@code index} has no link. */
+  private static List<Path> unlinked(Path index, Path folder) throws IOException {
+    List<Path> linked =
+        all(LINK, Files.readString(index)).stream()
+            .map(link -> index.resolveSibling(link.group(1).split("#", 2)[0]))
+            .toList();
+    return pages().stream()
+        .filter(page -> folder.equals(page.getParent()))
+        .filter(page -> !page.equals(index) && !linked.contains(page))
+        .toList();
   }
 
   @Test

@@ -268,16 +268,14 @@ class BadRequestsTest {
 
   @Test
   void everyDocumentedOperationHasAnInvalidRequestCase() throws IOException {
-    Path table =
-        Stream.of("docs/compatibility.md", "../docs/compatibility.md")
-            .map(Path::of)
-            .filter(Files::exists)
-            .findFirst()
-            .orElseThrow();
+    String tables =
+        Files.readString(Path.of("../docs/compatibility.md"))
+            + Files.readString(Path.of("../docs/api.md"));
     Set<String> wanted =
         Pattern.compile("`((?:GET|POST|PUT|DELETE) /[^`]*)`[^|\n]*(?=.*\\|)")
             .matcher(
-                Files.readAllLines(table).stream()
+                tables
+                    .lines()
                     .filter(line -> line.startsWith("| `"))
                     .map(line -> line.substring(0, line.indexOf('|', 1) + 1))
                     .collect(Collectors.joining("\n")))

@@ -22,8 +22,10 @@ final class TaskSocketRoutesTest {
 
   private static Set<String> documentedExtensions() throws IOException {
     return new TreeSet<>(
-        Files.readAllLines(Path.of("../docs/compatibility.md")).stream()
-            .filter(line -> line.matches("\\| `[A-Z]+ /[^`]*` \\| Extension.*"))
+        Files.readString(Path.of("../docs/api.md"))
+            .lines()
+            .takeWhile(line -> !line.equals("## Fields and parameters"))
+            .filter(line -> line.matches("\\| `[A-Z]+ /.*"))
             .map(line -> line.split("`", -1)[1])
             .toList());
   }
