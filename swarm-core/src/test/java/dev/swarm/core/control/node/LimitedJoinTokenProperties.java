@@ -130,7 +130,9 @@ class LimitedJoinTokenProperties {
     Invitation known = InvitationControl.find(read, token).orElseThrow();
     assertEquals(InvitationControl.find(controlApiFixture.snapshot, token).orElseThrow(), known);
     List<Change> changes =
-        List.of(new Change.PutInvitation(known), new Change.RemoveInvitation(known.id()));
+        List.of(
+            new Change.PutInvitation(known).expand(),
+            new Change.RemoveInvitation(known.id()).expand());
     byte[] entry = EntryCodec.encode(FeatureLevel.known(), 1, controlApiFixture.now, changes);
     assertEquals(changes, EntryCodec.decode(entry).changes());
   }
