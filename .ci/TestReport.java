@@ -78,7 +78,7 @@ final class TestReport {
         skipped == 0
             ? ""
             : " Each skipped test needs what is listed above; as root, .ci/run installs the"
-                  + " programs.");
+                + " programs.");
     System.exit(failures == 0 ? 0 : 1);
   }
 
