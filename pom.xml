@@ -343,6 +343,7 @@
               <ignoredUsedUndeclaredDependencies>
                 <!-- What junit-jupiter and jqwik are made of. -->
                 <ignored>org.junit.jupiter:*</ignored>
+                <ignored>org.junit.platform:junit-platform-commons</ignored>
                 <ignored>net.jqwik:*</ignored>
               </ignoredUsedUndeclaredDependencies>
               <ignoredUnusedDeclaredDependencies>

@@ -1,26 +1,20 @@
 package dev.swarm.cli.release;
 
-import com.tngtech.archunit.core.domain.JavaClass;
-import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption;
 import dev.swarm.core.PublicApi;
 import java.util.List;
+import java.util.stream.Stream;
+import org.junit.platform.commons.support.ReflectionSupport;
 
 final class PublicApiTypes {
   private static final List<Class<?>> ALL =
-      new ClassFileImporter()
-              .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
-              .importPackages(
-                  "dev.swarm.core",
-                  "dev.swarm.host",
-                  "dev.swarm.manager",
-                  "dev.swarm.node",
-                  "dev.swarm.worker")
-              .stream()
-              .filter(type -> type.isAnnotatedWith(PublicApi.class))
-              .filter(type -> !type.getSimpleName().equals("package-info"))
-              .<Class<?>>map(JavaClass::reflect)
-              .toList();
+      Stream.of("core", "host", "manager", "node", "worker")
+          .flatMap(
+              name ->
+                  ReflectionSupport.streamAllClassesInPackage(
+                      "dev.swarm." + name,
+                      type -> type.isAnnotationPresent(PublicApi.class),
+                      _ -> true))
+          .toList();
 
   private PublicApiTypes() {}
 

@@ -37,6 +37,10 @@ final class GossipSimulation {
   private final SortedMap<MemberAddress, SimulatedHost> machines = new TreeMap<>();
   private Cluster cluster =
       new Cluster("c", Meta.NONE, docker.swarmkit.v1.Cluster.getDefaultInstance());
+
+  /** A machine that had not converged at the last check, and so is checked first. */
+  private Optional<SimulatedHost> behind = Optional.empty();
+
   private long numbers;
   private long secrets;
   private double lost;
@@ -282,7 +286,10 @@ final class GossipSimulation {
           .forEach(
               (network, rows) -> truth.computeIfAbsent(network, _ -> new HashSet<>()).addAll(rows));
     }
-    return machines.values().stream().allMatch(machine -> machine.knows(truth));
+    if (behind.filter(machine -> !machine.knows(truth)).isEmpty()) {
+      behind = machines.values().stream().filter(machine -> !machine.knows(truth)).findFirst();
+    }
+    return behind.isEmpty();
   }
 
   Collection<GossipMember> members() {

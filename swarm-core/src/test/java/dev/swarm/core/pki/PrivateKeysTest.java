@@ -10,6 +10,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.security.PrivateKey;
 import java.security.SecureRandom;
 import java.util.Base64;
+import org.bouncycastle.jce.provider.BouncyCastleProvider;
+import org.bouncycastle.openssl.PKCS8Generator;
+import org.bouncycastle.openssl.jcajce.JcaPKCS8Generator;
+import org.bouncycastle.openssl.jcajce.JceOpenSSLPKCS8EncryptorBuilder;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -57,10 +61,22 @@ class PrivateKeysTest {
 
   /** About 1 in 256 wrong passphrases gives valid padding; the key must still fail to parse. */
   @Test
-  void hundredsOfWrongPassphrasesAreAllRejected() {
+  void hundredsOfWrongPassphrasesAreAllRejected() throws Exception {
+    // One PBKDF2 round instead of 10,000 makes no difference to the padding.
+    var encryptor =
+        new JceOpenSSLPKCS8EncryptorBuilder(PKCS8Generator.AES_256_CBC)
+            .setProvider(new BouncyCastleProvider())
+            .setIterationCount(1)
+            .setPassword(PASSPHRASE.toCharArray())
+            .build();
+    byte[] pem =
+        PemCodec.encode(
+            PemCodec.ENCRYPTED_KEY, new JcaPKCS8Generator(key, encryptor).generate().getContent());
+
+    assertEquals(key, PrivateKeys.decode(pem, PASSPHRASE));
     for (int i = 0; i < 600; i++) {
       String wrong = "wrong" + i;
-      assertThrows(CredentialException.class, () -> PrivateKeys.decode(sealed, wrong));
+      assertThrows(CredentialException.class, () -> PrivateKeys.decode(pem, wrong));
     }
   }
 
