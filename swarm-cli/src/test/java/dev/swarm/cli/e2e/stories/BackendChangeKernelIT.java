@@ -2,9 +2,11 @@ package dev.swarm.cli.e2e.stories;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.swarm.cli.e2e.lab.Concurrently;
 import dev.swarm.cli.e2e.lab.Host;
 import dev.swarm.cli.e2e.lab.NeedsKernel;
 import dev.swarm.cli.e2e.lab.Poller;
+import dev.swarm.cli.e2e.lab.SharedFixture;
 import dev.swarm.cli.e2e.lab.TestEnvironment;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.ServiceId;
@@ -37,11 +39,10 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * Tests existing TCP and UDP flows while backends are added and removed, on real kernel networking
@@ -87,7 +88,9 @@ final class BackendChangeKernelIT {
     }
   }
 
-  private final TestEnvironment testEnvironment = TestEnvironment.open("connections-kernel");
+  @RegisterExtension
+  final SharedFixture fixture = new SharedFixture("connections-kernel", this::startHosts);
+
   private final List<Process> clients = new ArrayList<>();
   private Tombstones tombstones = new Tombstones(NetworkView.EMPTY);
   private OverlayNode alpha;
@@ -95,10 +98,12 @@ final class BackendChangeKernelIT {
   private Host outside;
   private long index;
 
-  @BeforeAll
-  void twoNodesAndAnOutsideClient() throws Exception {
+  @SharedFixture.Initializer
+  private void startHosts(TestEnvironment testEnvironment) throws IOException {
     alpha = new OverlayNode(testEnvironment.host("alpha"), ALPHA);
+    fixture.onClose(alpha::close);
     beta = new OverlayNode(testEnvironment.host("beta"), BETA);
+    fixture.onClose(beta::close);
     outside = testEnvironment.host("outside");
     alpha.expect(NETWORKS.get(1), CLIENT, "client");
     for (int network = 0; network < 2; network++) {
@@ -107,8 +112,7 @@ final class BackendChangeKernelIT {
     }
     applyOnBoth(view(true, LOCAL, REMOTE));
     alpha.plug("client", "client", CLIENT, "eth0", 24);
-    start(alpha, LOCAL);
-    start(beta, REMOTE);
+    Concurrently.run(() -> start(alpha, LOCAL), () -> start(beta, REMOTE));
   }
 
   private static void start(OverlayNode node, Task task) {
@@ -129,13 +133,8 @@ final class BackendChangeKernelIT {
     clients.clear();
     tombstones = new Tombstones(NetworkView.EMPTY);
     beta.host().heal();
-  }
-
-  @AfterAll
-  void end() {
-    alpha.close();
-    beta.close();
-    testEnvironment.close();
+    // An ARP request that the partition left unanswered would delay the next test's first packets.
+    alpha.host().run("ip", "neighbour", "flush", "dev", "eth0").ok();
   }
 
   private static Ipv4 ownAddress(NodeId node, int network) {
@@ -198,8 +197,7 @@ final class BackendChangeKernelIT {
   }
 
   private void applyOnBoth(NetworkView view) {
-    beta.apply(view);
-    alpha.apply(view);
+    Concurrently.forEach(List.of(alpha, beta), node -> node.apply(view));
   }
 
   private Path client(
@@ -215,8 +213,7 @@ final class BackendChangeKernelIT {
     return Files.readString(log).lines().filter(line -> line.contains(text)).count();
   }
 
-  private static Duration awaitMore(List<Path> logs, String text, int more) throws IOException {
-    long start = System.nanoTime();
+  private static void awaitMore(List<Path> logs, String text, int more) throws IOException {
     List<Long> before = new ArrayList<>();
     for (Path log : logs) {
       before.add(count(log, text));
@@ -224,7 +221,6 @@ final class BackendChangeKernelIT {
     for (int i = 0; i < logs.size(); i++) {
       await(List.of(logs.get(i)), text, before.get(i) + more);
     }
-    return Duration.ofNanos(System.nanoTime() - start);
   }
 
   private static void await(List<Path> logs, String text, long lines) {
@@ -255,10 +251,7 @@ final class BackendChangeKernelIT {
     awaitMore(senders, "sent", 5);
     applyOnBoth(view(true, REMOTE));
 
-    testEnvironment
-        .journal()
-        .measurement(
-            "UDP delivery resumes", awaitMore(senders, "remote ", 1), Duration.ofSeconds(1));
+    awaitMore(senders, "remote ", 1);
   }
 
   @Test

@@ -3,7 +3,6 @@ package dev.swarm.cli.e2e.stories;
 import java.io.File;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -20,7 +19,7 @@ import org.xbill.DNS.Type;
 
 /** A command-line DNS client for tests that prints one line per query. */
 final class DnsLookupProgram {
-  private static final int WARM = 2_000;
+  private static final int REPEATS = 4_000;
 
   private DnsLookupProgram() {}
 
@@ -45,7 +44,8 @@ final class DnsLookupProgram {
 
   /**
    * @param arguments the server, its port, {@code udp} or {@code tcp}, the timeout in ms, then a
-   *     record type and a name per query; {@code time} before a query prints its latency instead
+   *     record type and a name per query; {@code repeat} before a query sends it thousands of times
+   *     and prints the distinct answers
    */
   @SuppressWarnings("SystemOut")
   public static void main(String[] arguments) throws IOException {
@@ -55,12 +55,12 @@ final class DnsLookupProgram {
     resolver.setTCP(arguments[2].equals("tcp"));
     resolver.setTimeout(Duration.ofMillis(Long.parseLong(arguments[3])));
     for (int at = 4; at < arguments.length; at += 2) {
-      boolean timed = arguments[at].equals("time");
-      at += timed ? 1 : 0;
+      boolean repeated = arguments[at].equals("repeat");
+      at += repeated ? 1 : 0;
       Record asked =
           Record.newRecord(
               Name.fromString(arguments[at + 1], Name.root), Type.value(arguments[at]), DClass.IN);
-      System.out.println(timed ? time(resolver, asked) : say(resolver, asked));
+      System.out.println(repeated ? repeat(resolver, asked) : say(resolver, asked));
     }
   }
 
@@ -79,14 +79,10 @@ final class DnsLookupProgram {
     }
   }
 
-  private static String time(SimpleResolver resolver, Record asked) throws IOException {
-    long[] nanos = new long[WARM];
-    for (int i = 0; i < 2 * WARM; i++) {
-      long start = System.nanoTime();
-      resolver.send(Message.newQuery(asked));
-      nanos[i % WARM] = System.nanoTime() - start;
-    }
-    Arrays.sort(nanos);
-    return nanos[WARM / 2] / 1_000 + " " + nanos[WARM * 99 / 100] / 1_000;
+  private static String repeat(SimpleResolver resolver, Record asked) {
+    return Stream.generate(() -> say(resolver, asked))
+        .limit(REPEATS)
+        .distinct()
+        .collect(Collectors.joining(", "));
   }
 }

@@ -3,8 +3,10 @@ package dev.swarm.cli.e2e.stories;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.swarm.cli.e2e.lab.Concurrently;
 import dev.swarm.cli.e2e.lab.NeedsKernel;
 import dev.swarm.cli.e2e.lab.Poller;
+import dev.swarm.cli.e2e.lab.SharedFixture;
 import dev.swarm.cli.e2e.lab.TestEnvironment;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.ServiceId;
@@ -20,6 +22,7 @@ import dev.swarm.core.network.NetworkView;
 import dev.swarm.core.store.Table;
 import dev.swarm.host.ThreadEventLoop;
 import dev.swarm.worker.network.names.Resolver;
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,10 +37,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * Tests the DNS resolver on real kernel networking, with queries from container namespaces. One
@@ -55,17 +57,23 @@ final class DnsResolverKernelIT {
   private static final String OWN = "10.30.1.200";
   private static final int CROWD = 80;
 
-  private final TestEnvironment testEnvironment = TestEnvironment.open("names-kernel");
-  private final ExecutorService workers = Executors.newVirtualThreadPerTaskExecutor();
-  private final ThreadEventLoop loop =
-      new ThreadEventLoop("names", fault -> testEnvironment.journal().step("fault: " + fault));
+  @RegisterExtension
+  final SharedFixture fixture = new SharedFixture("names-kernel", this::startContainers);
+
+  private ExecutorService workers;
+  private ThreadEventLoop loop;
   private OverlayNode node;
   private Resolver resolver;
   private NetworkView view;
 
-  @BeforeAll
-  void containersOnTwoNetworks() throws Exception {
+  @SharedFixture.Initializer
+  private void startContainers(TestEnvironment testEnvironment) throws IOException {
+    workers = Executors.newVirtualThreadPerTaskExecutor();
+    fixture.onClose(workers::close);
+    loop = new ThreadEventLoop("names", fault -> testEnvironment.journal().step("fault: " + fault));
+    fixture.onClose(loop::close);
     node = new OverlayNode(testEnvironment.host("alpha"), ALPHA);
+    fixture.onClose(node::close);
     node.expect(BACK, Ipv4.of("10.30.1.5"), "oneb");
     node.expect(QUIET, Ipv4.of("10.30.2.5"), "oneq");
     node.expect(BACK, Ipv4.of("10.30.1.6"), "twob");
@@ -80,18 +88,19 @@ final class DnsResolverKernelIT {
     node.plug("two", "twob", Ipv4.of("10.30.1.6"), "eth0", 24);
     node.plug("three", "threeq", Ipv4.of("10.30.2.7"), "eth0", 24);
     resolver = resolver();
+    fixture.onClose(() -> resolver.close());
     resolver.update(view, node.facts());
-    Poller.await(
-        "names are answered", LIMIT, () -> ask("one", "A web").equals("NOERROR 10.30.1.100"));
+    awaitListeners();
   }
 
-  @AfterAll
-  void end() {
-    resolver.close();
-    loop.close();
-    node.close();
-    workers.close();
-    testEnvironment.close();
+  private void awaitListeners() {
+    Concurrently.forEach(
+        List.of(OWN, "10.30.2.200"),
+        server ->
+            Poller.await(
+                server + " answers",
+                LIMIT,
+                () -> ask("one", server, "udp", 1_000, "A web").equals("NOERROR 10.30.1.100")));
   }
 
   private Resolver resolver() {
@@ -248,12 +257,21 @@ final class DnsResolverKernelIT {
 
     assertEquals(0, waiting.waitFor());
     assertTrue(Files.readString(log).strip().endsWith("NOERROR 10.30.1.100"));
+    awaitListeners();
   }
 
   @Test
   void dnsWorksAgainAfterNetworkIsRecreated() {
     node.host().run("ip", "netns", "delete", node.namespaceOf(QUIET)).ok();
+    node.audit();
     Poller.await("it is there again", LIMIT, () -> node.kernelMatches(view));
+    // The resolver's sockets keep the old namespace and its veth pairs alive until it closes them.
+    Poller.await(
+        "the old interfaces are gone",
+        LIMIT,
+        () ->
+            !node.inContainer("one", "ip", "link").ok().contains("eth1")
+                && !node.inContainer("three", "ip", "link").ok().contains("eth0"));
     node.plug("one", "oneq", Ipv4.of("10.30.2.5"), "eth1", 24);
     node.plug("three", "threeq", Ipv4.of("10.30.2.7"), "eth0", 24);
 
@@ -265,9 +283,6 @@ final class DnsResolverKernelIT {
 
   @Test
   void thousandsOfConsecutiveLookupsAreAllAnswered() {
-    String latencies = ask("one", "time A web");
-
-    assertTrue(latencies.matches("\\d+ \\d+"), latencies);
-    testEnvironment.journal().step("median and p99 in µs by UDP: " + latencies);
+    assertEquals("NOERROR 10.30.1.100", ask("one", "repeat A web"));
   }
 }

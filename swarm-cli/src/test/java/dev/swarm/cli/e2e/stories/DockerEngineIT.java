@@ -9,6 +9,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Duration;
 import dev.swarm.cli.e2e.lab.Host;
 import dev.swarm.cli.e2e.lab.NeedsHosts;
+import dev.swarm.cli.e2e.lab.SharedFixture;
 import dev.swarm.cli.e2e.lab.TestEnvironment;
 import dev.swarm.host.SystemClock;
 import dev.swarm.worker.assignment.AssignmentSet;
@@ -42,12 +43,11 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Flow;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * Tests the worker's {@link DockerEngine} adapter, which runs tasks, against a real Docker Engine.
@@ -57,20 +57,16 @@ import org.junit.jupiter.api.TestInstance;
 final class DockerEngineIT {
   private static final String NODE = "testnode";
 
-  private TestEnvironment testEnvironment;
+  @RegisterExtension
+  final SharedFixture fixture = new SharedFixture("docker-engine", this::startEngine);
+
   private Host host;
   private DockerEngine engine;
 
-  @BeforeAll
-  void startEngine() {
-    testEnvironment = TestEnvironment.open("docker-engine");
+  @SharedFixture.Initializer
+  private void startEngine(TestEnvironment testEnvironment) {
     host = testEnvironment.host("one");
     host.engine().start();
-  }
-
-  @AfterAll
-  void takeDown() {
-    testEnvironment.close();
   }
 
   private DockerEngine open() {
@@ -90,11 +86,14 @@ final class DockerEngineIT {
 
   @AfterEach
   void clear() throws Exception {
-    for (String id : get(engine.list())) {
-      get(engine.remove(id));
+    try {
+      for (String id : get(engine.list())) {
+        get(engine.remove(id));
+      }
+      assertEquals(List.of(), get(engine.list()));
+    } finally {
+      engine.close();
     }
-    assertEquals(List.of(), get(engine.list()));
-    engine.close();
   }
 
   @Test

@@ -1,9 +1,13 @@
 package dev.swarm.cli.e2e.stories;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import dev.swarm.cli.e2e.lab.CommandResult;
 import dev.swarm.cli.e2e.lab.Host;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Function;
 
 /**
@@ -56,6 +60,18 @@ record EchoClient(Function<List<String>, CommandResult> place) {
 
   CommandResult udp(String address, int port) {
     return bash(LINE, "udp", address, Integer.toString(port));
+  }
+
+  /** Connects several times in a row, and returns the distinct replies. */
+  Set<String> replies(String protocol, String address, int port, int times) {
+    String script = "for i in $(seq $3); do (" + LINE + ") || exit; done";
+    List<String> lines =
+        bash(script, protocol, address, Integer.toString(port), Integer.toString(times))
+            .ok()
+            .lines()
+            .toList();
+    assertEquals(times, lines.size(), lines::toString);
+    return new TreeSet<>(lines);
   }
 
   /** Sends the given number of bytes and returns how many were echoed. */

@@ -9,6 +9,7 @@ import com.google.protobuf.ByteString;
 import dev.swarm.cli.e2e.lab.CommandResult;
 import dev.swarm.cli.e2e.lab.NeedsVirtualMachine;
 import dev.swarm.cli.e2e.lab.Poller;
+import dev.swarm.cli.e2e.lab.ScenarioLog;
 import dev.swarm.cli.e2e.lab.VirtualMachine;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.ServiceId;
@@ -24,6 +25,7 @@ import dev.swarm.core.network.NetworkState;
 import dev.swarm.core.network.NetworkView;
 import dev.swarm.core.store.Table;
 import docker.swarmkit.v1.EncryptionKey;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
@@ -34,24 +36,21 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.TestMethodOrder;
 
 /**
  * Encrypted overlays under Debian's kernel, checked by a packet capture between the nodes. The
  * worker's data plane configures the nodes alpha and beta, which run the containers "one" and
  * "two". A third node has the xfrm objects that a Docker Engine installed for the same keys.
  *
- * <p>The tests run in order, because each continues from the state that the previous one left.
+ * <p>The guest is slow to boot, so this is one scenario. Each step continues from the previous one.
  */
 @NeedsVirtualMachine
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class EncryptedOverlayIT {
   private static final Duration LIMIT = Duration.ofSeconds(60);
+  private static final String NAME = "encrypted-overlay";
   private static final String SECRET = "secret";
   private static final String PLAIN = "plain";
   private static final int FIRST_KEY = 24832;
@@ -85,6 +84,7 @@ final class EncryptedOverlayIT {
       until grep -q listening /tmp/tcpdump; do sleep 0.1; done
       """;
 
+  private ScenarioLog log;
   private VirtualMachine guest;
   private VirtualMachineNode alpha;
   private VirtualMachineNode beta;
@@ -92,7 +92,10 @@ final class EncryptedOverlayIT {
 
   @BeforeAll
   void startNodes() throws Exception {
-    guest = new VirtualMachine("encrypted-overlay");
+    Path records = Path.of(System.getProperty("swarm.e2e.records", "target/e2e"));
+    log = ScenarioLog.of(NAME, records.resolve(NAME));
+    guest = new VirtualMachine(NAME);
+    log.step("the nodes");
     guest.run(HOSTS).ok();
     alpha = new VirtualMachineNode(guest, "alpha", Ipv4.of("10.74.0.1"));
     beta = new VirtualMachineNode(guest, "beta", Ipv4.of("10.74.0.3"));
@@ -143,8 +146,32 @@ final class EncryptedOverlayIT {
   }
 
   @Test
-  @Order(1)
-  void unencryptedNetworkBetweenTheSameNodesUsesNoEsp() {
+  void trafficIsNeverSentInClearTextThroughFaultsAndReconfiguration() {
+    log.step("an unencrypted network");
+    unencryptedNetworkBetweenTheSameNodesUsesNoEsp();
+    log.step("an encrypted network");
+    trafficIsEncryptedAndFullSizePacketsAreNotFragmented();
+    log.step("a peer with Docker's configuration");
+    aPeerWithDockersConfigurationIsReachable();
+    log.step("missing IPsec policies");
+    missingIpsecPolicyBlocksTrafficInsteadOfSendingClearText();
+    log.step("clear text from a peer, and flushed rules");
+    clearTextIsNeitherAcceptedNorSentEvenAfterTheHostsRulesAreFlushed();
+    log.step("a datagram from a host process");
+    aDatagramFromAHostProcessIsNeverEncrypted();
+    log.step("a daemon restart");
+    aRestartedDaemonWithoutKeysRestoresTheRulesAndKeepsTrafficEncrypted();
+    log.step("a key rotation");
+    trafficStaysEncryptedDuringKeyRotation();
+    log.step("a node behind NAT");
+    aNodeBehindNatIsReachable();
+    log.step("IPv6 addresses");
+    nodesWithIpv6AddressesEncrypt();
+    log.step("leaving all networks");
+    leavingAllNetworksRemovesIpsecAndNftRulesExceptThoseOfOtherPrograms();
+  }
+
+  private void unencryptedNetworkBetweenTheSameNodesUsesNoEsp() {
     NetworkView both =
         new NetworkView(
             1, new TreeMap<>(Map.of(SECRET, network(SECRET, 1), PLAIN, network(PLAIN, 2))));
@@ -159,9 +186,7 @@ final class EncryptedOverlayIT {
     assertEquals(List.of(), esp(packets));
   }
 
-  @Test
-  @Order(2)
-  void trafficIsEncryptedAndFullSizePacketsAreNotFragmented() {
+  private void trafficIsEncryptedAndFullSizePacketsAreNotFragmented() {
     assertEquals("", alpha.encryption().unsupported());
     assertTrue(in("one", "ip link show eth0").ok().contains(" mtu 1424 "));
 
@@ -175,7 +200,7 @@ final class EncryptedOverlayIT {
 
     assertOnlyEsp(packets);
     assertTrue(packets.stream().anyMatch(line -> line.endsWith("length 1480")), packets::toString);
-    // Later tests expect an idle network.
+    // Later steps expect an idle network.
     for (String container : List.of("one", "two")) {
       Poller.await(
           "the connection is closed in " + container,
@@ -184,15 +209,11 @@ final class EncryptedOverlayIT {
     }
   }
 
-  @Test
-  @Order(3)
-  void aPeerWithDockersConfigurationIsReachable() {
+  private void aPeerWithDockersConfigurationIsReachable() {
     assertOnlyEsp(capture(() -> assertReaches("one", DOCKER_TASK)));
   }
 
-  @Test
-  @Order(4)
-  void missingIpsecPolicyBlocksTrafficInsteadOfSendingClearText() {
+  private void missingIpsecPolicyBlocksTrafficInsteadOfSendingClearText() {
     alpha.run("ip xfrm policy flush").ok();
     assertEquals(List.of(), capture(() -> assertLost("one", TWO)), "with only the nftables rules");
     alpha.audit();
@@ -204,9 +225,7 @@ final class EncryptedOverlayIT {
     assertOnlyEsp(capture(() -> assertReaches("one", TWO)));
   }
 
-  @Test
-  @Order(5)
-  void clearTextIsNeitherAcceptedNorSentEvenAfterTheHostsRulesAreFlushed() {
+  private void clearTextIsNeitherAcceptedNorSentEvenAfterTheHostsRulesAreFlushed() {
     in("docker", "nft flush chain ip docker out").ok();
     String before = icmpCounters("one");
     assertLost("docker", ONE);
@@ -226,9 +245,7 @@ final class EncryptedOverlayIT {
     assertOnlyEsp(capture(() -> assertReaches("docker", ONE)));
   }
 
-  @Test
-  @Order(6)
-  void aDatagramFromAHostProcessIsNeverEncrypted() {
+  private void aDatagramFromAHostProcessIsNeverEncrypted() {
     // A VXLAN header with the encrypted network's ID.
     String send = "printf \"\\x08\\0\\0\\0\\0\\x13\\x89\\0%064d\" 0 >/dev/udp/10.74.0.3/4789";
     alpha.run("nft delete table ip swarm").ok();
@@ -240,18 +257,14 @@ final class EncryptedOverlayIT {
     assertEquals(List.of(), esp(packets));
   }
 
-  @Test
-  @Order(7)
-  void aRestartedDaemonWithoutKeysRestoresTheRulesAndKeepsTrafficEncrypted() {
+  private void aRestartedDaemonWithoutKeysRestoresTheRulesAndKeepsTrafficEncrypted() {
     alpha.restartDaemon();
     alpha.apply(view());
     assertEquals("", alpha.encryption().problem());
     assertOnlyEsp(capture(() -> assertReaches("one", TWO)));
   }
 
-  @Test
-  @Order(8)
-  void trafficStaysEncryptedDuringKeyRotation() {
+  private void trafficStaysEncryptedDuringKeyRotation() {
     List<String> packets =
         capture(
             () -> {
@@ -272,9 +285,7 @@ final class EncryptedOverlayIT {
     assertEquals("8", alpha.run("ip xfrm state count | tr -dc 0-9").line(), "four for each peer");
   }
 
-  @Test
-  @Order(9)
-  void aNodeBehindNatIsReachable() {
+  private void aNodeBehindNatIsReachable() {
     guest
         .run(
             """
@@ -300,9 +311,7 @@ final class EncryptedOverlayIT {
     assertOnlyEsp(capture(() -> assertReaches("one", TWO)));
   }
 
-  @Test
-  @Order(10)
-  void nodesWithIpv6AddressesEncrypt() {
+  private void nodesWithIpv6AddressesEncrypt() {
     guest.run("ip link set beta master wire").ok();
     IpAddress first = IpAddress.parse("fd74::1").orElseThrow();
     IpAddress second = IpAddress.parse("fd74::3").orElseThrow();
@@ -317,9 +326,7 @@ final class EncryptedOverlayIT {
     assertTrue(packets.stream().allMatch(line -> line.startsWith("IP6 ")), packets::toString);
   }
 
-  @Test
-  @Order(11)
-  void leavingAllNetworksRemovesIpsecAndNftRulesExceptThoseOfOtherPrograms() {
+  private void leavingAllNetworksRemovesIpsecAndNftRulesExceptThoseOfOtherPrograms() {
     alpha.run("ip xfrm policy add src 192.0.2.1 dst 192.0.2.2 dir out").ok();
     alpha.restartDaemon();
     alpha.apply(NetworkView.EMPTY);

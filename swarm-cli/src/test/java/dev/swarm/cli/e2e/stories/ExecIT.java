@@ -13,7 +13,10 @@ import dev.swarm.cli.e2e.lab.EngineKind;
 import dev.swarm.cli.e2e.lab.Host;
 import dev.swarm.cli.e2e.lab.NeedsHosts;
 import dev.swarm.cli.e2e.lab.Poller;
+import dev.swarm.cli.e2e.lab.ScenarioLog;
+import dev.swarm.cli.e2e.lab.SharedFixture;
 import dev.swarm.cli.e2e.lab.SwarmDriver;
+import dev.swarm.cli.e2e.lab.SwarmSetup;
 import dev.swarm.cli.e2e.lab.TestEnvironment;
 import java.io.IOException;
 import java.io.InputStream;
@@ -28,14 +31,11 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -43,7 +43,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 @NeedsHosts
 @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class ExecIT {
   private static final int PIPED_MEGABYTES = 200;
   private static final long GROWTH_KILOBYTES_MAX = 80 << 10;
@@ -53,17 +52,23 @@ final class ExecIT {
    */
   private static final Duration STALL = Duration.ofSeconds(4);
 
-  private final TestEnvironment environment = TestEnvironment.open("exec");
-  private final Host manager = environment.host("manager0");
-  private final Host worker = environment.host("worker0");
-  private final Host docker = environment.host("stock0");
-  private final SwarmDriver swarm = SwarmDriver.of(manager);
-  private final List<Process> clients = new ArrayList<>();
+  @RegisterExtension final SharedFixture fixture = new SharedFixture("exec", this::startCluster);
 
-  @BeforeAll
-  void startCluster() {
+  private final List<Process> clients = new ArrayList<>();
+  private ScenarioLog log;
+  private Host manager;
+  private Host worker;
+  private Host docker;
+  private SwarmDriver swarm;
+
+  @SharedFixture.Initializer
+  private void startCluster(TestEnvironment environment) {
+    log = environment.journal();
+    manager = environment.host("manager0");
+    worker = environment.host("worker0");
+    docker = environment.host("stock0");
     worker.engine().of(EngineKind.NEWER);
-    SwarmDriver.init(manager).join(worker);
+    swarm = SwarmSetup.start(manager, worker);
     swarm.joinDockerEngine(docker);
     String create =
         "service create -d --no-resolve-image --name app --mode global --user 1234:5678 --env"
@@ -73,10 +78,13 @@ final class ExecIT {
     swarm.awaitReplicas("app", 3);
   }
 
-  @AfterAll
-  void close() {
-    clients.forEach(Process::destroyForcibly);
-    environment.close();
+  @AfterEach
+  void stopClients() {
+    for (Process client : clients) {
+      client.descendants().forEach(ProcessHandle::destroyForcibly);
+      client.destroyForcibly();
+    }
+    clients.clear();
   }
 
   private CommandResult shell(String node, String script) {
@@ -126,15 +134,15 @@ final class ExecIT {
 
   @Test
   void largeStreamArrivesIntactWithBoundedMemoryDespiteAStalledReader() throws Exception {
-    long managerBefore = manager.daemon().kilobytes("VmRSS");
-    long workerBefore = worker.daemon().kilobytes("VmRSS");
+    long managerBefore = resetPeakMemory(manager);
+    long workerBefore = resetPeakMemory(worker);
     Process cat = startShell("worker0", "exec cat");
     FutureTask<byte[]> sent = new FutureTask<>(() -> writeRandom(cat.getOutputStream()));
     Thread.ofPlatform().daemon().start(sent);
 
     Poller.assertStaysTrue("the node is Ready", STALL, () -> swarm.status(worker).equals("Ready"));
     assertFalse(sent.isDone(), "the stalled reader did not stop the writer");
-    environment.journal().step("the reader resumes");
+    log.step("the reader resumes");
     MessageDigest received = MessageDigest.getInstance("SHA-256");
     long bytes =
         cat.getInputStream()
@@ -147,8 +155,14 @@ final class ExecIT {
     long workerGrowth = worker.daemon().kilobytes("VmHWM") - workerBefore;
     String growth =
         "peak growth: manager %d kB, worker %d kB".formatted(managerGrowth, workerGrowth);
-    environment.journal().step(growth);
+    log.step(growth);
     assertTrue(Math.max(managerGrowth, workerGrowth) < GROWTH_KILOBYTES_MAX, growth);
+  }
+
+  /** Makes the kernel forget the daemon's peak in earlier tests, and returns its current use. */
+  private static long resetPeakMemory(Host host) throws IOException {
+    Files.writeString(Path.of("/proc/" + host.daemon().pid() + "/clear_refs"), "5");
+    return host.daemon().kilobytes("VmRSS");
   }
 
   @Test
@@ -259,7 +273,6 @@ final class ExecIT {
   }
 
   @Test
-  @Order(Integer.MAX_VALUE)
   void daemonWithNoExecRefuses() {
     worker.daemon().stop();
     worker.daemon().start("--engine", worker.engine().url(), "--no-exec");
@@ -269,6 +282,10 @@ final class ExecIT {
 
     assertEquals(125, refused.code());
     assertTrue(refused.err().contains("exec is disabled on the node"), refused::toString);
+
+    worker.daemon().stop();
+    worker.daemon().start();
+    Poller.await("exec works again", LIMIT, () -> shell("worker0", "true").succeeded());
   }
 
   @Test

@@ -6,10 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.swarm.cli.e2e.lab.Concurrently;
 import dev.swarm.cli.e2e.lab.ExternalCommands;
 import dev.swarm.cli.e2e.lab.Host;
 import dev.swarm.cli.e2e.lab.NeedsKernel;
 import dev.swarm.cli.e2e.lab.Poller;
+import dev.swarm.cli.e2e.lab.SharedFixture;
 import dev.swarm.cli.e2e.lab.TestEnvironment;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.ServiceId;
@@ -35,10 +37,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.TreeMap;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * Tests the firewall rules for the host and the ingress network, on two nodes without an engine.
@@ -63,19 +65,25 @@ final class FirewallKernelIT {
   private static final Task DB = new Task("db", "db", "beta", "10.20.0.8");
   private static final List<Task> TASKS = List.of(WEB, NEAR, FAR, DB);
 
-  private final TestEnvironment testEnvironment = TestEnvironment.open("firewall-kernel");
-  private final OverlayNode alpha =
-      new OverlayNode(testEnvironment.host("alpha"), new NodeId("alpha"));
-  private final OverlayNode beta =
-      new OverlayNode(testEnvironment.host("beta"), new NodeId("beta"));
-  private final Host client = testEnvironment.host("client");
-  private final Host blockedClient = testEnvironment.host("blocked");
-  private final EchoClient web = EchoClient.from(alpha, WEB.name());
+  @RegisterExtension
+  final SharedFixture fixture = new SharedFixture("firewall-kernel", this::startTasks);
 
-  FirewallKernelIT() throws IOException {}
+  private final List<Process> servers = new ArrayList<>();
+  private OverlayNode alpha;
+  private OverlayNode beta;
+  private Host client;
+  private Host blockedClient;
+  private EchoClient web;
 
-  @BeforeAll
-  void startTasks() throws IOException {
+  @SharedFixture.Initializer
+  private void startTasks(TestEnvironment testEnvironment) throws IOException {
+    alpha = new OverlayNode(testEnvironment.host("alpha"), new NodeId("alpha"));
+    fixture.onClose(alpha::close);
+    beta = new OverlayNode(testEnvironment.host("beta"), new NodeId("beta"));
+    fixture.onClose(beta::close);
+    client = testEnvironment.host("client");
+    blockedClient = testEnvironment.host("blocked");
+    web = EchoClient.from(alpha, WEB.name());
     // An engine's chains, with the rules of release e4b9a3fb ahead of the administrator's rule.
     shell(
         alpha.host(),
@@ -91,14 +99,13 @@ final class FirewallKernelIT {
     imitateFirewalld(beta.host());
     shell(beta.host(), "ip addr add " + SECOND_ADDRESS + "/24 dev eth0");
     TASKS.forEach(task -> nodeOf(task).expect(INGRESS, Ipv4.of(task.address()), task.name()));
-    alpha.apply(view());
-    beta.apply(view());
+    Concurrently.forEach(List.of(alpha, beta), node -> node.apply(view()));
     for (Task task : TASKS) {
       OverlayNode node = nodeOf(task);
       node.plug(task.name(), task.name(), Ipv4.of(task.address()), "eth0", 24);
       node.inContainer(task.name(), "ip", "route", "add", "default", "via", gateway(node)).ok();
-      node.serve(task.name());
     }
+    Concurrently.forEach(TASKS, task -> nodeOf(task).serve(task.name()));
   }
 
   /** Like firewalld, rejects forwarded traffic except from the interfaces of the zone "docker". */
@@ -125,11 +132,13 @@ final class FirewallKernelIT {
     shell(host, "chmod +x /usr/local/sbin/firewall-cmd");
   }
 
-  @AfterAll
-  void close() {
-    alpha.close();
-    beta.close();
-    testEnvironment.close();
+  @AfterEach
+  void stopServers() {
+    for (Process server : servers) {
+      server.children().forEach(ProcessHandle::destroyForcibly);
+      server.onExit().join();
+    }
+    servers.clear();
   }
 
   private static String shell(Host host, String script) {
@@ -204,12 +213,12 @@ final class FirewallKernelIT {
     return new NetworkView(1, new TreeMap<>(Map.of(INGRESS, ingress)));
   }
 
-  private static void serve(Host host, List<String> prefix, String name, int port) {
+  private void serve(Host host, List<String> prefix, String name, int port) {
     Path log = host.log(name);
     List<String> command = new ArrayList<>(prefix);
     command.addAll(ExternalCommands.java(AddressEchoServer.class));
     command.addAll(List.of(name, Integer.toString(port)));
-    host.start(command, Map.of(), log);
+    servers.add(host.start(command, Map.of(), log));
     Poller.await(name + " listens", LIMIT, () -> Files.readString(log).contains("ready"));
   }
 
@@ -257,11 +266,8 @@ final class FirewallKernelIT {
     assertTasksAreIsolated();
 
     alpha.inContainer("web", "ip", "route", "add", "10.20.0.0/28", "via", ALPHA_GATEWAY).ok();
-    try {
-      assertTasksAreIsolated();
-    } finally {
-      alpha.inContainer("web", "ip", "route", "delete", "10.20.0.0/28").ok();
-    }
+    assertTasksAreIsolated();
+    alpha.inContainer("web", "ip", "route", "delete", "10.20.0.0/28").ok();
   }
 
   @Test
@@ -297,6 +303,7 @@ final class FirewallKernelIT {
         .blocked("docker", docker, "tcp", BETA_GATEWAY, 5432)
         .blocked("docker", docker, "tcp", FAR.address(), 80)
         .assertAllBlocked();
+    client.run("ip", "link", "delete", "tunnel").ok();
   }
 
   @Test
@@ -320,17 +327,18 @@ final class FirewallKernelIT {
   void aPortOnOneAddressIsClosedOnAllOthers() {
     String entry = beta.host().address();
     EchoClient outside = EchoClient.from(client);
-    EchoClient neighbour = EchoClient.from(blockedClient);
+    Host neighbourHost = client.lab().host("neighbour");
+    EchoClient neighbour = EchoClient.from(neighbourHost);
     EchoClient far = EchoClient.from(beta, FAR.name());
     shell(
-        blockedClient,
+        neighbourHost,
         """
         sysctl -w net.ipv4.conf.all.route_localnet=1
         ip address flush dev lo
         ip route add 127.0.0.1 via %1$s src %2$s
         ip route add 169.254.66.2 via %1$s
         """
-            .formatted(entry, blockedClient.address()));
+            .formatted(entry, neighbourHost.address()));
 
     assertEquals("db " + entry, answer(EchoClient.from(beta.host()), "tcp", "127.0.0.1", 5432));
     answer(EchoClient.from(alpha.host()), "tcp", "127.0.0.1", 5432);
@@ -369,11 +377,17 @@ final class FirewallKernelIT {
     assertOnlyTheOtherPortIsReached(beta, web, send, SECOND_ADDRESS);
 
     // A container that uses the other node's address as its own.
+    String filter = shell(alpha.host(), "sysctl -n net.ipv4.conf.all.rp_filter").strip();
     shell(alpha.host(), "sysctl -w net.ipv4.conf.all.rp_filter=0");
     String route = "ip route replace $0 via " + ALPHA_GATEWAY + " src " + target + "; ";
     alpha.inContainer(NEAR.name(), "ip", "address", "add", target + "/32", "dev", "lo").ok();
     assertOnlyTheOtherPortIsReached(
         alpha, EchoClient.from(alpha, NEAR.name()), route + send, "169.254.66.1");
+
+    alpha.inContainer(NEAR.name(), "ip", "route", "delete", "169.254.66.1").ok();
+    alpha.inContainer(NEAR.name(), "ip", "address", "delete", target + "/32", "dev", "lo").ok();
+    shell(alpha.host(), "sysctl -w net.ipv4.conf.all.rp_filter=" + filter);
+    List.of(alpha, beta).forEach(node -> shell(node.host(), "nft delete table ip seen"));
   }
 
   private static void assertOnlyTheOtherPortIsReached(

@@ -9,8 +9,15 @@ import dev.swarm.cli.e2e.lab.Host;
 import dev.swarm.cli.e2e.lab.HttpLoadController;
 import dev.swarm.cli.e2e.lab.NeedsHosts;
 import dev.swarm.cli.e2e.lab.Poller;
+import dev.swarm.cli.e2e.lab.ScenarioLog;
 import dev.swarm.cli.e2e.lab.SwarmDriver;
 import dev.swarm.cli.e2e.lab.TestEnvironment;
+import dev.swarm.core.model.NodeId;
+import dev.swarm.core.network.Ipv4;
+import dev.swarm.core.network.NetworkNode;
+import dev.swarm.core.network.NetworkState;
+import dev.swarm.core.network.NetworkView;
+import dev.swarm.core.store.Table;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,6 +27,8 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -345,6 +354,47 @@ final class NetworkBenchmark {
     List<String> words = new ArrayList<>(program);
     Collections.addAll(words, servers);
     return from.place().apply(words).ok().lines().map(Long::parseLong).toList();
+  }
+
+  @Test
+  void measuresKernelUpdatesWith1000Services() throws IOException {
+    Host host = testEnvironment.host("large");
+    try (OverlayNode node = new OverlayNode(host, new NodeId("large000001"))) {
+      var members = Table.<NodeId, NetworkNode>empty().edit();
+      List.of(
+              member(node.id(), host.address(), "10.30.0.1"),
+              member(new NodeId("alpha000001"), "10.89.0.201", "10.30.0.2"),
+              member(new NodeId("beta000001"), "10.89.0.202", "10.30.0.3"))
+          .forEach(member -> members.put(member.id(), member));
+      NetworkState large = LargeNetwork.of(members.build());
+      NetworkState less = LargeNetwork.withoutOneTask(large);
+      node.apply(NetworkView.EMPTY);
+
+      Duration full = timeToApply(node, large);
+      List<Duration> removals = new ArrayList<>();
+      List<Duration> additions = new ArrayList<>();
+      for (int i = 0; i < 5; i++) {
+        removals.add(timeToApply(node, less));
+        additions.add(timeToApply(node, large));
+      }
+
+      ScenarioLog log = testEnvironment.journal();
+      log.measurement("installing 1,000 services of 10 tasks", full, Duration.ofSeconds(1));
+      log.measurement("removing one of their tasks", at(removals, 50), Duration.ofMillis(20));
+      log.measurement("adding one of their tasks", at(additions, 50), Duration.ofMillis(20));
+    }
+    host.powerOff();
+  }
+
+  private static NetworkNode member(NodeId id, String address, String onOverlay) {
+    return new NetworkNode(id, Ipv4.of(address), Optional.of(Ipv4.of(onOverlay)));
+  }
+
+  private static Duration timeToApply(OverlayNode node, NetworkState network) {
+    NetworkView view = new NetworkView(1, new TreeMap<>(Map.of(network.shape().id(), network)));
+    long start = System.nanoTime();
+    node.applyUnchecked(view);
+    return Duration.ofNanos(System.nanoTime() - start);
   }
 
   @Test

@@ -6,11 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.cli.e2e.lab.CommandResult;
+import dev.swarm.cli.e2e.lab.Concurrently;
 import dev.swarm.cli.e2e.lab.EngineKind;
 import dev.swarm.cli.e2e.lab.Host;
 import dev.swarm.cli.e2e.lab.NeedsHosts;
 import dev.swarm.cli.e2e.lab.Poller;
 import dev.swarm.cli.e2e.lab.SwarmDriver;
+import dev.swarm.cli.e2e.lab.SwarmSetup;
 import dev.swarm.cli.e2e.lab.TestEnvironment;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -35,8 +37,7 @@ final class NetworkOptionsIT {
   @BeforeAll
   void startServices() {
     newer.engine().of(EngineKind.NEWER);
-    SwarmDriver swarm = SwarmDriver.init(manager);
-    swarm.join(newer);
+    SwarmDriver swarm = SwarmSetup.start(manager, newer);
     for (Host node : nodes) {
       node.run(words("ip link add lan0 up type veth peer name lan1")).ok();
       node.docker(words("network create --config-only --subnet 192.0.2.0/24 -o parent=lan0 base"))
@@ -140,15 +141,19 @@ final class NetworkOptionsIT {
 
   @Test
   void aPortOnLoopbackStaysThereAfterAnUpdateByTheDockerClient() {
+    String tasks = docker("service ps -q db").ok();
     docker("service update -d --label-add changed=yes db").ok();
     String listed = manager.swarm(words("service ls --filter name=db --format {{.Ports}}")).line();
     assertEquals("*:8081->80/tcp, 127.0.0.1:5432->80/tcp", listed);
     for (Host node : nodes) {
-      for (int port : List.of(5432, 5433, 5434)) {
-        awaitAnswer(node, LOOPBACK, port);
-        assertFalse(answers(client, node.address(), port), node + ":" + port);
-      }
+      Concurrently.forEach(
+          List.of(5432, 5433, 5434),
+          port -> {
+            awaitAnswer(node, LOOPBACK, port);
+            assertFalse(answers(client, node.address(), port), node + ":" + port);
+          });
     }
+    assertEquals(tasks, docker("service ps -q db").ok(), "the update replaced tasks");
   }
 
   @Test

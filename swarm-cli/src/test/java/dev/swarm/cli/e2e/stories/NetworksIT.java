@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.cli.e2e.lab.BusyboxImage;
 import dev.swarm.cli.e2e.lab.CommandResult;
+import dev.swarm.cli.e2e.lab.Concurrently;
 import dev.swarm.cli.e2e.lab.DaemonProcess;
 import dev.swarm.cli.e2e.lab.EngineKind;
 import dev.swarm.cli.e2e.lab.ExternalCommands;
@@ -13,7 +14,9 @@ import dev.swarm.cli.e2e.lab.Host;
 import dev.swarm.cli.e2e.lab.HttpLoadController;
 import dev.swarm.cli.e2e.lab.NeedsHosts;
 import dev.swarm.cli.e2e.lab.Poller;
+import dev.swarm.cli.e2e.lab.SharedFixture;
 import dev.swarm.cli.e2e.lab.SwarmDriver;
+import dev.swarm.cli.e2e.lab.SwarmSetup;
 import dev.swarm.cli.e2e.lab.TestEnvironment;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -25,14 +28,14 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * Tests overlay networking, DNS and the routing mesh with a stack on three nodes and two Docker
- * Engine versions. Clients run on a fourth host outside the swarm. Each test restores the stack.
+ * Engine versions. Clients run on a fourth host outside the swarm.
  */
 @NeedsHosts
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -55,21 +58,34 @@ final class NetworksIT {
   private static final int REPLICAS = 4;
   private static final long BULK = 20_000_000;
 
-  private final TestEnvironment testEnvironment = TestEnvironment.open("networks");
-  private final Host manager = testEnvironment.host("manager0");
-  private final Host worker = testEnvironment.host("worker0");
-  private final Host newer = testEnvironment.host("worker1");
-  private final Host clients = testEnvironment.host("clients");
-  private final List<Host> nodes = List.of(manager, worker, newer);
-  private SwarmDriver swarm = SwarmDriver.of(manager);
+  /** Leaves more CPU to the nodes in tests that do not look for very short outages. */
+  private static final Duration LIGHT_LOAD_PAUSE = Duration.ofMillis(20);
 
-  @BeforeAll
-  void aStackOverThreeNodes() throws IOException {
+  @RegisterExtension final SharedFixture fixture = new SharedFixture("networks", this::deployStack);
+
+  private TestEnvironment testEnvironment;
+  private Host manager;
+  private Host worker;
+  private Host newer;
+  private Host clients;
+  private List<Host> nodes;
+  private SwarmDriver swarm;
+
+  /** The name in the web service's replies, which a rolling update changes. */
+  private String webName;
+
+  @SharedFixture.Initializer
+  private void deployStack(TestEnvironment environment) throws IOException {
+    testEnvironment = environment;
+    manager = environment.host("manager0");
+    worker = environment.host("worker0");
+    newer = environment.host("worker1");
+    clients = environment.host("clients");
+    nodes = List.of(manager, worker, newer);
+    webName = "web";
     newer.engine().of(EngineKind.NEWER);
     worker.engine().with("--live-restore");
-    swarm = SwarmDriver.init(manager);
-    swarm.join(worker);
-    swarm.join(newer);
+    swarm = SwarmSetup.start(manager, worker, newer);
     String stack =
         """
         version: "3.8"
@@ -89,7 +105,7 @@ final class NetworksIT {
           shell:
             image: busybox
             command: ["sleep", "100000"]
-            stop_grace_period: 1s
+            stop_signal: KILL
             deploy: {mode: global}
         networks:
           default: {attachable: true}
@@ -97,7 +113,6 @@ final class NetworksIT {
             .formatted(quoted(SERVER), PORT, REPLICAS);
     Path file = Files.writeString(manager.disk().resolve("stack.yml"), stack);
     manager.daemon().docker("stack", "deploy", "-c", file.toString(), "shop").ok();
-    awaitStack();
   }
 
   /** Quotes a script as a YAML string, escaping {@code $} against Compose interpolation. */
@@ -113,9 +128,43 @@ final class NetworksIT {
     swarm.awaitReplicas("shop_shell", nodes.size());
   }
 
-  @AfterAll
-  void end() {
-    testEnvironment.close();
+  /** Faults and drains move tasks, and each test needs a web task on every node. */
+  @BeforeEach
+  void spreadWebTasks() {
+    awaitOnlyTheStack();
+    long empty = nodes.stream().filter(node -> swarm.count("shop_web", node) == 0).count();
+    if (empty > 0) {
+      // Scaling up fills the empty nodes, and scaling down relieves the fullest.
+      swarm.scale("shop_web", REPLICAS + Math.toIntExact(empty));
+      swarm.scale("shop_web", REPLICAS);
+      awaitOnlyTheStack();
+    }
+    nodes.forEach(node -> assertTrue(swarm.count("shop_web", node) > 0, node + " has no web task"));
+  }
+
+  /** Waits until the stack's current tasks are the only running containers. */
+  private void awaitOnlyTheStack() {
+    Poller.await(
+        "only the stack's current tasks run",
+        LIMIT,
+        () -> {
+          Set<String> running = new TreeSet<>();
+          for (Host node : nodes) {
+            String format = "{{.Label \"com.docker.swarm.task.id\"}}";
+            running.addAll(node.docker("ps", "--format", format).ok().lines().toList());
+          }
+          String tasks = "stack ps --no-trunc -f desired-state=running --format {{.ID}} shop";
+          assertEquals(
+              new TreeSet<>(manager.daemon().docker(tasks.split(" ")).ok().lines().toList()),
+              running);
+          assertEquals(REPLICAS + 2 + nodes.size(), running.size());
+          return true;
+        });
+    awaitStack();
+  }
+
+  private String webReplyTo(Host caller) {
+    return webName + " " + caller.address();
   }
 
   /** Returns the newest shell container on the host, since an older one may be stopping. */
@@ -137,34 +186,34 @@ final class NetworksIT {
 
   @Test
   void routingMeshAnswersOnEveryNodeAndKeepsClientIp() {
-    assertTrue(
-        nodes.stream().filter(node -> swarm.count("shop_web", node) > 0).count() > 1,
-        "the servers are on several nodes");
     for (Host node : nodes) {
       for (int i = 0; i < REPLICAS; i++) {
-        assertEquals("web " + clients.address(), clients.page(node, PORT).strip());
+        assertEquals(webReplyTo(clients), clients.page(node, PORT).strip());
       }
       for (Host caller : nodes) {
-        assertEquals("web " + caller.address(), caller.page(node, PORT).strip());
+        assertEquals(webReplyTo(caller), caller.page(node, PORT).strip());
       }
     }
   }
 
   @Test
   void serviceNamesAndAliasesAreResolvedOnEveryNode() {
-    for (Host node : nodes) {
-      Set<String> seen = new TreeSet<>();
-      for (String name :
-          List.of("store", "shop_store", "keeper", "tasks.store", "STORE", "store.shop_default")) {
-        seen.add(page(node, name));
-      }
-      assertEquals(1, seen.size(), () -> node + " saw " + seen);
-      assertTrue(seen.toString().contains("store 10.0."), seen::toString);
-      assertTrue(page(node, "web").startsWith("web 10.0."));
-      CommandResult unknown =
-          node.daemon().docker("exec", shell(node), "wget", "-q", "-O", "-", "http://nobody");
-      assertTrue(!unknown.succeeded(), unknown::toString);
-    }
+    Concurrently.forEach(
+        nodes,
+        node -> {
+          Set<String> seen = new TreeSet<>();
+          for (String name :
+              List.of(
+                  "store", "shop_store", "keeper", "tasks.store", "STORE", "store.shop_default")) {
+            seen.add(page(node, name));
+          }
+          assertEquals(1, seen.size(), () -> node + " saw " + seen);
+          assertTrue(seen.toString().contains("store 10.0."), seen::toString);
+          assertTrue(page(node, "web").startsWith(webName + " 10.0."));
+          CommandResult unknown =
+              node.daemon().docker("exec", shell(node), "wget", "-q", "-O", "-", "http://nobody");
+          assertTrue(!unknown.succeeded(), unknown::toString);
+        });
   }
 
   @Test
@@ -187,18 +236,21 @@ final class NetworksIT {
             "/www")
         .ok();
     swarm.awaitReplicas("vault", nodes.size());
-    for (Host node : List.of(worker, newer)) {
-      String task = node.docker("ps", "-q", "--filter", "name=vault").line();
-      for (String name : List.of("vault", "in-" + manager)) {
-        Poller.await(
-            name + " answers",
-            LIMIT,
-            () -> node.docker("exec", task, "wget", "-qO-", name).ok().equals(BusyboxImage.PAGE));
-      }
-      node.docker("exec", task, "wget", "-qO-", manager.address() + ":" + PORT)
-          .assertRejected("unreachable");
-      node.docker("exec", task, "wget", "-qO-", "store").assertRejected("bad address");
-    }
+    Concurrently.forEach(
+        List.of(worker, newer),
+        node -> {
+          String task = node.docker("ps", "-q", "--filter", "name=vault").line();
+          for (String name : List.of("vault", "in-" + manager)) {
+            Poller.await(
+                name + " answers",
+                LIMIT,
+                () ->
+                    node.docker("exec", task, "wget", "-qO-", name).ok().equals(BusyboxImage.PAGE));
+          }
+          node.docker("exec", task, "wget", "-qO-", manager.address() + ":" + PORT)
+              .assertRejected("unreachable");
+          node.docker("exec", task, "wget", "-qO-", "store").assertRejected("bad address");
+        });
     manager.swarm("service", "rm", "vault").ok();
     for (Host node : nodes) {
       Poller.await("it is gone", LIMIT, () -> !node.docker("ps").ok().contains("vault"));
@@ -207,82 +259,99 @@ final class NetworksIT {
 
   @Test
   void standaloneContainersOnOverlayAreReachableByName() {
-    for (Host node : nodes) {
-      String name = "mine-" + node.name();
-      node.daemon()
-          .docker(
-              "run",
-              "-d",
-              "--name",
-              name,
-              "--network",
-              "shop_default",
-              "--env",
-              "NAME=" + name,
-              "busybox",
-              "sh",
-              "-c",
-              SERVER)
-          .ok();
-    }
-    for (Host node : nodes) {
-      for (Host other : nodes) {
-        String name = "mine-" + other.name();
-        Poller.await(
-            name + " from " + node, LIMIT, () -> page(node, name).startsWith(name + " 10."));
-      }
-      String seen =
+    Concurrently.forEach(
+        nodes,
+        node -> {
+          String name = "mine-" + node.name();
           node.daemon()
-              .docker("exec", "mine-" + node.name(), "wget", "-q", "-O", "-", "http://keeper")
-              .line();
-      assertTrue(seen.startsWith("store 10.0."), seen);
-    }
+              .docker(
+                  "run",
+                  "-d",
+                  "--name",
+                  name,
+                  "--network",
+                  "shop_default",
+                  "--env",
+                  "NAME=" + name,
+                  "busybox",
+                  "sh",
+                  "-c",
+                  SERVER)
+              .ok();
+        });
+    Concurrently.forEach(
+        nodes,
+        node -> {
+          for (Host other : nodes) {
+            String name = "mine-" + other.name();
+            Poller.await(
+                name + " from " + node, LIMIT, () -> page(node, name).startsWith(name + " 10."));
+          }
+          String seen =
+              node.daemon()
+                  .docker("exec", "mine-" + node.name(), "wget", "-q", "-O", "-", "http://keeper")
+                  .line();
+          assertTrue(seen.startsWith("store 10.0."), seen);
+        });
     manager.daemon().docker("network", "rm", "shop_default").assertRejected("in use");
-    nodes.forEach(node -> node.daemon().docker("rm", "-f", "mine-" + node.name()).ok());
+    Concurrently.forEach(
+        nodes, node -> node.daemon().docker("rm", "-f", "mine-" + node.name()).ok());
   }
 
   @Test
   void containerConnectedLaterResolvesBothLocalAndOverlayNames() {
-    for (Host node : List.of(worker, newer)) {
-      DaemonProcess daemonProcess = node.daemon();
-      daemonProcess.docker("network", "create", "local").ok();
-      for (String name : List.of("proxy", "neighbour")) {
-        daemonProcess
-            .docker(
-                "run", "-d", "--name", name, "--network=local", "busybox", "httpd", "-fh", "/www")
-            .ok();
-      }
-      Function<String, CommandResult> get =
-          name -> node.docker("exec", "proxy", "wget", "-qO-", name);
-      List<Runnable> changes =
-          List.of(
-              () -> daemonProcess.docker("network", "connect", "shop_default", "proxy").ok(),
-              () -> daemonProcess.docker("restart", "-t", "0", "proxy").ok(),
-              () -> {
-                daemonProcess.stop();
-                Poller.await(
-                    "it asks its engine again", LIMIT, () -> get.apply("neighbour").succeeded());
-                daemonProcess.start();
-              });
-      for (Runnable change : changes) {
-        change.run();
-        Poller.await(
-            "it finds the stack", LIMIT, () -> get.apply("keeper").ok().startsWith("store "));
-        assertEquals(BusyboxImage.PAGE, get.apply("neighbour").ok());
-      }
-      daemonProcess.docker("network", "disconnect", "shop_default", "proxy").ok();
-      String pid = pid(node, "proxy");
-      Poller.await(
-          "nothing of ours is left in it",
-          LIMIT,
-          () ->
-              !node.run("nsenter", "-t", pid, "--net", "nft", "list", "tables")
-                  .ok()
-                  .contains("swarm"));
-      assertEquals(BusyboxImage.PAGE, get.apply("neighbour").ok());
-      daemonProcess.docker("rm", "-f", "proxy", "neighbour").ok();
-      daemonProcess.docker("network", "rm", "local").ok();
-    }
+    Concurrently.forEach(
+        List.of(worker, newer),
+        node -> {
+          DaemonProcess daemonProcess = node.daemon();
+          daemonProcess.docker("network", "create", "local").ok();
+          for (String name : List.of("proxy", "neighbour")) {
+            daemonProcess
+                .docker(
+                    "run",
+                    "-d",
+                    "--name",
+                    name,
+                    "--network=local",
+                    "busybox",
+                    "httpd",
+                    "-fh",
+                    "/www")
+                .ok();
+          }
+          Function<String, CommandResult> get =
+              name -> node.docker("exec", "proxy", "wget", "-qO-", name);
+          List<Runnable> changes =
+              List.of(
+                  () -> daemonProcess.docker("network", "connect", "shop_default", "proxy").ok(),
+                  () -> daemonProcess.docker("restart", "-t", "0", "proxy").ok(),
+                  () -> {
+                    daemonProcess.stop();
+                    Poller.await(
+                        "it asks its engine again",
+                        LIMIT,
+                        () -> get.apply("neighbour").succeeded());
+                    daemonProcess.start();
+                  });
+          for (Runnable change : changes) {
+            change.run();
+            Poller.await(
+                "it finds the stack", LIMIT, () -> get.apply("keeper").ok().startsWith("store "));
+            assertEquals(BusyboxImage.PAGE, get.apply("neighbour").ok());
+          }
+          daemonProcess.docker("network", "disconnect", "shop_default", "proxy").ok();
+          String pid = pid(node, "proxy");
+          Poller.await(
+              "nothing of ours is left in it",
+              LIMIT,
+              () ->
+                  !node.run("nsenter", "-t", pid, "--net", "nft", "list", "tables")
+                      .ok()
+                      .contains("swarm"));
+          assertEquals(BusyboxImage.PAGE, get.apply("neighbour").ok());
+          daemonProcess.docker("rm", "-f", "proxy", "neighbour").ok();
+          daemonProcess.docker("network", "rm", "local").ok();
+        });
     awaitStack();
   }
 
@@ -325,12 +394,12 @@ final class NetworksIT {
   void noRequestFailsAcrossUpdateDrainOrDaemonRestart() throws IOException {
     try (HttpLoadController httpLoadController = new HttpLoadController(clients)) {
       httpLoadController.to(nodes.stream().map(node -> node.address() + ":" + PORT).toList());
-      String old = "web " + clients.address();
+      String old = webReplyTo(clients);
       assertEquals(Set.of(old), httpLoadController.servedMore().keySet());
 
       testEnvironment.journal().step("an update, the old stopped first");
       rename("new");
-      String next = "new " + clients.address();
+      String next = webReplyTo(clients);
       assertEquals(Set.of(old, next), httpLoadController.served().keySet());
       assertEquals(Set.of(next), httpLoadController.servedMore().keySet());
 
@@ -353,7 +422,6 @@ final class NetworksIT {
       assertEquals(Set.of(next), httpLoadController.servedMore().keySet());
     }
     swarm.availability(worker, "active");
-    rename("web");
     awaitStack();
   }
 
@@ -361,7 +429,7 @@ final class NetworksIT {
   void engineRestartWithLiveRestoreKeepsTasksAndFailsNoRequest() throws IOException {
     try (HttpLoadController httpLoadController = new HttpLoadController(clients)) {
       httpLoadController.to(nodes.stream().map(node -> node.address() + ":" + PORT).toList());
-      Set<String> page = Set.of("web " + clients.address());
+      Set<String> page = Set.of(webReplyTo(clients));
       assertEquals(page, httpLoadController.servedMore().keySet());
       List<String> tasks = worker.engine().tasks();
 
@@ -381,8 +449,9 @@ final class NetworksIT {
   @Test
   void tasksStoppedByAnEngineRestartAreRecreated() throws IOException {
     try (HttpLoadController httpLoadController = new HttpLoadController(clients)) {
+      httpLoadController.pause(LIGHT_LOAD_PAUSE);
       httpLoadController.to(nodes.stream().map(node -> node.address() + ":" + PORT).toList());
-      Set<String> page = Set.of("web " + clients.address());
+      Set<String> page = Set.of(webReplyTo(clients));
       assertEquals(page, httpLoadController.servedMore().keySet());
 
       newer.engine().stop();
@@ -421,7 +490,7 @@ final class NetworksIT {
     List<String> create = new ArrayList<>(List.of("service", "create", "-d", "--name", "echo"));
     create.addAll(List.of("--mode", "global", "--network", "shop_default"));
     create.addAll(List.of("--publish", "7000:80", "--publish", "7000:80/udp"));
-    create.addAll(List.of("--stop-grace-period", "1s", "busybox", "sleep", "100000"));
+    create.addAll(List.of("--stop-signal", "KILL", "busybox", "sleep", "100000"));
     manager.daemon().docker(create.toArray(String[]::new)).ok();
     swarm.awaitReplicas("echo", nodes.size());
     List<Process> servers = new ArrayList<>();
@@ -482,6 +551,7 @@ final class NetworksIT {
   }
 
   private void rename(String name) {
+    webName = name;
     manager
         .daemon()
         .docker("service", "update", "-d", "--env-add", "NAME=" + name, "shop_web")
@@ -502,14 +572,14 @@ final class NetworksIT {
   void partitionedNodeServesTrafficAfterPartitionHeals() {
     newer.partition();
     swarm.awaitStatus(newer, "Down");
-    assertEquals("web " + clients.address(), clients.page(worker, PORT).strip());
+    assertEquals(webReplyTo(clients), clients.page(worker, PORT).strip());
     newer.heal();
     swarm.awaitReady(newer);
-    awaitStack();
+    awaitOnlyTheStack();
     Poller.await(
         "it answers again, with tasks of other nodes",
         LIMIT,
-        () -> clients.page(newer, PORT).strip().equals("web " + clients.address()));
+        () -> clients.page(newer, PORT).strip().equals(webReplyTo(clients)));
     assertTrue(page(newer, "keeper").startsWith("store 10.0."));
   }
 
@@ -519,8 +589,9 @@ final class NetworksIT {
     swarm.awaitStatus(newer, "Down");
     Poller.await("its tasks are elsewhere", LIMIT, () -> swarm.placement("shop_web").size() == 4);
     try (HttpLoadController httpLoadController = new HttpLoadController(clients)) {
+      httpLoadController.pause(LIGHT_LOAD_PAUSE);
       httpLoadController.to(List.of(manager.address() + ":" + PORT, worker.address() + ":" + PORT));
-      Set<String> page = Set.of("web " + clients.address());
+      Set<String> page = Set.of(webReplyTo(clients));
       assertEquals(page, httpLoadController.servedMore().keySet());
 
       newer.powerOn();
@@ -531,7 +602,7 @@ final class NetworksIT {
       awaitStack();
       assertEquals(page, httpLoadController.servedMore().keySet());
     }
-    assertEquals("web " + clients.address(), clients.page(newer, PORT).strip());
+    assertEquals(webReplyTo(clients), clients.page(newer, PORT).strip());
     // The global task of a Down node is kept, so it counts as running until the node reports.
     Poller.await(
         "its shell is restarted", LIMIT, () -> page(newer, "keeper").startsWith("store 10.0."));
@@ -595,7 +666,7 @@ final class NetworksIT {
     Host guest = testEnvironment.host("guest");
     swarm.join(guest);
     Poller.await("it has the stack's shell", LIMIT, () -> swarm.count("shop_shell", guest) == 1);
-    Poller.await("it answers", LIMIT, () -> clients.page(guest, PORT).startsWith("web "));
+    Poller.await("it answers", LIMIT, () -> clients.page(guest, PORT).startsWith(webName + " "));
 
     List<String> formerTasks = guest.engine().tasks();
     guest.daemon().stop();
@@ -606,7 +677,8 @@ final class NetworksIT {
     guest.swarm("join", "--token", swarm.workerToken(), swarm.endpoint());
     swarm.awaitReady(guest);
     Poller.await("it has a new shell", LIMIT, () -> page(guest, "keeper").startsWith("store "));
-    Poller.await("it answers again", LIMIT, () -> clients.page(guest, PORT).startsWith("web "));
+    Poller.await(
+        "it answers again", LIMIT, () -> clients.page(guest, PORT).startsWith(webName + " "));
     assertTrue(guest.engine().tasks().stream().noneMatch(formerTasks::contains));
 
     guest.swarm("leave").ok();

@@ -5,17 +5,18 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.cli.e2e.lab.CommandResult;
+import dev.swarm.cli.e2e.lab.Concurrently;
 import dev.swarm.cli.e2e.lab.ExternalCommands;
 import dev.swarm.cli.e2e.lab.Host;
 import dev.swarm.cli.e2e.lab.NeedsKernel;
 import dev.swarm.cli.e2e.lab.Poller;
+import dev.swarm.cli.e2e.lab.SharedFixture;
 import dev.swarm.cli.e2e.lab.TestEnvironment;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.TaskId;
 import dev.swarm.core.network.Ipv4;
 import dev.swarm.core.network.Ipv4Prefix;
-import dev.swarm.core.network.NetworkChange;
 import dev.swarm.core.network.NetworkEndpoint;
 import dev.swarm.core.network.NetworkNode;
 import dev.swarm.core.network.NetworkService;
@@ -25,6 +26,7 @@ import dev.swarm.core.network.NetworkView;
 import dev.swarm.core.network.PublishedPort;
 import dev.swarm.core.network.PublishedPort.Transport;
 import dev.swarm.core.store.Table;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -39,10 +41,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * Tests overlay networks on three hosts with real kernel networking: task-to-task traffic, VIPs,
@@ -60,28 +62,33 @@ final class OverlayKernelIT {
   private static final int PUBLISHED = 8080;
   private static final long BULK = 40L << 20;
 
-  private final TestEnvironment testEnvironment = TestEnvironment.open("overlay-kernel");
+  @RegisterExtension
+  final SharedFixture fixture = new SharedFixture("overlay-kernel", this::startHosts);
+
   private final Map<String, OverlayNode> nodes = new HashMap<>();
   private Host stranger;
   private long index;
 
-  @BeforeAll
-  void threeNodesAndAStranger() throws Exception {
+  /** The view that all nodes have between tests. */
+  private NetworkView base;
+
+  @SharedFixture.Initializer
+  private void startHosts(TestEnvironment testEnvironment) throws IOException {
     for (String name : List.of("alpha", "beta", "gamma")) {
       nodes.put(name, new OverlayNode(testEnvironment.host(name), new NodeId(name + "000001")));
+      fixture.onClose(node(name)::close);
     }
     stranger = testEnvironment.host("stranger");
     plugged("alpha", "one", 5);
     plugged("beta", "two", 6);
-    apply(view(everybody(), Map.of("one", 5, "two", 6)));
-    attach("alpha", "one", 5);
-    attach("beta", "two", 6);
+    base = view(everybody(), Map.of("one", 5, "two", 6));
+    apply(base);
+    Concurrently.run(() -> attach("alpha", "one", 5), () -> attach("beta", "two", 6));
   }
 
-  @AfterAll
-  void end() {
-    nodes.values().forEach(OverlayNode::close);
-    testEnvironment.close();
+  @AfterEach
+  void restoreView() {
+    Concurrently.forEach(nodes.values(), node -> node.restore(base));
   }
 
   private OverlayNode node(String name) {
@@ -170,11 +177,7 @@ final class OverlayKernelIT {
   }
 
   private static Set<String> answers(EchoClient echoClient, String address, int port, boolean udp) {
-    TreeSet<String> seen = new TreeSet<>();
-    for (int i = 0; i < 16; i++) {
-      seen.add((udp ? echoClient.udp(address, port) : echoClient.tcp(address, port)).line());
-    }
-    return seen;
+    return echoClient.replies(udp ? "udp" : "tcp", address, port, 16);
   }
 
   @Test
@@ -244,11 +247,10 @@ final class OverlayKernelIT {
     String answers = stranger.run(call.toArray(String[]::new)).ok();
 
     assertEquals(("two " + stranger.address() + "\n").repeat(2), answers);
-    apply(view(everybody(), Map.of("one", 5, "two", 6)));
   }
 
   private void apply(NetworkView next) {
-    nodes.values().forEach(node -> node.apply(next));
+    Concurrently.forEach(nodes.values(), node -> node.apply(next));
   }
 
   @Test
@@ -269,14 +271,15 @@ final class OverlayKernelIT {
 
     alpha.apply(view(withStranger, Map.of("one", 5, "two", 6)));
     long before = count(alpha.inContainer("one", "sh", "-c", echoes));
-    stranger.run("busybox", "ping", "-c", "2", "-W", "1", "10.20.1.5");
+    stranger.run("busybox", "ping", "-c", "2", "-i", "0.1", "-W", "1", "10.20.1.5");
     long asNode = count(alpha.inContainer("one", "sh", "-c", echoes));
-    alpha.apply(view(everybody(), Map.of("one", 5, "two", 6)));
-    stranger.run("busybox", "ping", "-c", "2", "-W", "1", "10.20.1.5");
+    alpha.apply(base);
+    stranger.run("busybox", "ping", "-c", "2", "-i", "0.1", "-W", "1", "10.20.1.5");
     long asStranger = count(alpha.inContainer("one", "sh", "-c", echoes));
 
     assertTrue(asNode > before, "a node's frames arrive");
     assertEquals(asNode, asStranger, "a stranger's do not");
+    stranger.run("ip", "link", "delete", "foreign").ok();
   }
 
   private static long count(CommandResult commandResult) {
@@ -284,24 +287,27 @@ final class OverlayKernelIT {
   }
 
   @Test
-  void manuallyRemovedRulesAndLinksAreRestored() throws Exception {
+  void manuallyRemovedRulesAndLinksAreRestored() {
     OverlayNode alpha = node("alpha");
-    NetworkView now = view(everybody(), Map.of("one", 5, "two", 6));
-    alpha.apply(now);
     String back = alpha.namespaceOf(BACK);
-    alpha.host().run("nft", "flush", "ruleset").ok();
-    alpha.inContainer(back, "nft", "flush", "ruleset").ok();
-    alpha
-        .host()
-        .run("bridge", "-n", back, "fdb", "del", "02:42:0a:14:01:06", "dev", "vxlan0", "self")
-        .ok();
-    alpha.host().run("ip", "-n", alpha.namespaceOf(INGRESS), "link", "set", "br0", "down").ok();
-    alpha.host().run("ip", "link", "delete", "swing0").ok();
-    assertFalse(alpha.kernelMatches(now));
+    alpha.whilePaused(
+        () -> {
+          alpha.host().run("nft", "flush", "ruleset").ok();
+          alpha.inContainer(back, "nft", "flush", "ruleset").ok();
+          alpha
+              .host()
+              .run("bridge", "-n", back, "fdb", "del", "02:42:0a:14:01:06", "dev", "vxlan0", "self")
+              .ok();
+          alpha
+              .host()
+              .run("ip", "-n", alpha.namespaceOf(INGRESS), "link", "set", "br0", "down")
+              .ok();
+          alpha.host().run("ip", "link", "delete", "swing0").ok();
+          assertFalse(alpha.kernelMatches(base));
+        });
 
-    Duration took = Poller.await("it is repaired", LIMIT, () -> alpha.kernelMatches(now));
+    Poller.await("it is repaired", LIMIT, () -> alpha.kernelMatches(base));
 
-    testEnvironment.journal().step("repaired after " + took.toMillis() + " ms");
     assertEquals("two 10.20.1.5", EchoClient.from(alpha, "one").tcp("10.20.1.6", 80).line());
     assertEquals(
         "10.89.0.4",
@@ -330,13 +336,10 @@ final class OverlayKernelIT {
 
       alpha.apply(view(everybody(), Map.of(other, host)));
 
-      Duration took =
-          Poller.await(
-              "the same socket is answered by the other",
-              LIMIT,
-              () -> Files.readString(log).contains(other + " "));
-      testEnvironment.journal().step("the other answered after " + took.toMillis() + " ms");
-      alpha.apply(view(everybody(), Map.of("one", 5, "two", 6)));
+      Poller.await(
+          "the same socket is answered by the other",
+          LIMIT,
+          () -> Files.readString(log).contains(other + " "));
     } finally {
       sender.descendants().forEach(ProcessHandle::destroyForcibly);
       sender.destroyForcibly();
@@ -349,105 +352,40 @@ final class OverlayKernelIT {
     String inside = "--net=/run/netns/" + alpha.namespaceOf(BACK);
     alpha.apply(view(everybody(), Map.of("two", 6)));
     node("beta").host().partition();
-    try {
-      var call =
-          CompletableFuture.supplyAsync(
-              () -> EchoClient.from(alpha, "one").tcp(VIRTUAL, 80), Thread::startVirtualThread);
-      Poller.await(
-          "it waits",
-          LIMIT,
-          () ->
-              alpha
-                  .host()
-                  .run("nsenter", inside, "conntrack", "-L", "-d", VIRTUAL)
-                  .ok()
-                  .contains("SYN_SENT"));
-      alpha.apply(view(everybody(), Map.of("one", 5)));
-      assertEquals("one", call.join().line().split(" ", -1)[0]);
-    } finally {
-      node("beta").host().heal();
-      alpha.apply(view(everybody(), Map.of("one", 5, "two", 6)));
-    }
+    var call =
+        CompletableFuture.supplyAsync(
+            () -> EchoClient.from(alpha, "one").tcp(VIRTUAL, 80), Thread::startVirtualThread);
+    Poller.await(
+        "it waits",
+        LIMIT,
+        () ->
+            alpha
+                .host()
+                .run("nsenter", inside, "conntrack", "-L", "-d", VIRTUAL)
+                .ok()
+                .contains("SYN_SENT"));
+    alpha.apply(view(everybody(), Map.of("one", 5)));
+    assertEquals("one", call.join().line().split(" ", -1)[0]);
+
+    node("beta").host().heal();
+    // An ARP request that the partition left unanswered would delay the next test's first packets.
+    alpha.host().run("ip", "neighbour", "flush", "dev", "eth0").ok();
   }
 
   @Test
   void kernelConfigStaysInSyncWith1000Services() {
     OverlayNode gamma = node("gamma");
-    NetworkView base = view(everybody(), Map.of("one", 5, "two", 6));
-    gamma.apply(base);
-    NetworkState large = large(base);
+    NetworkState large =
+        LargeNetwork.of(Optional.ofNullable(base.networks().get(BACK)).orElseThrow().nodes());
 
-    Duration full = gamma.apply(with(base, large));
-    SortedMap<TaskId, Optional<NetworkEndpoint>> gone = new TreeMap<>();
-    gone.put(new TaskId("large5"), Optional.empty());
-    NetworkState less =
-        large.apply(new NetworkChange(Optional.empty(), gone, new TreeMap<>(), new TreeMap<>()));
-    List<Duration> goes = new ArrayList<>();
-    List<Duration> comes = new ArrayList<>();
-    for (int i = 0; i < 5; i++) {
-      goes.add(gamma.apply(with(base, less)));
-      comes.add(gamma.apply(with(base, large)));
-    }
-
-    testEnvironment
-        .journal()
-        .measurement("1,000 services of 10 tasks put in place", full, Duration.ofSeconds(1));
-    testEnvironment
-        .journal()
-        .measurement("one of their tasks goes", median(goes), Duration.ofMillis(20));
-    testEnvironment
-        .journal()
-        .measurement("one of their tasks comes", median(comes), Duration.ofMillis(20));
-    gamma.apply(view(everybody(), Map.of("one", 5, "two", 6)));
+    gamma.apply(with(large));
+    gamma.apply(with(LargeNetwork.withoutOneTask(large)));
+    gamma.apply(with(large));
   }
 
-  private static Duration median(List<Duration> times) {
-    return times.stream().sorted().toList().get(times.size() / 2);
-  }
-
-  private NetworkView with(NetworkView base, NetworkState more) {
+  private NetworkView with(NetworkState more) {
     SortedMap<String, NetworkState> all = new TreeMap<>(base.networks());
     all.put(more.shape().id(), more);
     return new NetworkView(++index, all);
-  }
-
-  /** Returns a network of 1,000 services with VIPs, each with ten tasks on other nodes. */
-  private static NetworkState large(NetworkView base) {
-    NetworkShape shape =
-        new NetworkShape(
-            "largenetwork1",
-            "large",
-            List.of(Ipv4Prefix.of("10.30.0.0/16")),
-            5002,
-            OptionalInt.empty(),
-            false,
-            false);
-    SortedMap<TaskId, Optional<NetworkEndpoint>> endpoints = new TreeMap<>();
-    SortedMap<ServiceId, Optional<NetworkService>> services = new TreeMap<>();
-    for (int service = 0; service < 1_000; service++) {
-      ServiceId id = new ServiceId("large" + service);
-      Ipv4 virtual = Ipv4.of("10.30." + (200 + service / 250) + "." + (1 + service % 250));
-      services.put(
-          id, Optional.of(new NetworkService(id, id.value(), Optional.of(virtual), List.of())));
-      for (int task = 0; task < 10; task++) {
-        int number = service * 10 + task;
-        TaskId name = new TaskId("large" + number);
-        endpoints.put(
-            name,
-            Optional.of(
-                new NetworkEndpoint(
-                    name,
-                    Ipv4.of("10.30." + (1 + number / 250) + "." + (1 + number % 250)),
-                    new NodeId(number % 2 == 0 ? "alpha000001" : "beta000001"),
-                    id,
-                    List.of(),
-                    List.of(),
-                    false,
-                    true)));
-      }
-    }
-    NetworkState back = Optional.ofNullable(base.networks().get(BACK)).orElseThrow();
-    return new NetworkState(shape, Table.empty(), Table.empty(), back.nodes())
-        .apply(new NetworkChange(Optional.empty(), endpoints, services, new TreeMap<>()));
   }
 }

@@ -7,6 +7,7 @@ import dev.swarm.cli.e2e.lab.ExternalCommands;
 import dev.swarm.cli.e2e.lab.Host;
 import dev.swarm.cli.e2e.lab.Poller;
 import dev.swarm.core.kernel.DesiredKernel;
+import dev.swarm.core.kernel.KernelCommand;
 import dev.swarm.core.kernel.KernelDifference;
 import dev.swarm.core.kernel.NodeFacts;
 import dev.swarm.core.model.NodeId;
@@ -26,10 +27,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.TimeUnit;
 
 /**
  * A test node whose kernel networking is configured by the worker's real data plane. Its containers
@@ -42,19 +44,18 @@ final class OverlayNode implements AutoCloseable {
   private final Host host;
   private final NodeId id;
   private final ExecutorService pipes = Executors.newVirtualThreadPerTaskExecutor();
-  private final AtomicReference<Throwable> fault = new AtomicReference<>();
+  private final CompletableFuture<Void> fault = new CompletableFuture<>();
   private final ThreadEventLoop loop;
   private final SystemKernel kernel;
   private final NetworkKeeper keeper;
-  private final AtomicLong inPlace = new AtomicLong();
-  private final AtomicLong inPlaceSince = new AtomicLong();
   private final SortedMap<String, SortedMap<Ipv4, String>> ports = new TreeMap<>();
   private NodeFacts facts;
+  private NetworkView applied = NetworkView.EMPTY;
 
   OverlayNode(Host host, NodeId id) throws KernelException {
     this.host = host;
     this.id = id;
-    loop = new ThreadEventLoop("networks-" + id, fault::set);
+    loop = new ThreadEventLoop("networks-" + id, fault::completeExceptionally);
     kernel = new SystemKernel(new KernelPrograms(host.inside(List.of()), pipes));
     keeper = new NetworkKeeper(loop, kernel);
     facts =
@@ -69,53 +70,56 @@ final class OverlayNode implements AutoCloseable {
     return id;
   }
 
-  /**
-   * Applies the view, and asserts that the kernel state then matches it exactly.
-   *
-   * @return the time taken to apply the view
-   */
-  Duration apply(NetworkView view) {
-    long start = System.nanoTime();
-    var _ =
-        keeper
-            .want(view, facts)
-            .thenRun(
-                () -> {
-                  inPlaceSince.set(System.nanoTime());
-                  inPlace.set(view.index());
-                });
-    Poller.await(host + " has view " + view.index(), LIMIT, () -> isInPlace(view.index()));
-    Duration took = Duration.ofNanos(inPlaceSince.get() - start);
+  /** Applies the view, and asserts that the kernel state then matches it exactly. */
+  void apply(NetworkView view) {
+    applyUnchecked(view);
     assertKernelMatches(view);
-    return took;
   }
 
-  private boolean isInPlace(long index) {
-    if (fault.get() != null) {
-      throw new AssertionError("the keeper failed", fault.get());
-    }
-    return inPlace.get() == index;
-  }
-
-  void assertKernelMatches(NetworkView view) {
+  void applyUnchecked(NetworkView view) {
+    applied = view;
     try {
-      assertEquals(
-          List.of(),
-          KernelDifference.between(
-                  kernel.read(facts.namespacePrefix()), new DesiredKernel().of(view, facts))
-              .stream()
-              .limit(5)
-              .toList(),
-          host::toString);
+      CompletableFuture.anyOf(fault, keeper.want(view, facts).toCompletableFuture())
+          .orTimeout(LIMIT.toSeconds(), TimeUnit.SECONDS)
+          .join();
+    } catch (CompletionException e) {
+      throw new AssertionError(
+          "%s did not apply view %d: %s".formatted(host, view.index(), keeper.problem()), e);
+    }
+  }
+
+  /** Applies the view unless it is the last one applied. */
+  void restore(NetworkView view) {
+    if (applied != view) {
+      apply(view);
+    }
+  }
+
+  /** Runs the action while the data plane can neither check nor repair the kernel. */
+  void whilePaused(Runnable action) {
+    CompletableFuture.runAsync(action, loop::execute).join();
+  }
+
+  /** Starts the periodic check and repair of the kernel now. */
+  void audit() {
+    keeper.audit();
+  }
+
+  private void assertKernelMatches(NetworkView view) {
+    assertEquals(List.of(), differences(view).stream().limit(5).toList(), host::toString);
+  }
+
+  boolean kernelMatches(NetworkView view) {
+    return differences(view).isEmpty();
+  }
+
+  private List<KernelCommand> differences(NetworkView view) {
+    try {
+      return KernelDifference.between(
+          kernel.read(facts.namespacePrefix()), new DesiredKernel().of(view, facts));
     } catch (KernelException e) {
       throw new AssertionError(e);
     }
-  }
-
-  boolean kernelMatches(NetworkView view) throws KernelException {
-    return KernelDifference.between(
-            kernel.read(facts.namespacePrefix()), new DesiredKernel().of(view, facts))
-        .isEmpty();
   }
 
   NodeFacts facts() {

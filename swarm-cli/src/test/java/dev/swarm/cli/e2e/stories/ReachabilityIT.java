@@ -2,9 +2,11 @@ package dev.swarm.cli.e2e.stories;
 
 import static dev.swarm.cli.e2e.stories.ReachabilityProbes.answer;
 
+import dev.swarm.cli.e2e.lab.Concurrently;
 import dev.swarm.cli.e2e.lab.EngineKind;
 import dev.swarm.cli.e2e.lab.Host;
 import dev.swarm.cli.e2e.lab.NeedsHosts;
+import dev.swarm.cli.e2e.lab.SharedFixture;
 import dev.swarm.cli.e2e.lab.SwarmDriver;
 import dev.swarm.cli.e2e.lab.TestEnvironment;
 import dev.swarm.core.network.Ipv4;
@@ -12,13 +14,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * Tests network isolation: which clients can reach which servers, on two nodes with different
@@ -26,7 +24,6 @@ import org.junit.jupiter.api.TestMethodOrder;
  */
 @NeedsHosts
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class ReachabilityIT {
   /** Every container listens on two ports. Port 81 is never published. */
   private static final String SERVER =
@@ -41,20 +38,30 @@ final class ReachabilityIT {
 
   private record Target(String address, int port, Set<String> reachedBy) {}
 
-  private final TestEnvironment testEnvironment = TestEnvironment.open("reachability");
-  private final Host older = testEnvironment.host("older");
-  private final Host newer = testEnvironment.host("newer");
-  private final Host client = testEnvironment.host("client");
-  private final List<Host> nodes = List.of(older, newer);
+  @RegisterExtension
+  final SharedFixture fixture = new SharedFixture("reachability", this::startServers);
 
-  @BeforeAll
-  void startServers() {
+  private Host older;
+  private Host newer;
+  private Host client;
+  private List<Host> nodes;
+
+  @SharedFixture.Initializer
+  private void startServers(TestEnvironment testEnvironment) {
+    older = testEnvironment.host("older");
+    newer = testEnvironment.host("newer");
+    client = testEnvironment.host("client");
+    nodes = List.of(older, newer);
     newer.engine().of(EngineKind.NEWER);
     // As on a freshly booted host, where the engine then sets the FORWARD policy to DROP.
     nodes.forEach(node -> node.run("sysctl", "-w", "net.ipv4.ip_forward=0").ok());
-    SwarmDriver swarm = SwarmDriver.init(older);
-    newer.engine().start();
-    newer.daemon().start("--engine", newer.engine().url(), "--publish-ipv6");
+    Concurrently.run(
+        () -> SwarmDriver.init(older),
+        () -> {
+          newer.engine().start();
+          newer.daemon().start("--engine", newer.engine().url(), "--publish-ipv6");
+        });
+    SwarmDriver swarm = SwarmDriver.of(older);
     newer.swarm("join", "--token", swarm.workerToken(), swarm.endpoint()).ok();
     swarm.awaitReady(newer);
 
@@ -67,18 +74,17 @@ final class ReachabilityIT {
             "api", "--network back -p 8090:80 -p 127.0.0.1:5432:80",
             "worker", "--network front",
             "store", "--network cellar");
-    services.forEach(
-        (name, options) ->
-            older
-                .swarm(serve("service create -d --mode global --name " + name + " " + options))
-                .ok());
-    for (Host node : nodes) {
-      node.docker("network", "create", "private").ok();
-      node.docker("network", "create", "--internal", "sealed").ok();
-      node.docker(serve("run -d --name plain -p 7000:80")).ok();
-      node.docker(serve("run -d --name private --network private")).ok();
-      node.docker(serve("run -d --name sealed --network sealed")).ok();
-    }
+    String create = "service create -d --no-resolve-image --mode global --name ";
+    services.forEach((name, options) -> older.swarm(serve(create + name + " " + options)).ok());
+    Concurrently.forEach(
+        nodes,
+        node -> {
+          node.docker("network", "create", "private").ok();
+          node.docker("network", "create", "--internal", "sealed").ok();
+          node.docker(serve("run -d --name plain -p 7000:80")).ok();
+          node.docker(serve("run -d --name private --network private")).ok();
+          node.docker(serve("run -d --name sealed --network sealed")).ok();
+        });
     services.keySet().forEach(name -> swarm.awaitReplicas(name, nodes.size()));
   }
 
@@ -86,11 +92,6 @@ final class ReachabilityIT {
     List<String> words = new ArrayList<>(List.of(command.split(" ", -1)));
     words.addAll(List.of("busybox", "sh", "-c", SERVER));
     return words.toArray(String[]::new);
-  }
-
-  @AfterAll
-  void close() {
-    testEnvironment.close();
   }
 
   private static String inspect(Host node, String name, String format) {
@@ -168,19 +169,16 @@ final class ReachabilityIT {
   }
 
   @Test
-  @Order(1)
   void onlyAllowedConnectionsSucceedWithTheOlderDockerVersion() {
     assertMatrix(older);
   }
 
   @Test
-  @Order(1)
   void onlyAllowedConnectionsSucceedWithTheNewerDockerVersion() {
     assertMatrix(newer);
   }
 
   @Test
-  @Order(1)
   void ipv6ClientsReachOnlyANodeThatOptedInAndObeyDockerUser() {
     Map.of(older, "fd89::1", newer, "fd89::2", client, "fd89::3")
         .forEach(
@@ -189,7 +187,8 @@ final class ReachabilityIT {
     EchoClient outside = EchoClient.from(client);
     answer(outside, "tcp", "fd89::2", 8080);
 
-    newer.run("sh", "-c", "ip6tables -I DOCKER-USER -i eth0 -p tcp --dport 8080 -j DROP").ok();
+    String rule = "DOCKER-USER -i eth0 -p tcp --dport 8080 -j DROP";
+    newer.run("sh", "-c", "ip6tables -I " + rule).ok();
 
     answer(outside, "tcp", "fd89::2", 8090);
     new ReachabilityProbes()
@@ -197,22 +196,27 @@ final class ReachabilityIT {
         .blocked(OUTSIDE, outside, "tcp", "fd89::2", 5432)
         .blocked(OUTSIDE, outside, "tcp", "fd89::1", 8090)
         .assertAllBlocked();
+    newer.run("sh", "-c", "ip6tables -D " + rule).ok();
   }
 
-  /** Last, because the restart replaces the containers. */
   @Test
-  @Order(2)
   void dockerUserChainRuleBlocksClientBeforeAndAfterEngineRestart() {
-    String rule = "iptables -I DOCKER-USER -i eth0 -p tcp --dport 8080 -j DROP -s ";
-    nodes.forEach(node -> node.run("sh", "-c", rule + client.address()).ok());
+    String rule = "DOCKER-USER -i eth0 -p tcp --dport 8080 -j DROP -s " + client.address();
+    nodes.forEach(node -> node.run("sh", "-c", "iptables -I " + rule).ok());
     assertOnlyPort8080IsBlocked();
 
-    nodes.forEach(node -> node.engine().stop());
-    nodes.forEach(node -> node.engine().startAgain());
+    Concurrently.forEach(
+        nodes,
+        node -> {
+          node.engine().stop();
+          node.engine().startAgain();
+          node.docker("start", "plain", "private", "sealed").ok();
+        });
     // The engine briefly removes its jump to DOCKER-USER whenever it creates a network.
     SwarmDriver.awaitContainers(Map.of(older, 4, newer, 4));
 
     assertOnlyPort8080IsBlocked();
+    nodes.forEach(node -> node.run("sh", "-c", "iptables -D " + rule).ok());
   }
 
   private void assertOnlyPort8080IsBlocked() {

@@ -52,11 +52,8 @@ import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -65,31 +62,23 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Runs {@code swarm exec} against the second manager of a cluster on loopback, with mutual TLS. */
 @Timeout(120)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ExecClusterTest {
   private static final Duration LIMIT = Duration.ofMinutes(1);
   private static final OutputStream DISCARD = OutputStream.nullOutputStream();
 
   private final FakeExecEngine engine = new FakeExecEngine();
   private final List<AutoCloseable> open = new ArrayList<>(List.of(engine));
-  private SwarmNode first;
   private SwarmNode second;
   private String host = "";
   private String tcpHost = "";
+
+  private record Managers(SwarmNode first, SwarmNode second) {}
 
   private record Outcome(int code, ByteArrayOutputStream out, String err) {}
 
   @BeforeAll
   void startCluster(@TempDir Path directory) throws IOException {
-    String address = InProcessNodes.freeAddress();
-    first = start(directory, "first", address, true);
-    first.init(address);
-    JoinTokens tokens = first.client().joinTokens();
-    second = start(directory, "second", InProcessNodes.freeAddress(), true);
-    second.join(tokens.manager(), address);
-    start(directory, "worker", InProcessNodes.freeAddress(), true).join(tokens.worker(), address);
-    start(directory, "closed", InProcessNodes.freeAddress(), false).join(tokens.worker(), address);
-    first.client().services().create(Specs.container("web", "nginx").global()).awaitRunning(LIMIT);
+    second = startNodes(directory, "worker", "closed").second();
 
     Path socket = directory.resolve("api.sock");
     host = "unix://" + socket;
@@ -109,6 +98,22 @@ class ExecClusterTest {
             Optional.empty());
     open.add(server);
     tcpHost = "tcp://127.0.0.1:" + server.tcpPorts().getFirst();
+  }
+
+  /** Starts two managers and the workers, each with a task. The worker "closed" refuses exec. */
+  private Managers startNodes(Path directory, String... workers) throws IOException {
+    String address = InProcessNodes.freeAddress();
+    SwarmNode first = start(directory, "first", address, true);
+    first.init(address);
+    JoinTokens tokens = first.client().joinTokens();
+    SwarmNode other = start(directory, "second", InProcessNodes.freeAddress(), true);
+    other.join(tokens.manager(), address);
+    for (String name : workers) {
+      start(directory, name, InProcessNodes.freeAddress(), !name.equals("closed"))
+          .join(tokens.worker(), address);
+    }
+    first.client().services().create(Specs.container("web", "nginx").global()).awaitRunning(LIMIT);
+    return new Managers(first, other);
   }
 
   private SwarmNode start(Path directory, String name, String address, boolean exec)
@@ -131,8 +136,12 @@ class ExecClusterTest {
 
   @AfterAll
   void stopCluster() throws Exception {
-    for (AutoCloseable part : open.reversed()) {
-      part.close();
+    closeAllButFirst(0);
+  }
+
+  private void closeAllButFirst(int count) throws Exception {
+    while (open.size() > count) {
+      open.removeLast().close();
     }
   }
 
@@ -255,18 +264,25 @@ class ExecClusterTest {
   }
 
   @Test
-  @Order(Integer.MAX_VALUE)
-  void losingTheLeaderEndsTheSessionAndStopsTheCommand() throws Exception {
-    boolean firstLeads = first.manager().orElseThrow().leads();
-    SwarmNode follower = firstLeads ? second : first;
-    try (ExecSession cat = follower.client().exec(ExecRequest.of("web", "cat").onNode("worker"))) {
-      (firstLeads ? first : second).close();
+  void losingTheLeaderEndsTheSessionAndStopsTheCommand(@TempDir Path directory) throws Exception {
+    // This test destroys its cluster, so it cannot use the shared one.
+    int shared = open.size();
+    try {
+      Managers managers = startNodes(directory, "worker");
+      boolean firstLeads = managers.first().manager().orElseThrow().leads();
+      SwarmNode follower = firstLeads ? managers.second() : managers.first();
+      try (ExecSession cat =
+          follower.client().exec(ExecRequest.of("web", "cat").onNode("worker"))) {
+        (firstLeads ? managers.first() : managers.second()).close();
 
-      var failure =
-          assertThrows(UnavailableException.class, () -> cat.transferTo(DISCARD, DISCARD));
+        var failure =
+            assertThrows(UnavailableException.class, () -> cat.transferTo(DISCARD, DISCARD));
 
-      assertTrue(String.valueOf(failure.getMessage()).contains("interrupted"), failure::toString);
-      engine.started.take().closed.get();
+        assertTrue(String.valueOf(failure.getMessage()).contains("interrupted"), failure::toString);
+        engine.started.take().closed.get();
+      }
+    } finally {
+      closeAllButFirst(shared);
     }
   }
 }
