@@ -78,7 +78,7 @@ class ExecClusterTest {
 
   @BeforeAll
   void startCluster(@TempDir Path directory) throws IOException {
-    second = startNodes(directory, "worker", "closed").second();
+    second = startNodes(directory, engine, "worker", "closed").second();
 
     Path socket = directory.resolve("api.sock");
     host = "unix://" + socket;
@@ -101,22 +101,24 @@ class ExecClusterTest {
   }
 
   /** Starts two managers and the workers, each with a task. The worker "closed" refuses exec. */
-  private Managers startNodes(Path directory, String... workers) throws IOException {
+  private Managers startNodes(Path directory, FakeExecEngine engine, String... workers)
+      throws IOException {
     String address = InProcessNodes.freeAddress();
-    SwarmNode first = start(directory, "first", address, true);
+    SwarmNode first = start(directory, engine, "first", address, true);
     first.init(address);
     JoinTokens tokens = first.client().joinTokens();
-    SwarmNode other = start(directory, "second", InProcessNodes.freeAddress(), true);
+    SwarmNode other = start(directory, engine, "second", InProcessNodes.freeAddress(), true);
     other.join(tokens.manager(), address);
     for (String name : workers) {
-      start(directory, name, InProcessNodes.freeAddress(), !name.equals("closed"))
+      start(directory, engine, name, InProcessNodes.freeAddress(), !name.equals("closed"))
           .join(tokens.worker(), address);
     }
     first.client().services().create(Specs.container("web", "nginx").global()).awaitRunning(LIMIT);
     return new Managers(first, other);
   }
 
-  private SwarmNode start(Path directory, String name, String address, boolean exec)
+  private SwarmNode start(
+      Path directory, FakeExecEngine engine, String name, String address, boolean exec)
       throws IOException {
     SwarmNode node =
         SwarmNode.builder(directory.resolve(name))
@@ -268,7 +270,9 @@ class ExecClusterTest {
     // This test destroys its cluster, so it cannot use the shared one.
     int shared = open.size();
     try {
-      Managers managers = startNodes(directory, "worker");
+      FakeExecEngine own = new FakeExecEngine();
+      open.add(own);
+      Managers managers = startNodes(directory, own, "worker");
       boolean firstLeads = managers.first().manager().orElseThrow().leads();
       SwarmNode follower = firstLeads ? managers.second() : managers.first();
       try (ExecSession cat =
@@ -279,7 +283,7 @@ class ExecClusterTest {
             assertThrows(UnavailableException.class, () -> cat.transferTo(DISCARD, DISCARD));
 
         assertTrue(String.valueOf(failure.getMessage()).contains("interrupted"), failure::toString);
-        engine.started.take().closed.get();
+        own.started.take().closed.get();
       }
     } finally {
       closeAllButFirst(shared);
