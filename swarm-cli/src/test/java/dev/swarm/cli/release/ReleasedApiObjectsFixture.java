@@ -3,13 +3,13 @@ package dev.swarm.cli.release;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.swarm.cli.e2e.lab.LoopbackNode;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
@@ -18,8 +18,9 @@ import java.util.regex.Pattern;
  * current version reports from the same data directory.
  *
  * @param kinds the objects by route and ID
+ * @param responses the responses of other routes, by route; releases before 9eaaee2e have none
  */
-record ReleasedApiObjectsFixture(Map<String, Map<String, JsonNode>> kinds) {
+record ReleasedApiObjectsFixture(Map<String, Map<String, JsonNode>> kinds, JsonNode responses) {
   private static final List<String> ROUTES =
       List.of("swarm", "nodes", "services", "tasks", "networks", "secrets", "configs");
 
@@ -27,6 +28,12 @@ record ReleasedApiObjectsFixture(Map<String, Map<String, JsonNode>> kinds) {
   private static final Pattern REWRITTEN =
       Pattern.compile(
           "(swarm|nodes)/\\w+/(Version|UpdatedAt|FeatureLevel|Status/State|Status/Message)");
+
+  /** These texts are rendered for each request, and the grace period restarts with the manager. */
+  private static final Pattern NOT_STORED =
+      Pattern.compile(
+          "swarm/adopt/(Advice|HoldEndsAt)|nodes/\\w+/drain/Tasks/\\d+/Message"
+              + "|services/\\w+/moves/Active/\\d+/Status");
 
   /** A task's reason is rendered from its stored cause. These are the causes' current texts. */
   private static final Map<String, String> REWORDED =
@@ -52,11 +59,20 @@ record ReleasedApiObjectsFixture(Map<String, Map<String, JsonNode>> kinds) {
         ((ObjectNode) task.get("Status")).remove(List.of("Err", "Timestamp"));
       }
     }
-    return new ReleasedApiObjectsFixture(kinds);
+    Path responses = directory.resolve("responses.json");
+    ObjectMapper json = new ObjectMapper();
+    return new ReleasedApiObjectsFixture(
+        kinds,
+        Files.exists(responses) ? json.readTree(responses.toFile()) : json.createObjectNode());
   }
 
-  Set<String> ids(String route) {
-    return kinds.get(route).keySet();
+  Collection<JsonNode> objects(String route) {
+    return kinds.get(route).values();
+  }
+
+  /** Returns 0 for a release that did not report its feature level. */
+  int featureLevel() {
+    return objects("swarm").iterator().next().path("FeatureLevel").asInt();
   }
 
   ReleasedApiObjectsFixture withoutManagers() {
@@ -64,16 +80,16 @@ record ReleasedApiObjectsFixture(Map<String, Map<String, JsonNode>> kinds) {
     workers.values().removeIf(node -> node.has("ManagerStatus"));
     Map<String, Map<String, JsonNode>> rest = new TreeMap<>(kinds);
     rest.put("nodes", workers);
-    return new ReleasedApiObjectsFixture(rest);
+    return new ReleasedApiObjectsFixture(rest, responses);
   }
 
   /**
    * Lists the recorded values that {@code manager} lacks or reports differently. It may add fields.
    */
-  List<String> differences(LoopbackNode manager) throws IOException {
+  List<String> differences(ManagerApi manager) throws IOException {
     List<String> differences = new ArrayList<>();
     for (String route : ROUTES) {
-      Map<String, JsonNode> actual = byId(manager.ask(route));
+      Map<String, JsonNode> actual = byId(manager.get(route));
       kinds
           .get(route)
           .forEach(
@@ -85,12 +101,15 @@ record ReleasedApiObjectsFixture(Map<String, Map<String, JsonNode>> kinds) {
                 }
               });
     }
+    for (Map.Entry<String, JsonNode> response : responses.properties()) {
+      compare(response.getKey(), response.getValue(), manager.get(response.getKey()), differences);
+    }
     return differences;
   }
 
   private static void compare(
       String path, JsonNode expected, JsonNode actual, List<String> differences) {
-    if (REWRITTEN.matcher(path).matches()) {
+    if (REWRITTEN.matcher(path).matches() || NOT_STORED.matcher(path).matches()) {
       return;
     }
     if (expected.isObject() && actual.isObject()) {

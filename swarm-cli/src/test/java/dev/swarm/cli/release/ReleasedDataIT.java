@@ -1,53 +1,46 @@
 package dev.swarm.cli.release;
 
-import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static java.util.stream.Collectors.toMap;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.swarm.cli.e2e.lab.ExternalCommands;
 import dev.swarm.cli.e2e.lab.Faketime;
 import dev.swarm.cli.e2e.lab.LoopbackNode;
 import dev.swarm.cli.e2e.lab.NeedsFaketime;
 import dev.swarm.cli.e2e.lab.Poller;
 import dev.swarm.cli.e2e.lab.ScenarioLog;
-import dev.swarm.cli.http.ApiClient;
-import dev.swarm.cli.http.RequestTarget;
-import dev.swarm.manager.backup.BackupFile;
-import dev.swarm.manager.backup.BackupKey;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Tests that the packaged daemon opens the data directories and backups of each release, which
- * {@code src/test/releases/record-data} recorded. Their certificates have expired, so the daemons
- * run with the clock set to the time of the recording.
+ * {@code src/test/releases/record-data} recorded. Their certificates expire, so the daemons run
+ * with the clock set to the time of the recording.
  */
 @NeedsFaketime
 class ReleasedDataIT {
-  private static final Duration LIMIT = Duration.ofMinutes(2);
+  static final Duration LIMIT = Duration.ofMinutes(2);
 
   /** The manager's address is in the recorded data. */
   private static final int MANAGER_PORT = 23771;
 
-  private static final byte[] SECRET = "secret\0\u00ff".getBytes(StandardCharsets.ISO_8859_1);
+  private static final String SECRET = "secret\0\u00ff";
 
   @TempDir Path directory;
   private final List<LoopbackNode> nodes = new ArrayList<>();
@@ -56,105 +49,178 @@ class ReleasedDataIT {
           "released-data",
           Path.of(System.getProperty("swarm.e2e.records", "target/e2e")).resolve("released-data"));
 
-  static List<Path> recordings() throws IOException {
+  static List<Path> swarms() throws IOException {
+    return archives("data-(log|snapshot|autolocked)", 9);
+  }
+
+  /** Release 414014ca had no backups. */
+  static Stream<Path> backups() throws IOException {
+    return archives("data-log", 3).stream()
+        .filter(archive -> !archive.startsWith(PublicInterfaceKind.RELEASES.resolve("414014ca")));
+  }
+
+  static List<Path> adoptions() throws IOException {
+    return archives("data-adopted", 1);
+  }
+
+  private static List<Path> archives(String name, int atLeast) throws IOException {
     try (Stream<Path> files = Files.walk(PublicInterfaceKind.RELEASES)) {
       List<Path> archives =
-          files.filter(file -> file.toString().endsWith(".tar.gz")).sorted().toList();
-      assertTrue(archives.size() >= 6, "two releases recorded three variants each");
+          files
+              .filter(file -> file.toString().matches(".*/" + name + "\\.tar\\.gz"))
+              .sorted()
+              .toList();
+      assertTrue(archives.size() >= atLeast, "a recording is missing from " + archives);
       return archives;
     }
   }
 
   @AfterEach
-  void stopDaemons() {
-    nodes.forEach(LoopbackNode::close);
+  void stopDaemons() throws IOException {
+    for (LoopbackNode node : nodes) {
+      node.close();
+      // libfaketime leaves these files when its process is killed, and then fails in another
+      // user's process with the same PID.
+      Files.deleteIfExists(Path.of("/dev/shm/faketime_shm_" + node.pid()));
+      Files.deleteIfExists(Path.of("/dev/shm/sem.faketime_sem_" + node.pid()));
+    }
   }
 
   @ParameterizedTest
-  @MethodSource("recordings")
+  @MethodSource("swarms")
   void dataDirectoriesOpenWithAllObjectsAndTheClusterResumes(Path archive) throws Exception {
-    unpack(archive);
-    LoopbackNode manager = start("manager", MANAGER_PORT);
-    if (Files.exists(directory.resolve("unlock-key"))) {
-      unlock(manager);
-    }
+    ReleasedApiObjectsFixture recorded = unpack(archive);
+    ManagerApi manager = openManager();
     // Compare before the worker is marked Down, because the leader then changes its tasks.
-    Poller.await("the manager leads", LIMIT, () -> manager.ask("swarm").has("ID"));
-    assertEquals(List.of(), recorded().differences(manager));
-    assertArrayEquals(SECRET, storedSecret(manager));
+    assertEquals(List.of(), recorded.differences(manager));
+    assertEquals(SECRET, storedPassword(manager));
 
-    assertTheWorkerResumes(manager);
-    for (String service : List.of("web", "limited", "sleeper")) {
-      manager.swarm("service", "scale", "-d", service + "=0").ok();
+    assertTheWorkerReturns(manager, recorded);
+    assertTheServicesScale(manager);
+    if (recorded.featureLevel() >= 6) {
+      FeatureLevel6Checks checks = new FeatureLevel6Checks(manager);
+      checks.assertStoredStateApplies();
+      checks.assertTheDrainContinues();
+      checks.assertAbortingTheMaintenanceReactivatesTheNode();
     }
-    Poller.await("only the global service runs", LIMIT, () -> runningTasks(manager).size() == 1);
   }
 
-  @Test
-  void aBackupOfFormat1RestoresAllObjects() throws Exception {
-    unpack(PublicInterfaceKind.RELEASES.resolve("e4b9a3fb/data-log.tar.gz"));
-    LoopbackNode manager = start("replacement", MANAGER_PORT);
+  @ParameterizedTest
+  @MethodSource("backups")
+  void aBackupRestoresAllObjects(Path archive) throws Exception {
+    ReleasedApiObjectsFixture recorded = unpack(archive);
+    LoopbackNode node = start("replacement", MANAGER_PORT);
+    ManagerApi manager = new ManagerApi(node.endpoint());
 
-    manager
-        .swarm(
-            "restore",
-            file("backup"),
-            "--key-file",
-            file("backup-key"),
-            "--advertise-addr",
-            manager.address())
-        .ok();
+    manager.restore(directory.resolve("backup"), read("backup-key"), node.address());
 
     // A restore replaces the old manager's node with a new one.
-    assertEquals(List.of(), recorded().withoutManagers().differences(manager));
-    assertArrayEquals(SECRET, storedSecret(manager));
-  }
-
-  private void assertTheWorkerResumes(LoopbackNode manager) throws IOException {
-    Set<String> before = recorded().ids("tasks");
-    LoopbackNode worker = start("worker", MANAGER_PORT + 1);
-    Poller.await(
-        "the process services run again",
-        LIMIT,
-        () -> runningTasks(manager).stream().filter(id -> !before.contains(id)).count() == 4);
-    assertTrue(recorded().ids("nodes").contains(worker.ask("info").at("/Swarm/NodeID").asText()));
-    assertEquals(2, manager.ask("nodes").size());
-  }
-
-  private static List<String> runningTasks(LoopbackNode manager) throws IOException {
-    return manager
-        .ask("tasks")
-        .valueStream()
-        .filter(task -> task.at("/Status/State").asText().equals("running"))
-        .map(task -> task.path("ID").asText())
-        .toList();
-  }
-
-  private void unlock(LoopbackNode manager) throws IOException {
-    Poller.await(
-        "the manager is locked",
-        LIMIT,
-        () -> manager.ask("info").at("/Swarm/LocalNodeState").asText().equals("locked"));
-    JsonNode request = new ObjectMapper().createObjectNode().put("UnlockKey", read("unlock-key"));
-    try (ApiClient client = new ApiClient(manager.endpoint())) {
-      var _ = client.post(RequestTarget.of("swarm", "unlock"), request);
+    assertEquals(List.of(), recorded.withoutManagers().differences(manager));
+    assertEquals(SECRET, storedPassword(manager));
+    if (recorded.featureLevel() >= 6) {
+      var _ = manager.post("swarm/restore/finish", Map.of());
+      FeatureLevel6Checks checks = new FeatureLevel6Checks(manager);
+      checks.assertStoredStateApplies();
+      checks.assertAbortingTheMaintenanceReactivatesTheNode();
     }
   }
 
-  /** The API never returns a secret's data, so this reads it from a new backup. */
-  private byte[] storedSecret(LoopbackNode manager) throws IOException {
-    manager.swarm("backup", "--key-file", file("new-key"), file("new-backup")).ok();
-    try (InputStream in = Files.newInputStream(directory.resolve("new-backup"))) {
-      return BackupFile.read(in, BackupKey.parse(read("new-key")), new SecureRandom())
-          .secrets()
-          .stream()
-          .findFirst()
-          .orElseThrow()
-          .object()
-          .getSpec()
-          .getData()
-          .toByteArray();
+  @ParameterizedTest
+  @MethodSource("adoptions")
+  void anAdoptedSwarmStaysPausedUntilItsMissingNodeIsRemoved(Path archive) throws Exception {
+    ReleasedApiObjectsFixture recorded = unpack(archive);
+    ManagerApi manager = openManager();
+    Poller.await(
+        "the manager's agent registers",
+        LIMIT,
+        () -> manager.get("nodes/manager").at("/Status/State").asText().equals("ready"));
+    assertEquals(List.of(), recorded.differences(manager));
+    assertEquals("not a real password", storedPassword(manager));
+    manager.scale("web", 4);
+    assertTrue(manager.get("swarm/restore").path("HoldsStill").asBoolean());
+
+    manager.delete("nodes/h1?force=1");
+
+    Poller.await(
+        "the adoption ends its pause",
+        LIMIT,
+        () -> manager.get("swarm/adopt").path("Phase").asText().equals("adopted"));
+    Poller.await(
+        "the orchestrator creates the fourth replica",
+        LIMIT,
+        () -> manager.tasksOf("web").stream().anyMatch(task -> task.path("Slot").asInt() == 4));
+  }
+
+  /**
+   * The worker's processes ended with the recording. Their replacements are Ready during the
+   * restart delay, which this does not wait for.
+   */
+  private void assertTheWorkerReturns(ManagerApi manager, ReleasedApiObjectsFixture recorded)
+      throws IOException {
+    LoopbackNode node = start("worker", MANAGER_PORT + 1);
+    Poller.await("the worker is a member", LIMIT, node::isMember);
+    String worker = node.ask("info").at("/Swarm/NodeID").asText();
+    Map<String, String> lost = tasksBySlot(recorded.objects("tasks").stream(), worker, "running");
+    assertFalse(lost.isEmpty(), "the worker must keep its recorded ID");
+    Poller.await(
+        "the worker prepares a replacement for each lost task",
+        LIMIT,
+        () -> {
+          Map<String, String> live =
+              tasksBySlot(manager.get("tasks").valueStream(), worker, "ready|running");
+          return live.keySet().containsAll(lost.keySet())
+              && Collections.disjoint(live.values(), lost.values());
+        });
+    assertEquals(recorded.objects("nodes").size(), manager.get("nodes").size());
+  }
+
+  private static Map<String, String> tasksBySlot(
+      Stream<JsonNode> tasks, String node, String states) {
+    return tasks
+        .filter(task -> task.path("NodeID").asText().equals(node))
+        .filter(task -> task.at("/Status/State").asText().matches(states))
+        .collect(
+            toMap(
+                task -> task.path("ServiceID").asText() + "." + task.path("Slot").asText(),
+                task -> task.path("ID").asText()));
+  }
+
+  /** The recorded specs must pass today's validation, and the process services must run. */
+  private static void assertTheServicesScale(ManagerApi manager) throws IOException {
+    for (String service : List.of("web", "limited", "sleeper")) {
+      manager.scale(service, 0);
+      Poller.await(service + " has no tasks", LIMIT, () -> manager.tasksOf(service).isEmpty());
     }
+    for (String service : List.of("limited", "sleeper")) {
+      manager.scale(service, 1);
+      Poller.await(
+          service + " runs",
+          LIMIT,
+          () -> manager.tasksOf(service).getFirst().at("/Status/State").asText().equals("running"));
+    }
+  }
+
+  private ManagerApi openManager() throws IOException {
+    ManagerApi manager = new ManagerApi(start("manager", MANAGER_PORT).endpoint());
+    if (Files.exists(directory.resolve("unlock-key"))) {
+      Poller.await(
+          "the manager is locked",
+          LIMIT,
+          () -> manager.get("info").at("/Swarm/LocalNodeState").asText().equals("locked"));
+      var _ = manager.post("swarm/unlock", Map.of("UnlockKey", read("unlock-key")));
+    }
+    Poller.await("the manager leads", LIMIT, () -> manager.get("swarm").has("ID"));
+    return manager;
+  }
+
+  private static String storedPassword(ManagerApi manager) throws IOException {
+    return manager.storedState().secrets().stream()
+        .map(secret -> secret.object().getSpec())
+        .filter(spec -> spec.getAnnotations().getName().equals("password"))
+        .findFirst()
+        .orElseThrow()
+        .getData()
+        .toString(StandardCharsets.ISO_8859_1);
   }
 
   private LoopbackNode start(String name, int port) throws IOException {
@@ -166,18 +232,11 @@ class ReleasedDataIT {
     return node;
   }
 
-  private void unpack(Path archive) {
+  private ReleasedApiObjectsFixture unpack(Path archive) throws IOException {
     scenarioLog.step(archive.toString());
     ExternalCommands.run(List.of("tar", "-C", directory.toString(), "-xpzf", archive.toString()))
         .ok();
-  }
-
-  private ReleasedApiObjectsFixture recorded() throws IOException {
     return ReleasedApiObjectsFixture.read(directory.resolve("objects"));
-  }
-
-  private String file(String name) {
-    return directory.resolve(name).toString();
   }
 
   private String read(String name) throws IOException {

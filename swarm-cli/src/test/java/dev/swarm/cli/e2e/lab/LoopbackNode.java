@@ -89,6 +89,10 @@ public final class LoopbackNode implements AutoCloseable {
     process = start(environment);
   }
 
+  public long pid() {
+    return process.pid();
+  }
+
   public Endpoint endpoint() {
     return new Endpoint.Unix(directory.resolve(name + ".sock"));
   }

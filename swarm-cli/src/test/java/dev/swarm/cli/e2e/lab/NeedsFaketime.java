@@ -12,7 +12,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Retention(RetentionPolicy.RUNTIME)
 @ExtendWith(NeedsFaketime.Condition.class)
 public @interface NeedsFaketime {
-  final class Condition extends HostsCondition {
+  final class Condition extends ProgramsCondition {
     Condition() {
       super(List.of("faketime"));
     }

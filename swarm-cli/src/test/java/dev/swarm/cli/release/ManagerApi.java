@@ -1,0 +1,90 @@
+package dev.swarm.cli.release;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.swarm.cli.http.ApiClient;
+import dev.swarm.cli.http.Endpoint;
+import dev.swarm.cli.http.FileDownloadResponse;
+import dev.swarm.cli.http.RequestBody;
+import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.manager.backup.BackupFile;
+import dev.swarm.manager.backup.BackupKey;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Calls a manager's Engine API, which is much faster than starting a CLI process. A route has no
+ * leading slash and at most one query parameter, and is not percent-encoded.
+ */
+record ManagerApi(Endpoint endpoint) {
+  private static final ObjectMapper JSON = new ObjectMapper();
+  private static final String BACKUP_KEY = "Swarm-Backup-Key";
+
+  JsonNode get(String route) throws IOException {
+    try (ApiClient client = new ApiClient(endpoint)) {
+      return client.get(target(route));
+    }
+  }
+
+  JsonNode post(String route, Object body) throws IOException {
+    try (ApiClient client = new ApiClient(endpoint)) {
+      return client.post(target(route), JSON.valueToTree(body));
+    }
+  }
+
+  void delete(String route) throws IOException {
+    try (ApiClient client = new ApiClient(endpoint)) {
+      client.delete(target(route));
+    }
+  }
+
+  List<JsonNode> tasksOf(String service) throws IOException {
+    return get("tasks?filters={\"service\":[\"" + service + "\"]}").valueStream().toList();
+  }
+
+  void scale(String service, int replicas) throws IOException {
+    update(service, "/Mode/Replicated", "Replicas", replicas);
+  }
+
+  /** Sets one field of the object at {@code pointer} in the service's spec. */
+  void update(String service, String pointer, String field, int value) throws IOException {
+    JsonNode stored = get("services/" + service);
+    ObjectNode spec = (ObjectNode) stored.path("Spec");
+    spec.withObject(pointer).put(field, value);
+    var _ = post("services/" + service + "/update?version=" + stored.at("/Version/Index"), spec);
+  }
+
+  /** Reads the state from a new backup, for the values that no route returns. */
+  Snapshot storedState() throws IOException {
+    try (ApiClient client = new ApiClient(endpoint);
+        FileDownloadResponse backup =
+            client.download(target("swarm/backup"), JSON.createObjectNode())) {
+      return BackupFile.read(
+          backup.body(), BackupKey.parse(backup.header(BACKUP_KEY)), new SecureRandom());
+    }
+  }
+
+  void restore(Path backup, String key, String address) throws IOException {
+    try (ApiClient client = new ApiClient(endpoint);
+        InputStream in = Files.newInputStream(backup)) {
+      var _ =
+          client.upload(
+              target("swarm/restore").with("listenAddr", address).with("advertiseAddr", address),
+              new RequestBody("application/octet-stream", Files.size(backup), in),
+              Map.of(BACKUP_KEY, key));
+    }
+  }
+
+  private static RequestTarget target(String route) {
+    String[] parts = route.split("[?=]", 3);
+    RequestTarget path = RequestTarget.of(parts[0].split("/", -1));
+    return parts.length == 1 ? path : path.with(parts[1], parts[2]);
+  }
+}
