@@ -7,15 +7,15 @@ import java.net.ServerSocket;
 /**
  * Chooses loopback ports for servers that a test starts or restarts later. Nothing holds such a
  * port in between, so each of Maven's test JVMs has its own range, below the ports that the kernel
- * assigns.
+ * assigns and those in the recorded data of releases.
  */
 public final class FreePorts {
   private static final int RANGES = 4;
-  private static final int RANGE_SIZE = 5_000;
+  private static final int RANGE_SIZE = 3_400;
 
   /** Maven's JVMs are numbered from 1. All other JVMs share the first range. */
   private static final int FIRST =
-      12_000 + Integer.getInteger("test.fork", 0) % RANGES * RANGE_SIZE;
+      10_000 + Integer.getInteger("test.fork", 0) % RANGES * RANGE_SIZE;
 
   /** Starts at an offset that depends on the process, for JVMs that share a range. */
   private static int offset = (int) (ProcessHandle.current().pid() * 100 % RANGE_SIZE);

@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.cli.e2e.lab.ExternalCommands;
-import dev.swarm.cli.e2e.lab.LoopbackNode;
 import dev.swarm.node.SwarmNode;
 import dev.swarm.node.client.SwarmClient;
+import dev.swarm.testing.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,7 +32,7 @@ final class ExampleProjectIT {
   }
 
   private static void twoNodesDrainTheWorker(ExampleProject project, Path data) throws IOException {
-    String address = "127.0.0.1:" + LoopbackNode.freePort();
+    String address = "127.0.0.1:" + FreePorts.port();
 
     List<String> printed =
         ExternalCommands.run(
@@ -53,7 +53,7 @@ final class ExampleProjectIT {
     for (String library : List.of("swarm-manager", "ratis", "jetty", "docker-java", "micrometer")) {
       assertFalse(classPath.contains("/" + library), classPath);
     }
-    String address = "127.0.0.1:" + LoopbackNode.freePort();
+    String address = "127.0.0.1:" + FreePorts.port();
     Path log = directory.resolve("worker.log");
     try (SwarmNode manager = SwarmNode.builder(directory.resolve("m")).listen(address).start()) {
       manager.init(address);

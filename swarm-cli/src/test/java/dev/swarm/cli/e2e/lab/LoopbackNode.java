@@ -4,10 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.http.ApiClient;
 import dev.swarm.cli.http.Endpoint;
 import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.testing.FreePorts;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -33,13 +31,13 @@ public final class LoopbackNode implements AutoCloseable {
   private final String name;
   private final Path directory;
   private final int port;
-  private final int metricsPort = freePort();
+  private final int metricsPort = FreePorts.port();
   private final ScenarioLog scenarioLog;
   private Process process;
 
   /** Starts the daemon and waits until it responds. */
   public LoopbackNode(String name, Path directory, ScenarioLog scenarioLog) {
-    this(name, directory, scenarioLog, freePort(), Map.of());
+    this(name, directory, scenarioLog, FreePorts.port(), Map.of());
   }
 
   /**
@@ -73,7 +71,7 @@ public final class LoopbackNode implements AutoCloseable {
     if (System.getProperty("user.name", "").equals("root")) {
       words.addAll(List.of("--process-user", "nobody"));
     }
-    Process started = ExternalCommands.start(words, environment, directory.resolve(name + ".log"));
+    Process started = ExternalCommands.start(words, environment, scenarioLog.processLog(name));
     Poller.await(name + " answers", START_LIMIT, () -> ask("version").isObject());
     return started;
   }
@@ -95,14 +93,6 @@ public final class LoopbackNode implements AutoCloseable {
 
   public Endpoint endpoint() {
     return new Endpoint.Unix(directory.resolve(name + ".sock"));
-  }
-
-  public static int freePort() {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
-      return socket.getLocalPort();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
   }
 
   private String url() {

@@ -6,7 +6,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * The log of one end-to-end test. Writes steps, measurements, commands and their output to a file
@@ -14,6 +17,9 @@ import java.util.Locale;
  * measurements, because a missed target does not fail.
  */
 public final class ScenarioLog {
+  /** The directories that hold logs of this run. Later tests of a class add to them. */
+  private static final Set<Path> USED = ConcurrentHashMap.newKeySet();
+
   private final Path file;
   private final String story;
   private final long start = System.nanoTime();
@@ -28,14 +34,19 @@ public final class ScenarioLog {
    */
   public static ScenarioLog of(String story, Path directory) {
     try {
-      Files.createDirectories(directory);
-      Path file = directory.resolve("story.log");
-      Files.writeString(file, "");
+      if (USED.add(directory)) {
+        ExternalCommands.run(List.of("rm", "-rf", directory.toString())).ok();
+      }
+      Path file = Files.createDirectories(directory).resolve("story.log");
       say("Logs: " + directory.toAbsolutePath()); // read by .ci/TestReport.java
       return new ScenarioLog(story, file);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  public Path processLog(String name) {
+    return file.resolveSibling(name + ".log");
   }
 
   public void step(String what) {
@@ -125,7 +136,7 @@ public final class ScenarioLog {
 
   private synchronized void write(String text) {
     try {
-      Files.writeString(file, text, StandardOpenOption.APPEND);
+      Files.writeString(file, text, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

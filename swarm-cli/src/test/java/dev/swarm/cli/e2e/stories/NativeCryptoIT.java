@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import dev.swarm.cli.e2e.lab.LoopbackNode;
 import dev.swarm.cli.e2e.lab.Poller;
 import dev.swarm.cli.e2e.lab.ScenarioLog;
+import dev.swarm.testing.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -53,12 +54,12 @@ final class NativeCryptoIT {
         name,
         directory,
         scenarioLog,
-        LoopbackNode.freePort(),
+        FreePorts.port(),
         Map.of("SWARM_LOG_LEVEL", "debug", "SWARM_DAEMON_JAVA_OPTS", "-D" + property));
   }
 
   private long lines(String node, String text) throws IOException {
-    return Files.readAllLines(directory.resolve(node + ".log")).stream()
+    return Files.readAllLines(scenarioLog.processLog(node)).stream()
         .filter(line -> line.contains(text))
         .count();
   }
