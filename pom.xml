@@ -34,9 +34,10 @@
     <recompile.module>true</recompile.module>
     <!-- Many unit tests wait for elections and timeouts, so three JVMs share the test classes. -->
     <test.forks>3</test.forks>
+    <test.fixed.order>alphabetical</test.fixed.order>
     <!-- The profile "random-order" overrides these. -->
     <order.seed>0</order.seed>
-    <test.class.order>alphabetical</test.class.order>
+    <test.class.order>${test.fixed.order}</test.class.order>
     <test.method.order>org.junit.jupiter.api.MethodOrderer$MethodName</test.method.order>
 
     <grpc.version>1.85.1</grpc.version>

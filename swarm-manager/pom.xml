@@ -11,6 +11,11 @@
   <artifactId>swarm-manager</artifactId>
   <name>Swarm manager</name>
 
+  <properties>
+    <!-- SwarmNodeTest waits 40 s for certificates to expire, so it must not come last. -->
+    <test.fixed.order>reversealphabetical</test.fixed.order>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.swarm</groupId>
