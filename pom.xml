@@ -547,10 +547,10 @@
             <runOrder>${test.class.order}</runOrder>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
             <testFailureIgnore>${test.failures.deferred}</testFailureIgnore>
-            <!-- Only C1 runs, as in the daemon: C2 would use 40% of these JVMs' CPU time. The
+            <!-- Only C1 runs, as in the daemon: C2 costs these JVMs about as much as it saves. The
                  initial sizes avoid full collections, which can outlast an election timeout.
                  FreePorts reads test.fork. -->
-            <argLine>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xms1g -Xmx2g -XX:MetaspaceSize=256m -XX:+UseSerialGC --sun-misc-unsafe-memory-access=allow -Dtest.fork=${surefire.forkNumber}</argLine>
+            <argLine>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xms1g -Xmx2g -XX:MetaspaceSize=256m -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Dtest.fork=${surefire.forkNumber}</argLine>
             <trimStackTrace>true</trimStackTrace>
             <!-- A test that hangs fails with the stacks of all threads; a JVM that hangs is ended. -->
             <forkedProcessTimeoutInSeconds>1200</forkedProcessTimeoutInSeconds>

@@ -458,7 +458,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
-          <argLine>-Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Dtest.fork=${surefire.forkNumber}</argLine>
+          <argLine>-Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Dtest.fork=${surefire.forkNumber}</argLine>
           <runOrder>${test.class.order}</runOrder>
           <redirectTestOutputToFile>true</redirectTestOutputToFile>
           <skipITs>${skipTests}</skipITs>

@@ -1,5 +1,6 @@
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.lang.classfile.ClassFile;
 import java.lang.classfile.ClassFileVersion;
 import java.lang.classfile.ClassHierarchyResolver;
@@ -11,6 +12,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
 import java.util.jar.Manifest;
@@ -56,7 +58,7 @@ final class Jars {
             ClassFile.LineNumbersOption.PASS_LINE_NUMBERS,
             ClassFile.ConstantPoolSharingOption.NEW_POOL,
             ClassFile.ClassHierarchyResolverOption.of(
-                ClassHierarchyResolver.ofResourceParsing(loader).cached()));
+                ClassHierarchyResolver.ofResourceParsing(loader).cached(ConcurrentHashMap::new)));
   }
 
   static void slim(Path folder) throws IOException {
@@ -70,13 +72,11 @@ final class Jars {
     }
     try (URLClassLoader loader = new URLClassLoader(urls)) {
       Jars all = new Jars(loader);
-      for (Path jar : jars) {
-        all.slimOne(jar);
-      }
+      jars.parallelStream().forEach(all::slimOne);
     }
   }
 
-  private void slimOne(Path jar) throws IOException {
+  private void slimOne(Path jar) {
     Path slim = jar.resolveSibling(jar.getFileName() + ".slim");
     try (JarFile from = new JarFile(jar.toFile(), false)) {
       List<JarEntry> entries = Collections.list(from.entries());
@@ -89,8 +89,10 @@ final class Jars {
           }
         }
       }
+      Files.move(slim, jar, StandardCopyOption.REPLACE_EXISTING);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
-    Files.move(slim, jar, StandardCopyOption.REPLACE_EXISTING);
   }
 
   private static boolean isLeftOut(JarEntry entry) {

@@ -24,13 +24,16 @@ import org.slf4j.LoggerFactory;
  * of runs, and {@code -Dsim.first=N} sets the first seed.
  */
 class SimulationTest {
-  private static final int SEEDS = 500;
+  /** Outside CI, the build runs a fifth of the simulations. */
+  private static final int ONE_IN = System.getenv("CI") == null ? 5 : 1;
+
+  private static final int SEEDS = 500 / ONE_IN;
 
   /** The linearizability test uses the number of seeds divided by this. */
   private static final int WITH_CLIENTS_ONE_IN = 5;
 
-  private static final int STATEFUL_SEEDS = 100;
-  private static final int DRAIN_SEEDS = 30;
+  private static final int STATEFUL_SEEDS = 100 / ONE_IN;
+  private static final int DRAIN_SEEDS = 30 / ONE_IN;
 
   /** An injected bug must be detected within this many runs. */
   private static final int SEEDS_PER_BUG = 80;

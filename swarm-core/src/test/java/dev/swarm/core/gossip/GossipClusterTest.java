@@ -33,6 +33,7 @@ class GossipClusterTest {
   /** The limit on Lamport clock growth per hour. The clocks have 64 bits and count only events. */
   private static final int TICKED_AN_HOUR = 1_000_000;
 
+  private static final int LARGE_CLUSTER = System.getenv("CI") == null ? 40 : 100;
   private static final int SLACK = 2;
   private static final int SEEDS = 5;
   private static final int SEEDS_A_BUG = 40;
@@ -156,7 +157,7 @@ class GossipClusterTest {
     int hours = Integer.getInteger("gossip.hours", 0);
     GossipSimulation sim = new GossipSimulation(Long.getLong("gossip.first", 1), 0);
     RandomFaultDriver randomFaultDriver =
-        new RandomFaultDriver(sim, Integer.getInteger("gossip.nodes", 100));
+        new RandomFaultDriver(sim, Integer.getInteger("gossip.nodes", LARGE_CLUSTER));
     randomFaultDriver.begin();
     long longest = 0;
     long clock = 0;

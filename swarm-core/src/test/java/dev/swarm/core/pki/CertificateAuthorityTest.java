@@ -199,7 +199,9 @@ class CertificateAuthorityTest {
     List<String> command = new java.util.ArrayList<>(List.of("openssl"));
     command.addAll(List.of(arguments));
     try {
-      return new ProcessBuilder(command).inheritIO().start().waitFor();
+      Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+      process.getInputStream().transferTo(System.out);
+      return process.waitFor();
     } catch (IOException e) {
       Assumptions.abort("no openssl here");
       return -1;
