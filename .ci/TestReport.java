@@ -17,7 +17,7 @@ import org.xml.sax.SAXException;
 
 /**
  * Prints the results of all modules' tests, and fails the build if a test failed: {@code java
- * TestReport.java <project> <build directory of swarm-cli> <start of the build in milliseconds>}.
+ * TestReport.java <project> <build directory of swarm-cli> --since=<epoch milliseconds>}.
  */
 final class TestReport {
   private static final int SLOWEST = 15;
@@ -61,7 +61,10 @@ final class TestReport {
   public static void main(String[] args) throws Exception {
     Path project = Path.of(args[0]).normalize();
     Path buildDirectory = project.resolve("swarm-cli").relativize(Path.of(args[1]));
-    List<TestClass> classes = read(project, buildDirectory, Long.parseLong(args[2]));
+    long since = Long.parseLong(args[2].substring("--since=".length()));
+    List<TestClass> classes = read(reports(project, buildDirectory, "TEST-*.xml", since));
+    // Surefire writes a dump when it ends a JVM that hangs. That JVM's tests have no report.
+    List<Path> dumps = reports(project, buildDirectory, "*.dump", since);
     List<TestClass> failed = classes.stream().filter(one -> !one.failures().isEmpty()).toList();
     for (TestClass one : failed) {
       printLogs(one);
@@ -69,6 +72,7 @@ final class TestReport {
     printSlowest(classes);
     int skipped = printSkipped(classes);
     int failures = printFailures(failed);
+    dumps.forEach(dump -> System.out.printf("%nA test JVM did not finish: see %s%n", dump));
     int all = classes.stream().mapToInt(one -> one.elements("testcase").size()).sum();
     System.out.printf(
         "%nTests: %d passed, %d failed, %d skipped.%s%n",
@@ -79,22 +83,31 @@ final class TestReport {
             ? ""
             : " Each skipped test needs what is listed above; as root, .ci/run installs the"
                 + " programs.");
-    System.exit(failures == 0 ? 0 : 1);
+    System.exit(failures == 0 && dumps.isEmpty() ? 0 : 1);
   }
 
   /** Ignores the reports that earlier builds left. */
-  private static List<TestClass> read(Path project, Path buildDirectory, long startMillis)
-      throws IOException, ParserConfigurationException, SAXException {
-    var parser = DocumentBuilderFactory.newInstance().newDocumentBuilder();
-    List<TestClass> classes = new ArrayList<>();
+  private static List<Path> reports(Path project, Path buildDirectory, String glob, long since)
+      throws IOException {
+    List<Path> files = new ArrayList<>();
     for (Path module : list(project, "swarm-*")) {
       for (Path reports : list(module.resolve(buildDirectory), "*-reports*")) {
-        for (Path file : list(reports, "TEST-*.xml")) {
-          if (Files.getLastModifiedTime(file).toMillis() >= startMillis) {
-            classes.add(new TestClass(file, parser.parse(file.toFile()).getDocumentElement()));
+        for (Path file : list(reports, glob)) {
+          if (Files.getLastModifiedTime(file).toMillis() >= since) {
+            files.add(file);
           }
         }
       }
+    }
+    return files;
+  }
+
+  private static List<TestClass> read(List<Path> files)
+      throws IOException, ParserConfigurationException, SAXException {
+    var parser = DocumentBuilderFactory.newInstance().newDocumentBuilder();
+    List<TestClass> classes = new ArrayList<>();
+    for (Path file : files) {
+      classes.add(new TestClass(file, parser.parse(file.toFile()).getDocumentElement()));
     }
     return classes;
   }

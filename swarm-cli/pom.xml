@@ -333,7 +333,7 @@
                 <argument>${project.basedir}/../.ci/TestReport.java</argument>
                 <argument>${project.basedir}/..</argument>
                 <argument>${project.build.directory}</argument>
-                <argument>${session.startTime.time}</argument>
+                <argument>--since=${session.startTime.time}</argument>
               </arguments>
             </configuration>
           </execution>
