@@ -42,7 +42,10 @@ public final class FeatureLevel {
   /** The format version that adds system services. */
   public static final int SYSTEM_SERVICES = 6;
 
-  private static final int KNOWN = SAFE_FAILOVER;
+  /** The format version that adds volumes and their moves. */
+  public static final int VOLUMES = 7;
+
+  private static final int KNOWN = VOLUMES;
 
   private FeatureLevel() {}
 
