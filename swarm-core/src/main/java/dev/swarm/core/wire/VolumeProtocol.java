@@ -1,0 +1,50 @@
+package dev.swarm.core.wire;
+
+import dev.swarm.v1.ListVolumesRequest;
+import dev.swarm.v1.ListVolumesResponse;
+import dev.swarm.v1.VolumeAnswer;
+import dev.swarm.v1.VolumeFrame;
+import dev.swarm.v1.VolumeInvitation;
+import dev.swarm.v1.VolumeReference;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/** The limits and rules of {@code volumes.proto}, shared by clients, the leader and agents. */
+public final class VolumeProtocol {
+  /** The agent reports each copy's name, driver, use and size, and whether it is shared. */
+  public static final AgentMethod<ListVolumesRequest, ListVolumesResponse> LIST =
+      new AgentMethod<>("volume-list", ListVolumesRequest.parser(), ListVolumesResponse.parser());
+
+  public static final AgentMethod<VolumeReference, VolumeAnswer> REMOVE =
+      new AgentMethod<>("volume-remove", VolumeReference.parser(), VolumeAnswer.parser());
+
+  public static final AgentMethod<VolumeInvitation, VolumeAnswer> INVITE =
+      new AgentMethod<>("volume-transfer", VolumeInvitation.parser(), VolumeAnswer.parser());
+
+  /** The most unacknowledged frames in each direction. */
+  public static final int WINDOW = 16;
+
+  public static final int FRAMES_PER_ACK = 4;
+
+  /** The most bytes in one data frame. */
+  public static final int CHUNK_BYTES_MAX = 128 << 10;
+
+  public static final VolumeFrame ACK = VolumeFrame.newBuilder().setAck(true).build();
+  public static final VolumeFrame END = VolumeFrame.newBuilder().setEnd(true).build();
+  public static final VolumeFrame DONE = VolumeFrame.newBuilder().setDone(true).build();
+  public static final VolumeFrame INSTALL = VolumeFrame.newBuilder().setInstall(true).build();
+
+  /** Docker's rule for the local driver, which uses the name as a file name. */
+  private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9][a-zA-Z0-9_.-]{1,254}");
+
+  private VolumeProtocol() {}
+
+  /** Returns why a volume name is invalid, if it is. */
+  public static Optional<String> nameProblem(String name) {
+    return NAME.matcher(name).matches()
+        ? Optional.empty()
+        : Optional.of(
+            "a volume name must have 2 to 255 letters, digits, '_', '.' or '-', and start with a"
+                + " letter or digit");
+  }
+}
