@@ -8,6 +8,7 @@ import { Overview } from "./overview";
 import { Empty, useRoute, useSwarm } from "./parts";
 import { ServicePage, Services } from "./services";
 import { connect } from "./swarm";
+import { Volumes } from "./volumes";
 
 const VIEWS: [string, string][] = [
   ["", "Overview"],
@@ -15,6 +16,7 @@ const VIEWS: [string, string][] = [
   ["nodes", "Nodes"],
   ["stacks", "Stacks"],
   ["networks", "Networks"],
+  ["volumes", "Volumes"],
   ["secrets", "Secrets"],
   ["configs", "Configs"],
   ["events", "Events"],
@@ -32,6 +34,8 @@ function View({ route: [view = "", id, tab] }: { route: string[] }) {
       return <Stacks />;
     case "networks":
       return <Networks />;
+    case "volumes":
+      return <Volumes />;
     case "secrets":
     case "configs":
       return <StoredObjects key={view} kind={view} />;

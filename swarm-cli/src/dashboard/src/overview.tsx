@@ -4,6 +4,7 @@ import { Empty, Link, useClock, useSwarm } from "./parts";
 import { ServiceRow } from "./services";
 import { nodeName, serviceName, swarm } from "./swarm";
 import type { Node, Service, Task } from "./types";
+import { MissingData } from "./volumes";
 import { ago, alphabetic, byName, count, isOver, isUpdating, isWanted, look, tally, taskName, why } from "./words";
 
 /** Older ends of tasks are history; they are on the service's page. */
@@ -21,6 +22,7 @@ export function Overview() {
   return (
     <>
       <h1 class="unseen">Overview</h1>
+      <MissingData />
       <Health />
       <div class="columns">
         <section aria-labelledby="nodes-heading">

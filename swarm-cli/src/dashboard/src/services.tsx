@@ -6,6 +6,7 @@ import { Spec } from "./spec";
 import { nodeName, swarm } from "./swarm";
 import { TaskRow } from "./tasks";
 import type { Port, Service, Task } from "./types";
+import { MissingData } from "./volumes";
 import { ServiceUsage } from "./usage";
 import {
   ago,
@@ -153,6 +154,7 @@ export function ServicePage({ id, tab = "tasks" }: { id: string; tab?: string })
           </button>
         </div>
       </header>
+      <MissingData service={spec.Name} />
       <Progress service={service} />
       <Facts
         of={[

@@ -73,9 +73,15 @@ public final class ApiClient implements Closeable {
   /** Like {@link #post}, for an operation that may take arbitrarily long. */
   public JsonNode postWithoutTimeout(RequestTarget requestTarget, JsonNode body)
       throws IOException {
+    return postWithoutTimeout(requestTarget, json(body));
+  }
+
+  /** Like {@link #upload}, for an operation that may take arbitrarily long. */
+  public JsonNode postWithoutTimeout(RequestTarget requestTarget, RequestBody body)
+      throws IOException {
     try (HttpConnection connection = HttpConnection.open(endpoint, CONNECT_TIMEOUT)) {
       HttpReply reply =
-          connection.exchange("POST", requestTarget.toString(), Map.of(), json(body), FOREVER);
+          connection.exchange("POST", requestTarget.toString(), Map.of(), body, FOREVER);
       check(reply);
       return Json.read(reply.body());
     }
@@ -95,11 +101,22 @@ public final class ApiClient implements Closeable {
 
   public FileDownloadResponse download(RequestTarget requestTarget, JsonNode body)
       throws IOException {
+    return download(requestTarget, json(body), REPLY_TIMEOUT);
+  }
+
+  /** Like {@link #download}, for an operation that may take arbitrarily long. */
+  public FileDownloadResponse downloadWithoutTimeout(RequestTarget requestTarget)
+      throws IOException {
+    return download(requestTarget, null, FOREVER);
+  }
+
+  private FileDownloadResponse download(
+      RequestTarget requestTarget, @Nullable RequestBody body, Duration timeout)
+      throws IOException {
     HttpConnection connection = HttpConnection.open(endpoint, CONNECT_TIMEOUT);
     try {
       HttpReply reply =
-          connection.exchange(
-              "POST", requestTarget.toString(), Map.of(), json(body), REPLY_TIMEOUT);
+          connection.exchange("POST", requestTarget.toString(), Map.of(), body, timeout);
       check(reply);
       return new FileDownloadResponse(connection, reply);
     } catch (IOException | RuntimeException e) {

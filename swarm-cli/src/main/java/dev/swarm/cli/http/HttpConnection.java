@@ -3,6 +3,7 @@ package dev.swarm.cli.http;
 import java.io.Closeable;
 import java.io.EOFException;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.SocketAddress;
 import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
@@ -24,6 +25,7 @@ final class HttpConnection implements Closeable {
   static final int HEAD_BYTES_MAX = 64 * 1024;
 
   private static final int BUFFER_BYTES = 16 * 1024;
+  private static final int CHUNK_BYTES = 128 * 1024;
 
   private final SocketChannel channel;
   private final Selector selector;
@@ -98,18 +100,49 @@ final class HttpConnection implements Closeable {
     if (body != null) {
       head.append("Content-Type: ").append(body.type()).append("\r\n");
     }
-    if (body != null || !method.equals("GET")) {
+    if (body != null && body.length() < 0) {
+      head.append("Transfer-Encoding: chunked\r\n");
+    } else if (body != null || !method.equals("GET")) {
       head.append("Content-Length: ").append(body == null ? 0 : body.length()).append("\r\n");
     }
     head.append("\r\n");
     send(ByteBuffer.wrap(head.toString().getBytes(StandardCharsets.ISO_8859_1)), patience);
-    if (body != null) {
+    if (body != null && body.length() < 0) {
+      sendChunks(body.bytes(), patience);
+    } else if (body != null) {
       byte[] piece = new byte[BUFFER_BYTES];
       for (int count = body.bytes().read(piece); count >= 0; count = body.bytes().read(piece)) {
         send(ByteBuffer.wrap(piece, 0, count), patience);
       }
     }
     return HttpReply.read(this, patience);
+  }
+
+  /**
+   * Stops as soon as the daemon answers, so that a rejection need not wait for a large upload. If a
+   * read of {@code body} throws, the daemon gets no last chunk and knows the body is incomplete.
+   */
+  private void sendChunks(InputStream body, Duration patience) throws IOException {
+    byte[] piece = new byte[CHUNK_BYTES];
+    int count;
+    do {
+      count = body.readNBytes(piece, 0, piece.length);
+      byte[] size = (Integer.toHexString(count) + "\r\n").getBytes(StandardCharsets.ISO_8859_1);
+      ByteBuffer end = ByteBuffer.wrap(new byte[] {'\r', '\n'});
+      ByteBuffer[] chunk = {ByteBuffer.wrap(size), ByteBuffer.wrap(piece, 0, count), end};
+      while (end.hasRemaining()) {
+        await(SelectionKey.OP_READ | SelectionKey.OP_WRITE, patience);
+        if (key.isReadable()) {
+          return;
+        }
+        try {
+          channel.write(chunk);
+        } catch (IOException closed) {
+          // The daemon may have answered before it closed the connection.
+          return;
+        }
+      }
+    } while (count > 0);
   }
 
   /** Hands the connection over after a protocol upgrade. This object must not be used again. */

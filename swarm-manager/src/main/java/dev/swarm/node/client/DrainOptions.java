@@ -1,7 +1,6 @@
 package dev.swarm.node.client;
 
 import dev.swarm.core.PublicApi;
-import dev.swarm.core.model.Drain;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.v1.DrainNodeRequest;
 import java.time.Duration;
@@ -17,7 +16,7 @@ public final class DrainOptions {
 
   /** Returns options with a deadline of 5 minutes that accept no pending task or lost volume. */
   public static DrainOptions defaults() {
-    return new DrainOptions(DrainNodeRequest.newBuilder()).deadline(Drain.DEFAULT_DEADLINE);
+    return new DrainOptions(DrainNodeRequest.newBuilder());
   }
 
   /** Sets the time after which the remaining tasks are stopped; at most 7 days. */
@@ -33,6 +32,15 @@ public final class DrainOptions {
   /** Accepts that tasks move to other nodes without the data in their local volumes. */
   public DrainOptions leaveVolumes() {
     return new DrainOptions(request.toBuilder().setLeaveVolumes(true));
+  }
+
+  /**
+   * Moves the tasks that have local volumes together with their data, and makes the default
+   * deadline 24 hours. A task whose volumes have not moved by the deadline is stopped, and waits
+   * for the node. Excludes {@link #leaveVolumes}.
+   */
+  public DrainOptions moveVolumes() {
+    return new DrainOptions(request.toBuilder().setMoveVolumes(true));
   }
 
   /**

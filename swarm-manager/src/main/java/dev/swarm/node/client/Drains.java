@@ -5,7 +5,9 @@ import dev.swarm.v1.DrainNodeRequest;
 import dev.swarm.v1.DrainStatus;
 import dev.swarm.v1.DrainsGrpc;
 import dev.swarm.v1.GetDrainStatusRequest;
+import dev.swarm.v1.VolumeMove;
 import dev.swarm.worker.api.InvalidRequestException;
+import dev.swarm.worker.api.SwarmException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
@@ -56,6 +58,7 @@ public final class Drains {
    * stopped as {@code forced}.
    *
    * @throws WaitTimeoutException if the timeout expires; the message says what the drain waits for
+   * @throws SwarmException if volumes could not be moved, once all other moves have ended
    */
   public DrainStatus await(String nameOrId, Duration timeout) {
     String id = idOf(nameOrId);
@@ -71,6 +74,12 @@ public final class Drains {
   private static Optional<String> obstacle(DrainStatus status) {
     if (!status.getDraining()) {
       return Optional.of("the node's availability is not drain");
+    }
+    if (status.getVolumeErrorsCount() > 0
+        && status.getVolumeMovesList().stream().allMatch(VolumeMove::getEnded)) {
+      throw new SwarmException(
+          "cannot move the volumes of node %s: %s"
+              .formatted(status.getHostname(), String.join("; ", status.getVolumeErrorsList())));
     }
     return status.getComplete()
         ? Optional.empty()

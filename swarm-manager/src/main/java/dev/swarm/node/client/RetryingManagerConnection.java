@@ -76,7 +76,8 @@ final class RetryingManagerConnection {
     return retry(ControlGrpc::newBlockingStub, request, outcomeUnknown);
   }
 
-  private <S extends AbstractStub<S>, R> R retry(
+  /** Like {@link #call(Function, Runnable)}, for any gRPC service. */
+  <S extends AbstractStub<S>, R> R retry(
       Function<Channel, S> factory, Function<S, R> request, Runnable outcomeUnknown) {
     Deadline deadline = deadline();
     Duration attemptTimeout = FIRST_ATTEMPT_TIMEOUT;

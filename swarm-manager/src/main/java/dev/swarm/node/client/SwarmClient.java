@@ -130,6 +130,11 @@ public final class SwarmClient {
     return new Drains(retryingManagerConnection);
   }
 
+  /** Returns the operations on the named volumes of all nodes. */
+  public Volumes volumes() {
+    return new Volumes(retryingManagerConnection, "");
+  }
+
   /** Returns the operations on networks. */
   public Networks networks() {
     return new Networks(retryingManagerConnection);

@@ -67,6 +67,13 @@ import dev.swarm.cli.client.command.system.VersionCommand;
 import dev.swarm.cli.client.command.system.WhatIfCommand;
 import dev.swarm.cli.client.command.task.TaskInspectCommand;
 import dev.swarm.cli.client.command.task.TaskLsCommand;
+import dev.swarm.cli.client.command.volume.VolumeExportCommand;
+import dev.swarm.cli.client.command.volume.VolumeImportCommand;
+import dev.swarm.cli.client.command.volume.VolumeInspectCommand;
+import dev.swarm.cli.client.command.volume.VolumeLsCommand;
+import dev.swarm.cli.client.command.volume.VolumeMoveCommand;
+import dev.swarm.cli.client.command.volume.VolumeResolveCommand;
+import dev.swarm.cli.client.command.volume.VolumeRmCommand;
 import java.util.List;
 import java.util.Optional;
 
@@ -138,6 +145,13 @@ final class CommandCatalog {
           "network inspect",
           "network rm",
           "network prune",
+          "volume ls",
+          "volume inspect",
+          "volume move",
+          "volume export",
+          "volume import",
+          "volume resolve",
+          "volume rm",
           "stack deploy",
           "stack plan",
           "stack ls",
@@ -152,7 +166,7 @@ final class CommandCatalog {
           "completion");
 
   static final List<String> GROUPS =
-      List.of("node", "service", "task", "secret", "config", "network", "stack");
+      List.of("node", "service", "task", "secret", "config", "network", "volume", "stack");
 
   /**
    * A section of {@code swarm --help}, such as "Backup" with {@code backup} and {@code restore}.
@@ -166,7 +180,15 @@ final class CommandCatalog {
           new HelpSection(
               "Workloads",
               List.of(
-                  "stack", "service", "task", "exec", "rebalance", "network", "secret", "config")),
+                  "stack",
+                  "service",
+                  "task",
+                  "exec",
+                  "rebalance",
+                  "network",
+                  "volume",
+                  "secret",
+                  "config")),
           new HelpSection("Monitoring", List.of("health", "stats", "whatif", "info", "dashboard")),
           new HelpSection("Security", List.of("ca", "unlock", "unlock-key")),
           new HelpSection("Backup", List.of("backup", "restore")),
@@ -250,6 +272,13 @@ final class CommandCatalog {
           case "network inspect" -> NetworkInspectCommand.command();
           case "network rm", "network remove" -> NetworkRmCommand.command();
           case "network prune" -> NetworkPruneCommand.command();
+          case "volume ls", "volume list" -> VolumeLsCommand.command();
+          case "volume inspect" -> VolumeInspectCommand.command();
+          case "volume move" -> VolumeMoveCommand.command();
+          case "volume export" -> VolumeExportCommand.command();
+          case "volume import" -> VolumeImportCommand.command();
+          case "volume resolve" -> VolumeResolveCommand.command();
+          case "volume rm", "volume remove" -> VolumeRmCommand.command();
           case "stack deploy", "stack up" -> StackDeployCommand.command();
           case "stack plan" -> StackPlanCommand.command();
           case "stack ls", "stack list" -> StackLsCommand.command();

@@ -2,6 +2,7 @@ package dev.swarm.cli.client.command;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.client.command.framework.Command;
+import dev.swarm.cli.client.model.VolumeCopy;
 import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.terminal.Flag;
 import java.io.IOException;
@@ -114,6 +115,9 @@ final class ShellCompleter {
       return Stream.concat(
           command.flags().stream().map(flag -> "--" + flag.name()), Stream.of("--help", "--host"));
     }
+    if (command.path().equals("volume move") && hasOperand(command, before)) {
+      return names(ObjectType.NODE);
+    }
     boolean secondIsNoObject =
         command.path().equals("exec")
             || command.operands().endsWith(" file|-")
@@ -177,6 +181,7 @@ final class ShellCompleter {
       case "secret" -> names(ObjectType.SECRET);
       case "config" -> names(ObjectType.CONFIG);
       case "network" -> names(ObjectType.NETWORK);
+      case "volume" -> volumeNames();
       case "stack" -> command.maxOperands() == 0 ? Stream.empty() : names(ObjectType.STACK);
       default -> Stream.empty();
     };
@@ -193,6 +198,16 @@ final class ShellCompleter {
       return Stream.empty();
     }
     return new TreeSet<>(names).stream().filter(name -> !name.isEmpty());
+  }
+
+  private Stream<String> volumeNames() {
+    try {
+      return VolumeCopy.parseList(objectFetcher.get(RequestTarget.of("swarm", "volumes"))).stream()
+          .map(VolumeCopy::name)
+          .distinct();
+    } catch (IOException e) {
+      return Stream.empty();
+    }
   }
 
   private static String name(ObjectType objectType, JsonNode object) {

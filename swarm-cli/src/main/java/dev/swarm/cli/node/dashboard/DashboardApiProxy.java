@@ -41,7 +41,8 @@ final class DashboardApiProxy {
       List.of(
           AllowedRoute.of("GET", "info|events|nodes|services|tasks|networks|secrets|configs"),
           AllowedRoute.of("GET", "(services|tasks)/ID/logs"),
-          AllowedRoute.of("GET", "swarm/stats|stacks/[A-Za-z0-9][A-Za-z0-9_.-]*/revisions"),
+          AllowedRoute.of(
+              "GET", "swarm/(stats|volumes)|stacks/[A-Za-z0-9][A-Za-z0-9_.-]*/revisions"),
           AllowedRoute.of("POST", "swarm/whatif"),
           AllowedRoute.of("POST", "(services|nodes)/ID/update"),
           AllowedRoute.of("DELETE", "services/ID"));

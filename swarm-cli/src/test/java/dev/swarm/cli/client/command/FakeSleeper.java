@@ -4,7 +4,7 @@ import dev.swarm.cli.terminal.Sleeper;
 import java.time.Duration;
 
 /** A fake clock whose sleep advances the time and returns immediately. */
-final class FakeSleeper implements Sleeper {
+public final class FakeSleeper implements Sleeper {
   private long nanos;
 
   @Override

@@ -23,6 +23,7 @@ class ShellCompleterTest {
           "/services",
               "[{'Spec':{'Name':'shop_web','Labels':{'com.docker.stack.namespace':'shop'}}},"
                   + "{'Spec':{'Name':'web'}}]",
+          "/swarm/volumes", "{'Volumes':[{'Name':'pg'},{'Name':'pg'}]}",
           "/secrets", "[{'Spec':{'Name':'key'}}]",
           "/configs", "[{'Spec':{'Name':'motd'}}]",
           "/networks", "[{'Name':'front'},{'Name':'ingress'}]");
@@ -69,6 +70,14 @@ class ShellCompleterTest {
     assertEquals(List.of(), after("secret", "rotate", "key", ""));
     assertEquals(List.of("shop"), after("stack", "rollback", "--timeout", "1m", ""));
     assertEquals(List.of(), after("stack", "rollback", "shop", ""));
+  }
+
+  @Test
+  void completesAVolumeAndThenItsDestination() throws IOException {
+    assertEquals(List.of("pg"), after("volume", "move", "--from", "one", ""));
+    assertEquals(List.of("one", "two"), after("volume", "move", "pg", ""));
+    assertEquals(List.of("two"), after("volume", "resolve", "--keep", "t"));
+    assertEquals(List.of(), after("volume", "import", "pg", ""));
   }
 
   @Test

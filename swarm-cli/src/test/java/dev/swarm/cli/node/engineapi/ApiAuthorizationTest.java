@@ -52,6 +52,14 @@ class ApiAuthorizationTest {
           GET /swarm/join-tokens
           POST /swarm/join-tokens
           DELETE /swarm/join-tokens/{id}
+          GET /swarm/volumes
+          DELETE /swarm/volumes/{name}
+          POST /swarm/volumes/{name}/resolve
+          POST /swarm/volumes/{name}/move
+          GET /swarm/volumes/{name}/move
+          POST /swarm/volumes/{name}/cancel-move
+          POST /swarm/volumes/{name}/export
+          POST /swarm/volumes/{name}/import
           POST /swarm/backup
           GET /swarm/restore
           POST /swarm/restore/finish
@@ -147,7 +155,7 @@ class ApiAuthorizationTest {
 
   private static String target(String operation) {
     return "/v1.41"
-        + operation.substring(operation.indexOf(' ') + 1).replace("{id}", "x")
+        + operation.substring(operation.indexOf(' ') + 1).replaceAll("\\{\\w+}", "x")
         + "?version=1&stdout=1";
   }
 

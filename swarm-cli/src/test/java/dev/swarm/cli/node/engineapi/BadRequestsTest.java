@@ -45,6 +45,14 @@ class BadRequestsTest {
       POST /swarm/whatif | /swarm/whatif | {"Lose":["nope"]} | 404 | node nope not found
       POST /swarm/whatif | /swarm/whatif | {"Scale":{"taken":null}} | 400 | expected a whole number
       POST /swarm/whatif | /swarm/whatif | {"Scale":{"taken":-1}} | 400 | must not be negative
+      GET /swarm/volumes | /swarm/volumes?sizes=maybe | | 400 | invalid value for sizes
+      DELETE /swarm/volumes/{name} | /swarm/volumes/pg?force=maybe | | 400 | invalid value for force
+      POST /swarm/volumes/{name}/resolve | /swarm/volumes/pg/resolve | {"KeepNode":7} | 400 | KeepNode
+      POST /swarm/volumes/{name}/move | /swarm/volumes/pg/move | {"Destination":7} | 400 | Destination
+      GET /swarm/volumes/{name}/move | /swarm/volumes/%20/move | | 400 | volume
+      POST /swarm/volumes/{name}/cancel-move | /swarm/volumes/%20/cancel-move | | 400 | volume
+      POST /swarm/volumes/{name}/export | /swarm/volumes/pg/export?stop=maybe | | 400 | invalid value for stop
+      POST /swarm/volumes/{name}/import | /swarm/volumes/%20/import | | 400 | volume
       GET /swarm/join-tokens | /v1.9/swarm/join-tokens | | 400 | client version 1.9 is too old
       POST /swarm/join-tokens | /swarm/join-tokens | {"Availability":"active"} | 400 | Role: must be set
       POST /swarm/join-tokens | /swarm/join-tokens | {"Role":"worker","Availability":"active","UsesMax":-1} | 400 | UsesMax

@@ -75,6 +75,7 @@ final class FakeLeader implements AutoCloseable {
   final BlockingQueue<Object> requests = new LinkedBlockingQueue<>();
   final BlockingQueue<StreamObserver<WatchMessage>> watchers = new LinkedBlockingQueue<>();
   final CountDownLatch followerLeft = new CountDownLatch(1);
+  final FakeVolumes volumes = new FakeVolumes(requests);
   volatile List<String> quarantined = List.of();
   volatile Cluster cluster = Cluster.newBuilder().setId("c1").build();
 
@@ -87,6 +88,7 @@ final class FakeLeader implements AutoCloseable {
             .addService(new Control())
             .addService(new Logs())
             .addService(new Watch())
+            .addService(volumes)
             .directExecutor()
             .build()
             .start();

@@ -34,9 +34,11 @@ public final class NodeDrainCommand {
             Flag.value(
                 "deadline",
                 "duration",
-                "Stop the tasks that have not moved after this time (default 5m)"),
+                "Stop the tasks that have not moved after this time (default 5m, or 24h with"
+                    + " --move-volumes)"),
             Flag.value("format", "string", "\"json\" or a Go template").withLetter('f'),
             Flag.toggle("leave-volumes", "Move tasks without the data in their local volumes"),
+            Flag.toggle("move-volumes", "Move tasks together with the data in their local volumes"),
             Flag.toggle("status", "Show the progress of a drain without starting one"),
             Flag.toggle(
                 "stop-pinned",
@@ -90,6 +92,9 @@ public final class NodeDrainCommand {
     }
     if (flags.on("leave-volumes")) {
       request.put("LeaveVolumes", true);
+    }
+    if (flags.on("move-volumes")) {
+      request.put("MoveVolumes", true);
     }
     if (flags.on("stop-pinned")) {
       request.put("StopPinned", true);

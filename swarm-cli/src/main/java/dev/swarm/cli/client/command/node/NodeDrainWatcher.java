@@ -3,6 +3,8 @@ package dev.swarm.cli.client.command.node;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.framework.DaemonPoller;
+import dev.swarm.cli.client.model.VolumeMove;
+import dev.swarm.cli.client.render.VolumeFormatter;
 import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.core.text.Printable;
 import java.io.IOException;
@@ -11,12 +13,15 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** Polls a node's drain until it is complete, and reports each change in a task's progress. */
 final class NodeDrainWatcher {
   private final DaemonPoller poller;
   private final Consumer<String> progress;
   private final Map<String, JsonNode> shown = new LinkedHashMap<>();
+  private List<VolumeMove> moves = List.of();
+  private List<String> volumeErrors = List.of();
 
   /**
    * Creates a watcher for one drain.
@@ -47,7 +52,8 @@ final class NodeDrainWatcher {
    * Returns the status of the complete drain.
    *
    * @param first the drain's current status
-   * @throws IOException also if the node is not, or no longer, draining
+   * @throws IOException also if the node is not, or no longer, draining, or if volumes could not be
+   *     moved
    */
   JsonNode await(JsonNode first) throws IOException {
     JsonNode status = first;
@@ -58,6 +64,11 @@ final class NodeDrainWatcher {
                 .formatted(status.path("Hostname").asText()));
       }
       show(status);
+      if (!volumeErrors.isEmpty() && moves.stream().noneMatch(VolumeMove::isRunning)) {
+        throw new IOException(
+            "cannot move the volumes of node %s: %s. Remove the cause and repeat the drain"
+                .formatted(status.path("Hostname").asText(), String.join("; ", volumeErrors)));
+      }
       if (status.path("Complete").asBoolean()) {
         return status;
       }
@@ -66,8 +77,9 @@ final class NodeDrainWatcher {
     }
   }
 
-  /** Reports the tasks whose progress differs from the previous status. */
+  /** Reports the volumes and tasks whose progress differs from the previous status. */
   void show(JsonNode status) {
+    showVolumes(status);
     Map<String, JsonNode> previous = new LinkedHashMap<>(shown);
     shown.clear();
     for (JsonNode task : status.path("Tasks")) {
@@ -85,6 +97,27 @@ final class NodeDrainWatcher {
             report(name, "left the node");
           }
         });
+  }
+
+  private void showVolumes(JsonNode status) {
+    List<String> previous = volumeLines().toList();
+    moves = status.path("VolumeMoves").valueStream().map(VolumeMove::parse).toList();
+    volumeErrors = status.path("VolumeErrors").valueStream().map(JsonNode::asText).toList();
+    volumeLines().filter(line -> !previous.contains(line)).map(Printable::of).forEach(progress);
+  }
+
+  private Stream<String> volumeLines() {
+    return Stream.concat(moves.stream().map(NodeDrainWatcher::line), volumeErrors.stream());
+  }
+
+  private static String line(VolumeMove move) {
+    boolean measured = move.isRunning() && move.totalBytes() > 0;
+    return "volume %s to %s: %s%s"
+        .formatted(
+            move.volume(),
+            move.destination(),
+            move.message(),
+            measured ? " (" + VolumeFormatter.sent(move, false) + ")" : "");
   }
 
   private void report(String name, String message) {

@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.http.HttpStatus;
+import org.eclipse.jetty.http.HttpVersion;
 import org.eclipse.jetty.io.Content;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
@@ -216,7 +217,30 @@ public final class ApiExchange {
 
   /** Replies with 200 and JSON of any size. If the writer throws, the response stays incomplete. */
   public void replyJson(BodyWriter writer) throws IOException {
-    setHeader("Content-Type", "application/json");
+    replyStreamed("application/json", writer);
+  }
+
+  /**
+   * Replies with 200 and a tar archive of any size. If a read throws, the response stays incomplete
+   * and lacks the bytes that were read last, which may be the archive's end marker.
+   */
+  public void replyArchive(InputStream archive) throws IOException {
+    // Only chunked encoding lets a client distinguish a failure from the end of the body.
+    if (request.getConnectionMetaData().getHttpVersion() == HttpVersion.HTTP_1_0) {
+      throw ApiErrorException.badRequest("downloading an archive requires HTTP/1.1");
+    }
+    setHeader("Transfer-Encoding", "chunked");
+    try {
+      replyStreamed("application/x-tar", archive::transferTo);
+    } finally {
+      if (!response.isCommitted()) {
+        response.getHeaders().remove(HttpHeader.TRANSFER_ENCODING);
+      }
+    }
+  }
+
+  private void replyStreamed(String contentType, BodyWriter writer) throws IOException {
+    setHeader("Content-Type", contentType);
     response.setStatus(200);
     ChunkedResponseStream body = new ChunkedResponseStream(response);
     writer.writeTo(body);

@@ -11,6 +11,7 @@ public final class DrainJsonMappings {
           .field("Deadline", "deadline")
           .field("AllowPending", "allow_pending")
           .field("LeaveVolumes", "leave_volumes")
+          .field("MoveVolumes", "move_volumes")
           .field("StopPinned", "stop_pinned")
           .build();
 
@@ -35,6 +36,8 @@ public final class DrainJsonMappings {
           .field("StartedAt", "started_at")
           .field("Deadline", "deadline")
           .always("Tasks", "tasks", TASK)
+          .field("VolumeMoves", "volume_moves", VolumeJsonMappings.MOVE)
+          .field("VolumeErrors", "volume_errors")
           .build();
 
   private DrainJsonMappings() {}

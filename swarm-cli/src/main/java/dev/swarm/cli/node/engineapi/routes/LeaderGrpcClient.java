@@ -56,9 +56,8 @@ final class LeaderGrpcClient {
 
   /** Returns a stub for any of the leader's services, and fails like {@link #control}. */
   <S extends AbstractStub<S>> S stub(Function<Channel, S> factory) {
-    node.requireManager();
     return factory
-        .apply(leader.get())
+        .apply(channel())
         .withDeadlineAfter(CALL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
         // A list of many tasks is larger than gRPC's 4 MiB.
         .withMaxInboundMessageSize(Integer.MAX_VALUE);
@@ -69,8 +68,13 @@ final class LeaderGrpcClient {
    * the client disconnects.
    */
   LogsBlockingStub logs() {
+    return LogsGrpc.newBlockingStub(channel());
+  }
+
+  /** Returns the channel to the leader, and fails like {@link #control}. */
+  Channel channel() {
     node.requireManager();
-    return LogsGrpc.newBlockingStub(leader.get());
+    return leader.get();
   }
 
   Cluster cluster() {

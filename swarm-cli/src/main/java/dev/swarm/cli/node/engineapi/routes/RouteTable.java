@@ -45,6 +45,7 @@ public final class RouteTable {
     JoinTokenRoutes invitations = new JoinTokenRoutes(client);
     NodeRoutes nodes = new NodeRoutes(client, new RoleChangeWaiter(client, clock));
     DrainRoutes drains = new DrainRoutes(client);
+    VolumeRoutes volumes = new VolumeRoutes(client);
     ServiceRoutes services = new ServiceRoutes(client, ids, advertisedApiVersions.engine());
     TaskMoveRoutes moves = new TaskMoveRoutes(client);
     TaskRoutes tasks = new TaskRoutes(client);
@@ -78,6 +79,14 @@ public final class RouteTable {
         Route.extension("GET", "/swarm/join-tokens", invitations::list),
         Route.extension("POST", "/swarm/join-tokens", invitations::create),
         Route.extension("DELETE", "/swarm/join-tokens/{id}", invitations::remove),
+        Route.extension("GET", "/swarm/volumes", volumes::list),
+        Route.extension("DELETE", "/swarm/volumes/{name}", volumes::remove),
+        Route.extension("POST", "/swarm/volumes/{name}/resolve", volumes::resolve),
+        Route.extension("POST", "/swarm/volumes/{name}/move", volumes::move),
+        Route.extension("GET", "/swarm/volumes/{name}/move", volumes::moveStatus),
+        Route.extension("POST", "/swarm/volumes/{name}/cancel-move", volumes::cancelMove),
+        Route.extension("POST", "/swarm/volumes/{name}/export", volumes::exportArchive),
+        Route.extension("POST", "/swarm/volumes/{name}/import", volumes::importArchive),
         Route.extension("POST", "/swarm/backup", recovery::backup),
         Route.extension("POST", "/swarm/restore", watched(recovery::restore, swarmEventWatcher)),
         Route.extension("GET", "/swarm/restore", recovery::describe),

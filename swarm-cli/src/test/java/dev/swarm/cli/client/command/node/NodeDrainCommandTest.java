@@ -60,6 +60,34 @@ class NodeDrainCommandTest {
   }
 
   @Test
+  void volumeErrorEndsTheWaitOnceTheOtherMovesHaveEnded() throws IOException {
+    String status =
+        """
+        {'NodeID':'n1','Hostname':'a','Draining':true,'VolumeErrors':['logs fits on no node'],
+         'VolumeMoves':[{'Name':'pg','DestinationNodeName':'b','State':'%s','Message':'%<s',
+                         'SentBytes':%d,'TotalBytes':100}]}
+        """;
+    Outcome outcome =
+        drain(
+            "--move-volumes --wait",
+            FakeDaemon.ok(status.formatted("copying", 41)),
+            FakeDaemon.ok(status.formatted("copying", 42)),
+            FakeDaemon.ok(status.formatted("done", 100)));
+
+    assertTrue(outcome.changes().contains("{\"MoveVolumes\":true}"), outcome.changes());
+    assertEquals(
+        """
+        Draining node a.
+        volume pg to b: copying (40% of 100B)
+        logs fits on no node
+        volume pg to b: done
+        """,
+        outcome.out());
+    assertEquals(1, outcome.code());
+    assertTrue(outcome.err().contains("volumes of node a: logs fits on no node"), outcome.err());
+  }
+
+  @Test
   void flagsAreSentAndJsonPrintsOnlyTheLastStatus() throws IOException {
     Outcome outcome =
         drain("--deadline 2s --allow-pending --stop-pinned --wait --format json", WAITING, MOVED);

@@ -1,0 +1,39 @@
+package dev.swarm.cli.client.command.volume;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.swarm.cli.client.command.flag.ParsedFlags;
+import dev.swarm.cli.client.command.framework.Command;
+import dev.swarm.cli.client.command.framework.CommandContext;
+import dev.swarm.cli.http.Json;
+import dev.swarm.core.text.Printable;
+import java.io.IOException;
+import java.util.List;
+
+/** Implements {@code swarm volume resolve}, which decides which copy of a volume is current. */
+public final class VolumeResolveCommand {
+  private VolumeResolveCommand() {}
+
+  public static Command command() {
+    return Command.of(
+        "volume resolve",
+        "VOLUME",
+        1,
+        1,
+        "Accept that tasks run without a volume's earlier data, or return them to that data",
+        List.of(
+            VolumeRequests.nodeFlag(
+                "keep",
+                "Make this node's copy the current one and return the tasks to it, instead of"
+                    + " accepting the copy in use")),
+        VolumeResolveCommand::run);
+  }
+
+  private static int run(CommandContext context, ParsedFlags flags, List<String> operands)
+      throws IOException {
+    JsonNode request = Json.object().put("KeepNode", context.nodeReference(flags.text("keep")));
+    JsonNode response =
+        context.api().post(VolumeRequests.target(operands.getFirst(), "resolve"), request);
+    context.line(Printable.lines(response.path("Message").asText()));
+    return 0;
+  }
+}

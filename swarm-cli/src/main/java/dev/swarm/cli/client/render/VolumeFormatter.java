@@ -1,0 +1,77 @@
+package dev.swarm.cli.client.render;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.swarm.cli.client.model.VolumeCopy;
+import dev.swarm.cli.client.model.VolumeMove;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Formats the output of {@code swarm volume ls}, and the progress of moves. */
+public final class VolumeFormatter {
+  private static final Map<String, String> HEADERS =
+      Map.of(
+          "Name", "NAME",
+          "Node", "NODE",
+          "NodeID", "NODE ID",
+          "Driver", "DRIVER",
+          "State", "STATE",
+          "Services", "SERVICES",
+          "InUse", "IN USE",
+          "Size", "SIZE",
+          "Note", "NOTE");
+
+  private VolumeFormatter() {}
+
+  /**
+   * Formats the copies as a table, or with the {@code --format} value if it is not empty.
+   *
+   * @param sizes whether the default table has a column for the size
+   */
+  public static String table(List<VolumeCopy> copies, String format, boolean sizes) {
+    String table =
+        "table {{.Name}}\t{{.Node}}\t{{.Driver}}\t{{.State}}\t{{.Services}}\t"
+            + (sizes ? "{{.Size}}\t" : "")
+            + "{{.Note}}";
+    return new ListFormatter(table, HEADERS)
+        .render(format, copies.stream().map(VolumeFormatter::row).toList());
+  }
+
+  /**
+   * Formats the progress of a move of known size, such as {@code 40% of 2GiB}.
+   *
+   * @param exact false rounds down to 10%, for output that prints every change on a new line
+   */
+  public static String sent(VolumeMove move, boolean exact) {
+    int percent = exact ? move.percentSent() : move.percentSent() / 10 * 10;
+    return percent + "% of " + HumanReadableUnitFormatter.bytes(move.totalBytes());
+  }
+
+  private static JsonNode row(VolumeCopy copy) {
+    return ListFormatter.row(
+        Map.of(
+            "Name", copy.name(),
+            "Node", copy.node(),
+            "NodeID", copy.nodeId(),
+            "Driver", copy.driver(),
+            "State", TableValueFormatter.capitalize(copy.state().replace('-', ' ')),
+            "Services", String.join(", ", copy.services()),
+            "InUse", copy.inUse(),
+            "Size", copy.sizeBytes().map(HumanReadableUnitFormatter::bytes).orElse("N/A"),
+            "Note", note(copy)));
+  }
+
+  private static String note(VolumeCopy copy) {
+    return Stream.concat(
+            copy.dataLeftOn().map(node -> "started without the data on " + node).stream(),
+            copy.move().filter(VolumeMove::isRunning).map(VolumeFormatter::moving).stream())
+        .collect(Collectors.joining("; "));
+  }
+
+  private static String moving(VolumeMove move) {
+    return "moving to "
+        + move.destination()
+        + (move.totalBytes() == 0 ? "" : " (" + sent(move, true) + ")");
+  }
+}
