@@ -17,6 +17,7 @@ import dev.swarm.v1.VolumesGrpc.VolumesBlockingStub;
 import dev.swarm.worker.api.ConflictException;
 import dev.swarm.worker.api.InvalidRequestException;
 import dev.swarm.worker.api.SwarmException;
+import io.grpc.Deadline;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -62,7 +63,10 @@ public final class Volumes {
     return list(false);
   }
 
-  /** Like {@link #list}, but the nodes measure their copies, which reads every directory. */
+  /**
+   * Like {@link #list}, but the nodes measure their copies, which reads every directory. Large
+   * volumes may need a longer {@linkplain SwarmClient#withTimeout timeout}.
+   */
   public ListVolumesResponse listWithSizes() {
     return list(true);
   }
@@ -70,7 +74,9 @@ public final class Volumes {
   private ListVolumesResponse list(boolean sizes) {
     ListVolumesRequest request =
         ListVolumesRequest.newBuilder().setNode(node).setSizes(sizes).build();
-    return call(connection, stub -> stub.listVolumes(request));
+    // A slow node must not look like an unreachable leader, because a retry repeats the work.
+    Deadline deadline = connection.deadline();
+    return call(connection, stub -> stub.withDeadline(deadline).listVolumes(request));
   }
 
   /**
@@ -94,11 +100,12 @@ public final class Volumes {
     RemoveVolumeRequest request =
         RemoveVolumeRequest.newBuilder().setVolume(reference(name)).setForce(force).build();
     AtomicBoolean maybeRemoved = new AtomicBoolean();
+    Deadline deadline = connection.deadline();
     try {
       var _ =
           connection.retry(
               VolumesGrpc::newBlockingStub,
-              stub -> stub.removeVolume(request),
+              stub -> stub.withDeadline(deadline).removeVolume(request),
               () -> maybeRemoved.set(true));
     } catch (NotFoundException e) {
       if (!maybeRemoved.get()) {

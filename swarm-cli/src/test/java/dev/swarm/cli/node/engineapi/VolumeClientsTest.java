@@ -269,7 +269,7 @@ class VolumeClientsTest {
 
     leader.archive = new byte[1024];
     run(1, "export pg");
-    assertError("cannot export volume pg: the node disconnected");
+    assertError("the node disconnected");
     assertEquals(0, out.size());
   }
 
@@ -310,7 +310,7 @@ class VolumeClientsTest {
 
     leader.failsAtEnd = true;
     run(1, "import --node b pg -");
-    assertError("cannot import volume pg: the node disconnected");
+    assertError("the node disconnected");
   }
 
   @Test

@@ -4,10 +4,12 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.model.VolumeCopy;
+import dev.swarm.cli.http.Json;
 import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.core.text.Printable;
 import java.io.IOException;
+import java.io.InputStream;
 import java.util.List;
 
 /** The flags and requests that the volume commands share. */
@@ -42,9 +44,13 @@ final class VolumeRequests {
     RequestTarget target =
         onNode(context, RequestTarget.of("swarm", "volumes"), flags.text("node"));
     target = name.isEmpty() ? target : target.with("name", name);
-    JsonNode response = context.api().get(flags.on("size") ? target.with("sizes", "1") : target);
-    context.warn(response);
-    return VolumeCopy.parseList(response);
+    target = flags.on("size") ? target.with("sizes", "1") : target;
+    // Measuring can take longer than the usual response timeout.
+    try (InputStream body = context.api().stream(target)) {
+      JsonNode response = Json.read(body);
+      context.warn(response);
+      return VolumeCopy.parseList(response);
+    }
   }
 
   /** Prints a line that may contain text from a node. */

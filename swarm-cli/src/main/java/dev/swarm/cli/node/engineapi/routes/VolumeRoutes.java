@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,6 +31,9 @@ import org.slf4j.LoggerFactory;
  */
 final class VolumeRoutes {
   private static final Logger LOG = LoggerFactory.getLogger(VolumeRoutes.class);
+
+  /** Exceeds the time that the leader gives a node to measure or delete a volume. */
+  private static final Duration DISK_WORK_TIMEOUT = Duration.ofMinutes(3);
 
   /** Keeps the header within the server's size limit. */
   private static final int NAMED_WRITERS_MAX = 5;
@@ -47,7 +51,7 @@ final class VolumeRoutes {
             .setNode(exchange.parameter("node").orElse(""))
             .setSizes(exchange.strictFlag("sizes"))
             .build();
-    exchange.reply(200, VolumeJsonMappings.LIST.write(volumes().listVolumes(request)));
+    exchange.reply(200, VolumeJsonMappings.LIST.write(slowVolumes().listVolumes(request)));
   }
 
   void remove(ApiExchange exchange) throws IOException {
@@ -56,7 +60,7 @@ final class VolumeRoutes {
             .setVolume(reference(exchange))
             .setForce(exchange.strictFlag("force"))
             .build();
-    exchange.reply(200, VolumeJsonMappings.REMOVED.write(volumes().removeVolume(request)));
+    exchange.reply(200, VolumeJsonMappings.REMOVED.write(slowVolumes().removeVolume(request)));
   }
 
   void resolve(ApiExchange exchange) throws IOException {
@@ -101,9 +105,10 @@ final class VolumeRoutes {
       exchange.replyArchive(call.input());
     } catch (IOException e) {
       // Once the response has begun, the client learns only that it is incomplete.
-      String message = failure("export", request.getVolume(), e);
-      LOG.warn("{}", message);
-      throw new ApiErrorException(500, message);
+      String cause = Printable.of(Reason.of(e));
+      LOG.warn(
+          "the export of volume {} failed: {}", Printable.of(exchange.variable("name")), cause);
+      throw new ApiErrorException(500, cause);
     }
   }
 
@@ -115,14 +120,9 @@ final class VolumeRoutes {
       archive.transferTo(call.output());
       call.finishImport();
     } catch (IOException e) {
-      throw new ApiErrorException(500, failure("import", request.getVolume(), e));
+      throw new ApiErrorException(500, Printable.of(Reason.of(e)));
     }
     exchange.reply(204);
-  }
-
-  private static String failure(String operation, VolumeReference volume, IOException cause) {
-    return Printable.of(
-        "cannot %s volume %s: %s".formatted(operation, volume.getName(), Reason.of(cause)));
   }
 
   private static void reply(ApiExchange exchange, VolumeMove move) throws IOException {
@@ -134,6 +134,10 @@ final class VolumeRoutes {
         .setName(exchange.variable("name"))
         .setNode(exchange.parameter("node").orElse(""))
         .build();
+  }
+
+  private VolumesBlockingStub slowVolumes() {
+    return volumes().withDeadlineAfter(DISK_WORK_TIMEOUT);
   }
 
   private VolumesBlockingStub volumes() {
