@@ -1,5 +1,7 @@
 package dev.swarm.manager;
 
+import dev.swarm.v1.VolumeFrame;
+import dev.swarm.manager.volume.TransferBroker;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.port.AgentLink;
 import dev.swarm.core.port.Cancellable;
@@ -47,6 +49,7 @@ final class LocalAgentLink implements AgentLink {
   private final Dispatcher dispatcher;
   private final LogBroker broker;
   private final ExecBroker execs;
+  private final TransferBroker transfers;
   private final Consumer<LocalAgentLink> onClose;
   private final Promises promises = new Promises();
   private final Set<TrackedStream<?>> open = ConcurrentHashMap.newKeySet();
@@ -58,12 +61,14 @@ final class LocalAgentLink implements AgentLink {
       Dispatcher dispatcher,
       LogBroker broker,
       ExecBroker execs,
+      TransferBroker transfers,
       Consumer<LocalAgentLink> onClose) {
     this.node = node;
     this.addr = addr;
     this.dispatcher = dispatcher;
     this.broker = broker;
     this.execs = execs;
+    this.transfers = transfers;
     this.onClose = onClose;
   }
 
@@ -132,8 +137,17 @@ final class LocalAgentLink implements AgentLink {
 
   @Override
   public StreamReceiver<ExecOutput> attachExec(StreamReceiver<ExecInput> receiver) {
-    TrackedStream<ExecInput> input = new TrackedStream<>(receiver);
-    StreamReceiver<ExecOutput> output = execs.attach(node, input);
+    return duplex(receiver, own -> execs.attach(node, own));
+  }
+
+  @Override
+  public StreamReceiver<VolumeFrame> attachVolume(StreamReceiver<VolumeFrame> receiver) {
+    return duplex(receiver, own -> transfers.attach(node, own));
+  }
+
+  private <I, O> StreamReceiver<O> duplex(StreamReceiver<I> receiver, Function<StreamReceiver<I>, StreamReceiver<O>> attach) {
+    TrackedStream<I> input = new TrackedStream<>(receiver);
+    StreamReceiver<O> output = attach.apply(input);
     track(input, _ -> () -> output.closed(closeReason));
     return output;
   }

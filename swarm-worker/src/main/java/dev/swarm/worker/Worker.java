@@ -1,5 +1,6 @@
 package dev.swarm.worker;
 
+import dev.swarm.worker.volume.VolumeHandler;
 import dev.swarm.core.PublicApi;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.port.AgentLink;
@@ -121,6 +122,7 @@ public final class Worker implements AutoCloseable {
   private final Optional<GossipedNetworks> gossiped;
   private final Agent agent;
   private final RequestHandlers requests = new RequestHandlers();
+  private final VolumeHandler volumes;
   private final Promises promises = new Promises();
   private final CompletableFuture<Void> registered = promises.open();
   private final AtomicBoolean begun = new AtomicBoolean();
@@ -193,6 +195,7 @@ public final class Worker implements AutoCloseable {
     ExecHandler execs =
         new ExecHandler(b.exec, need(b.engine, "engine"), tasks::tasks, Thread::startVirtualThread);
     requests.registerWithLink(ExecProtocol.INVITE, execs::accept);
+    volumes = new VolumeHandler(need(b.engine, "engine"), requests);
     agent =
         new Agent(
             loop,
@@ -226,6 +229,7 @@ public final class Worker implements AutoCloseable {
           generation.restore();
           assigned = AssignmentSet.remembered(tasks.restore());
           engine.whenOfferChanges(() -> loop.execute(agent::describeAgain));
+          volumes.start();
           agent.start();
           return null;
         });
@@ -333,6 +337,7 @@ public final class Worker implements AutoCloseable {
     loop.execute(
         () -> {
           tasks.close();
+          volumes.close();
           agent.close();
           networks.ifPresent(NetworkFollower::close);
           endLoop.run();

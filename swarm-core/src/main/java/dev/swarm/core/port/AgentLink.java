@@ -1,5 +1,6 @@
 package dev.swarm.core.port;
 
+import dev.swarm.v1.VolumeFrame;
 import dev.swarm.core.PublicApi;
 import dev.swarm.v1.AgentAnswer;
 import dev.swarm.v1.AgentAnswerResponse;
@@ -109,6 +110,14 @@ public interface AgentLink extends AutoCloseable {
    */
   default StreamReceiver<ExecOutput> attachExec(StreamReceiver<ExecInput> receiver) {
     throw new UnsupportedOperationException("the node's connection does not support exec");
+  }
+
+  /**
+   * Opens the stream of a volume transfer, and returns its thread-safe sending side. Closing that
+   * side cancels the stream. The stream must not delay heartbeats. Unsupported by default.
+   */
+  default StreamReceiver<VolumeFrame> attachVolume(StreamReceiver<VolumeFrame> receiver) {
+    throw new UnsupportedOperationException("the node's connection cannot transfer volumes");
   }
 
   /** Drops the connection; streams are closed, pending calls fail. */

@@ -1,5 +1,6 @@
 package dev.swarm.manager.exec;
 
+import dev.swarm.manager.stream.StreamPeer;
 import dev.swarm.core.control.task.ExecTargets;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Task;
@@ -30,11 +31,11 @@ final class BrokeredSession {
   private final String nodeName;
   private final String caller;
   private final ExecStart start;
-  private final ExecPeer<ExecOutput> client;
+  private final StreamPeer<ExecOutput> client;
   private final Consumer<BrokeredSession> onEnd;
   private final Window input = new Window();
   private final Window output = new Window();
-  private @Nullable ExecPeer<ExecInput> agent;
+  private @Nullable StreamPeer<ExecInput> agent;
   private boolean started;
   private boolean ended;
 
@@ -58,7 +59,7 @@ final class BrokeredSession {
       String nodeName,
       String caller,
       ExecStart start,
-      ExecPeer<ExecOutput> client,
+      StreamPeer<ExecOutput> client,
       Consumer<BrokeredSession> onEnd) {
     this.id = id;
     this.task = task;
@@ -74,7 +75,7 @@ final class BrokeredSession {
   }
 
   /** Connects the agent of {@code node}, if that node runs the task and has not attached yet. */
-  boolean attach(NodeId node, ExecPeer<ExecInput> peer) {
+  boolean attach(NodeId node, StreamPeer<ExecInput> peer) {
     if (agent != null || !task.node().equals(node)) {
       return false;
     }

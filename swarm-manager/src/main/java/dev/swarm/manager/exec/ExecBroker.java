@@ -1,5 +1,7 @@
 package dev.swarm.manager.exec;
 
+import dev.swarm.manager.stream.DuplexCalls;
+import dev.swarm.manager.stream.StreamPeer;
 import dev.swarm.core.control.task.ExecTargets;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
@@ -65,44 +67,20 @@ public final class ExecBroker implements CommitListener {
   }
 
   /** Accepts a stream from {@code manager}. The result must be called on the event loop. */
-  StreamReceiver<ExecInput> client(NodeId manager, ExecPeer<ExecOutput> peer) {
+  StreamReceiver<ExecInput> client(NodeId manager, StreamPeer<ExecOutput> peer) {
     return new ClientStream(manager, peer);
   }
 
   /**
    * Accepts a stream from the agent of {@code node}. The result must be called on the event loop.
    */
-  StreamReceiver<ExecOutput> agent(NodeId node, ExecPeer<ExecInput> peer) {
+  StreamReceiver<ExecOutput> agent(NodeId node, StreamPeer<ExecInput> peer) {
     return new AgentStream(node, peer);
   }
 
   /** Accepts a stream from an agent in this JVM. The result is thread-safe. */
   public StreamReceiver<ExecOutput> attach(NodeId node, StreamReceiver<ExecInput> receiver) {
-    AgentStream stream =
-        new AgentStream(
-            node,
-            new ExecPeer<>() {
-              @Override
-              public void send(ExecInput message) {
-                receiver.next(message);
-              }
-
-              @Override
-              public void close(Status status) {
-                receiver.closed(Optional.ofNullable(status.getDescription()).orElse(""));
-              }
-            });
-    return new StreamReceiver<>() {
-      @Override
-      public void next(ExecOutput message) {
-        events.execute(() -> stream.next(message));
-      }
-
-      @Override
-      public void closed(String cause) {
-        events.execute(() -> stream.closed(cause));
-      }
-    };
+    return DuplexCalls.acceptLocal(events, receiver, peer -> agent(node, peer));
   }
 
   @Override
@@ -203,12 +181,12 @@ public final class ExecBroker implements CommitListener {
 
   private final class ClientStream implements StreamReceiver<ExecInput> {
     private final NodeId manager;
-    private final ExecPeer<ExecOutput> peer;
+    private final StreamPeer<ExecOutput> peer;
     private @Nullable BrokeredSession session;
     private boolean requested;
     private boolean closed;
 
-    ClientStream(NodeId manager, ExecPeer<ExecOutput> peer) {
+    ClientStream(NodeId manager, StreamPeer<ExecOutput> peer) {
       this.manager = manager;
       this.peer = peer;
     }
@@ -284,11 +262,11 @@ public final class ExecBroker implements CommitListener {
 
   private final class AgentStream implements StreamReceiver<ExecOutput> {
     private final NodeId node;
-    private final ExecPeer<ExecInput> peer;
+    private final StreamPeer<ExecInput> peer;
     private @Nullable BrokeredSession session;
     private boolean closed;
 
-    AgentStream(NodeId node, ExecPeer<ExecInput> peer) {
+    AgentStream(NodeId node, StreamPeer<ExecInput> peer) {
       this.node = node;
       this.peer = peer;
     }

@@ -1,5 +1,7 @@
 package dev.swarm.manager.exec;
 
+import dev.swarm.manager.stream.DuplexCalls;
+import dev.swarm.manager.stream.StreamPeer;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.port.EventLoop;
 import dev.swarm.core.port.StreamReceiver;
@@ -23,91 +25,12 @@ public final class ExecService extends ExecGrpc.ExecImplBase {
   @Override
   public StreamObserver<ExecInput> run(StreamObserver<ExecOutput> out) {
     NodeId manager = Caller.currentNode();
-    return accept(out, peer -> broker.client(manager, peer));
+    return DuplexCalls.accept(broker.events(), out, peer -> broker.client(manager, peer));
   }
 
   @Override
   public StreamObserver<ExecOutput> attach(StreamObserver<ExecInput> out) {
     NodeId node = Caller.currentNode();
-    return accept(out, peer -> broker.agent(node, peer));
-  }
-
-  private <I, O> StreamObserver<I> accept(
-      StreamObserver<O> out, Function<ExecPeer<O>, StreamReceiver<I>> open) {
-    EventLoop events = broker.events();
-    ServerCallStreamObserver<O> call = (ServerCallStreamObserver<O>) out;
-    GrpcPeer<O> peer = new GrpcPeer<>(call);
-    StreamReceiver<I> receiver = open.apply(peer);
-    Runnable ended = () -> events.execute(() -> receiver.closed("the exec stream ended early"));
-    call.disableAutoRequest();
-    call.setOnReadyHandler(() -> events.execute(peer::readIfWritable));
-    call.setOnCancelHandler(ended);
-    call.request(1);
-    return new StreamObserver<>() {
-      @Override
-      public void onNext(I message) {
-        events.execute(
-            () -> {
-              receiver.next(message);
-              peer.readNext();
-            });
-      }
-
-      @Override
-      public void onError(Throwable error) {
-        ended.run();
-      }
-
-      @Override
-      public void onCompleted() {
-        ended.run();
-      }
-    };
-  }
-
-  /**
-   * Reads one message at a time, and only while the call is writable. Otherwise a peer that sends
-   * acknowledgements without reading could fill the leader's memory. Confined to the event loop.
-   */
-  private static final class GrpcPeer<O> implements ExecPeer<O> {
-    private final ServerCallStreamObserver<O> call;
-    private boolean readPending;
-    private boolean closed;
-
-    GrpcPeer(ServerCallStreamObserver<O> call) {
-      this.call = call;
-    }
-
-    void readNext() {
-      readPending = true;
-      readIfWritable();
-    }
-
-    void readIfWritable() {
-      if (readPending && !closed && call.isReady()) {
-        readPending = false;
-        call.request(1);
-      }
-    }
-
-    @Override
-    public void send(O message) {
-      if (!closed) {
-        call.onNext(message);
-      }
-    }
-
-    @Override
-    public void close(Status status) {
-      if (closed) {
-        return;
-      }
-      closed = true;
-      if (status.isOk()) {
-        call.onCompleted();
-      } else {
-        call.onError(status.asRuntimeException());
-      }
-    }
+    return DuplexCalls.accept(broker.events(), out, peer -> broker.agent(node, peer));
   }
 }

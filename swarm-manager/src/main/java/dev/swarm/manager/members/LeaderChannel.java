@@ -1,5 +1,8 @@
 package dev.swarm.manager.members;
 
+import java.util.List;
+import java.util.HashMap;
+import java.util.Map;
 import dev.swarm.core.port.ReplicatedLog;
 import dev.swarm.core.port.ReplicatedLog.Peer;
 import dev.swarm.manager.tls.ForwardedCaller;
@@ -21,7 +24,7 @@ public final class LeaderChannel implements AutoCloseable {
   private final String self;
   private final Function<Peer, ManagedChannel> dial;
   private @Nullable Peer to;
-  private @Nullable ManagedChannel channel;
+  private final Map<Boolean, ManagedChannel> channels = new HashMap<>(); // by whether for bulk data
 
   /**
    * Creates manager {@code self}'s channel to the leader. The channel owns the connections that
@@ -47,21 +50,26 @@ public final class LeaderChannel implements AutoCloseable {
    */
   public Optional<Channel> get() {
     dropFormer();
-    return connection().map(LeaderChannel::forwarding);
+    return connection(false).map(LeaderChannel::forwarding);
+  }
+
+  /** Like {@link #get}, on a second connection, so that bulk data does not delay heartbeats. */
+  public Optional<Channel> bulk() {
+    dropFormer();
+    return connection(true).map(LeaderChannel::forwarding);
   }
 
   /**
    * Returns the connection to the leader. Holds the lock so that {@link #dropFormer} sees every new
    * connection.
    */
-  private synchronized Optional<ManagedChannel> connection() {
+  private synchronized Optional<ManagedChannel> connection(boolean bulk) {
     Optional<Peer> leader = leader();
-    if (channel == null && leader.isPresent()) {
-      channel = dial.apply(leader.get());
+    if (channels.isEmpty() && leader.isPresent()) {
       to = leader.get();
     }
     // If the leader has just changed again, the caller waits for that change to be reported.
-    return leader.filter(peer -> peer.equals(to)).map(_ -> channel);
+    return leader.filter(peer -> peer.equals(to)).map(peer -> channels.computeIfAbsent(bulk, _ -> dial.apply(peer)));
   }
 
   private static Channel forwarding(ManagedChannel connection) {
@@ -91,14 +99,14 @@ public final class LeaderChannel implements AutoCloseable {
    * #get}.
    */
   private void closeIf(BooleanSupplier condition) {
-    ManagedChannel former;
+    List<ManagedChannel> former;
     synchronized (this) {
-      former = channel;
-      if (former == null || !condition.getAsBoolean()) {
+      former = List.copyOf(channels.values());
+      if (former.isEmpty() || !condition.getAsBoolean()) {
         return;
       }
-      channel = null;
+      channels.clear();
     }
-    former.shutdownNow();
+    former.forEach(ManagedChannel::shutdownNow);
   }
 }

@@ -1,5 +1,6 @@
 package dev.swarm.manager.members;
 
+import dev.swarm.v1.VolumesGrpc;
 import dev.swarm.core.port.EventLoop;
 import dev.swarm.manager.tls.ForwardedCaller;
 import docker.swarmkit.v1.DispatcherGrpc;
@@ -34,7 +35,10 @@ public final class LeaderGate implements ServerInterceptor {
 
   private static final String REGISTRATION = DispatcherGrpc.getSessionMethod().getFullMethodName();
 
+  private static final Set<String> BULK_METHODS = Set.of(VolumesGrpc.getExportVolumeMethod().getFullMethodName(), VolumesGrpc.getImportVolumeMethod().getFullMethodName(), VolumesGrpc.getAttachVolumeMethod().getFullMethodName());
+
   private final BooleanSupplier leads;
+  private final Supplier<Optional<Channel>> bulk;
   private final Supplier<Optional<Channel>> leader;
   private final EventLoop events;
   private final Set<PendingCall<?, ?>> heldCalls = ConcurrentHashMap.newKeySet();
@@ -45,6 +49,12 @@ public final class LeaderGate implements ServerInterceptor {
    * @param events runs the timeouts of calls that wait for a leader
    */
   public LeaderGate(BooleanSupplier leads, Supplier<Optional<Channel>> leader, EventLoop events) {
+    this(leads, leader, leader, events);
+  }
+
+  /** Creates a gate that forwards volume data on the channel that {@code bulk} supplies. */
+  public LeaderGate(BooleanSupplier leads, Supplier<Optional<Channel>> leader, Supplier<Optional<Channel>> bulk, EventLoop events) {
+    this.bulk = bulk;
     this.leads = leads;
     this.leader = leader;
     this.events = events;
@@ -79,9 +89,10 @@ public final class LeaderGate implements ServerInterceptor {
     if (leads.getAsBoolean()) {
       return Optional.of(next.startCall(call, headers));
     }
+    boolean isBulk = BULK_METHODS.contains(call.getMethodDescriptor().getFullMethodName());
     return ForwardedCaller.isForwarded(headers)
         ? Optional.empty()
-        : leader.get().map(channel -> GrpcCallProxy.start(call, headers, channel));
+        : (isBulk ? bulk : leader).get().map(channel -> GrpcCallProxy.start(call, headers, channel));
   }
 
   /** Retries the calls that wait for a leader. Call when the leader may have changed. */

@@ -1,5 +1,6 @@
 package dev.swarm.manager.exec;
 
+import dev.swarm.manager.stream.StreamPeer;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.swarm.core.loop.Controllers;
@@ -86,12 +87,12 @@ final class ExecFixture {
   }
 
   /** Records what the leader sends to a client or an agent, and delivers that side's messages. */
-  final class Peer<R, S> implements ExecPeer<R> {
+  final class Peer<R, S> implements StreamPeer<R> {
     final List<R> received = new ArrayList<>();
     @Nullable Status status;
     private final StreamReceiver<S> leader;
 
-    private Peer(Function<ExecPeer<R>, StreamReceiver<S>> open) {
+    private Peer(Function<StreamPeer<R>, StreamReceiver<S>> open) {
       leader = open.apply(this);
     }
 

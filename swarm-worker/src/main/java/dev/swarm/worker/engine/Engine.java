@@ -1,5 +1,6 @@
 package dev.swarm.worker.engine;
 
+import java.util.Optional;
 import dev.swarm.core.PublicApi;
 import dev.swarm.v1.ExecStart;
 import docker.swarmkit.v1.LogMessage;
@@ -98,6 +99,11 @@ public interface Engine extends AutoCloseable {
    */
   default CompletionStage<Map<String, UsageReading>> usage(List<Task> tasks) {
     return CompletableFuture.completedFuture(Map.of());
+  }
+
+  /** Returns the engine's named volumes, for {@code swarm volume}. By default it has none. */
+  default Optional<VolumeStore> volumes() {
+    return Optional.empty();
   }
 
   /** Lists the IDs of this node's tasks that exist in the engine. Must complete within 30 s. */

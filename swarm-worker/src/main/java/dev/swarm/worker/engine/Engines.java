@@ -1,5 +1,6 @@
 package dev.swarm.worker.engine;
 
+import java.util.Optional;
 import dev.swarm.v1.ExecStart;
 import docker.swarmkit.v1.EngineDescription;
 import docker.swarmkit.v1.LogMessage;
@@ -120,6 +121,11 @@ public final class Engines implements Engine {
               parts.forEach(readings::putAll);
               return readings;
             });
+  }
+
+  @Override
+  public Optional<VolumeStore> volumes() {
+    return engines.stream().flatMap(engine -> engine.volumes().stream()).findFirst();
   }
 
   @Override

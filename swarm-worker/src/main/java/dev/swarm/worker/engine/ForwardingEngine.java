@@ -1,5 +1,6 @@
 package dev.swarm.worker.engine;
 
+import java.util.Optional;
 import dev.swarm.v1.ExecStart;
 import docker.swarmkit.v1.LogMessage;
 import docker.swarmkit.v1.Task;
@@ -70,6 +71,11 @@ public abstract class ForwardingEngine implements Engine {
   @Override
   public CompletionStage<Map<String, UsageReading>> usage(List<Task> tasks) {
     return engine.usage(tasks);
+  }
+
+  @Override
+  public Optional<VolumeStore> volumes() {
+    return engine.volumes();
   }
 
   @Override

@@ -1,5 +1,7 @@
 package dev.swarm.worker.session;
 
+import dev.swarm.v1.VolumesGrpc;
+import dev.swarm.v1.VolumeFrame;
 import dev.swarm.core.PublicApi;
 import dev.swarm.core.port.AgentLink;
 import dev.swarm.core.port.Cancellable;
@@ -73,7 +75,7 @@ public final class GrpcAgentLink implements AgentLink {
    * Creates a link.
    *
    * @param standing called once for the persistent channel, which is shut down on close
-   * @param fresh supplies a single-use channel for each repeat of an unanswered heartbeat
+   * @param fresh supplies a single-use channel for each repeat of an unanswered heartbeat, and for each volume transfer
    */
   public GrpcAgentLink(Supplier<ManagedChannel> standing, Supplier<ManagedChannel> fresh) {
     this.standing = standing.get();
@@ -156,15 +158,46 @@ public final class GrpcAgentLink implements AgentLink {
 
   @Override
   public StreamReceiver<ExecOutput> attachExec(StreamReceiver<ExecInput> receiver) {
-    StreamObserver<ExecOutput> call = ExecGrpc.newStub(standing).attach(observer(receiver));
+    return sender(ExecGrpc.newStub(standing).attach(observer(receiver)));
+  }
+
+  /**
+   * Uses a connection of its own, so that heartbeats do not queue behind the data. A new connection
+   * also gets the native cipher, which may not have been loaded yet when the daemon first connected.
+   */
+  @Override
+  public StreamReceiver<VolumeFrame> attachVolume(StreamReceiver<VolumeFrame> receiver) {
+    ManagedChannel channel = fresh.get();
+    StreamReceiver<VolumeFrame> closing =
+        new StreamReceiver<>() {
+          @Override
+          public void next(VolumeFrame frame) {
+            receiver.next(frame);
+          }
+
+          @Override
+          public void closed(String cause) {
+            channel.shutdownNow();
+            receiver.closed(cause);
+          }
+        };
+    return sender(VolumesGrpc.newStub(channel).attachVolume(observer(closing)));
+  }
+
+  private static <T> StreamReceiver<T> sender(StreamObserver<T> call) {
     return new StreamReceiver<>() {
+      private boolean cancelled;
+
       @Override
-      public void next(ExecOutput message) {
-        call.onNext(message);
+      public synchronized void next(T message) {
+        if (!cancelled) {
+          call.onNext(message);
+        }
       }
 
       @Override
-      public void closed(String cause) {
+      public synchronized void closed(String cause) {
+        cancelled = true;
         call.onError(Status.CANCELLED.withDescription(cause).asRuntimeException());
       }
     };

@@ -1,5 +1,6 @@
 package dev.swarm.worker.engine.docker;
 
+import dev.swarm.worker.engine.VolumeStore;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.core.PublicApi;
 import dev.swarm.core.port.Clock;
@@ -461,6 +462,11 @@ public final class DockerEngine implements Engine {
   @Override
   public CompletionStage<Map<String, UsageReading>> usage(List<Task> tasks) {
     return usageReader.read(tasks);
+  }
+
+  @Override
+  public Optional<VolumeStore> volumes() {
+    return Optional.of(new DockerVolumeStore(api));
   }
 
   @Override

@@ -1,0 +1,41 @@
+package dev.swarm.manager.volume;
+
+import dev.swarm.core.port.EventLoop;
+import dev.swarm.core.wire.VolumeStream;
+import dev.swarm.manager.stream.StreamPeer;
+import dev.swarm.v1.VolumeFrame;
+import io.grpc.Status;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** The leader's end of its stream with one client or agent. */
+final class PeerStream {
+  final VolumeStream frames;
+  private final EventLoop events;
+  private @Nullable StreamPeer<VolumeFrame> peer; // on the event loop
+
+  PeerStream(EventLoop events) {
+    this.events = events;
+    frames = new VolumeStream(frame -> events.execute(() -> write(frame)));
+  }
+
+  /** Must be called on the event loop, before the first frame is sent. */
+  void connect(StreamPeer<VolumeFrame> connected) {
+    peer = connected;
+  }
+
+  private void write(VolumeFrame frame) {
+    Objects.requireNonNull(peer).send(frame);
+  }
+
+  /** Ends the call, after the frames that were sent. */
+  void close(Status status) {
+    frames.closed(Objects.requireNonNullElse(status.getDescription(), "the transfer has ended"));
+    events.execute(
+        () -> {
+          if (peer != null) {
+            peer.close(status);
+          }
+        });
+  }
+}

@@ -1,0 +1,226 @@
+package dev.swarm.manager.volume;
+
+import dev.swarm.core.model.Node;
+import dev.swarm.core.model.NodeId;
+import dev.swarm.core.plan.Requests;
+import dev.swarm.core.port.Cancellable;
+import dev.swarm.core.port.EventLoop;
+import dev.swarm.core.port.IdSource;
+import dev.swarm.core.port.Reason;
+import dev.swarm.core.port.StreamReceiver;
+import dev.swarm.core.store.Delta;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.wire.VolumeProtocol;
+import dev.swarm.core.wire.VolumeStream;
+import dev.swarm.manager.dispatcher.AgentRequestException;
+import dev.swarm.manager.dispatcher.AgentRequests;
+import dev.swarm.manager.loop.CommitListener;
+import dev.swarm.manager.stream.DuplexCalls;
+import dev.swarm.manager.stream.StreamPeer;
+import dev.swarm.v1.VolumeFrame;
+import dev.swarm.v1.VolumeFrame.KindCase;
+import dev.swarm.v1.VolumeInvitation;
+import io.grpc.Status;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Invites agents to volume transfers on the leader, and accepts their streams. Transfers end with
+ * the leadership. Frames pass through an event loop that is not the dispatcher's.
+ */
+public final class TransferBroker implements CommitListener {
+  private static final Duration ATTACH_TIMEOUT = Duration.ofSeconds(30);
+
+  private final EventLoop events;
+  private final IdSource ids;
+  private final Requests state;
+  private final AgentRequests agents;
+  private final Set<Transfer> transfers = ConcurrentHashMap.newKeySet();
+  private final Map<Invited, PeerStream> invitations = new ConcurrentHashMap<>();
+
+  private record Invited(NodeId node, String transferId) {}
+
+  public TransferBroker(EventLoop events, IdSource ids, Requests state, AgentRequests agents) {
+    this.events = events;
+    this.ids = ids;
+    this.state = state;
+    this.agents = agents;
+  }
+
+  EventLoop events() {
+    return events;
+  }
+
+  AgentRequests agents() {
+    return agents;
+  }
+
+  Transfer open() {
+    Transfer transfer = new Transfer();
+    transfers.add(transfer);
+    return transfer;
+  }
+
+  /** Accepts a stream from an agent in this JVM. The result is thread-safe. */
+  public StreamReceiver<VolumeFrame> attach(NodeId node, StreamReceiver<VolumeFrame> receiver) {
+    return DuplexCalls.acceptLocal(events, receiver, peer -> agent(node, peer));
+  }
+
+  /** Accepts a stream from the agent of {@code node}. The result is confined to the event loop. */
+  StreamReceiver<VolumeFrame> agent(NodeId node, StreamPeer<VolumeFrame> peer) {
+    return new StreamReceiver<>() {
+      private @Nullable PeerStream stream;
+      private boolean closed;
+
+      @Override
+      public void next(VolumeFrame frame) {
+        if (stream != null) {
+          stream.frames.next(frame);
+          return;
+        }
+        stream = closed ? null : invitations.remove(new Invited(node, frame.getAttach()));
+        if (stream == null) {
+          closed("no volume transfer is waiting for this node");
+        } else {
+          stream.connect(peer);
+        }
+      }
+
+      @Override
+      public void closed(String cause) {
+        closed = true;
+        peer.close(Status.NOT_FOUND.withDescription(cause));
+        if (stream != null) {
+          stream.frames.closed("the connection to the leader ended");
+        }
+      }
+    };
+  }
+
+  /** The stream of a failed node would stay open until its connection times out. */
+  @Override
+  public void committed(Snapshot snapshot, List<Delta> deltas) {
+    for (Transfer transfer : transfers) {
+      for (NodeId node : transfer.nodes) {
+        if (snapshot.nodes().find(node).map(Node::isDown).orElse(true)) {
+          transfer.abort("node %s is Down".formatted(snapshot.nodeName(node)));
+        }
+      }
+    }
+  }
+
+  @Override
+  public void leading(boolean leads) {
+    if (!leads) {
+      close();
+    }
+  }
+
+  /** Ends all transfers, because this manager is about to stop leading. */
+  public void close() {
+    transfers.forEach(transfer -> transfer.abort("the leader changed"));
+  }
+
+  /** Explains why a request to an agent failed, without naming its node. */
+  static String explain(Throwable failure) {
+    Throwable cause = failure.getCause() == null ? failure : failure.getCause();
+    String why = Reason.of(failure);
+    if (!(cause instanceof AgentRequestException known)) {
+      return why;
+    }
+    return switch (known.kind()) {
+      case DOCKER_ENGINE -> why + ", so use 'docker volume' on the node";
+      case OLDER_VERSION -> why + "; upgrade it";
+      case NOT_CONNECTED, TIMEOUT, FAILED -> why;
+    };
+  }
+
+  /** Forwards data frames and their end frame. The slower side sets the pace. */
+  static void relay(VolumeStream from, VolumeStream to, LongConsumer progress) throws IOException {
+    VolumeFrame frame;
+    do {
+      frame = from.receive(KindCase.DATA, KindCase.END);
+      to.send(frame);
+      progress.accept(frame.getData().size());
+    } while (!frame.hasEnd());
+  }
+
+  /**
+   * The streams of one export, import or move. If one of them ends, all do. One thread runs the
+   * transfer, and any thread may abort it.
+   */
+  final class Transfer implements AutoCloseable {
+    private final Set<NodeId> nodes = ConcurrentHashMap.newKeySet();
+    private final CompletableFuture<String> ended = new CompletableFuture<>();
+
+    /** Asks a node to attach. Nothing may be sent before its first frame, which is started. */
+    VolumeStream invite(NodeId node, VolumeInvitation.Builder invitation) {
+      Invited invited = new Invited(node, ids.next());
+      String prefix = "node %s: ".formatted(state.snapshot().nodeName(node));
+      PeerStream stream = new PeerStream(events);
+      nodes.add(node);
+      invitations.put(invited, stream);
+      Cancellable timer =
+          events.schedule(
+              ATTACH_TIMEOUT,
+              () -> {
+                if (invitations.containsKey(invited)) {
+                  abort(prefix + "the node did not start the transfer in time");
+                }
+              });
+      var _ = stream.frames.ended().thenAccept(why -> abort(prefix + why));
+      var _ =
+          ended.thenAccept(
+              why -> {
+                timer.cancel();
+                invitations.remove(invited);
+                stream.close(Status.ABORTED.withDescription(why));
+              });
+      invitation.setTransferId(invited.transferId());
+      agents
+          .ask(node, VolumeProtocol.INVITE, invitation.build(), ATTACH_TIMEOUT)
+          .whenComplete(
+              (_, failure) -> {
+                if (failure != null) {
+                  abort(prefix + explain(failure));
+                }
+              });
+      return stream.frames;
+    }
+
+    /** Waits for {@code stage}, unless the transfer ends first. */
+    <T> T await(CompletionStage<T> stage) throws IOException {
+      CompletableFuture<T> result = stage.toCompletableFuture().copy();
+      var _ = ended.thenAccept(why -> result.completeExceptionally(new IOException(why)));
+      try {
+        return result.get();
+      } catch (ExecutionException e) {
+        throw new IOException(Reason.of(e), e);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        throw new IOException("the leader is shutting down", e);
+      }
+    }
+
+    /** Ends the transfer, and returns the first cause that was given. */
+    String abort(String why) {
+      ended.complete(why);
+      return ended.join();
+    }
+
+    @Override
+    public void close() {
+      abort("the transfer has ended");
+      transfers.remove(this);
+    }
+  }
+}

@@ -1,0 +1,35 @@
+package dev.swarm.worker.engine;
+
+import dev.swarm.core.PublicApi;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * An engine's named volumes. Methods may block, must be thread-safe, and fail with an unchecked
+ * exception whose message is for users.
+ */
+@PublicApi
+public interface VolumeStore {
+  /**
+   * A named volume.
+   *
+   * @param directory the data, if it is a plain directory on this machine. All such directories
+   *     must be on one file system, each in a parent directory that containers do not see
+   */
+  record Volume(String name, String driver, Map<String, String> labels, Optional<Path> directory) {}
+
+  /** A running container's mount of a volume. */
+  record Use(String volume, String container, boolean isTask, boolean writable) {}
+
+  List<Volume> list();
+
+  List<Use> uses();
+
+  /** Creates an empty volume with a directory, or returns the volume that has the name. */
+  Volume create(String name, Map<String, String> labels);
+
+  /** Deletes a volume and its data. Fails if a container needs the volume. */
+  void remove(String name);
+}

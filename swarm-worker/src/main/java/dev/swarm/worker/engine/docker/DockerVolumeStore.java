@@ -1,0 +1,89 @@
+package dev.swarm.worker.engine.docker;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.swarm.worker.engine.VolumeStore;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/** Manages volumes through the Docker Engine API. */
+record DockerVolumeStore(EngineApi api) implements VolumeStore {
+  private static final Pattern ANONYMOUS = Pattern.compile("[0-9a-f]{64}");
+  private static final String TASK_LABEL = ContainerCreateRequest.LABEL + "task.id";
+
+  @Override
+  public List<Volume> list() {
+    return api.get("/volumes")
+        .path("Volumes")
+        .valueStream()
+        .filter(volume -> !ANONYMOUS.matcher(volume.path("Name").asText()).matches())
+        .map(this::volume)
+        .toList();
+  }
+
+  private Volume volume(JsonNode volume) {
+    Map<String, String> labels = new HashMap<>();
+    volume.path("Labels").properties().forEach(l -> labels.put(l.getKey(), l.getValue().asText()));
+    String driver = volume.path("Driver").asText();
+    // With options, the mount point has the data only while a container runs. The mount point of
+    // an engine that is reached over TCP may be on another machine.
+    boolean plain =
+        driver.equals("local")
+            && volume.path("Options").isEmpty()
+            && "unix".equals(api.address().getScheme());
+    Path directory = Path.of(volume.path("Mountpoint").asText());
+    return new Volume(
+        volume.path("Name").asText(),
+        driver,
+        Map.copyOf(labels),
+        Optional.of(directory).filter(at -> plain && at.isAbsolute() && Files.isDirectory(at)));
+  }
+
+  @Override
+  public List<Use> uses() {
+    List<Use> uses = new ArrayList<>();
+    for (JsonNode container : api.get("/containers/json")) {
+      String name = container.path("Names").path(0).asText().replaceFirst("^/", "");
+      boolean isTask = container.path("Labels").has(TASK_LABEL);
+      for (JsonNode mount : container.path("Mounts")) {
+        if (mount.path("Type").asText().equals("volume")) {
+          uses.add(
+              new Use(mount.path("Name").asText(), name, isTask, mount.path("RW").asBoolean()));
+        }
+      }
+    }
+    return uses;
+  }
+
+  @Override
+  public Volume create(String name, Map<String, String> labels) {
+    ObjectNode request = EngineApi.JSON.createObjectNode().put("Name", name).put("Driver", "local");
+    labels.forEach(request.putObject("Labels")::put);
+    return volume(api.post("/volumes/create", request));
+  }
+
+  @Override
+  public void remove(String name) {
+    String path = "/volumes/" + EngineApi.escape(name);
+    removeEndedTasks(name);
+    api.delete(path);
+  }
+
+  /** The containers in the task history would keep the engine from removing their volume. */
+  private void removeEndedTasks(String volume) {
+    ObjectNode filters = EngineApi.JSON.createObjectNode();
+    filters.putArray("volume").add(volume);
+    filters.putArray("label").add(TASK_LABEL);
+    filters.putArray("status").add("exited").add("dead");
+    String query = "/containers/json?all=1&filters=" + EngineApi.escape(filters.toString());
+    for (JsonNode container : api.get(query)) {
+      api.delete("/containers/" + EngineApi.escape(container.path("Id").asText()) + "?v=1");
+    }
+  }
+}

@@ -1,0 +1,105 @@
+package dev.swarm.worker.volume;
+
+import dev.swarm.core.wire.VolumeProtocol;
+import dev.swarm.core.wire.VolumeStream;
+import dev.swarm.v1.VolumeFrame;
+import dev.swarm.v1.VolumeFrame.KindCase;
+import dev.swarm.v1.VolumeInvitation;
+import dev.swarm.v1.VolumeTransferStarted;
+import dev.swarm.worker.engine.VolumeStore.Use;
+import dev.swarm.worker.engine.VolumeStore.Volume;
+import dev.swarm.worker.volume.files.TarArchive;
+import dev.swarm.worker.volume.files.TreeReceiver;
+import dev.swarm.worker.volume.files.TreeSender;
+import dev.swarm.worker.volume.files.TreeSize;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Path;
+import java.util.Map;
+
+/** This node's part in one export, import or move of a volume. */
+record VolumeTransfer(NodeVolumes volumes, VolumeInvitation invitation, VolumeStream leader) {
+  void run() throws IOException {
+    String name = invitation.getName();
+    switch (invitation.getRole()) {
+      case EXPORT -> export(name);
+      case IMPORT -> importArchive(name);
+      case SEND -> send(name);
+      case RECEIVE -> receive(name);
+      case ROLE_UNSPECIFIED, UNRECOGNIZED ->
+          throw new IOException("the node does not know this kind of transfer; upgrade it");
+    }
+  }
+
+  private void export(String name) throws IOException {
+    Path directory = NodeVolumes.directory(volumes.get(name));
+    volumes.requireUnused(name, this::spoilsExport);
+    started(
+        VolumeTransferStarted.newBuilder()
+            .setSizeBytes(TreeSize.of(directory).bytes())
+            .addAllWriters(volumes.users(name, Use::writable)));
+    OutputStream out = leader.output();
+    TarArchive.write(directory, out);
+    volumes.requireUnused(name, this::spoilsExport);
+    out.close();
+  }
+
+  private boolean spoilsExport(Use use) {
+    return invitation.getExclusive() && use.writable();
+  }
+
+  private void importArchive(String name) throws IOException {
+    try (NodeVolumes.Staging staging = volumes.stage(name, 0)) {
+      started(VolumeTransferStarted.newBuilder());
+      TarArchive.extract(leader.input(), staging.data());
+      leader.send(VolumeProtocol.DONE);
+      install(staging, Map.of());
+    }
+  }
+
+  private void send(String name) throws IOException {
+    Volume volume = volumes.get(name);
+    Path directory = NodeVolumes.directory(volume);
+    // The last pass would fail, but only after the tasks were stopped for it.
+    volumes.requireUnused(name, use -> !use.isTask());
+    try (TreeSender sender = TreeSender.open(directory, NodeVolumes.parent(directory))) {
+      started(
+          VolumeTransferStarted.newBuilder()
+              .setSizeBytes(TreeSize.of(directory).bytes())
+              .putAllLabels(volume.labels()));
+      while (!leader.receive(KindCase.SEND_PASS).getSendPass()) {
+        OutputStream out = leader.output();
+        sender.sendPass(out, false);
+        out.close();
+      }
+      volumes.requireUnused(name, _ -> true);
+      OutputStream out = leader.output();
+      sender.sendPass(out, true);
+      volumes.requireUnused(name, _ -> true);
+      out.close();
+    }
+  }
+
+  private void receive(String name) throws IOException {
+    try (NodeVolumes.Staging staging = volumes.stage(name, invitation.getSizeBytes());
+        TreeReceiver receiver = TreeReceiver.open(staging.data(), staging.scratch())) {
+      started(VolumeTransferStarted.newBuilder());
+      boolean complete;
+      do {
+        complete = receiver.receivePass(leader.input());
+        leader.send(VolumeProtocol.DONE);
+      } while (!complete);
+      install(staging, invitation.getLabelsMap());
+    }
+  }
+
+  private void install(NodeVolumes.Staging staging, Map<String, String> labels) throws IOException {
+    leader.receive(KindCase.INSTALL);
+    staging.install(labels);
+    leader.send(VolumeProtocol.DONE);
+  }
+
+  private void started(VolumeTransferStarted.Builder facts) throws IOException {
+    leader.send(VolumeFrame.newBuilder().setStarted(facts).build());
+  }
+}
