@@ -1,5 +1,9 @@
 package dev.swarm.manager;
 
+import dev.swarm.v1.VolumesGrpc;
+import dev.swarm.manager.volume.VolumesService;
+import dev.swarm.manager.volume.MoveRunner;
+import dev.swarm.manager.volume.TransferBroker;
 import static dev.swarm.core.wire.Bounds.OF_NODES;
 import static dev.swarm.core.wire.Bounds.OF_PEOPLE;
 import static dev.swarm.manager.tls.Access.ANYONE;
@@ -171,6 +175,8 @@ public final class Manager implements AutoCloseable {
   private final Dispatcher dispatcher;
   private final LogBroker broker;
   private final ExecBroker execs;
+  private final TransferBroker transfers;
+  private final MoveRunner volumeMoves;
   private final StateConditionNotifier stateConditionNotifier;
   private final LeaderChannel leader;
   private final LeaderGate gate;
@@ -222,7 +228,7 @@ public final class Manager implements AutoCloseable {
     control.listen(execs);
     String self = options.identity().current().nodeId();
     leader = new LeaderChannel(log.log(), self, log::dial);
-    gate = new LeaderGate(this::leads, leader::get, memberEvents);
+    gate = new LeaderGate(this::leads, leader::get, leader::bulk, memberEvents);
     leadershipHandler =
         new LeadershipHandler(
             control,
@@ -247,6 +253,10 @@ public final class Manager implements AutoCloseable {
     control.listen(new RootKeeper(control, memberEvents, secrets));
     stateConditionNotifier = new StateConditionNotifier(control::snapshot, blocking);
     control.listen(stateConditionNotifier);
+    transfers = new TransferBroker(logEvents, ids, control, dispatcher.requests());
+    control.listen(transfers);
+    volumeMoves = new MoveRunner(control, transfers, stateConditionNotifier::when, clock);
+    control.listen(volumeMoves);
     watch = new WatchService(blocking);
     control.listen(watch);
     String name = "swarm-" + ids.next();
@@ -380,6 +390,8 @@ public final class Manager implements AutoCloseable {
         GrpcService.of(new LogsService(broker, Replies::status), MANAGER, OF_PEOPLE),
         GrpcService.of(new ExecService(execs), MANAGER, OF_NODES)
             .except(ExecGrpc.getAttachMethod(), NODE),
+        GrpcService.of(new VolumesService(control, transfers, volumeMoves, ids, clock, blocking), MANAGER, OF_NODES)
+            .except(VolumesGrpc.getAttachVolumeMethod(), NODE),
         GrpcService.of(
             new StatsService(control, dispatcher.requests(), clock, blocking), MANAGER, OF_PEOPLE),
         GrpcService.of(
@@ -396,7 +408,7 @@ public final class Manager implements AutoCloseable {
         GrpcService.of(new InvitationsService(control, secrets, clock), MANAGER, OF_NODES),
         GrpcService.of(new RevisionsService(control, blocking), MANAGER, OF_PEOPLE),
         GrpcService.of(whatIf, MANAGER, OF_PEOPLE),
-        GrpcService.of(new DrainService(control, whatIf, clock, portCalls), MANAGER, OF_PEOPLE),
+        GrpcService.of(new DrainService(control, whatIf, volumeMoves, clock, portCalls), MANAGER, OF_PEOPLE),
         GrpcService.of(new TaskMovesService(control, clock, blocking), MANAGER, OF_NODES));
     if (log.isShared()) {
       services.add(
@@ -539,7 +551,7 @@ public final class Manager implements AutoCloseable {
    */
   public AgentLink link(NodeId id) {
     String host = options.advertise().host();
-    LocalAgentLink link = new LocalAgentLink(id, host, dispatcher, broker, execs, links::remove);
+    LocalAgentLink link = new LocalAgentLink(id, host, dispatcher, broker, execs, transfers, links::remove);
     links.add(link);
     if (closed) {
       link.close(CLOSED);
@@ -773,6 +785,8 @@ public final class Manager implements AutoCloseable {
     closed = true;
     execs.close();
     transferLeadership();
+    volumeMoves.leading(false);
+    transfers.close();
     leadershipHandler.close();
     links.forEach(link -> link.close(CLOSED));
     dispatcher.close();

@@ -39,6 +39,7 @@ final class NodeCodec {
         .setPaced(drain.paced())
         .setStopUnplaceable(drain.stopUnplaceable())
         .setKeepVolumes(drain.keepVolumes())
+.setMoveVolumes(drain.moveVolumes())
         .build();
   }
 
@@ -48,7 +49,7 @@ final class NodeCodec {
         Instant.ofEpochMilli(record.getDeadlineEpochMillis()),
         record.getPaced(),
         record.getStopUnplaceable(),
-        record.getKeepVolumes());
+        record.getKeepVolumes(), record.getMoveVolumes());
   }
 
   static Node decode(NodeRecord record) {

@@ -1,5 +1,7 @@
 package dev.swarm.core.drain;
 
+import java.util.ArrayList;
+import dev.swarm.core.volume.move.VolumeDrain;
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.model.Drain;
 import dev.swarm.core.model.FeatureLevel;
@@ -25,6 +27,9 @@ import java.util.Optional;
 public final class DrainControl {
   private static final Duration DEADLINE_MAX = Duration.ofDays(7);
 
+  /** Copying can take hours, and a task that is stopped meanwhile cannot start elsewhere. */
+  private static final Duration DEADLINE_WITH_VOLUMES = Duration.ofHours(24);
+
   private DrainControl() {}
 
   /** Returns why the request is invalid, whatever the drain's effect on the tasks would be. */
@@ -40,6 +45,9 @@ public final class DrainControl {
               "--stop-pinned keeps tasks with their local volumes, and --leave-volumes moves them:"
                   + " use only one"));
     }
+    if (request.getMoveVolumes() && request.getLeaveVolumes()) {
+      return Optional.of(Refuse.invalid("--move-volumes moves tasks with their local volumes, and --leave-volumes without: use only one"));
+    }
     if (!snapshot.nodes().contains(new NodeId(request.getNodeId()))) {
       return Optional.of(Refuse.notFound("node", request.getNodeId()));
     }
@@ -50,11 +58,15 @@ public final class DrainControl {
                   .formatted(FeatureLevel.TASK_MOVES, snapshot.featureLevel())));
     }
     return OrchestrationPause.of(snapshot)
-        .map(pause -> Refuse.precondition(pause.refusal("drain a node")));
+        .map(pause -> Refuse.precondition(pause.refusal("drain a node")))
+.or(() -> request.getMoveVolumes() ? new VolumeDrain(snapshot, new NodeId(request.getNodeId())).refusal() : Optional.empty());
   }
 
   private static Duration deadline(DrainNodeRequest request) {
-    return request.hasDeadline() ? Durations.toJava(request.getDeadline()) : Drain.DEFAULT_DEADLINE;
+    if (request.hasDeadline()) {
+ return Durations.toJava(request.getDeadline());
+}
+return request.getMoveVolumes() ? DEADLINE_WITH_VOLUMES : Drain.DEFAULT_DEADLINE;
   }
 
   /**
@@ -78,10 +90,12 @@ public final class DrainControl {
               now.plus(deadline(request).truncatedTo(ChronoUnit.MILLIS)),
               /* paced= */ true,
               request.getAllowPending() || request.getStopPinned(),
-              request.getStopPinned());
+              request.getStopPinned() || request.getMoveVolumes(),
+ request.getMoveVolumes());
       NodeSpec spec = node.spec().toBuilder().setAvailability(NodeSpec.Availability.DRAIN).build();
-      return Verdict.accept(
-          List.of(new Change.PutNode(node.withSpec(spec).withDrain(drain))), after -> after);
+      List<Change> changes = new ArrayList<>(new VolumeDrain(draft, node.id()).forgetFailures());
+      changes.add(new Change.PutNode(node.withSpec(spec).withDrain(drain)));
+      return Verdict.accept(changes, after -> after);
     };
   }
 }

@@ -1,5 +1,6 @@
 package dev.swarm.core.drain;
 
+import dev.swarm.core.volume.move.VolumeDrain;
 import dev.swarm.core.model.Cause;
 import dev.swarm.core.model.Drain;
 import dev.swarm.core.model.Move;
@@ -64,9 +65,9 @@ public final class DrainReport {
                 .setStartedAt(Durations.toWire(found.startedAt()))
                 .setDeadline(Durations.toWire(found.deadline())));
     replicas().forEach((replica, task) -> status.addTasks(describe(replica, task)));
-    return status
-        .setComplete(status.getTasksList().stream().allMatch(DrainedTask::getDone))
-        .build();
+    status.setComplete(status.getTasksList().stream().allMatch(DrainedTask::getDone));
+    drain.filter(Drain::moveVolumes).ifPresent(found -> new VolumeDrain(snapshot, node.id()).report(found, status));
+    return status.build();
   }
 
   /** Returns the replicas that the drain concerns, each with its task on the node. */

@@ -40,7 +40,7 @@ public final class DrainRisks {
   }
 
   private static boolean acceptsVolumes(DrainNodeRequest request) {
-    return request.getLeaveVolumes() || request.getStopPinned();
+    return request.getLeaveVolumes() || request.getStopPinned() || request.getMoveVolumes();
   }
 
   /**
@@ -69,6 +69,7 @@ public final class DrainRisks {
                   summary(volumes.stream().map(VolumeLeft::getTask).toList()),
                   names.size() == 1 ? "volume" : "volumes",
                   summary(names)));
+      remedies.add("--move-volumes to move tasks with their data");
       remedies.add("--leave-volumes to move tasks without their data");
     }
     if (!pending.isEmpty()) {

@@ -1,5 +1,6 @@
 package dev.swarm.core.loop;
 
+import dev.swarm.core.volume.move.VolumeMoveController;
 import dev.swarm.core.allocator.AttachmentController;
 import dev.swarm.core.allocator.BootstrapKeyController;
 import dev.swarm.core.model.Cluster;
@@ -37,6 +38,7 @@ public final class Controllers implements Rules {
               new WaitingController(),
               new RescheduleController(),
               new AutoRebalanceController(),
+              new VolumeMoveController(),
               new AttachmentController()));
 
   private final List<Controller<?>> list;

@@ -14,6 +14,7 @@ import java.time.Instant;
  *     tasks have moved, instead of at the deadline
  * @param keepVolumes whether replicas with a local volume on the node wait for the node to become
  *     active again, instead of moving without their data
+ * @param moveVolumes whether local volumes move to other nodes, followed by their replicas
  */
 @PublicApi
 public record Drain(
@@ -21,9 +22,15 @@ public record Drain(
     Instant deadline,
     boolean paced,
     boolean stopUnplaceable,
-    boolean keepVolumes) {
+    boolean keepVolumes,
+    boolean moveVolumes) {
   /** The time from the start of a drain to its deadline, unless the request sets another. */
   public static final Duration DEFAULT_DEADLINE = Duration.ofMinutes(5);
+
+  /** Creates a drain that moves no volumes. */
+  public Drain(Instant startedAt, Instant deadline, boolean paced, boolean stopUnplaceable, boolean keepVolumes) {
+    this(startedAt, deadline, paced, stopUnplaceable, keepVolumes, false);
+  }
 
   /** Returns the drain that begins when a node update sets the availability to drain. */
   public static Drain unpaced(Instant now) {

@@ -1,5 +1,6 @@
 package dev.swarm.core.orchestrator;
 
+import dev.swarm.core.volume.move.VolumeDrain;
 import dev.swarm.core.model.Cause;
 import dev.swarm.core.model.Drain;
 import dev.swarm.core.model.Move;
@@ -50,7 +51,7 @@ public final class DrainPolicy {
     if (drain.get().isOverdue(now)) {
       return new TaskReplacementVerdict.Evicted(new Cause.DrainDeadline(node.id()));
     }
-    return task.slot() instanceof Slot.Replica
+    return task.slot() instanceof Slot.Replica && !VolumeDrain.holds(snapshot, task, node)
         ? new TaskReplacementVerdict.Draining(drain.get().deadline())
         : new TaskReplacementVerdict.Held(drain.get().deadline());
   }

@@ -1,5 +1,6 @@
 package dev.swarm.manager.api;
 
+import dev.swarm.manager.volume.MoveRunner;
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.drain.DrainControl;
 import dev.swarm.core.drain.DrainReport;
@@ -27,12 +28,14 @@ import java.util.concurrent.Executor;
 public final class DrainService extends DrainsGrpc.DrainsImplBase {
   private final Requests requests;
   private final WhatIfService whatIf;
+  private final MoveRunner moves;
   private final Clock clock;
   private final Executor executor;
 
-  public DrainService(Requests requests, WhatIfService whatIf, Clock clock, Executor executor) {
+  public DrainService(Requests requests, WhatIfService whatIf, MoveRunner moves, Clock clock, Executor executor) {
     this.requests = requests;
     this.whatIf = whatIf;
+    this.moves = moves;
     this.clock = clock;
     this.executor = executor;
   }
@@ -97,11 +100,15 @@ public final class DrainService extends DrainsGrpc.DrainsImplBase {
     Replies.answer(state.thenComposeAsync(snapshot -> report(snapshot, node), executor), observer);
   }
 
+  private DrainStatus withProgress(DrainStatus status) {
+    return status.toBuilder().clearVolumeMoves().addAllVolumeMoves(status.getVolumeMovesList().stream().map(moves::withProgress).toList()).build();
+  }
+
   private CompletionStage<DrainStatus> report(Snapshot snapshot, String id) {
     return snapshot
         .nodes()
         .find(new NodeId(id))
-        .map(node -> CompletableFuture.completedStage(DrainReport.of(snapshot, node, clock.now())))
+        .map(node -> CompletableFuture.completedStage(withProgress(DrainReport.of(snapshot, node, clock.now()))))
         .orElseGet(
             () ->
                 CompletableFuture.failedStage(new RejectedException(Refuse.notFound("node", id))));

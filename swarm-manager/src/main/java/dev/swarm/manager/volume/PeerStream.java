@@ -12,14 +12,14 @@ import org.jspecify.annotations.Nullable;
 final class PeerStream {
   final VolumeStream frames;
   private final EventLoop events;
-  private @Nullable StreamPeer<VolumeFrame> peer; // on the event loop
+  private volatile @Nullable StreamPeer<VolumeFrame> peer;
 
   PeerStream(EventLoop events) {
     this.events = events;
     frames = new VolumeStream(frame -> events.execute(() -> write(frame)));
   }
 
-  /** Must be called on the event loop, before the first frame is sent. */
+  /** Must be called before the first frame is sent. */
   void connect(StreamPeer<VolumeFrame> connected) {
     peer = connected;
   }

@@ -39,6 +39,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TransferBroker implements CommitListener {
   private static final Duration ATTACH_TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration RECONNECT_POLL = Duration.ofMillis(200);
 
   private final EventLoop events;
   private final IdSource ids;
@@ -109,13 +110,7 @@ public final class TransferBroker implements CommitListener {
   /** The stream of a failed node would stay open until its connection times out. */
   @Override
   public void committed(Snapshot snapshot, List<Delta> deltas) {
-    for (Transfer transfer : transfers) {
-      for (NodeId node : transfer.nodes) {
-        if (snapshot.nodes().find(node).map(Node::isDown).orElse(true)) {
-          transfer.abort("node %s is Down".formatted(snapshot.nodeName(node)));
-        }
-      }
-    }
+    transfers.forEach(transfer -> transfer.abortIfLost(snapshot));
   }
 
   @Override
@@ -168,6 +163,7 @@ public final class TransferBroker implements CommitListener {
       String prefix = "node %s: ".formatted(state.snapshot().nodeName(node));
       PeerStream stream = new PeerStream(events);
       nodes.add(node);
+      abortIfLost(state.snapshot());
       invitations.put(invited, stream);
       Cancellable timer =
           events.schedule(
@@ -185,16 +181,42 @@ public final class TransferBroker implements CommitListener {
                 invitations.remove(invited);
                 stream.close(Status.ABORTED.withDescription(why));
               });
-      invitation.setTransferId(invited.transferId());
+      ask(node, invitation.setTransferId(invited.transferId()).build(), prefix);
+      return stream.frames;
+    }
+
+    /** Waits for a node that is not connected, as no node is just after an election. */
+    private void ask(NodeId node, VolumeInvitation invitation, String prefix) {
+      if (!invitations.containsKey(new Invited(node, invitation.getTransferId()))) {
+        return;
+      }
       agents
-          .ask(node, VolumeProtocol.INVITE, invitation.build(), ATTACH_TIMEOUT)
+          .ask(node, VolumeProtocol.INVITE, invitation, ATTACH_TIMEOUT)
           .whenComplete(
               (_, failure) -> {
-                if (failure != null) {
+                if (failure == null) {
+                  return;
+                }
+                if (failure.getCause() instanceof AgentRequestException known
+                    && known.kind() == AgentRequestException.Kind.NOT_CONNECTED) {
+                  events.schedule(RECONNECT_POLL, () -> ask(node, invitation, prefix));
+                } else {
                   abort(prefix + explain(failure));
                 }
               });
-      return stream.frames;
+    }
+
+    private void abortIfLost(Snapshot snapshot) {
+      for (NodeId node : nodes) {
+        if (snapshot.nodes().find(node).map(Node::isDown).orElse(true)) {
+          abort("node %s is Down".formatted(snapshot.nodeName(node)));
+        }
+      }
+    }
+
+    /** Completes with the cause when the transfer ends. */
+    CompletionStage<String> ended() {
+      return ended;
     }
 
     /** Waits for {@code stage}, unless the transfer ends first. */

@@ -1,5 +1,7 @@
 package dev.swarm.core.control.node;
 
+import dev.swarm.core.plan.Rejection.RejectedException;
+import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.control.ListFilters;
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.model.Node;
@@ -34,6 +36,26 @@ public final class NodeQueries {
         .map(node -> GetNodeResponse.newBuilder().setNode(shown(node, managers)).build())
         .map(response -> Verdict.accept(List.of(), same -> response))
         .orElseGet(() -> Verdict.reject(Refuse.notFound("node", request.getNodeId())));
+  }
+
+  /** Finds a node by its ID, its name or a prefix of its ID. */
+  public static NodeId resolve(Snapshot snapshot, String reference) throws RejectedException {
+    if (snapshot.nodes().contains(new NodeId(reference))) {
+      return new NodeId(reference);
+    }
+    List<Node> found =
+        snapshot.nodes().stream().filter(node -> node.hostname().equals(reference)).toList();
+    if (found.isEmpty()) {
+      found =
+          snapshot.nodes().stream().filter(node -> node.idText().startsWith(reference)).toList();
+    }
+    if (found.size() == 1) {
+      return found.getFirst().id();
+    }
+    throw new RejectedException(
+        found.isEmpty()
+            ? Rejection.notFound("node " + reference + " not found")
+            : Rejection.invalid("node " + reference + " is ambiguous; use the full ID"));
   }
 
   /** Lists the nodes that match all filters, sorted by ID. Name filters match hostnames. */

@@ -1,5 +1,6 @@
 package dev.swarm.core.control.task;
 
+import dev.swarm.core.control.node.NodeQueries;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Service;
@@ -40,7 +41,7 @@ public final class ExecTargets {
    */
   public Task select(String target, String node) throws RejectedException {
     Candidates candidates = candidates(target);
-    Optional<NodeId> on = node.isEmpty() ? Optional.empty() : Optional.of(node(node));
+    Optional<NodeId> on = node.isEmpty() ? Optional.empty() : Optional.of(NodeQueries.resolve(snapshot, node));
     List<Task> placed =
         candidates.tasks().stream()
             .filter(task -> on.isEmpty() || task.node().equals(on.get()))
@@ -136,19 +137,6 @@ public final class ExecTargets {
   private Stream<Task> tasksOf(Service service) {
     return snapshot.tasksOf(service.id()).slots().keys().stream()
         .flatMap(slot -> snapshot.tasksIn(service.id(), slot).stream());
-  }
-
-  private NodeId node(String reference) throws RejectedException {
-    if (snapshot.nodes().contains(new NodeId(reference))) {
-      return new NodeId(reference);
-    }
-    List<Node> found =
-        snapshot.nodes().stream().filter(node -> node.hostname().equals(reference)).toList();
-    if (found.isEmpty()) {
-      found =
-          snapshot.nodes().stream().filter(node -> node.idText().startsWith(reference)).toList();
-    }
-    return only(found, "node", reference).id();
   }
 
   private static <T> T only(List<T> found, String kind, String reference) throws RejectedException {

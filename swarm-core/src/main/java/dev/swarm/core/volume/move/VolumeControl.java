@@ -1,0 +1,177 @@
+package dev.swarm.core.volume.move;
+
+import dev.swarm.core.control.Refuse;
+import dev.swarm.core.model.NodeId;
+import dev.swarm.core.model.NodeVolume;
+import dev.swarm.core.model.Service;
+import dev.swarm.core.model.Task;
+import dev.swarm.core.model.VolumeOperation;
+import dev.swarm.core.model.VolumeOperation.Phase;
+import dev.swarm.core.plan.Decision;
+import dev.swarm.core.plan.Rejection;
+import dev.swarm.core.plan.Verdict;
+import dev.swarm.core.store.Change;
+import dev.swarm.core.store.OrchestrationPause;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.volume.VolumeChanges;
+import dev.swarm.core.volume.Volumes;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Handles users' requests about one copy of a volume. */
+public record VolumeControl(String name, NodeId node) {
+  /** Limits the leader's memory and traffic for moves. */
+  static final int TRANSFERS_MAX = 8;
+
+  /** Returns a rejection that names the operation and this copy. */
+  public Rejection refusal(Snapshot snapshot, String verb, String why) {
+    String what = "cannot %s volume %s on node %s".formatted(verb, name, snapshot.nodeName(node));
+    return Refuse.precondition(what + ": " + why);
+  }
+
+  /** Starts a move of this volume and of those that belong with it, or returns the same move. */
+  public Decision<VolumeOperation> move(NodeId destination) {
+    return (draft, context) -> {
+      Optional<VolumeOperation> same =
+          VolumeOperations.transferring(draft, name, node)
+              .filter(one -> one.source().equals(node) && one.destination().equals(destination));
+      if (same.isPresent()) {
+        return Verdict.accept(List.of(), _ -> same.get());
+      }
+      VolumeGroup group = new VolumeGroup(draft, List.of(name), node);
+      Optional<Rejection> refusal =
+          VolumeChanges.refusalOfLevel(draft)
+              .or(
+                  () ->
+                      busy(draft, group.volumes(), node, destination)
+                          .or(() -> group.obstacle(destination))
+                          .map(why -> refusal(draft, "move", why)));
+      if (refusal.isPresent()) {
+        return Verdict.reject(refusal.get());
+      }
+      VolumeOperation move =
+          VolumeOperation.of(
+              context.ids().next(), group.volumes(), node, destination, Phase.COPYING);
+      return Verdict.accept(
+          VolumeOperations.add(draft, move),
+          after -> VolumeOperations.find(after, move.id()).orElse(move));
+    };
+  }
+
+  /** Returns why a transfer of the volumes has to wait for others. */
+  static Optional<String> busy(Snapshot snapshot, List<String> volumes, NodeId... nodes) {
+    if (VolumeOperations.all(snapshot).filter(VolumeOperation::isTransferring).count()
+        >= TRANSFERS_MAX) {
+      return Optional.of(TRANSFERS_MAX + " moves or exports are running; wait for one to end");
+    }
+    return volumes.stream()
+        .flatMap(name -> Stream.of(nodes).map(node -> new VolumeControl(name, node)))
+        .flatMap(copy -> copy.inTransfer(snapshot).stream())
+        .findFirst();
+  }
+
+  private Optional<String> inTransfer(Snapshot snapshot) {
+    return VolumeOperations.transferring(snapshot, name, node)
+        .map(
+            one ->
+                "volume %s is being %s; wait for that, or cancel it"
+                    .formatted(name, one.isExport() ? "exported" : "moved"));
+  }
+
+  /**
+   * Cancels a volume's move, or an export that has stopped its tasks.
+   *
+   * @param source {@link NodeId#NONE} if only one copy is being read
+   */
+  public static Decision<VolumeOperation> cancel(String name, NodeId source) {
+    return (draft, _) -> {
+      List<VolumeOperation> running =
+          VolumeOperations.transferring(draft, name).filter(one -> source.isNone() || one.source().equals(source)).toList();
+      if (running.size() != 1) {
+        String why = running.isEmpty() ? "no data is being copied" : "specify the source node";
+        return Verdict.reject(Refuse.precondition("cannot cancel the move of volume %s: %s".formatted(name, why)));
+      }
+      String why = "the move was cancelled";
+      return Verdict.accept(
+          List.of(VolumeOperations.end(running.getFirst(), Phase.CANCELLED, why)),
+          _ -> running.getFirst().in(Phase.CANCELLED, why));
+    };
+  }
+
+  /** Chooses the current copy, unless {@code keep} is {@link NodeId#NONE}, and ends the warnings. */
+  public static Decision<String> resolve(String name, NodeId keep) {
+    return (draft, _) -> {
+      if (VolumeOperations.transferring(draft, name).findAny().isPresent()) {
+        return Verdict.reject(Refuse.precondition("cannot resolve volume %s while it is being moved or exported".formatted(name)));
+      }
+      return keep.isNone() || draft.nodes().contains(keep)
+          ? VolumeChanges.resolve(draft, name, draft.nodes().find(keep))
+          : Verdict.reject(Refuse.notFound("node", keep.value()));
+    };
+  }
+
+  /** Stops this copy's tasks for the export {@code id}, until {@link MoveSteps#fail} ends it. */
+  public Decision<VolumeOperation> freezeForExport(String id) {
+    return (draft, _) -> {
+      Optional<String> obstacle =
+          VolumeGroup.nodeObstacle(draft, node)
+              .or(() -> busy(draft, List.of(name), node))
+              .or(() -> OrchestrationPause.of(draft).map(pause -> pause.refusal("stop tasks")));
+      VolumeOperation export =
+          VolumeOperation.of(id, List.of(name), node, NodeId.NONE, Phase.FROZEN);
+      return obstacle.isPresent()
+          ? Verdict.reject(refusal(draft, "export", obstacle.get()))
+          : Verdict.accept(List.of(VolumeOperations.put(export)), _ -> export);
+    };
+  }
+
+  /** Returns why no archive may be imported now. The node checks that the volume is empty. */
+  public Optional<Rejection> refusalOfImport(Snapshot snapshot) {
+    return inTransfer(snapshot)
+        .or(() -> inUse(snapshot))
+        .map(why -> refusal(snapshot, "import", why));
+  }
+
+  /** Returns why this copy must stay. */
+  public Optional<Rejection> refusalOfRemoval(Snapshot snapshot, boolean force) {
+    return inTransfer(snapshot)
+        .or(() -> inUse(snapshot))
+        .or(() -> force ? Optional.empty() : neededByService(snapshot))
+        .map(why -> refusal(snapshot, "remove", why));
+  }
+
+  private Optional<String> inUse(Snapshot snapshot) {
+    // A node that is Down cannot report that its tasks have ended.
+    return Volumes.tasksUsing(snapshot, name, node).stream()
+        .filter(_ -> !snapshot.down().contains(node))
+        .findFirst()
+        .map(task -> "task %s uses it".formatted(describe(task)));
+  }
+
+  static String describe(Task task) {
+    return task.template().service().getName() + "." + task.slot();
+  }
+
+  private Optional<String> neededByService(Snapshot snapshot) {
+    return Volumes.find(snapshot, name, node)
+        .filter(copy -> copy.state() == NodeVolume.State.CURRENT)
+        .flatMap(copy -> Volumes.services(snapshot, copy).stream().findFirst())
+        .map(Service::name)
+        .map("it has the current data of service %s; use --force to delete it"::formatted);
+  }
+
+  /** Records that the node has installed an imported archive. */
+  public Decision<Snapshot> imported() {
+    return (draft, _) -> record(VolumeChanges.imported(draft, name, node));
+  }
+
+  /** Records that the copy no longer exists. */
+  public Decision<Snapshot> removed() {
+    return (draft, _) -> record(VolumeChanges.removed(draft, name, node));
+  }
+
+  private static Verdict<Snapshot> record(List<Change> changes) {
+    return Verdict.accept(changes, after -> after);
+  }
+}

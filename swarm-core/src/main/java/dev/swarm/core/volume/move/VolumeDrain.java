@@ -1,0 +1,147 @@
+package dev.swarm.core.volume.move;
+
+import dev.swarm.core.control.Refuse;
+import dev.swarm.core.model.Cause;
+import dev.swarm.core.model.Drain;
+import dev.swarm.core.model.Node;
+import dev.swarm.core.model.NodeId;
+import dev.swarm.core.model.NodeVolume;
+import dev.swarm.core.model.Slot;
+import dev.swarm.core.model.Task;
+import dev.swarm.core.model.VolumeOperation;
+import dev.swarm.core.model.VolumeOperation.Phase;
+import dev.swarm.core.orchestrator.DrainPolicy;
+import dev.swarm.core.plan.Command;
+import dev.swarm.core.plan.Plan;
+import dev.swarm.core.plan.Rejection;
+import dev.swarm.core.store.Change;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.VolumeNames;
+import dev.swarm.core.volume.VolumeChanges;
+import dev.swarm.core.volume.Volumes;
+import dev.swarm.v1.DrainStatus;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Moves the volumes off a node that is drained with {@code --move-volumes}, one group at a time. A
+ * move that fails is not repeated until the drain is.
+ */
+public record VolumeDrain(Snapshot snapshot, NodeId node) {
+  /** Whether the node's current drain moves volumes. */
+  public static boolean isActive(Node node) {
+    return DrainPolicy.of(node).filter(Drain::moveVolumes).isPresent();
+  }
+
+  /** Whether the drain leaves the task to the move of its volumes. */
+  public static boolean holds(Snapshot snapshot, Task task, Node node) {
+    return isActive(node)
+        && task.slot() instanceof Slot.Replica
+        && VolumeNames.written(task.template()).stream()
+            .map(mount -> VolumeNames.of(mount, task.template(), task.slot(), node))
+            .anyMatch(name -> !Volumes.isShared(snapshot, name, node.id()));
+  }
+
+  /** Returns why no drain of the node can move volumes. */
+  public Optional<Rejection> refusal() {
+    return VolumeChanges.refusalOfLevel(snapshot)
+        .or(
+            () ->
+                VolumeGroup.nodeObstacle(snapshot, node)
+                    .filter(_ -> !remaining().isEmpty())
+                    .map(why -> Refuse.precondition("cannot move volumes: " + why)));
+  }
+
+  /** Forgets the failed moves, so that a new drain tries them again. */
+  public List<Change> forgetFailures() {
+    return VolumeOperations.from(snapshot, node)
+        .filter(VolumeOperation::isUnsuccessful)
+        .map(VolumeOperations::remove)
+        .toList();
+  }
+
+  /** Returns the volumes that have data of an existing service which the drain evicts. */
+  private List<String> remaining() {
+    return VolumeGroup.written(snapshot, node).stream()
+        .filter(
+            copy ->
+                Volumes.services(snapshot, copy).stream()
+                    .anyMatch(service -> !DrainPolicy.exempts(service)))
+        .map(NodeVolume::name)
+        .toList();
+  }
+
+  /** Plans the next move. */
+  Plan plan(Instant now) {
+    List<VolumeOperation> earlier = VolumeOperations.from(snapshot, node).toList();
+    if (earlier.stream().anyMatch(one -> !one.hasEnded())) {
+      return Plan.NOTHING;
+    }
+    List<String> left = new ArrayList<>(remaining());
+    earlier.stream().filter(VolumeOperation::isUnsuccessful).forEach(m -> left.removeAll(m.volumes()));
+    Plan failure = Plan.NOTHING;
+    // A group that fits nowhere goes last, because it may have to follow another one.
+    while (!left.isEmpty()) {
+      VolumeGroup group = new VolumeGroup(snapshot, List.of(left.getFirst()), node);
+      left.removeAll(group.volumes());
+      List<NodeId> candidates = group.obstacle().isPresent() ? List.of() : group.candidates(now);
+      Optional<NodeId> destination =
+          candidates.stream().filter(one -> group.obstacle(one).isEmpty()).findFirst();
+      if (destination.isPresent()) {
+        return VolumeControl.busy(snapshot, group.volumes(), destination.get()).isPresent()
+            ? Plan.NOTHING
+            : add(group, destination.get(), Phase.COPYING, "");
+      }
+      failure = add(group, NodeId.NONE, Phase.FAILED, explain(group, candidates));
+    }
+    // After an election, for example, no node takes tasks until it has registered again.
+    boolean expectsNode =
+        snapshot.nodes().stream()
+            .anyMatch(one -> !one.isReady() && !one.isDown() && !one.hostname().isEmpty());
+    return expectsNode ? Plan.NOTHING : failure;
+  }
+
+  private static String explain(VolumeGroup group, List<NodeId> candidates) {
+    return group
+        .obstacle()
+        .or(
+            () ->
+                candidates.stream()
+                    .findFirst()
+                    .flatMap(group::obstacle)
+                    .map(example -> "no node can take it; for example, " + example))
+        .orElse("the swarm has no other node");
+  }
+
+  private Plan add(VolumeGroup group, NodeId destination, Phase phase, String message) {
+    Command.Drawing drawing =
+        (state, _, ids) ->
+            VolumeOperations.add(
+                state,
+                VolumeOperation.of(ids.next(), group.volumes(), node, destination, phase)
+                    .in(phase, message));
+    return Plan.builder().add(new Command.Draw(drawing, new Cause.Drained(node))).build();
+  }
+
+  /** Adds the drain's moves to its status. The drain is complete only if all volumes have left. */
+  public void report(Drain drain, DrainStatus.Builder status) {
+    List<String> remaining = remaining();
+    boolean complete = status.getComplete() && remaining.isEmpty();
+    for (VolumeOperation move : VolumeOperations.from(snapshot, node).toList()) {
+      if (move.isExport()
+          || (move.hasEnded() && move.meta().updatedAt().isBefore(drain.startedAt()))) {
+        continue;
+      }
+      complete &= move.hasEnded();
+      for (String name : move.volumes()) {
+        status.addVolumeMoves(VolumeReport.move(snapshot, move, name));
+        if (move.isUnsuccessful() && remaining.contains(name)) {
+          status.addVolumeErrors("volume %s has not moved: %s".formatted(name, move.message()));
+        }
+      }
+    }
+    status.setComplete(complete);
+  }
+}

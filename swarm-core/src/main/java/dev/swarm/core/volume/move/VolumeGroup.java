@@ -1,0 +1,257 @@
+package dev.swarm.core.volume.move;
+
+import dev.swarm.core.allocator.AddressBook;
+import dev.swarm.core.allocator.TaskNetworks;
+import dev.swarm.core.model.Cause;
+import dev.swarm.core.model.Node;
+import dev.swarm.core.model.NodeId;
+import dev.swarm.core.model.NodeVolume;
+import dev.swarm.core.model.Service;
+import dev.swarm.core.model.Slot;
+import dev.swarm.core.model.Task;
+import dev.swarm.core.model.TaskId;
+import dev.swarm.core.model.TaskState;
+import dev.swarm.core.model.VolumeWriter;
+import dev.swarm.core.placement.Filters;
+import dev.swarm.core.placement.Needs;
+import dev.swarm.core.placement.Room;
+import dev.swarm.core.plan.Command;
+import dev.swarm.core.scheduler.Scheduler;
+import dev.swarm.core.spec.TaskPolicy;
+import dev.swarm.core.store.Change;
+import dev.swarm.core.store.OrchestrationPause;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.VolumeNames;
+import dev.swarm.core.volume.VolumeChanges;
+import dev.swarm.core.volume.Volumes;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/** Volumes on one node that must move together, because a replica needs all of them. */
+final class VolumeGroup {
+  private final Snapshot snapshot;
+  private final NodeId source;
+  private final SortedSet<String> volumes = new TreeSet<>();
+  private final Set<Replica> replicas = new LinkedHashSet<>();
+
+  /** A replica of a service that may have been removed or scaled down. */
+  private record Replica(String service, Slot slot) {
+    static Replica of(VolumeWriter writer) {
+      return new Replica(writer.service(), new Slot.Replica(writer.replica()));
+    }
+  }
+
+  VolumeGroup(Snapshot snapshot, List<String> first, NodeId source) {
+    this.snapshot = snapshot;
+    this.source = source;
+    List<NodeVolume> written = written(snapshot, source);
+    volumes.addAll(first);
+    for (int known = -1; known < volumes.size(); ) {
+      known = volumes.size();
+      volumes.stream().flatMap(this::writers).map(Replica::of).forEach(replicas::add);
+      written.stream().map(NodeVolume::name).filter(this::isNeeded).forEach(volumes::add);
+    }
+  }
+
+  /** Returns the copies on the node's own disk that have a replica's latest data. */
+  static List<NodeVolume> written(Snapshot snapshot, NodeId node) {
+    return Volumes.on(snapshot, node).stream()
+        .filter(copy -> !Volumes.writers(snapshot, copy).isEmpty())
+        .filter(copy -> !Volumes.isShared(snapshot, copy.name(), node))
+        .toList();
+  }
+
+  private Stream<VolumeWriter> writers(String name) {
+    return Volumes.writers(snapshot, NodeVolume.of(name, source)).stream();
+  }
+
+  private boolean isNeeded(String name) {
+    return writers(name).map(Replica::of).anyMatch(replicas::contains)
+        || replicas.stream().anyMatch(replica -> mounts(replica, name));
+  }
+
+  private boolean mounts(Replica replica, String name) {
+    Node node = snapshot.nodes().get(source);
+    return snapshot
+        .serviceNamed(replica.service())
+        .filter(one -> VolumeNames.mounted(one.template(), replica.slot(), node).contains(name))
+        .isPresent();
+  }
+
+  List<String> volumes() {
+    return List.copyOf(volumes);
+  }
+
+  /** Returns the tasks that the replicas should be running, wherever those are. */
+  Stream<Task> tasks() {
+    return wanted().stream()
+        .flatMap(replica -> snapshot.tasksIn(service(replica).id(), replica.slot()).stream())
+        .filter(Task::isRunnable);
+  }
+
+  private List<Replica> wanted() {
+    return replicas.stream()
+        .filter(
+            replica ->
+                snapshot
+                    .serviceNamed(replica.service())
+                    .filter(service -> volumes.stream().anyMatch(name -> mounts(replica, name)))
+                    .stream()
+                    .flatMap(service -> snapshot.tasksIn(service.id(), replica.slot()).stream())
+                    .anyMatch(task -> task.isRunnable() && task.state() != TaskState.COMPLETE))
+        .toList();
+  }
+
+  private Service service(Replica replica) {
+    return snapshot.serviceNamed(replica.service()).orElseThrow();
+  }
+
+  /** Returns why the volumes cannot move to any node. */
+  Optional<String> obstacle() {
+    if (OrchestrationPause.of(snapshot).isPresent()) {
+      return Optional.of("orchestration is paused; see 'swarm health'");
+    }
+    return nodeObstacle(snapshot, source)
+        .or(() -> volumes.stream().flatMap(name -> volumeObstacle(name).stream()).findFirst());
+  }
+
+  /** Returns why the volumes cannot move to {@code destination}. */
+  Optional<String> obstacle(NodeId destination) {
+    return obstacle().or(() -> destinationObstacle(destination));
+  }
+
+  /** Returns why the node can neither send nor receive a volume. */
+  static Optional<String> nodeObstacle(Snapshot snapshot, NodeId id) {
+    Node node = snapshot.nodes().get(id);
+    String name = snapshot.nodeName(id);
+    if (node == null || node.isDown()) {
+      return Optional.of("node %s %s".formatted(name, node == null ? "was removed" : "is Down"));
+    }
+    return node.description().getEngine().getPluginsList().stream()
+            .anyMatch(plugin -> plugin.getType().equals(Node.RUNTIME_PLUGIN))
+        ? Optional.empty()
+        : Optional.of(
+            "node %s runs Docker Engine without the Swarm daemon, so it cannot transfer volumes"
+                .formatted(name));
+  }
+
+  private Optional<String> volumeObstacle(String name) {
+    NodeVolume copy = Volumes.find(snapshot, name, source).orElse(NodeVolume.of(name, source));
+    if (Volumes.isShared(snapshot, name, source)) {
+      return Optional.of("volume %s is shared, so its data is not on the node".formatted(name));
+    }
+    if (copy.state() != NodeVolume.State.CURRENT) {
+      return Optional.of("this is not the current copy of volume " + name);
+    }
+    if (writers(name).anyMatch(writer -> !writer.source().equals(name))) {
+      return Optional.of("the name of volume %s depends on its node".formatted(name));
+    }
+    return Volumes.services(snapshot, copy).stream()
+        .filter(service -> service.mode().isGlobal())
+        .findFirst()
+        .map(
+            service ->
+                "volume %s belongs to global service %s, which has a copy on each node"
+                    .formatted(name, service.name()));
+  }
+
+  private Optional<String> destinationObstacle(NodeId destination) {
+    if (destination.equals(source)) {
+      return Optional.of("the volume is already on that node");
+    }
+    Optional<String> unfit = nodeObstacle(snapshot, destination);
+    if (unfit.isPresent()) {
+      return unfit;
+    }
+    Node node = snapshot.nodes().find(destination).orElseThrow();
+    if (!node.isActive()) {
+      return Optional.of("the availability of node %s is not active".formatted(node.name()));
+    }
+    for (String name : volumes) {
+      // An unfinished move may have left nothing. The node checks that.
+      if (Volumes.find(snapshot, name, destination)
+          .filter(copy -> copy.state() != NodeVolume.State.INCOMPLETE)
+          .isPresent()) {
+        return Optional.of(
+            "node %s has another copy of volume %s; remove that copy with 'swarm volume rm' first"
+                .formatted(node.name(), name));
+      }
+    }
+    return misfit(node);
+  }
+
+  /** Places the replicas on the node one by one, in any order that their rules allow. */
+  private Optional<String> misfit(Node node) {
+    Snapshot trial = snapshot;
+    Deque<Replica> left = new ArrayDeque<>(wanted());
+    for (int refused = 0; !left.isEmpty(); ) {
+      Replica replica = left.removeFirst();
+      Service service = service(replica);
+      TaskPolicy policy = service.template().policy();
+      TaskNetworks networks = TaskNetworks.of(trial, service.template(), new AddressBook(trial));
+      Filters filters = new Filters(Needs.of(trial, service, policy, networks));
+      Room room = new Room(node, trial.tasksOn(node.id()).load(), service.id());
+      if (filters.admit(node) && filters.admit(room, replica.slot())) {
+        TaskId id = new TaskId("trial-" + left.size());
+        Change assign = new Change.AssignTask(id, node.id(), List.of(), room.take(policy));
+        trial = apply(trial, List.of(create(id, replica), assign));
+        refused = 0;
+      } else if (refused++ < left.size()) {
+        left.addLast(replica);
+      } else {
+        return Optional.of(
+            "task %s.%s cannot run on node %s: %s"
+                .formatted(
+                    service.name(), replica.slot(), node.name(), filters.explain(List.of(node))));
+      }
+    }
+    return Optional.empty();
+  }
+
+  private Change create(TaskId id, Replica replica) {
+    return new Change.CreateTask(
+        id, service(replica).id(), replica.slot(), NodeId.NONE, TaskState.RUNNING, false);
+  }
+
+  private static Snapshot apply(Snapshot before, List<Change> changes) {
+    return before.apply(before.index() + 1, before.at(), changes).snapshot();
+  }
+
+  /** Returns the other nodes: first the scheduler's choice, then the least loaded. */
+  List<NodeId> candidates(Instant now) {
+    Stream<NodeId> byLoad =
+        snapshot.nodesByLoad().keys().stream()
+            .sorted()
+            .flatMap(load -> snapshot.nodesByLoad().find(load).stream())
+            .flatMap(nodes -> nodes.keys().stream().sorted(Comparator.naturalOrder()));
+    return Stream.concat(wanted().stream().limit(1).flatMap(one -> schedule(one, now)), byLoad)
+        .filter(node -> !node.equals(source))
+        .distinct()
+        .toList();
+  }
+
+  /** Returns the node that the replica would get if it had no data. */
+  private Stream<NodeId> schedule(Replica replica, Instant now) {
+    TaskId id = new TaskId("trial");
+    List<Change> changes = new ArrayList<>(List.of(create(id, replica)));
+    volumes.forEach(name -> changes.addAll(VolumeChanges.removed(snapshot, name, source)));
+    Snapshot trial = apply(snapshot, changes);
+    List<Task> task = trial.tasks().find(id).stream().toList();
+    return Scheduler.dryRun(trial, service(replica), task, now).commands().stream()
+        .flatMap(
+            command ->
+                command instanceof Command.Make(Change.AssignTask assign, Cause _)
+                    ? Stream.of(assign.node())
+                    : Stream.empty());
+  }
+}

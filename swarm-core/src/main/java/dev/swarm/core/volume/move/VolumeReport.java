@@ -1,0 +1,125 @@
+package dev.swarm.core.volume.move;
+
+import dev.swarm.core.model.NodeId;
+import dev.swarm.core.model.NodeVolume;
+import dev.swarm.core.model.VolumeOperation;
+import dev.swarm.core.spec.Durations;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.volume.Volumes;
+import dev.swarm.core.wire.Excerpt;
+import dev.swarm.core.wire.VolumeProtocol;
+import dev.swarm.v1.VolumeCopy;
+import dev.swarm.v1.VolumeMove;
+import dev.swarm.v1.VolumeMove.State;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Describes volumes and their moves for clients. Only the leader's memory has the byte counts. */
+public final class VolumeReport {
+  private static final int DRIVER_BYTES_MAX = 256;
+
+  private VolumeReport() {}
+
+  /**
+   * Combines the recorded copies with the nodes' reports, which are not trusted.
+   *
+   * @param name selects a volume, unless it is empty
+   * @param node selects a node, unless it is {@link NodeId#NONE}
+   */
+  public static List<VolumeCopy> copies(
+      Snapshot snapshot, String name, NodeId node, Map<NodeId, List<VolumeCopy>> reports) {
+    Map<String, VolumeCopy> copies = new HashMap<>();
+    for (NodeVolume copy : name.isEmpty() ? Volumes.all(snapshot) : Volumes.named(snapshot, name)) {
+      if (node.isNone() || copy.node().equals(node)) {
+        copies.put(copy.id(), describe(snapshot, copy.name(), copy.node()).build());
+      }
+    }
+    reports.forEach(
+        (reporter, reported) -> {
+          for (VolumeCopy fact : reported) {
+            if (VolumeProtocol.nameProblem(fact.getName()).isEmpty()
+                && (name.isEmpty() || name.equals(fact.getName()))) {
+              VolumeCopy.Builder copy = describe(snapshot, fact.getName(), reporter);
+              copy.setDriver(Excerpt.of(fact.getDriver(), DRIVER_BYTES_MAX));
+              copy.setInUse(copy.getInUse() || fact.getInUse());
+              if (fact.hasSizeBytes()) {
+                copy.setSizeBytes(fact.getSizeBytes());
+              }
+              copies.put(NodeVolume.id(fact.getName(), reporter), copy.build());
+            }
+          }
+        });
+    List<VolumeCopy> sorted = new ArrayList<>(copies.values());
+    sorted.sort(
+        Comparator.comparing(VolumeCopy::getName)
+            .thenComparing(VolumeCopy::getNodeName)
+            .thenComparing(VolumeCopy::getNodeId));
+    return sorted;
+  }
+
+  private static VolumeCopy.Builder describe(Snapshot snapshot, String name, NodeId node) {
+    VolumeCopy.Builder copy =
+        VolumeCopy.newBuilder()
+            .setName(name)
+            .setNodeId(node.value())
+            .setNodeName(snapshot.nodeName(node))
+            .setInUse(!Volumes.tasksUsing(snapshot, name, node).isEmpty());
+    Volumes.find(snapshot, name, node)
+        .ifPresent(
+            recorded -> {
+              copy.setState(VolumeCopy.State.valueOf(recorded.state().name()));
+              copy.addAllServices(recorded.services());
+              if (!recorded.dataLeftOn().isNone()) {
+                copy.setDataLeftOn(snapshot.nodeName(recorded.dataLeftOn()));
+              }
+            });
+    if (Volumes.isShared(snapshot, name, node)) {
+      copy.setState(VolumeCopy.State.SHARED);
+    }
+    lastMove(snapshot, name, node).ifPresent(copy::setMove);
+    return copy;
+  }
+
+  /** Returns the volume's running move, or else its last one, from {@code source} or any node. */
+  public static Optional<VolumeMove> lastMove(Snapshot snapshot, String name, NodeId source) {
+    return VolumeOperations.all(snapshot)
+        .filter(one -> !one.isExport() && one.volumes().contains(name))
+        .filter(one -> source.isNone() || one.source().equals(source))
+        .reduce((older, newer) -> newer.hasEnded() && !older.hasEnded() ? older : newer)
+        .map(one -> move(snapshot, one, name));
+  }
+
+  /** Describes the move of one of an operation's volumes. */
+  public static VolumeMove move(Snapshot snapshot, VolumeOperation move, String name) {
+    State state =
+        switch (move.phase()) {
+          case FROZEN -> VolumeOperations.isQuiet(snapshot, move) ? State.FINISHING : State.STOPPING;
+          case COPYING, STARTING, DONE, FAILED, CANCELLED -> State.valueOf(move.phase().name());
+        };
+    String message =
+        switch (state) {
+          case COPYING -> "copying " + String.join(", ", move.volumes());
+          case STOPPING -> "waiting for the tasks to stop";
+          case FINISHING -> "sending the changes and verifying the copy";
+          case STARTING -> VolumeMoveController.startingTask(snapshot, move).orElse("");
+          case DONE, FAILED, CANCELLED, UNRECOGNIZED -> move.message();
+        };
+    return VolumeMove.newBuilder()
+        .setId(move.id())
+        .setName(name)
+        .setSourceNodeId(move.source().value())
+        .setSourceNodeName(snapshot.nodeName(move.source()))
+        .setDestinationNodeId(move.destination().value())
+        .setDestinationNodeName(
+            move.destination().isNone() ? "" : snapshot.nodeName(move.destination()))
+        .setState(state)
+        .setEnded(move.hasEnded())
+        .setMessage(message)
+        .setStartedAt(Durations.toWire(move.meta().createdAt()))
+        .build();
+  }
+}

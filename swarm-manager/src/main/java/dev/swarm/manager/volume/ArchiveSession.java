@@ -1,0 +1,111 @@
+package dev.swarm.manager.volume;
+
+import dev.swarm.core.plan.Rejection;
+import dev.swarm.core.plan.Rejection.RejectedException;
+import dev.swarm.core.plan.Requests;
+import dev.swarm.core.port.IdSource;
+import dev.swarm.core.port.Reason;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.volume.move.VolumeControl;
+import dev.swarm.core.wire.VolumeProtocol;
+import dev.swarm.core.wire.VolumeStream;
+import dev.swarm.manager.api.Replies;
+import dev.swarm.manager.volume.TransferBroker.Transfer;
+import dev.swarm.v1.ExportVolumeRequest;
+import dev.swarm.v1.VolumeFrame;
+import dev.swarm.v1.VolumeFrame.KindCase;
+import dev.swarm.v1.VolumeInvitation;
+import dev.swarm.v1.VolumeInvitation.Role;
+import dev.swarm.v1.VolumeReference;
+import dev.swarm.v1.VolumeTransferStarted;
+import io.grpc.Status;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Serves one client's export or import on the leader. Blocks. */
+record ArchiveSession(
+    Requests state,
+    VolumeFinder finder,
+    MoveRunner moves,
+    IdSource ids,
+    Transfer transfer,
+    PeerStream client) {
+  private static final Logger LOG = LoggerFactory.getLogger(ArchiveSession.class);
+
+  /** Expects a first frame of the given kind, and ends the client's call. */
+  void run(KindCase request) {
+    Status outcome = Status.INTERNAL.withDescription("internal error; see the leader's daemon log");
+    String verb = request == KindCase.EXPORT_REQUEST ? "export" : "import";
+    client.frames.ended().thenAccept(transfer::abort);
+    transfer.ended().thenAccept(client.frames::closed);
+    try {
+      VolumeFrame first = client.frames.receive(request);
+      if (first.hasExportRequest()) {
+        export(first.getExportRequest());
+      } else {
+        importArchive(first.getImportRequest().getVolume());
+      }
+      outcome = Status.OK;
+    } catch (RejectedException | CompletionException e) {
+      outcome = Replies.status(e);
+    } catch (IOException e) {
+      String why = transfer.abort(Reason.of(e));
+      outcome = Status.FAILED_PRECONDITION.withDescription("cannot " + verb + " the volume: " + why);
+    } finally {
+      transfer.close();
+      client.close(outcome);
+    }
+  }
+
+  private void export(ExportVolumeRequest request) throws IOException, RejectedException {
+    VolumeControl copy = finder.currentCopy(finder.read(), request.getVolume());
+    if (request.getStopWriters()) {
+      moves.freezeForExport(copy, ids.next(), transfer);
+    }
+    VolumeInvitation.Builder invitation =
+        VolumeInvitation.newBuilder().setRole(Role.EXPORT).setExclusive(request.getStopWriters());
+    TransferBroker.relay(start(copy, invitation), client.frames, _ -> {});
+    LOG.info("exported volume {} from node {}", copy.name(), nodeName(copy));
+  }
+
+  private void importArchive(VolumeReference volume) throws IOException, RejectedException {
+    Snapshot snapshot = finder.read();
+    if (volume.getNode().isEmpty()) {
+      throw new RejectedException(Rejection.invalid("specify the node to import the volume to"));
+    }
+    VolumeControl copy = finder.currentCopy(snapshot, volume);
+    checkImport(copy, snapshot);
+    VolumeStream node = start(copy, VolumeInvitation.newBuilder().setRole(Role.IMPORT));
+    TransferBroker.relay(client.frames, node, _ -> {});
+    node.receive(KindCase.DONE);
+    checkImport(copy, finder.read());
+    node.send(VolumeProtocol.INSTALL);
+    node.receive(KindCase.DONE);
+    state.submit(copy.imported()).toCompletableFuture().join();
+    LOG.info("imported volume {} to node {}", copy.name(), nodeName(copy));
+    client.frames.send(VolumeProtocol.DONE);
+  }
+
+  private static void checkImport(VolumeControl copy, Snapshot snapshot) throws RejectedException {
+    Optional<Rejection> refusal = copy.refusalOfImport(snapshot);
+    if (refusal.isPresent()) {
+      throw new RejectedException(refusal.get());
+    }
+  }
+
+  private VolumeStream start(VolumeControl copy, VolumeInvitation.Builder invitation)
+      throws IOException {
+    VolumeStream node = transfer.invite(copy.node(), invitation.setName(copy.name()));
+    VolumeTransferStarted started = node.receive(KindCase.STARTED).getStarted();
+    client.frames.send(
+        VolumeFrame.newBuilder().setStarted(started.toBuilder().setNodeName(nodeName(copy))).build());
+    return node;
+  }
+
+  private String nodeName(VolumeControl copy) {
+    return state.snapshot().nodeName(copy.node());
+  }
+}

@@ -1,0 +1,124 @@
+package dev.swarm.manager.volume;
+
+import dev.swarm.core.control.Refuse;
+import dev.swarm.core.control.node.NodeQueries;
+import dev.swarm.core.model.Node;
+import dev.swarm.core.model.NodeId;
+import dev.swarm.core.model.NodeVolume;
+import dev.swarm.core.plan.Rejection;
+import dev.swarm.core.plan.Rejection.RejectedException;
+import dev.swarm.core.plan.Requests;
+import dev.swarm.core.port.Clock;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.volume.VolumeChanges;
+import dev.swarm.core.volume.Volumes;
+import dev.swarm.core.volume.move.VolumeControl;
+import dev.swarm.core.volume.move.VolumeReport;
+import dev.swarm.core.wire.VolumeProtocol;
+import dev.swarm.manager.dispatcher.AgentRequests;
+import dev.swarm.v1.ListVolumesRequest;
+import dev.swarm.v1.ListVolumesResponse;
+import dev.swarm.v1.VolumeCopy;
+import dev.swarm.v1.VolumeReference;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.Semaphore;
+
+/** Finds the copies of volumes in the cluster state and on the nodes. Blocks. */
+record VolumeFinder(Requests state, AgentRequests agents, Clock clock) {
+  private static final Duration TIME_LIMIT = Duration.ofSeconds(10);
+  private static final Duration TIME_LIMIT_WITH_SIZES = Duration.ofMinutes(2);
+  private static final int CONCURRENT_REQUESTS_MAX = 64;
+  private static final int NAMED_NODES_MAX = 5;
+
+  /** Returns the latest state, if its feature level has volumes. */
+  Snapshot read() throws RejectedException {
+    Snapshot snapshot = state.read().toCompletableFuture().join();
+    Optional<Rejection> tooOld = VolumeChanges.refusalOfLevel(snapshot);
+    if (tooOld.isPresent()) {
+      throw new RejectedException(tooOld.get());
+    }
+    return snapshot;
+  }
+
+  /** Resolves a node, which may have been removed if it has a recorded copy. Empty gives none. */
+  static NodeId node(Snapshot snapshot, String reference) throws RejectedException {
+    NodeId id = new NodeId(reference);
+    return id.isNone() || snapshot.volumeIndex().byNode().contains(id)
+        ? id
+        : NodeQueries.resolve(snapshot, reference);
+  }
+
+  ListVolumesResponse list(Snapshot snapshot, ListVolumesRequest request) throws RejectedException {
+    NodeId selected = node(snapshot, request.getNode());
+    long deadline =
+        clock.nanoTime() + (request.getSizes() ? TIME_LIMIT_WITH_SIZES : TIME_LIMIT).toNanos();
+    Map<NodeId, List<VolumeCopy>> reports = new ConcurrentHashMap<>();
+    Set<String> warnings = new ConcurrentSkipListSet<>();
+    Semaphore permits = new Semaphore(CONCURRENT_REQUESTS_MAX);
+    for (Node node : snapshot.nodes().values()) {
+      if (selected.isNone() || selected.equals(node.id())) {
+        permits.acquireUninterruptibly();
+        Duration left = Duration.ofNanos(Math.max(0, deadline - clock.nanoTime()));
+        agents
+            .ask(node.id(), VolumeProtocol.LIST, request, left)
+            .whenComplete(
+                (answer, failure) -> {
+                  if (failure == null) {
+                    reports.put(node.id(), answer.getCopiesList());
+                  } else {
+                    warnings.add(
+                        "node %s did not report its volumes: %s"
+                            .formatted(node.name(), TransferBroker.explain(failure)));
+                  }
+                  permits.release();
+                });
+      }
+    }
+    permits.acquireUninterruptibly(CONCURRENT_REQUESTS_MAX);
+    return ListVolumesResponse.newBuilder()
+        .addAllCopies(VolumeReport.copies(snapshot, request.getName(), selected, reports))
+        .addAllWarnings(warnings)
+        .build();
+  }
+
+  /** Returns the copy on the given node, or else the only current copy, or else the only copy. */
+  VolumeControl currentCopy(Snapshot snapshot, VolumeReference volume) throws RejectedException {
+    List<NodeVolume> current =
+        Volumes.named(snapshot, volume.getName()).stream()
+            .filter(copy -> copy.state() == NodeVolume.State.CURRENT)
+            .toList();
+    return volume.getNode().isEmpty() && current.size() == 1
+        ? new VolumeControl(volume.getName(), current.getFirst().node())
+        : onlyCopy(snapshot, volume);
+  }
+
+  /** Returns the copy on the given node, which need not exist, or else the only copy. */
+  VolumeControl onlyCopy(Snapshot snapshot, VolumeReference volume) throws RejectedException {
+    String name = volume.getName();
+    Optional<String> problem = VolumeProtocol.nameProblem(name);
+    if (problem.isPresent()) {
+      throw new RejectedException(Refuse.invalid(problem.get()));
+    }
+    if (!volume.getNode().isEmpty()) {
+      return new VolumeControl(name, node(snapshot, volume.getNode()));
+    }
+    List<VolumeCopy> copies =
+        list(snapshot, ListVolumesRequest.newBuilder().setName(name).build()).getCopiesList();
+    if (copies.size() == 1) {
+      return new VolumeControl(name, new NodeId(copies.getFirst().getNodeId()));
+    }
+    List<String> nodes = copies.stream().limit(NAMED_NODES_MAX).map(VolumeCopy::getNodeName).toList();
+    throw new RejectedException(
+        copies.isEmpty()
+            ? Refuse.notFound("volume", name)
+            : Refuse.invalid(
+                "volume %s exists on %d nodes, including %s; specify the node"
+                    .formatted(name, copies.size(), String.join(", ", nodes))));
+  }
+}
