@@ -1,7 +1,205 @@
 package dev.swarm.worker.volume.files;
 
-import java.io.*;
+import dev.swarm.worker.volume.files.Entry.Kind;
+import java.io.DataInputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
- public final class TreeReceiver implements AutoCloseable { public static TreeReceiver open(Path emptyDirectory, Path scratchDirectory) throws IOException { throw new UnsupportedOperationException(); }
-public boolean receivePass(InputStream in) throws IOException { throw new UnsupportedOperationException(); }
-@Override public void close() {} }
+import java.security.MessageDigest;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Builds a copy of a volume from the passes of an untrusted {@link TreeSender}. It verifies the
+ * copy with hashes of the data that it wrote, so nothing else may write to the directory meanwhile.
+ *
+ * <p>Calls block and must not overlap. To end a call, close its stream or interrupt its thread.
+ * After a failure, the caller must discard the directory's content.
+ */
+public final class TreeReceiver implements AutoCloseable {
+  private final TreeWriter writer;
+  private final Manifest manifest;
+  private final byte[] block = new byte[Manifest.BLOCK_BYTES];
+  private boolean last;
+
+  /** The record of the regular file that the next blocks belong to. */
+  private byte @Nullable [] fileRecord;
+
+  /** That file, once the pass has changed it. */
+  private TreeWriter.@Nullable Target target;
+
+  private TreeReceiver(TreeWriter writer, Manifest manifest) {
+    this.writer = writer;
+    this.manifest = manifest;
+  }
+
+  /** The scratch directory must exist. Its files never have lasting names. */
+  public static TreeReceiver open(Path emptyDirectory, Path scratchDirectory) throws IOException {
+    Manifest manifest = new Manifest(scratchDirectory);
+    return new TreeReceiver(TreeWriter.open(emptyDirectory, scratchDirectory), manifest);
+  }
+
+  /**
+   * Reads exactly one pass and syncs it to disk. Returns true after the last pass, when the tree is
+   * complete and verified against the sender's.
+   */
+  public boolean receivePass(InputStream in) throws IOException {
+    try {
+      receive(PassFormat.input(in));
+    } catch (EOFException e) {
+      throw new IOException("cannot receive the volume: the sender's data ended early", e);
+    }
+    if (last) {
+      writer.finish();
+    } else {
+      writer.sync();
+    }
+    manifest.confirmPass();
+    return last;
+  }
+
+  private void receive(DataInputStream in) throws IOException {
+    if (in.readUnsignedByte() != PassFormat.VERSION) {
+      throw new IOException(
+          "cannot receive the volume: the sender uses an unknown format; run the same version on both nodes");
+    }
+    int flag = in.readUnsignedByte();
+    require(flag <= 1);
+    last = flag == 1;
+    manifest.beginPass(last);
+    for (int operation = in.readByte(); operation != PassFormat.END; operation = in.readByte()) {
+      Linux.checkInterrupt();
+      switch (operation) {
+        case PassFormat.KEEP -> {
+          for (int count = in.readInt(); count > 0; count--) {
+            keep();
+          }
+        }
+        case PassFormat.REMOVE -> remove();
+        case PassFormat.CREATE, PassFormat.UPDATE ->
+            receiveEntry(in, operation == PassFormat.UPDATE);
+        case PassFormat.WRITE, PassFormat.OVERWRITE ->
+            receiveBlock(in, operation == PassFormat.OVERWRITE);
+        default -> throw malformed();
+      }
+    }
+    finishFile();
+    byte[] digest = new byte[Manifest.HASH_BYTES];
+    in.readFully(digest);
+    require(manifest.atEnd() && in.read() < 0);
+    if (!MessageDigest.isEqual(digest, manifest.endPass())) {
+      throw new IOException(
+          "cannot receive the volume: the copy's checksum differs from the sender's");
+    }
+  }
+
+  private void keep() throws IOException {
+    require(!manifest.atEnd());
+    byte[] record = manifest.head();
+    if (!manifest.atBlock()) {
+      beginEntry(record);
+      if (record[0] == Kind.HARD_LINK.flag) {
+        writer.create(Entry.decode(record)); // this pass may have replaced the link's target
+      }
+    }
+    manifest.add(record);
+    manifest.advance();
+  }
+
+  private void remove() throws IOException {
+    require(!manifest.atEnd());
+    if (manifest.atBlock()) {
+      target().erase(manifest.blockOffset(), manifest.blockLength());
+      manifest.advance();
+    } else {
+      finishFile();
+      Entry entry = Entry.decode(manifest.head());
+      writer.remove(entry);
+      manifest.skipTree(entry);
+    }
+  }
+
+  private void receiveEntry(DataInputStream in, boolean update) throws IOException {
+    int length = in.readInt();
+    require(length > 0 && length <= Entry.ENCODED_BYTES_MAX);
+    byte[] record = new byte[length];
+    in.readFully(record);
+    Entry entry = Entry.decode(record);
+    beginEntry(record);
+    if (update) {
+      require(!manifest.atEnd() && manifest.head()[0] == record[0]);
+      require(Entry.decode(manifest.head()).path().equals(entry.path()));
+      manifest.advance();
+    }
+    if (entry.kind() == Kind.FILE) {
+      target = update ? writer.updateFile(entry) : writer.createFile(entry);
+    } else {
+      writer.create(entry);
+    }
+    manifest.add(record);
+  }
+
+  private void receiveBlock(DataInputStream in, boolean overwrite) throws IOException {
+    long offset = in.readLong();
+    int length = in.readInt();
+    require(length > 0 && length <= block.length);
+    in.readFully(block, 0, length);
+    if (overwrite) {
+      require(
+          manifest.atBlock()
+              && manifest.blockOffset() == offset
+              && manifest.blockLength() == length);
+      manifest.advance();
+    }
+    target().write(offset, block, length);
+    manifest.add(manifest.block(offset, ByteBuffer.wrap(block, 0, length)));
+  }
+
+  private void beginEntry(byte[] record) throws IOException {
+    finishFile();
+    if (record[0] == Kind.FILE.flag) {
+      fileRecord = record;
+    } else if (record[0] == Kind.DIRECTORY.flag && last) {
+      writer.deferMetadata(Entry.decode(record));
+    }
+  }
+
+  private TreeWriter.Target target() throws IOException {
+    if (target == null) {
+      if (fileRecord == null) {
+        throw malformed();
+      }
+      target = writer.updateFile(Entry.decode(fileRecord));
+    }
+    return target;
+  }
+
+  private void finishFile() throws IOException {
+    if (target != null) {
+      target.finish();
+      target.close();
+    }
+    target = null;
+    fileRecord = null;
+  }
+
+  private static void require(boolean condition) throws IOException {
+    if (!condition) {
+      throw malformed();
+    }
+  }
+
+  private static IOException malformed() {
+    return new IOException("cannot receive the volume: the sender's data is malformed");
+  }
+
+  @Override
+  public void close() {
+    if (target != null) {
+      target.close();
+    }
+    writer.close();
+    manifest.close();
+  }
+}

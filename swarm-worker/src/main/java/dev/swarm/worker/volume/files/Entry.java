@@ -1,0 +1,146 @@
+package dev.swarm.worker.volume.files;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A file's name and metadata. All strings in this package hold one byte per character, because
+ * Linux does not require names to be text.
+ *
+ * @param path relative to the volume; empty for the volume's own directory
+ * @param size the length of a regular file, otherwise 0
+ * @param target a symbolic link's content, or the path of the earlier entry that a hard link shares
+ */
+record Entry(
+    String path,
+    Kind kind,
+    int mode,
+    int uid,
+    int gid,
+    long seconds,
+    int nanos,
+    long size,
+    int major,
+    int minor,
+    String target,
+    SortedMap<String, String> xattrs) {
+
+  /** Limits the open directories of a walk. */
+  static final int DEPTH_MAX = 256;
+
+  static final int XATTR_BYTES_MAX = 1 << 20;
+  static final int ENCODED_BYTES_MAX = 2 * XATTR_BYTES_MAX;
+
+  /** A file type, with its flag in a tar header and its bits in a mode. */
+  enum Kind {
+    FILE('0', 0100000),
+    HARD_LINK('1', -1),
+    SYMLINK('2', 0120000),
+    CHARACTER_DEVICE('3', 0020000),
+    BLOCK_DEVICE('4', 0060000),
+    DIRECTORY('5', 0040000),
+    FIFO('6', 0010000);
+
+    private static final Kind[] ALL = values();
+    final byte flag;
+    final int bits;
+
+    Kind(char flag, int bits) {
+      this.flag = (byte) flag;
+      this.bits = bits;
+    }
+
+    /** Returns null for a socket. */
+    static @Nullable Kind ofMode(int mode) {
+      for (Kind kind : ALL) {
+        if (kind.bits == (mode & 0170000)) {
+          return kind;
+        }
+      }
+      return null;
+    }
+
+    static Kind ofFlag(byte flag) throws IOException {
+      for (Kind kind : ALL) {
+        if (kind.flag == flag) {
+          return kind;
+        }
+      }
+      throw new IOException(
+          "cannot read an entry of the unsupported type " + quote("" + (char) (flag & 0xff)));
+    }
+  }
+
+  /** The first byte is the flag of the entry's kind. */
+  byte[] encode() {
+    int length = 49 + path.length() + target.length();
+    for (Map.Entry<String, String> xattr : xattrs.entrySet()) {
+      length += 8 + xattr.getKey().length() + xattr.getValue().length();
+    }
+    ByteBuffer out = ByteBuffer.allocate(length).put(kind.flag);
+    put(out, path).putInt(mode).putInt(uid).putInt(gid).putLong(seconds).putInt(nanos);
+    put(out.putLong(size).putInt(major).putInt(minor), target);
+    xattrs.forEach((name, value) -> put(put(out, name), value));
+    return out.array();
+  }
+
+  static Entry decode(byte[] bytes) throws IOException {
+    try {
+      ByteBuffer in = ByteBuffer.wrap(bytes);
+      Kind kind = Kind.ofFlag(in.get());
+      Entry entry =
+          new Entry(
+              get(in),
+              kind,
+              in.getInt(),
+              in.getInt(),
+              in.getInt(),
+              in.getLong(),
+              in.getInt(),
+              in.getLong(),
+              in.getInt(),
+              in.getInt(),
+              get(in),
+              new TreeMap<>());
+      while (in.hasRemaining()) {
+        entry.xattrs.put(get(in), get(in));
+      }
+      return entry;
+    } catch (BufferUnderflowException e) {
+      throw new IOException("cannot read a file's metadata: the record is malformed", e);
+    }
+  }
+
+  private static ByteBuffer put(ByteBuffer out, String bytes) {
+    return out.putInt(bytes.length()).put(bytes.getBytes(ISO_8859_1));
+  }
+
+  private static String get(ByteBuffer in) {
+    int length = in.getInt();
+    if (length < 0 || length > in.remaining()) {
+      throw new BufferUnderflowException();
+    }
+    byte[] bytes = new byte[length];
+    in.get(bytes);
+    return new String(bytes, ISO_8859_1);
+  }
+
+  /** Compares paths in the order of a walk, in which a directory's content directly follows it. */
+  static int compare(String a, String b) {
+    return a.replace('/', '\0').compareTo(b.replace('/', '\0'));
+  }
+
+  /** Makes an untrusted name safe to print. */
+  static String quote(String bytes) {
+    String text = new String(bytes.getBytes(ISO_8859_1), 0, Math.min(bytes.length(), 300), UTF_8);
+    return "'" + (text.isEmpty() ? "." : text.replaceAll("\\p{Cc}", "?")) + "'";
+  }
+}

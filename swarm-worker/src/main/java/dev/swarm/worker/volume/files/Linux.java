@@ -1,0 +1,188 @@
+package dev.swarm.worker.volume.files;
+
+import static java.lang.foreign.ValueLayout.ADDRESS;
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+import static java.lang.foreign.ValueLayout.JAVA_LONG;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.Linker;
+import java.lang.foreign.MemoryLayout;
+import java.lang.foreign.MemorySegment;
+import java.lang.invoke.MethodHandle;
+import java.lang.ref.Reference;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.Collections;
+
+/**
+ * Makes system calls for one thread at a time. Calls go by number, because glibc 2.28 has no
+ * function for getdents64 and a single method handle then serves all of them.
+ */
+final class Linux {
+  static final int ENOENT = 2;
+  static final int ENXIO = 6;
+  static final int EEXIST = 17;
+  static final int EISDIR = 21;
+  static final int ENODATA = 61;
+  static final int EOPNOTSUPP = 95;
+  private static final int EINTR = 4;
+
+  static final boolean ARM64 = System.getProperty("os.arch").equals("aarch64");
+
+  /** The kernel's limit for an extended attribute's value and for a file's list of their names. */
+  static final int BUFFER_BYTES = 64 << 10;
+
+  private static final int TEXT_BYTES = 4096;
+  private static final MemoryLayout STATE = Linker.Option.captureStateLayout();
+  private static final long ERRNO =
+      STATE.byteOffset(MemoryLayout.PathElement.groupElement("errno"));
+
+  /** A system call, with its numbers on x86-64 and arm64. */
+  enum Call {
+    CLOSE(3, 57),
+    FALLOCATE(285, 47),
+    FCHMOD(91, 52),
+    FCHMODAT(268, 53),
+    FCHOWNAT(260, 54),
+    FGETXATTR(193, 10),
+    FLISTXATTR(196, 13),
+    FTRUNCATE(77, 46),
+    GETDENTS64(217, 61),
+    GETXATTR(191, 8),
+    LINKAT(265, 37),
+    LISTXATTR(194, 11),
+    LSEEK(8, 62),
+    MKDIRAT(258, 34),
+    MKNODAT(259, 33),
+    OPENAT(257, 56),
+    PREAD64(17, 67),
+    PWRITE64(18, 68),
+    READLINKAT(267, 78),
+    REMOVEXATTR(197, 14),
+    SETXATTR(188, 5),
+    STATX(332, 291),
+    SYMLINKAT(266, 36),
+    SYNC_FILE_RANGE(277, 84),
+    SYNCFS(306, 267),
+    UNLINKAT(263, 35),
+    UTIMENSAT(280, 88);
+
+    private final long number;
+
+    Call(int amd64, int arm64) {
+      number = ARM64 ? arm64 : amd64;
+    }
+  }
+
+  /** A system call failed. */
+  static final class Failure extends IOException {
+    private static final long serialVersionUID = 1;
+    final int errno;
+
+    Failure(String operation, String path, long result) {
+      super("cannot " + operation + " " + Entry.quote(path) + ": " + describe((int) -result));
+      errno = (int) -result;
+    }
+  }
+
+  /** Linked on first use, which is after the check of the platform. */
+  private static final class Functions {
+    static final MethodHandle SYSCALL =
+        link(
+            "syscall",
+            FunctionDescriptor.of(
+                JAVA_LONG, Collections.nCopies(7, JAVA_LONG).toArray(MemoryLayout[]::new)),
+            Linker.Option.captureCallState("errno"),
+            Linker.Option.firstVariadicArg(1));
+    static final MethodHandle STRERROR = link("strerror", FunctionDescriptor.of(ADDRESS, JAVA_INT));
+
+    @SuppressWarnings("restricted")
+    private static MethodHandle link(
+        String name, FunctionDescriptor type, Linker.Option... options) {
+      Linker linker = Linker.nativeLinker();
+      return linker.downcallHandle(linker.defaultLookup().findOrThrow(name), type, options);
+    }
+  }
+
+  /** Holds the structure or data of the current call. */
+  final ByteBuffer buffer = allocate(BUFFER_BYTES);
+
+  final long bufferAddress = address(buffer);
+  private final ByteBuffer texts = allocate(2 * TEXT_BYTES);
+  private final long textsAddress = address(texts);
+  private final MemorySegment state = Arena.ofAuto().allocate(STATE);
+  private int textOffset;
+
+  Linux() throws IOException {
+    if (!System.getProperty("os.name").equals("Linux")
+        || !(ARM64 || System.getProperty("os.arch").equals("amd64"))) {
+      throw new IOException("cannot access a volume's files: this needs Linux on x86-64 or arm64");
+    }
+  }
+
+  static ByteBuffer allocate(int bytes) {
+    return ByteBuffer.allocateDirect(bytes).order(ByteOrder.nativeOrder());
+  }
+
+  static long address(ByteBuffer direct) {
+    return MemorySegment.ofBuffer(direct).address();
+  }
+
+  /** Returns the address of a C string. The last two strings are valid. */
+  long text(String bytes) throws IOException {
+    if (bytes.length() >= TEXT_BYTES || bytes.indexOf(0) >= 0) {
+      throw new IOException(
+          "cannot use the name " + Entry.quote(bytes) + ": it is too long or contains a NUL byte");
+    }
+    textOffset ^= TEXT_BYTES;
+    texts.put(textOffset, bytes.getBytes(ISO_8859_1)).put(textOffset + bytes.length(), (byte) 0);
+    return textsAddress + textOffset;
+  }
+
+  /** Returns the first bytes of the buffer. */
+  String result(long length) {
+    byte[] bytes = new byte[(int) length];
+    buffer.get(0, bytes);
+    return new String(bytes, ISO_8859_1);
+  }
+
+  /** Returns the call's result, or the negated error number. */
+  long call(Call call, long a, long b, long c, long d, long e) {
+    try {
+      while (true) {
+        long result = (long) Functions.SYSCALL.invokeExact(state, call.number, a, b, c, d, e, 0L);
+        if (result != -1) {
+          return result;
+        }
+        int errno = state.get(JAVA_INT, ERRNO);
+        if (errno != EINTR || call == Call.CLOSE) {
+          return -errno;
+        }
+      }
+    } catch (Throwable t) {
+      throw new IllegalStateException("cannot make the system call " + call, t);
+    } finally {
+      Reference.reachabilityFence(this);
+    }
+  }
+
+  /** System calls ignore Java's interrupts, so each loop over files or blocks must call this. */
+  static void checkInterrupt() throws InterruptedIOException {
+    if (Thread.currentThread().isInterrupted()) {
+      throw new InterruptedIOException("the operation on the volume's files was cancelled");
+    }
+  }
+
+  @SuppressWarnings("restricted")
+  private static String describe(int errno) {
+    try {
+      return ((MemorySegment) Functions.STRERROR.invokeExact(errno)).reinterpret(1024).getString(0);
+    } catch (Throwable t) {
+      throw new IllegalStateException("cannot describe error number " + errno, t);
+    }
+  }
+}

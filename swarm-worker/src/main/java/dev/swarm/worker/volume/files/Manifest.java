@@ -1,0 +1,148 @@
+package dev.swarm.worker.volume.files;
+
+import dev.swarm.core.pki.NativeCrypto;
+import java.io.BufferedOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.security.DigestOutputStream;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.security.Provider;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Describes the tree that a pass produces, as records in the order of a walk: each entry, followed
+ * by the hashes of its data. During a pass, the sender and the receiver each read their previous
+ * manifest and write the next one. Equal digests prove that the receiver wrote what the sender
+ * read.
+ */
+final class Manifest implements AutoCloseable {
+  static final int HASH_BYTES = 32;
+
+  /** Small enough that scattered writes of database pages cause little extra traffic. */
+  static final int BLOCK_BYTES = 16 << 10;
+
+  private static final byte BLOCK = 'b';
+  private static final byte[] END = {};
+
+  private final Path scratchDirectory;
+  private final MessageDigest blockDigest = sha256();
+  private final MessageDigest digest = sha256();
+  private @Nullable ScratchFile previous;
+  private @Nullable ScratchFile next;
+  private @Nullable DataInputStream in;
+  private DataOutputStream out = new DataOutputStream(OutputStream.nullOutputStream());
+  private byte[] head = END;
+  private boolean ready = true;
+
+  Manifest(Path scratchDirectory) {
+    this.scratchDirectory = scratchDirectory;
+  }
+
+  void beginPass(boolean last) throws IOException {
+    if (!ready) {
+      throw new IOException("cannot continue the copy: it has already ended or failed");
+    }
+    ready = false;
+    next = last ? null : new ScratchFile(scratchDirectory);
+    OutputStream file = next == null ? OutputStream.nullOutputStream() : next.output();
+    out =
+        new DataOutputStream(
+            new BufferedOutputStream(new DigestOutputStream(file, digest), Linux.BUFFER_BYTES));
+    in = previous == null ? null : previous.input(0, Linux.BUFFER_BYTES);
+    advance();
+  }
+
+  /** Returns the digest of the new manifest. */
+  byte[] endPass() throws IOException {
+    add(END);
+    out.flush();
+    if (previous != null) {
+      previous.close();
+    }
+    previous = next;
+    return digest.digest();
+  }
+
+  /** Allows another pass, unless this pass was the last. */
+  void confirmPass() {
+    ready = previous != null;
+  }
+
+  /** The current record of the previous manifest. */
+  byte[] head() {
+    return head;
+  }
+
+  boolean atEnd() {
+    return head.length == 0;
+  }
+
+  boolean atBlock() {
+    return !atEnd() && head[0] == BLOCK;
+  }
+
+  long blockOffset() {
+    return ByteBuffer.wrap(head).getLong(1);
+  }
+
+  int blockLength() {
+    return ByteBuffer.wrap(head).getInt(1 + Long.BYTES);
+  }
+
+  void advance() throws IOException {
+    head = END;
+    if (in != null) {
+      head = new byte[in.readInt()];
+      in.readFully(head);
+    }
+  }
+
+  /** Advances past the current entry, its blocks and everything below it. */
+  void skipTree(Entry entry) throws IOException {
+    String prefix = entry.path() + "/";
+    do {
+      advance();
+    } while (atBlock() || (!atEnd() && Entry.decode(head).path().startsWith(prefix)));
+  }
+
+  void add(byte[] record) throws IOException {
+    out.writeInt(record.length);
+    out.write(record);
+  }
+
+  /** Returns the record for a block, and consumes {@code data}. */
+  byte[] block(long offset, ByteBuffer data) {
+    ByteBuffer record = ByteBuffer.allocate(1 + Long.BYTES + Integer.BYTES + HASH_BYTES);
+    record.put(BLOCK).putLong(offset).putInt(data.remaining());
+    blockDigest.update(data);
+    return record.put(blockDigest.digest()).array();
+  }
+
+  /** Prefers the native provider, because the JDK's SHA-256 is slow without the C2 compiler. */
+  private static MessageDigest sha256() {
+    try {
+      Provider provider = NativeCrypto.provider().orElse(null);
+      return provider == null
+          ? MessageDigest.getInstance("SHA-256")
+          : MessageDigest.getInstance("SHA-256", provider);
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("cannot hash a volume's files: SHA-256 is unavailable", e);
+    }
+  }
+
+  @Override
+  public void close() {
+    ready = false;
+    if (previous != null) {
+      previous.close();
+    }
+    if (next != null) {
+      next.close();
+    }
+  }
+}

@@ -1,0 +1,102 @@
+package dev.swarm.worker.volume.files;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import java.io.IOException;
+import java.math.BigInteger;
+import java.util.Arrays;
+
+/** The block that precedes each member of a tar archive. */
+final class TarHeader {
+  static final int BYTES = 512;
+  static final String USTAR = "ustar";
+  static final String XATTR_PREFIX = "SCHILY.xattr.";
+
+  /** A range of the block. */
+  record Field(int offset, int length) {}
+
+  static final Field NAME = new Field(0, 100);
+  static final Field MODE = new Field(100, 8);
+  static final Field UID = new Field(108, 8);
+  static final Field GID = new Field(116, 8);
+  static final Field SIZE = new Field(124, 12);
+  static final Field MTIME = new Field(136, 12);
+  static final Field CHECKSUM = new Field(148, 8);
+  static final int TYPE = 156;
+  static final Field LINK = new Field(157, 100);
+  static final Field MAGIC = new Field(257, 6);
+  static final Field VERSION = new Field(263, 2);
+  static final Field MAJOR = new Field(329, 8);
+  static final Field MINOR = new Field(337, 8);
+  static final Field PREFIX = new Field(345, 155);
+  static final Field GNU_REAL_SIZE = new Field(483, 12);
+
+  final byte[] bytes = new byte[BYTES];
+
+  static int padding(long size) {
+    return (int) (-size & (BYTES - 1));
+  }
+
+  static IOException malformed(String cause) {
+    return new IOException("cannot extract the archive: " + cause);
+  }
+
+  boolean isZero() {
+    return Arrays.equals(bytes, new byte[BYTES]);
+  }
+
+  String text(Field field) {
+    return untilNul(new String(bytes, field.offset, field.length, ISO_8859_1));
+  }
+
+  static String untilNul(String text) {
+    int end = text.indexOf(0);
+    return end < 0 ? text : text.substring(0, end);
+  }
+
+  /** Reads an octal number, or GNU's binary form, which the first bit marks. */
+  long number(Field field) throws IOException {
+    try {
+      if (bytes[field.offset] < 0) {
+        byte[] binary = Arrays.copyOfRange(bytes, field.offset, field.offset + field.length);
+        binary[0] = (byte) ((byte) (binary[0] << 1) >> 1);
+        return new BigInteger(binary).longValueExact();
+      }
+      String digits = text(field).trim();
+      return digits.isEmpty() ? 0 : Long.parseUnsignedLong(digits, 8);
+    } catch (NumberFormatException | ArithmeticException e) {
+      throw new IOException(
+          "cannot extract the archive: a header is damaged, or the data is not an uncompressed tar archive",
+          e);
+    }
+  }
+
+  /** Writes as much of the text as fits, and returns whether that was all. */
+  boolean put(Field field, String text) {
+    System.arraycopy(
+        text.getBytes(ISO_8859_1), 0, bytes, field.offset, Math.min(text.length(), field.length));
+    return text.length() <= field.length;
+  }
+
+  /** Writes the number if it fits and 0 otherwise, and returns whether it fits. */
+  boolean put(Field field, long number) {
+    boolean fits = number >>> (3 * (field.length - 1)) == 0;
+    long rest = fits ? number : 0;
+    for (int at = field.offset + field.length - 2; at >= field.offset; at--, rest >>= 3) {
+      bytes[at] = (byte) ('0' + (rest & 7));
+    }
+    return fits;
+  }
+
+  /** The sum of all bytes, with spaces in place of the checksum. */
+  long checksum() {
+    int sum = ' ' * CHECKSUM.length;
+    for (byte value : bytes) {
+      sum += value & 0xff;
+    }
+    for (int i = 0; i < CHECKSUM.length; i++) {
+      sum -= bytes[CHECKSUM.offset + i] & 0xff;
+    }
+    return sum;
+  }
+}

@@ -1,0 +1,208 @@
+package dev.swarm.worker.volume.files;
+
+import dev.swarm.worker.volume.files.Entry.Kind;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.Collections;
+
+/**
+ * Reads a volume that an untrusted container may be changing, in the order of {@link
+ * Entry#compare}. Skips sockets and mounted files, and reports a mounted directory as empty.
+ */
+final class TreeWalker {
+  /** The most that one read returns. */
+  static final int READ_BYTES = 256 << 10;
+
+  /** Which files a walk may omit. */
+  enum Tolerance {
+    /** Files that were removed or cannot be opened, because a later walk follows. */
+    UNREADABLE,
+    /** Files that were removed during the walk. */
+    REMOVED,
+    /** None. A file that changes while it is read is also an error. */
+    NONE
+  }
+
+  interface Visitor {
+    void visit(Entry entry, Source source) throws IOException;
+  }
+
+  private final Path scratchDirectory;
+  private final Tolerance tolerance;
+  private final Visitor visitor;
+  private final Descriptor descriptors;
+  private final HardLinks hardLinks;
+  private final ByteBuffer data = Linux.allocate(READ_BYTES);
+  private final long dataAddress = Linux.address(data);
+
+  private TreeWalker(
+      Path scratchDirectory,
+      Tolerance tolerance,
+      Visitor visitor,
+      Descriptor descriptors,
+      HardLinks hardLinks) {
+    this.scratchDirectory = scratchDirectory;
+    this.tolerance = tolerance;
+    this.visitor = visitor;
+    this.descriptors = descriptors;
+    this.hardLinks = hardLinks;
+  }
+
+  static void walk(Path volume, Path scratchDirectory, Tolerance tolerance, Visitor visitor)
+      throws IOException {
+    try (Descriptor root = Descriptor.root(volume);
+        Descriptor descriptors = Descriptor.root(Path.of("/proc/self/fd"));
+        HardLinks hardLinks = new HardLinks(scratchDirectory)) {
+      TreeWalker walker =
+          new TreeWalker(scratchDirectory, tolerance, visitor, descriptors, hardLinks);
+      Status status = root.status();
+      walker.visit(entry(root, status, Kind.DIRECTORY, ""), root, status, 0);
+    }
+  }
+
+  /** The content of the entry that is being visited, up to the size in the entry. */
+  final class Source {
+    private final Descriptor file;
+    private final Status status;
+
+    private Source(Descriptor file, Status status) {
+      this.file = file;
+      this.status = status;
+    }
+
+    long allocatedBytes() {
+      return status.allocated();
+    }
+
+    /** Returns the first offset from {@code offset} on that is not in a hole, or the size. */
+    long nextData(long offset) throws IOException {
+      return offset >= status.size() || isDense() ? offset : file.seek(offset, true, status.size());
+    }
+
+    /** Returns the end of the data that starts at {@code offset}. */
+    long nextHole(long offset) throws IOException {
+      // The lower limit guarantees progress if the container has just made a hole here.
+      return isDense()
+          ? status.size()
+          : Math.max(offset + 1, file.seek(offset, false, status.size()));
+    }
+
+    /** Saves two calls for most small files. In a large file, metadata blocks can hide a hole. */
+    private boolean isDense() {
+      return status.size() <= READ_BYTES && status.allocated() >= status.size();
+    }
+
+    /** The buffer is valid until the next read. Zeros fill in for a file that has shrunk. */
+    ByteBuffer read(long offset, int length) throws IOException {
+      Linux.checkInterrupt();
+      data.clear().limit(length);
+      int count = file.read(offset, dataAddress, length);
+      if (count < length) {
+        if (tolerance == Tolerance.NONE) {
+          throw changed(file);
+        }
+        data.put(count, new byte[length - count]);
+      }
+      return data;
+    }
+  }
+
+  private void visit(Entry entry, Descriptor file, Status status, int depth) throws IOException {
+    visitor.visit(entry, new Source(file, status));
+    if (entry.kind() == Kind.DIRECTORY) {
+      try (SortedNames names = new SortedNames(scratchDirectory)) {
+        try {
+          names.load(file);
+        } catch (Linux.Failure e) {
+          tolerate(e);
+          return;
+        }
+        for (String name = names.next(); name != null; name = names.next()) {
+          visitChild(file, status, name, depth + 1);
+        }
+      }
+    }
+    if (tolerance == Tolerance.NONE && file.status().changedSince(status)) {
+      throw changed(file);
+    }
+  }
+
+  private void visitChild(Descriptor parent, Status parentStatus, String name, int depth)
+      throws IOException {
+    Linux.checkInterrupt();
+    if (depth > Entry.DEPTH_MAX) {
+      throw new IOException(
+          "cannot read "
+              + Entry.quote(parent.path)
+              + ": it has more than "
+              + Entry.DEPTH_MAX
+              + " levels of directories");
+    }
+    boolean visited = false;
+    try (Descriptor pinned = parent.pin(name)) {
+      Status status = pinned.status();
+      Kind kind = status.kind();
+      boolean mount = status.isMountIn(parentStatus);
+      if (kind == null || (mount && kind != Kind.DIRECTORY)) {
+        return;
+      }
+      boolean shared = kind != Kind.DIRECTORY && status.links() > 1;
+      String target = shared ? hardLinks.find(status) : null;
+      if (target != null) {
+        kind = Kind.HARD_LINK;
+      } else {
+        target = kind == Kind.SYMLINK ? pinned.readLink() : "";
+      }
+      boolean readable = !mount && (kind == Kind.FILE || kind == Kind.DIRECTORY);
+      try (Descriptor file = readable ? pinned.reopen(descriptors, false) : pinned) {
+        Entry entry = entry(file, status, kind, target);
+        visited = true;
+        if (shared && kind != Kind.HARD_LINK) {
+          hardLinks.add(status, entry.path());
+        }
+        if (mount) {
+          visitor.visit(entry, new Source(file, status));
+        } else {
+          visit(entry, file, status, depth);
+        }
+      }
+    } catch (Linux.Failure e) {
+      if (visited) {
+        throw e;
+      }
+      tolerate(e);
+    }
+  }
+
+  private void tolerate(Linux.Failure failure) throws Linux.Failure {
+    if (tolerance == Tolerance.NONE
+        || (tolerance == Tolerance.REMOVED && failure.errno != Linux.ENOENT)) {
+      throw failure;
+    }
+  }
+
+  private static Entry entry(Descriptor file, Status status, Kind kind, String target)
+      throws IOException {
+    return new Entry(
+        file.path,
+        kind,
+        status.mode() & 07777,
+        status.uid(),
+        status.gid(),
+        status.seconds(),
+        status.nanos(),
+        kind == Kind.FILE ? status.size() : 0,
+        status.major(),
+        status.minor(),
+        target,
+        kind == Kind.HARD_LINK ? Collections.emptySortedMap() : file.xattrs());
+  }
+
+  private static IOException changed(Descriptor file) {
+    return new IOException(
+        "cannot copy "
+            + Entry.quote(file.path)
+            + ": it changed during the last pass; stop all programs that write to the volume");
+  }
+}

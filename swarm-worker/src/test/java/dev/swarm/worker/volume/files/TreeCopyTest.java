@@ -1,0 +1,224 @@
+package dev.swarm.worker.volume.files;
+
+import static java.lang.foreign.ValueLayout.JAVA_LONG;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.swarm.worker.volume.files.Entry.Kind;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InterruptedIOException;
+import java.io.OutputStream;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.UserDefinedFileAttributeView;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class TreeCopyTest {
+  @TempDir Path work;
+  private Path volume;
+  private Path copy;
+
+  @BeforeEach
+  void createDirectories() throws IOException {
+    volume = TestTrees.directory(work);
+    copy = TestTrees.directory(work);
+  }
+
+  private interface Edit {
+    void run() throws Exception;
+  }
+
+  /** Copies in two passes with an edit between them, and returns the size of the second pass. */
+  private int copyAround(Edit edit) throws Exception {
+    try (TreeSender sender = TreeSender.open(volume, work);
+        TreeReceiver receiver = TreeReceiver.open(copy, work)) {
+      ByteArrayOutputStream out = new ByteArrayOutputStream();
+      sender.sendPass(out, false);
+      int first = out.size();
+      edit.run();
+      sender.sendPass(out, true);
+      out.write(42);
+      InputStream in = new ByteArrayInputStream(out.toByteArray());
+      assertFalse(receiver.receivePass(in));
+      assertTrue(receiver.receivePass(in));
+      assertEquals(42, in.read());
+      assertEquals(TestTrees.describe(volume), TestTrees.describe(copy));
+      return out.size() - first;
+    }
+  }
+
+  @Test
+  void keepsEveryKindOfFileAndMetadata() throws Exception {
+    TestTrees.populate(volume);
+    copyAround(
+        () -> {
+          Files.getFileAttributeView(volume.resolve("hard"), UserDefinedFileAttributeView.class)
+              .write("new", ByteBuffer.allocate(1));
+          try (Descriptor root = Descriptor.root(volume);
+              Descriptor file = root.pin("tail")) {
+            file.removeXattr("system.posix_acl_access");
+          }
+          TestTrees.run(volume, "touch", "program");
+        });
+    TestTrees.assertSparse(copy);
+    assertEquals(Map.of("user.root", "\1"), TestTrees.xattrs(copy).get(""));
+    if (TestTrees.ROOT) {
+      assertEquals(Map.of("trusted.link", "\2"), TestTrees.xattrs(copy).get("soft"));
+      assertTrue(
+          TestTrees.xattrs(copy)
+              .getOrDefault("program", Map.of())
+              .containsKey("security.capability"));
+    }
+  }
+
+  @Test
+  void sendsOnlyTheBlockThatAMappedWriteChangedWithoutChangingTheTime() throws Exception {
+    Path file = volume.resolve("table");
+    TestTrees.write(file, 0, 1 << 20, new Random(1));
+    try (Arena arena = Arena.ofConfined();
+        FileChannel channel =
+            FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+      MemorySegment mapped = channel.map(FileChannel.MapMode.READ_WRITE, 0, 1 << 20, arena);
+      mapped.set(JAVA_LONG, 500_000, 1);
+      FileTime time = Files.getLastModifiedTime(file);
+      int bytes =
+          copyAround(
+              () -> {
+                mapped.set(JAVA_LONG, 500_000, 2);
+                Files.setLastModifiedTime(file, time); // a writeback may have intervened
+              });
+      assertEquals(1, bytes / Manifest.BLOCK_BYTES);
+    }
+  }
+
+  @Test
+  void aDirectoryThatIsSortedOnDiskIsNotSentAgain() throws Exception {
+    Path file = Files.createFile(volume.resolve("file"));
+    for (int i = 0; i < 7_000; i++) {
+      Files.createLink(volume.resolve(i + "x".repeat(250)), file);
+    }
+    List<String> names = new ArrayList<>();
+    TreeWalker.walk(volume, work, TreeWalker.Tolerance.NONE, (entry, _) -> names.add(entry.path()));
+    assertEquals(
+        TestTrees.list(volume).stream().map(path -> volume.relativize(path).toString()).toList(),
+        names);
+    try (TreeSender sender = TreeSender.open(volume, work)) {
+      sender.sendPass(OutputStream.nullOutputStream(), false);
+      assertTrue(TestTrees.pass(sender, true).length < 100);
+    }
+  }
+
+  @Test
+  void theSizeOmitsHolesSocketsAndRepeatedLinks() throws IOException {
+    assertEquals(new TreeSize(0, 0), TreeSize.of(volume));
+    TestTrees.write(volume.resolve("file"), 1 << 30, 1 << 20, new Random(1));
+    Files.createLink(volume.resolve("link"), volume.resolve("file"));
+    try (ServerSocketChannel socket = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
+      socket.bind(UnixDomainSocketAddress.of(volume.resolve("socket")));
+    }
+    TreeSize size = TreeSize.of(volume);
+    assertEquals(2, size.files());
+    assertEquals(1, size.bytes() >> 20);
+  }
+
+  @Test
+  void linksThatReplaceFilesDuringAWalkAreNotFollowed() throws IOException {
+    Path outside = TestTrees.directory(work);
+    Files.writeString(outside.resolve("b"), "canary");
+    Path directory = Files.createDirectory(volume.resolve("d"));
+    Files.createFile(directory.resolve("a"));
+    Files.createFile(directory.resolve("b"));
+    Files.createDirectory(volume.resolve("e"));
+    Files.createFile(volume.resolve("f"));
+    Files.createFile(volume.resolve("g"));
+    List<String> seen = new ArrayList<>();
+    TreeWalker.walk(
+        volume,
+        work,
+        TreeWalker.Tolerance.REMOVED,
+        (entry, _) -> {
+          seen.add(entry.path() + " " + (entry.kind() == Kind.FILE ? entry.size() : entry.kind()));
+          if (entry.path().equals("d/a")) {
+            Files.move(directory, volume.resolve("moved"));
+            for (String name : List.of("e", "f", "g")) {
+              Files.delete(volume.resolve(name));
+            }
+            Files.createSymbolicLink(directory, outside);
+            Files.createSymbolicLink(volume.resolve("e"), outside);
+            Files.createSymbolicLink(volume.resolve("f"), outside.resolve("b"));
+          }
+        });
+    assertEquals(
+        List.of(" DIRECTORY", "d DIRECTORY", "d/a 0", "d/b 0", "e SYMLINK", "f SYMLINK"), seen);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aFileThatShrinksWhileItIsReadFailsOnlyTheLastPass(boolean last) throws IOException {
+    Path file = volume.resolve("file");
+    TestTrees.write(file, 0, 1 << 20, new Random(1));
+    OutputStream shrinking =
+        new OutputStream() {
+          @Override
+          public void write(int value) throws IOException {
+            TestTrees.resize(file, 0);
+          }
+
+          @Override
+          public void write(byte[] bytes, int start, int length) throws IOException {
+            write(0);
+          }
+        };
+    try (TreeSender sender = TreeSender.open(volume, work)) {
+      if (last) {
+        String message =
+            assertThrows(IOException.class, () -> sender.sendPass(shrinking, true)).toString();
+        assertTrue(message.contains("'file': it changed"), message);
+      } else {
+        sender.sendPass(shrinking, false);
+        assertTrue(TestTrees.pass(sender, true).length < 1000);
+      }
+    }
+  }
+
+  @Test
+  void anInterruptEndsAPassAndTheSenderRefusesAnother() throws IOException {
+    try (TreeSender sender = TreeSender.open(volume, work)) {
+      Thread.currentThread().interrupt();
+      try {
+        assertThrows(InterruptedIOException.class, () -> TestTrees.pass(sender, false));
+      } finally {
+        assertTrue(Thread.interrupted());
+      }
+      assertThrows(IOException.class, () -> TestTrees.pass(sender, true));
+    }
+  }
+
+  @Test
+  void aDestinationWithFilesIsRefused() throws IOException {
+    Files.createFile(copy.resolve("data"));
+    assertThrows(IOException.class, () -> TreeReceiver.open(copy, work));
+  }
+}
