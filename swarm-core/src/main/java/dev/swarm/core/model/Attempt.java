@@ -14,7 +14,7 @@ import java.time.Duration;
  * @param endedAtMillis when the task was reported ended, likewise
  * @param cause why the task was created or, once it is marked for shutdown, why it was stopped
  * @param volumeLeftOn the node that last held the slot's node-local volume, if the task was
- *     assigned to another; otherwise {@link NodeId#NONE}. Like the cause, it is only shown to users
+ *     assigned to another; otherwise {@link NodeId#NONE}
  */
 @PublicApi
 public record Attempt(

@@ -56,7 +56,8 @@ public sealed interface Cause {
     KEYS_AGED("gossip key rotation is due"),
     REBALANCED("rebalanced"),
     RESTARTED("restart requested"),
-    MOVE_CANCELLED("the move or restart was cancelled");
+    MOVE_CANCELLED("the move or restart was cancelled"),
+    VOLUME_CHANGED("its volume is being moved or replaced");
 
     private final String words;
 

@@ -2,8 +2,11 @@ package dev.swarm.core.spec;
 
 import docker.swarmkit.v1.Driver;
 import docker.swarmkit.v1.Mount;
+import docker.swarmkit.v1.NodeDescription;
 import docker.swarmkit.v1.TaskSpec;
+import docker.swarmkit.v1.VolumeDescription;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /** The kind of persistent storage that a task writes: none, shared or node-local. */
@@ -61,15 +64,37 @@ public enum Storage {
 
   private static Storage ofVolume(Mount mount) {
     Driver driver = mount.getVolumeOptions().getDriverConfig();
-    String type = driver.getOptionsOrDefault("type", "");
-    boolean localDriver = driver.getName().isEmpty() || driver.getName().equals("local");
-    boolean remote =
-        NETWORK_FILE_SYSTEMS.contains(type)
-            || ("," + driver.getOptionsOrDefault("o", "")).contains(",addr=");
-    if (localDriver && remote) {
+    return of(describe(mount.getSource(), driver.getName(), driver.getOptionsMap()));
+  }
+
+  /** Whether the node reports that the data of its volume {@code name} is not on its own disk. */
+  public static boolean isShared(NodeDescription node, String name) {
+    for (VolumeDescription volume : node.getVolumesList()) {
+      if (volume.getName().equals(name)) {
+        return of(volume) == SHARED;
+      }
+    }
+    return false;
+  }
+
+  /** Keeps only what classifies a volume, because its options can hold passwords. */
+  public static VolumeDescription describe(
+      String name, String driver, Map<String, String> options) {
+    return VolumeDescription.newBuilder()
+        .setName(name)
+        .setDriver(driver)
+        .setType(options.getOrDefault("type", ""))
+        .setHasAddress(("," + options.getOrDefault("o", "")).contains(",addr="))
+        .build();
+  }
+
+  public static Storage of(VolumeDescription volume) {
+    String type = volume.getType();
+    boolean localDriver = volume.getDriver().isEmpty() || volume.getDriver().equals("local");
+    if (localDriver && (NETWORK_FILE_SYSTEMS.contains(type) || volume.getHasAddress())) {
       return SHARED; // the options select the data, whatever the volume's name
     }
-    if (isPerTask(mount.getSource()) || (localDriver && type.equals("tmpfs"))) {
+    if (isPerTask(volume.getName()) || (localDriver && type.equals("tmpfs"))) {
       return NONE;
     }
     return localDriver ? LOCAL : SHARED;

@@ -39,13 +39,15 @@ import java.util.stream.Stream;
  * @param massDownAt the time of the latest mass failure among Down nodes ({@link MassDown}), or
  *     {@link Instant#MIN}
  * @param onDownNodes runnable replicas that are assigned to a Down node
- * @param volumeNodes the node that last held each slot's node-local volume; see {@link VolumeNodes}
+ * @param volumeNodes the node that last held each slot's node-local volume, at feature level 6
+ *     only; see {@link VolumeNodes}
  * @param gossipOnly Docker Engine nodes with overlay support, which learn endpoints only from
  *     gossip
  * @param withoutGossip nodes that run the Swarm daemon with overlay support but without gossip
  * @param nodesByLoad the nodes, grouped by their number of runnable tasks
  * @param stackRevisions the revisions of each stack, oldest first
  * @param placementRules the rules of the services that have {@code --conflicts} or {@code --with}
+ * @param volumeIndex the recorded volumes by name and by node, and their writers
  */
 @PublicApi
 public record Snapshot(
@@ -73,7 +75,8 @@ public record Snapshot(
     Table<NodeId, NodeId> withoutGossip,
     Table<Integer, Table<NodeId, NodeId>> nodesByLoad,
     Table<String, List<StackRevision>> stackRevisions,
-    Table<ServiceId, PlacementRules> placementRules) {
+    Table<ServiceId, PlacementRules> placementRules,
+    VolumeIndex volumeIndex) {
 
   public static final Snapshot EMPTY =
       new Snapshot(
@@ -208,7 +211,8 @@ public record Snapshot(
         withoutGossip,
         nodesByLoad,
         stackRevisions,
-        placementRules);
+        placementRules,
+        VolumeIndex.EMPTY);
   }
 
   private static Table<StoredKind<?>, Table<String, ?>> objects(

@@ -8,6 +8,7 @@ import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.Network;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
+import dev.swarm.core.model.NodeVolume;
 import dev.swarm.core.model.Payload;
 import dev.swarm.core.model.Secret;
 import dev.swarm.core.model.Service;
@@ -15,6 +16,7 @@ import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskId;
+import dev.swarm.core.model.VolumeWriter;
 import dev.swarm.core.spec.PlacementRules;
 import dev.swarm.core.store.Delta.Changed;
 import dev.swarm.v1.DataKind;
@@ -47,6 +49,8 @@ final class SnapshotEditor {
   private final TaskIndex tasks;
   private final TaskEditor edit;
   private final Instant massDownBefore;
+  private final VolumeRecorder recorder = new VolumeRecorder(this);
+  private VolumeIndex volumes;
   private Rotation rotation;
   private TakenNames secretNames;
   private TakenNames configNames;
@@ -73,6 +77,7 @@ final class SnapshotEditor {
     placementRules = base.placementRules().edit();
     volumeNodes = new GroupedTableBuilder<>(base.volumeNodes());
     stackRevisions = new StackRevisionEditor(base.stackRevisions());
+    volumes = base.volumeIndex();
     rotation = base.rotation();
     massDownBefore = base.massDownAt();
     addresses = new AddressIndex(base.addresses(), id -> table(StoredKinds.NETWORKS).contains(id));
@@ -188,10 +193,11 @@ final class SnapshotEditor {
         withoutGossip.build(),
         tasks.nodesByLoad(),
         stackRevisions.build(),
-        placementRules.build());
+        placementRules.build(),
+        volumes);
   }
 
-  private void apply(Change change) {
+  void apply(Change change) {
     switch (change) {
       case Change.PutCluster put -> putCluster(put.cluster());
       case Change.PutNode put -> putNode(put.node());
@@ -216,7 +222,24 @@ final class SnapshotEditor {
     }
   }
 
-  private <T> Table<String, T> table(StoredKind<T> kind) {
+  VolumeIndex volumes() {
+    return volumes;
+  }
+
+  @Nullable Node node(NodeId id) {
+    return nodes.get(id);
+  }
+
+  @Nullable Service serviceNamed(String name) {
+    ServiceId id = servicesByName.get(name);
+    return id == null ? null : services.get(id);
+  }
+
+  private int featureLevel() {
+    return cluster.map(Cluster::featureLevel).orElseGet(FeatureLevel::known);
+  }
+
+  <T> Table<String, T> table(StoredKind<T> kind) {
     return kind.typed(objects.get(kind));
   }
 
@@ -261,6 +284,10 @@ final class SnapshotEditor {
       secretNames = secretNames.after((Secret) old, (Secret) made);
     } else if (old instanceof Config || made instanceof Config) {
       configNames = configNames.after((Config) old, (Config) made);
+    } else if (old instanceof NodeVolume || made instanceof NodeVolume) {
+      volumes = volumes.afterCopy((NodeVolume) old, (NodeVolume) made);
+    } else if (old instanceof VolumeWriter || made instanceof VolumeWriter) {
+      volumes = volumes.afterWriter((VolumeWriter) old, (VolumeWriter) made);
     } else if (old == null && made instanceof Network created) {
       rotation = rotation.after(created);
       addresses.networkCreated(created.id());
@@ -273,18 +300,22 @@ final class SnapshotEditor {
     Task before = tasks.get(advance.id());
     edit.advance(advance);
     Task after = tasks.get(advance.id());
-    if (before != null && after != null && VolumeNodes.hasHeldVolume(after)) {
+    if (before == null || after == null) {
+      return;
+    }
+    if (featureLevel() >= FeatureLevel.VOLUMES) {
+      recorder.advanced(before, after);
+    } else if (VolumeNodes.hasHeldVolume(after)) {
       recordVolumeNode(before, after);
     }
   }
 
   /**
-   * Records which node holds a replica's local volume. Only a task that starts running overwrites
-   * an existing record.
+   * Records which node holds a replica's local volume, as feature level 6 does. Only a task that
+   * starts running overwrites an existing record.
    */
   private void recordVolumeNode(Task before, Task after) {
-    int level = cluster.map(Cluster::featureLevel).orElseGet(FeatureLevel::known);
-    if (level < FeatureLevel.SAFE_FAILOVER
+    if (featureLevel() < FeatureLevel.SAFE_FAILOVER
         || !before.isRunnable()
         || !services.contains(after.serviceId())) {
       return;
@@ -306,7 +337,17 @@ final class SnapshotEditor {
   private void putCluster(Cluster put) {
     Cluster made = put.withMeta(touch(cluster.map(Cluster::meta).orElse(Meta.NONE)));
     changedClusters.add(new Changed<>(cluster, Optional.of(made)));
+    boolean recorded = featureLevel() >= FeatureLevel.VOLUMES;
     cluster = Optional.of(made);
+    if (!recorded && featureLevel() >= FeatureLevel.VOLUMES) {
+      convertVolumeNodes();
+    }
+  }
+
+  private void convertVolumeNodes() {
+    Table<ServiceId, Table<Slot, NodeId>> locations = volumeNodes.build();
+    recorder.convert(tasks.tasks(), services.build(), locations);
+    locations.keys().forEach(volumeNodes::removeAll);
   }
 
   private void putNode(Node put) {
@@ -360,6 +401,7 @@ final class SnapshotEditor {
       addresses.node(old, null);
       gossipOnly.remove(id);
       withoutGossip.remove(id);
+      recorder.nodeRemoved(id);
       changedNodes.add(changed(old, null));
     }
   }
@@ -405,6 +447,7 @@ final class SnapshotEditor {
       globals.remove(id);
       placementRules.remove(id);
       volumeNodes.removeAll(id);
+      recorder.serviceRemoved();
       addresses.service(old, null);
       tasks.serviceChanged(id, old, null);
       changedServices.add(changed(old, null));

@@ -5,7 +5,9 @@ import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Invitation;
 import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.Network;
+import dev.swarm.core.model.NodeVolume;
 import dev.swarm.core.model.Secret;
+import dev.swarm.core.model.VolumeWriter;
 import dev.swarm.core.store.KindCodec.Field;
 import dev.swarm.core.wire.FromWire;
 import dev.swarm.core.wire.ToWire;
@@ -13,6 +15,8 @@ import dev.swarm.log.v1.Change;
 import dev.swarm.log.v1.Change.KindCase;
 import dev.swarm.log.v1.ImageHeader;
 import dev.swarm.log.v1.InvitationRecord;
+import dev.swarm.log.v1.VolumeRecord;
+import dev.swarm.log.v1.VolumeWriterRecord;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -105,6 +109,45 @@ public final class StoredKinds {
                   Change.Builder::setRemoveInvitation),
               ImageHeader::getInvitations,
               ImageHeader.Builder::setInvitations));
+
+  public static final StoredKind<NodeVolume> VOLUMES =
+      define(
+          NodeVolume.class,
+          FeatureLevel.VOLUMES,
+          NodeVolume::id,
+          NodeVolume::meta,
+          NodeVolume::withMeta,
+          new KindCodec<>(
+              VolumeRecord.parser(),
+              VolumeCodec::encode,
+              VolumeCodec::decode,
+              new Field<>(KindCase.PUT_VOLUME, Change::getPutVolume, Change.Builder::setPutVolume),
+              new Field<>(
+                  KindCase.REMOVE_VOLUME, Change::getRemoveVolume, Change.Builder::setRemoveVolume),
+              ImageHeader::getVolumes,
+              ImageHeader.Builder::setVolumes));
+
+  public static final StoredKind<VolumeWriter> VOLUME_WRITERS =
+      define(
+          VolumeWriter.class,
+          FeatureLevel.VOLUMES,
+          VolumeWriter::id,
+          VolumeWriter::meta,
+          VolumeWriter::withMeta,
+          new KindCodec<>(
+              VolumeWriterRecord.parser(),
+              VolumeCodec::encode,
+              VolumeCodec::decode,
+              new Field<>(
+                  KindCase.PUT_VOLUME_WRITER,
+                  Change::getPutVolumeWriter,
+                  Change.Builder::setPutVolumeWriter),
+              new Field<>(
+                  KindCase.REMOVE_VOLUME_WRITER,
+                  Change::getRemoveVolumeWriter,
+                  Change.Builder::setRemoveVolumeWriter),
+              ImageHeader::getVolumeWriters,
+              ImageHeader.Builder::setVolumeWriters));
 
   private StoredKinds() {}
 

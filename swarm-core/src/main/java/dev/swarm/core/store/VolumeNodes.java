@@ -1,5 +1,6 @@
 package dev.swarm.core.store;
 
+import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Slot;
@@ -10,8 +11,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Finds the node that last held a replica's local volume. Uses the node recorded in the cluster
- * state, or the replica's task history if none is recorded.
+ * Finds the node that last held a replica's local volume, below {@link FeatureLevel#VOLUMES}. Uses
+ * the node recorded in the cluster state, or the replica's task history if none is recorded.
  */
 public final class VolumeNodes {
   private VolumeNodes() {}
@@ -30,22 +31,25 @@ public final class VolumeNodes {
    * holds the replica's local volume.
    */
   public static Optional<Task> onlyEvidence(Snapshot snapshot, ServiceId service, Slot slot) {
-    return recorded(snapshot, service, slot).isPresent()
+    return snapshot.featureLevel() >= FeatureLevel.VOLUMES
+            || recorded(snapshot, service, slot).isPresent()
         ? Optional.empty()
         : lastHolder(snapshot.tasksIn(service, slot));
   }
 
   /** Whether the task is a replica that was started with a writable node-local volume. */
   static boolean hasHeldVolume(Task task) {
-    boolean started =
-        task.attempt().hasRun()
-            || task.state() == TaskState.STARTING
-            || task.state() == TaskState.COMPLETE
-            || task.state() == TaskState.FAILED;
-    return started
+    return hasStarted(task)
         && task.slot() instanceof Slot.Replica
         && !task.node().isNone()
         && Storage.of(task.template().spec()) == Storage.LOCAL;
+  }
+
+  static boolean hasStarted(Task task) {
+    return task.attempt().hasRun()
+        || task.state() == TaskState.STARTING
+        || task.state() == TaskState.COMPLETE
+        || task.state() == TaskState.FAILED;
   }
 
   private static Optional<NodeId> recorded(Snapshot snapshot, ServiceId service, Slot slot) {

@@ -1,0 +1,173 @@
+package dev.swarm.core.volume;
+
+import dev.swarm.core.control.Refuse;
+import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.core.model.Node;
+import dev.swarm.core.model.NodeId;
+import dev.swarm.core.model.NodeVolume;
+import dev.swarm.core.model.NodeVolume.State;
+import dev.swarm.core.model.VolumeWriter;
+import dev.swarm.core.placement.Filters;
+import dev.swarm.core.plan.Rejection;
+import dev.swarm.core.plan.Verdict;
+import dev.swarm.core.store.Change;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.StoredKinds;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Builds the changes that record what the operator does to volumes. Each result is computed from
+ * the given snapshot, so two results can be combined only if they concern different volume names.
+ */
+public final class VolumeChanges {
+  private VolumeChanges() {}
+
+  /** Rejects a volume request while a manager cannot store volumes. */
+  public static Optional<Rejection> refusalOfLevel(Snapshot snapshot) {
+    return snapshot.featureLevel() >= FeatureLevel.VOLUMES
+        ? Optional.empty()
+        : Optional.of(
+            Refuse.precondition(
+                "managing volumes needs feature level %d, but the swarm is at level %d: upgrade all managers"
+                    .formatted(FeatureLevel.VOLUMES, snapshot.featureLevel())));
+  }
+
+  /** The data was copied: all writers follow it, and the source is left behind. */
+  public static List<Change> moved(Snapshot snapshot, String name, NodeId from, NodeId to) {
+    NodeVolume source = copy(snapshot, name, from);
+    NodeVolume destination =
+        NodeVolume.of(name, to)
+            .withServices(source.services())
+            .withLoss(source.dataLeftOn(), source.outdated());
+    List<Change> changes = new ArrayList<>();
+    changes.add(put(source.resolved().withState(State.LEFT_BEHIND)));
+    changes.add(put(destination));
+    Volumes.writers(snapshot, source).forEach(writer -> changes.add(redirect(writer, destination)));
+    return changes;
+  }
+
+  /** The copy is about to be written by a move or an import, so no task may use it. */
+  public static List<Change> incomplete(Snapshot snapshot, String name, NodeId node) {
+    return List.of(put(copy(snapshot, name, node).withState(State.INCOMPLETE)));
+  }
+
+  /** The copy has the data that the operator wants. Writers on other nodes stay there. */
+  public static List<Change> imported(Snapshot snapshot, String name, NodeId node) {
+    return List.of(put(copy(snapshot, name, node).resolved().withState(State.CURRENT)));
+  }
+
+  /** The copy no longer exists, so its writers may start on any node. */
+  public static List<Change> removed(Snapshot snapshot, String name, NodeId node) {
+    List<Change> changes = new ArrayList<>();
+    Volumes.writers(snapshot, copy(snapshot, name, node))
+        .forEach(writer -> changes.add(new Change.Remove(StoredKinds.VOLUME_WRITERS, writer.id())));
+    changes.add(new Change.Remove(StoredKinds.VOLUMES, NodeVolume.id(name, node)));
+    return changes;
+  }
+
+  /**
+   * Ends the warnings about tasks that run without their earlier data, and replies with what
+   * changed.
+   *
+   * @param keep the node to which the tasks return; empty to accept the copies that they use
+   */
+  public static Verdict<String> resolve(Snapshot snapshot, String name, Optional<Node> keep) {
+    Optional<Rejection> tooOld = refusalOfLevel(snapshot);
+    if (tooOld.isPresent()) {
+      return Verdict.reject(tooOld.get());
+    }
+    List<NodeVolume> copies = Volumes.named(snapshot, name);
+    if (copies.isEmpty()) {
+      return Verdict.reject(Refuse.notFound("volume", name));
+    }
+    if (keep.isPresent()) {
+      return keep(snapshot, name, copies, keep.get());
+    }
+    List<Change> changes =
+        copies.stream().filter(NodeVolume::isUnresolved).map(c -> put(c.resolved())).toList();
+    String outcome = changes.isEmpty() ? "has nothing to resolve" : "keeps the data now in use";
+    return Verdict.accept(changes, _ -> "volume " + name + " " + outcome);
+  }
+
+  private static Verdict<String> keep(
+      Snapshot snapshot, String name, List<NodeVolume> copies, Node node) {
+    NodeVolume kept = Volumes.find(snapshot, name, node.id()).orElse(null);
+    if (kept == null) {
+      return refuse(name, node, "no copy is recorded on that node; see 'swarm volume ls'");
+    }
+    if (kept.state() == State.INCOMPLETE) {
+      return refuse(name, node, "that copy is incomplete");
+    }
+    List<VolumeWriter> returning = returning(snapshot, kept, copies);
+    if (returning.isEmpty() && kept.state() == State.LEFT_BEHIND && copies.size() > 2) {
+      return refuse(name, node, "several other copies exist, and no replica came from this one");
+    }
+    if (!returning.isEmpty() && node.isDrained()) {
+      return refuse(name, node, "the node is drained; make it active first");
+    }
+    Optional<String> unmet =
+        returning.stream()
+            .flatMap(writer -> snapshot.serviceNamed(writer.service()).stream())
+            .flatMap(service -> Filters.unmet(node, service.template().policy()).stream())
+            .findFirst();
+    if (unmet.isPresent()) {
+      return refuse(name, node, "the node does not meet " + unmet.get() + "; update the service");
+    }
+    List<Change> changes = new ArrayList<>();
+    returning.forEach(writer -> changes.add(redirect(writer, kept)));
+    for (NodeVolume other : copies) {
+      List<VolumeWriter> writers = Volumes.writers(snapshot, other);
+      boolean left = !writers.isEmpty() && returning.containsAll(writers);
+      if (left && other.state() == State.CURRENT) {
+        changes.add(put(other.resolved().withState(State.LEFT_BEHIND)));
+      } else if (other.dataLeftOn().equals(node.id())
+          || (other.isUnresolved() && other.state() == State.LEFT_BEHIND)) {
+        changes.add(put(other.resolved()));
+      }
+    }
+    List<String> services =
+        Stream.concat(kept.services().stream(), returning.stream().map(VolumeWriter::service))
+            .distinct()
+            .toList();
+    changes.add(put(kept.resolved().withState(State.CURRENT).withServices(services)));
+    String outcome = returning.isEmpty() ? "" : ", and its tasks restart there";
+    return Verdict.accept(
+        changes,
+        _ -> "volume %s keeps the data on node %s%s".formatted(name, node.name(), outcome));
+  }
+
+  /**
+   * Returns the writers that left {@code kept}. If it has never had any, as after an import,
+   * returns those of the only other copy that has writers.
+   */
+  private static List<VolumeWriter> returning(
+      Snapshot snapshot, NodeVolume kept, List<NodeVolume> copies) {
+    List<VolumeWriter> all =
+        copies.stream().flatMap(copy -> Volumes.writers(snapshot, copy).stream()).toList();
+    List<VolumeWriter> left =
+        all.stream().filter(writer -> writer.formerNodes().contains(kept.node())).toList();
+    List<NodeId> used = all.stream().map(VolumeWriter::node).distinct().toList();
+    return left.isEmpty() && used.size() == 1 && !used.contains(kept.node()) ? all : left;
+  }
+
+  private static Verdict<String> refuse(String name, Node node, String why) {
+    return Verdict.reject(
+        Refuse.precondition(
+            "cannot keep volume %s on node %s: %s".formatted(name, node.name(), why)));
+  }
+
+  private static NodeVolume copy(Snapshot snapshot, String name, NodeId node) {
+    return Volumes.find(snapshot, name, node).orElseGet(() -> NodeVolume.of(name, node));
+  }
+
+  private static Change put(NodeVolume copy) {
+    return new Change.Put<>(StoredKinds.VOLUMES, copy);
+  }
+
+  private static Change redirect(VolumeWriter writer, NodeVolume copy) {
+    return new Change.Put<>(StoredKinds.VOLUME_WRITERS, writer.at(copy, true));
+  }
+}
