@@ -7,6 +7,7 @@ import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.Network;
 import dev.swarm.core.model.NodeVolume;
 import dev.swarm.core.model.Secret;
+import dev.swarm.core.model.VolumeOperation;
 import dev.swarm.core.model.VolumeWriter;
 import dev.swarm.core.store.KindCodec.Field;
 import dev.swarm.core.wire.FromWire;
@@ -15,6 +16,7 @@ import dev.swarm.log.v1.Change;
 import dev.swarm.log.v1.Change.KindCase;
 import dev.swarm.log.v1.ImageHeader;
 import dev.swarm.log.v1.InvitationRecord;
+import dev.swarm.log.v1.VolumeOperationRecord;
 import dev.swarm.log.v1.VolumeRecord;
 import dev.swarm.log.v1.VolumeWriterRecord;
 import java.util.List;
@@ -148,6 +150,28 @@ public final class StoredKinds {
                   Change.Builder::setRemoveVolumeWriter),
               ImageHeader::getVolumeWriters,
               ImageHeader.Builder::setVolumeWriters));
+
+  public static final StoredKind<VolumeOperation> VOLUME_OPERATIONS =
+      define(
+          VolumeOperation.class,
+          FeatureLevel.VOLUMES,
+          VolumeOperation::id,
+          VolumeOperation::meta,
+          VolumeOperation::withMeta,
+          new KindCodec<>(
+              VolumeOperationRecord.parser(),
+              VolumeOperationCodec::encode,
+              VolumeOperationCodec::decode,
+              new Field<>(
+                  KindCase.PUT_VOLUME_OPERATION,
+                  Change::getPutVolumeOperation,
+                  Change.Builder::setPutVolumeOperation),
+              new Field<>(
+                  KindCase.REMOVE_VOLUME_OPERATION,
+                  Change::getRemoveVolumeOperation,
+                  Change.Builder::setRemoveVolumeOperation),
+              ImageHeader::getVolumeOperations,
+              ImageHeader.Builder::setVolumeOperations));
 
   private StoredKinds() {}
 
