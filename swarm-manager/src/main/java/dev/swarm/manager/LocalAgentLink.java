@@ -1,7 +1,5 @@
 package dev.swarm.manager;
 
-import dev.swarm.v1.VolumeFrame;
-import dev.swarm.manager.volume.TransferBroker;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.port.AgentLink;
 import dev.swarm.core.port.Cancellable;
@@ -10,6 +8,7 @@ import dev.swarm.core.port.StreamReceiver;
 import dev.swarm.manager.dispatcher.Dispatcher;
 import dev.swarm.manager.exec.ExecBroker;
 import dev.swarm.manager.servicelogs.LogBroker;
+import dev.swarm.manager.volume.TransferBroker;
 import dev.swarm.v1.AgentAnswer;
 import dev.swarm.v1.AgentAnswerResponse;
 import dev.swarm.v1.AppliedRequest;
@@ -22,6 +21,7 @@ import dev.swarm.v1.TakeBreakRequest;
 import dev.swarm.v1.TakeBreakResponse;
 import dev.swarm.v1.TellTasksRequest;
 import dev.swarm.v1.TellTasksResponse;
+import dev.swarm.v1.VolumeFrame;
 import docker.swarmkit.v1.AssignmentsMessage;
 import docker.swarmkit.v1.AssignmentsRequest;
 import docker.swarmkit.v1.HeartbeatRequest;
@@ -145,7 +145,8 @@ final class LocalAgentLink implements AgentLink {
     return duplex(receiver, own -> transfers.attach(node, own));
   }
 
-  private <I, O> StreamReceiver<O> duplex(StreamReceiver<I> receiver, Function<StreamReceiver<I>, StreamReceiver<O>> attach) {
+  private <I, O> StreamReceiver<O> duplex(
+      StreamReceiver<I> receiver, Function<StreamReceiver<I>, StreamReceiver<O>> attach) {
     TrackedStream<I> input = new TrackedStream<>(receiver);
     StreamReceiver<O> output = attach.apply(input);
     track(input, _ -> () -> output.closed(closeReason));

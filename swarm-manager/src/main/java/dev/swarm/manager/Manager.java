@@ -1,9 +1,5 @@
 package dev.swarm.manager;
 
-import dev.swarm.v1.VolumesGrpc;
-import dev.swarm.manager.volume.VolumesService;
-import dev.swarm.manager.volume.MoveRunner;
-import dev.swarm.manager.volume.TransferBroker;
 import static dev.swarm.core.wire.Bounds.OF_NODES;
 import static dev.swarm.core.wire.Bounds.OF_PEOPLE;
 import static dev.swarm.manager.tls.Access.ANYONE;
@@ -90,6 +86,9 @@ import dev.swarm.manager.tls.Authority;
 import dev.swarm.manager.tls.Caller;
 import dev.swarm.manager.tls.OpenCalls;
 import dev.swarm.manager.tls.P521NodeDetector;
+import dev.swarm.manager.volume.MoveRunner;
+import dev.swarm.manager.volume.TransferBroker;
+import dev.swarm.manager.volume.VolumesService;
 import dev.swarm.v1.ClusterCheckupGrpc;
 import dev.swarm.v1.ExecGrpc;
 import dev.swarm.v1.ListSilencesRequest;
@@ -97,6 +96,7 @@ import dev.swarm.v1.ManagerCheckupGrpc;
 import dev.swarm.v1.ReadIndexRequest;
 import dev.swarm.v1.RecoveryGrpc;
 import dev.swarm.v1.TellFeatureLevelRequest;
+import dev.swarm.v1.VolumesGrpc;
 import docker.swarmkit.v1.CAGrpc;
 import docker.swarmkit.v1.LogBrokerGrpc;
 import docker.swarmkit.v1.NodeSpec;
@@ -390,7 +390,10 @@ public final class Manager implements AutoCloseable {
         GrpcService.of(new LogsService(broker, Replies::status), MANAGER, OF_PEOPLE),
         GrpcService.of(new ExecService(execs), MANAGER, OF_NODES)
             .except(ExecGrpc.getAttachMethod(), NODE),
-        GrpcService.of(new VolumesService(control, transfers, volumeMoves, ids, clock, blocking), MANAGER, OF_NODES)
+        GrpcService.of(
+                new VolumesService(control, transfers, volumeMoves, ids, clock, blocking),
+                MANAGER,
+                OF_NODES)
             .except(VolumesGrpc.getAttachVolumeMethod(), NODE),
         GrpcService.of(
             new StatsService(control, dispatcher.requests(), clock, blocking), MANAGER, OF_PEOPLE),
@@ -408,7 +411,8 @@ public final class Manager implements AutoCloseable {
         GrpcService.of(new InvitationsService(control, secrets, clock), MANAGER, OF_NODES),
         GrpcService.of(new RevisionsService(control, blocking), MANAGER, OF_PEOPLE),
         GrpcService.of(whatIf, MANAGER, OF_PEOPLE),
-        GrpcService.of(new DrainService(control, whatIf, volumeMoves, clock, portCalls), MANAGER, OF_PEOPLE),
+        GrpcService.of(
+            new DrainService(control, whatIf, volumeMoves, clock, portCalls), MANAGER, OF_PEOPLE),
         GrpcService.of(new TaskMovesService(control, clock, blocking), MANAGER, OF_NODES));
     if (log.isShared()) {
       services.add(
@@ -551,7 +555,8 @@ public final class Manager implements AutoCloseable {
    */
   public AgentLink link(NodeId id) {
     String host = options.advertise().host();
-    LocalAgentLink link = new LocalAgentLink(id, host, dispatcher, broker, execs, transfers, links::remove);
+    LocalAgentLink link =
+        new LocalAgentLink(id, host, dispatcher, broker, execs, transfers, links::remove);
     links.add(link);
     if (closed) {
       link.close(CLOSED);

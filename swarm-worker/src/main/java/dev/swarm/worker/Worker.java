@@ -1,6 +1,5 @@
 package dev.swarm.worker;
 
-import dev.swarm.worker.volume.VolumeHandler;
 import dev.swarm.core.PublicApi;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.port.AgentLink;
@@ -43,6 +42,7 @@ import dev.swarm.worker.stats.UsageSampler;
 import dev.swarm.worker.task.TaskSet;
 import dev.swarm.worker.task.ToldTasks;
 import dev.swarm.worker.template.TemplatingEngine;
+import dev.swarm.worker.volume.VolumeHandler;
 import docker.swarmkit.v1.AssignmentsMessage;
 import docker.swarmkit.v1.NodeDescription;
 import docker.swarmkit.v1.NodeTLSInfo;

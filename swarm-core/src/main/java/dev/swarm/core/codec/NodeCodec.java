@@ -39,7 +39,7 @@ final class NodeCodec {
         .setPaced(drain.paced())
         .setStopUnplaceable(drain.stopUnplaceable())
         .setKeepVolumes(drain.keepVolumes())
-.setMoveVolumes(drain.moveVolumes())
+        .setMoveVolumes(drain.moveVolumes())
         .build();
   }
 
@@ -49,7 +49,8 @@ final class NodeCodec {
         Instant.ofEpochMilli(record.getDeadlineEpochMillis()),
         record.getPaced(),
         record.getStopUnplaceable(),
-        record.getKeepVolumes(), record.getMoveVolumes());
+        record.getKeepVolumes(),
+        record.getMoveVolumes());
   }
 
   static Node decode(NodeRecord record) {

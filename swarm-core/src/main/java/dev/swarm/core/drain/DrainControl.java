@@ -1,7 +1,5 @@
 package dev.swarm.core.drain;
 
-import java.util.ArrayList;
-import dev.swarm.core.volume.move.VolumeDrain;
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.model.Drain;
 import dev.swarm.core.model.FeatureLevel;
@@ -15,11 +13,13 @@ import dev.swarm.core.spec.Durations;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.OrchestrationPause;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.volume.move.VolumeDrain;
 import dev.swarm.v1.DrainNodeRequest;
 import docker.swarmkit.v1.NodeSpec;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -46,7 +46,10 @@ public final class DrainControl {
                   + " use only one"));
     }
     if (request.getMoveVolumes() && request.getLeaveVolumes()) {
-      return Optional.of(Refuse.invalid("--move-volumes moves tasks with their local volumes, and --leave-volumes without: use only one"));
+      return Optional.of(
+          Refuse.invalid(
+              "--move-volumes moves tasks with their local volumes, and --leave-volumes without:"
+                  + " use only one"));
     }
     if (!snapshot.nodes().contains(new NodeId(request.getNodeId()))) {
       return Optional.of(Refuse.notFound("node", request.getNodeId()));
@@ -59,14 +62,18 @@ public final class DrainControl {
     }
     return OrchestrationPause.of(snapshot)
         .map(pause -> Refuse.precondition(pause.refusal("drain a node")))
-.or(() -> request.getMoveVolumes() ? new VolumeDrain(snapshot, new NodeId(request.getNodeId())).refusal() : Optional.empty());
+        .or(
+            () ->
+                request.getMoveVolumes()
+                    ? new VolumeDrain(snapshot, new NodeId(request.getNodeId())).refusal()
+                    : Optional.empty());
   }
 
   private static Duration deadline(DrainNodeRequest request) {
     if (request.hasDeadline()) {
- return Durations.toJava(request.getDeadline());
-}
-return request.getMoveVolumes() ? DEADLINE_WITH_VOLUMES : Drain.DEFAULT_DEADLINE;
+      return Durations.toJava(request.getDeadline());
+    }
+    return request.getMoveVolumes() ? DEADLINE_WITH_VOLUMES : Drain.DEFAULT_DEADLINE;
   }
 
   /**
@@ -91,7 +98,7 @@ return request.getMoveVolumes() ? DEADLINE_WITH_VOLUMES : Drain.DEFAULT_DEADLINE
               /* paced= */ true,
               request.getAllowPending() || request.getStopPinned(),
               request.getStopPinned() || request.getMoveVolumes(),
- request.getMoveVolumes());
+              request.getMoveVolumes());
       NodeSpec spec = node.spec().toBuilder().setAvailability(NodeSpec.Availability.DRAIN).build();
       List<Change> changes = new ArrayList<>(new VolumeDrain(draft, node.id()).forgetFailures());
       changes.add(new Change.PutNode(node.withSpec(spec).withDrain(drain)));

@@ -1,6 +1,5 @@
 package dev.swarm.core.drain;
 
-import dev.swarm.core.volume.move.VolumeDrain;
 import dev.swarm.core.model.Cause;
 import dev.swarm.core.model.Drain;
 import dev.swarm.core.model.Move;
@@ -15,6 +14,7 @@ import dev.swarm.core.orchestrator.DrainPolicy;
 import dev.swarm.core.orchestrator.TaskMoves;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.volume.move.VolumeDrain;
 import dev.swarm.v1.DrainStatus;
 import dev.swarm.v1.DrainedTask;
 import dev.swarm.v1.DrainedTask.State;
@@ -66,7 +66,9 @@ public final class DrainReport {
                 .setDeadline(Durations.toWire(found.deadline())));
     replicas().forEach((replica, task) -> status.addTasks(describe(replica, task)));
     status.setComplete(status.getTasksList().stream().allMatch(DrainedTask::getDone));
-    drain.filter(Drain::moveVolumes).ifPresent(found -> new VolumeDrain(snapshot, node.id()).report(found, status));
+    drain
+        .filter(Drain::moveVolumes)
+        .ifPresent(found -> new VolumeDrain(snapshot, node.id()).report(found, status));
     return status.build();
   }
 

@@ -1,6 +1,5 @@
 package dev.swarm.core.loop;
 
-import dev.swarm.core.volume.move.VolumeMoveController;
 import dev.swarm.core.allocator.AttachmentController;
 import dev.swarm.core.allocator.BootstrapKeyController;
 import dev.swarm.core.model.Cluster;
@@ -15,6 +14,7 @@ import dev.swarm.core.rebalance.AutoRebalanceController;
 import dev.swarm.core.scheduler.WaitingController;
 import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.volume.move.VolumeMoveController;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;

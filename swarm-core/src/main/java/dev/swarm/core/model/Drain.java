@@ -28,7 +28,12 @@ public record Drain(
   public static final Duration DEFAULT_DEADLINE = Duration.ofMinutes(5);
 
   /** Creates a drain that moves no volumes. */
-  public Drain(Instant startedAt, Instant deadline, boolean paced, boolean stopUnplaceable, boolean keepVolumes) {
+  public Drain(
+      Instant startedAt,
+      Instant deadline,
+      boolean paced,
+      boolean stopUnplaceable,
+      boolean keepVolumes) {
     this(startedAt, deadline, paced, stopUnplaceable, keepVolumes, false);
   }
 

@@ -1,6 +1,5 @@
 package dev.swarm.core.orchestrator;
 
-import dev.swarm.core.volume.move.VolumeDrain;
 import dev.swarm.core.model.Cause;
 import dev.swarm.core.model.Drain;
 import dev.swarm.core.model.Move;
@@ -13,6 +12,7 @@ import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.store.Delta.Changed;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.volume.move.VolumeDrain;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.Optional;

@@ -1,6 +1,5 @@
 package dev.swarm.core.port;
 
-import dev.swarm.v1.VolumeFrame;
 import dev.swarm.core.PublicApi;
 import dev.swarm.v1.AgentAnswer;
 import dev.swarm.v1.AgentAnswerResponse;
@@ -14,6 +13,7 @@ import dev.swarm.v1.TakeBreakRequest;
 import dev.swarm.v1.TakeBreakResponse;
 import dev.swarm.v1.TellTasksRequest;
 import dev.swarm.v1.TellTasksResponse;
+import dev.swarm.v1.VolumeFrame;
 import docker.swarmkit.v1.AssignmentsMessage;
 import docker.swarmkit.v1.AssignmentsRequest;
 import docker.swarmkit.v1.HeartbeatRequest;

@@ -1,6 +1,5 @@
 package dev.swarm.manager.api;
 
-import dev.swarm.manager.volume.MoveRunner;
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.drain.DrainControl;
 import dev.swarm.core.drain.DrainReport;
@@ -11,6 +10,7 @@ import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.plan.Requests;
 import dev.swarm.core.port.Clock;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.manager.volume.MoveRunner;
 import dev.swarm.v1.DrainNodeRequest;
 import dev.swarm.v1.DrainStatus;
 import dev.swarm.v1.DrainsGrpc;
@@ -32,7 +32,8 @@ public final class DrainService extends DrainsGrpc.DrainsImplBase {
   private final Clock clock;
   private final Executor executor;
 
-  public DrainService(Requests requests, WhatIfService whatIf, MoveRunner moves, Clock clock, Executor executor) {
+  public DrainService(
+      Requests requests, WhatIfService whatIf, MoveRunner moves, Clock clock, Executor executor) {
     this.requests = requests;
     this.whatIf = whatIf;
     this.moves = moves;
@@ -101,14 +102,20 @@ public final class DrainService extends DrainsGrpc.DrainsImplBase {
   }
 
   private DrainStatus withProgress(DrainStatus status) {
-    return status.toBuilder().clearVolumeMoves().addAllVolumeMoves(status.getVolumeMovesList().stream().map(moves::withProgress).toList()).build();
+    return status.toBuilder()
+        .clearVolumeMoves()
+        .addAllVolumeMoves(status.getVolumeMovesList().stream().map(moves::withProgress).toList())
+        .build();
   }
 
   private CompletionStage<DrainStatus> report(Snapshot snapshot, String id) {
     return snapshot
         .nodes()
         .find(new NodeId(id))
-        .map(node -> CompletableFuture.completedStage(withProgress(DrainReport.of(snapshot, node, clock.now()))))
+        .map(
+            node ->
+                CompletableFuture.completedStage(
+                    withProgress(DrainReport.of(snapshot, node, clock.now()))))
         .orElseGet(
             () ->
                 CompletableFuture.failedStage(new RejectedException(Refuse.notFound("node", id))));

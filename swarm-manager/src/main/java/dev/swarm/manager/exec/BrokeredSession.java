@@ -1,6 +1,5 @@
 package dev.swarm.manager.exec;
 
-import dev.swarm.manager.stream.StreamPeer;
 import dev.swarm.core.control.task.ExecTargets;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Task;
@@ -8,6 +7,7 @@ import dev.swarm.core.text.Printable;
 import dev.swarm.core.wire.AgentMethod;
 import dev.swarm.core.wire.Excerpt;
 import dev.swarm.core.wire.ExecProtocol;
+import dev.swarm.manager.stream.StreamPeer;
 import dev.swarm.v1.ExecInput;
 import dev.swarm.v1.ExecOutput;
 import dev.swarm.v1.ExecStart;

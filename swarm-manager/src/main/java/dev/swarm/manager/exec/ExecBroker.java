@@ -1,7 +1,5 @@
 package dev.swarm.manager.exec;
 
-import dev.swarm.manager.stream.DuplexCalls;
-import dev.swarm.manager.stream.StreamPeer;
 import dev.swarm.core.control.task.ExecTargets;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
@@ -21,6 +19,8 @@ import dev.swarm.manager.api.Replies;
 import dev.swarm.manager.dispatcher.AgentRequestException;
 import dev.swarm.manager.dispatcher.AgentRequests;
 import dev.swarm.manager.loop.CommitListener;
+import dev.swarm.manager.stream.DuplexCalls;
+import dev.swarm.manager.stream.StreamPeer;
 import dev.swarm.v1.ExecInput;
 import dev.swarm.v1.ExecInvitation;
 import dev.swarm.v1.ExecOutput;

@@ -1,18 +1,12 @@
 package dev.swarm.manager.exec;
 
-import dev.swarm.manager.stream.DuplexCalls;
-import dev.swarm.manager.stream.StreamPeer;
 import dev.swarm.core.model.NodeId;
-import dev.swarm.core.port.EventLoop;
-import dev.swarm.core.port.StreamReceiver;
+import dev.swarm.manager.stream.DuplexCalls;
 import dev.swarm.manager.tls.Caller;
 import dev.swarm.v1.ExecGrpc;
 import dev.swarm.v1.ExecInput;
 import dev.swarm.v1.ExecOutput;
-import io.grpc.Status;
-import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
-import java.util.function.Function;
 
 /** Implements the Exec gRPC service. Callers are identified by their certificates. */
 public final class ExecService extends ExecGrpc.ExecImplBase {

@@ -1,8 +1,5 @@
 package dev.swarm.manager.members;
 
-import java.util.List;
-import java.util.HashMap;
-import java.util.Map;
 import dev.swarm.core.port.ReplicatedLog;
 import dev.swarm.core.port.ReplicatedLog.Peer;
 import dev.swarm.manager.tls.ForwardedCaller;
@@ -10,6 +7,9 @@ import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -69,7 +69,9 @@ public final class LeaderChannel implements AutoCloseable {
       to = leader.get();
     }
     // If the leader has just changed again, the caller waits for that change to be reported.
-    return leader.filter(peer -> peer.equals(to)).map(peer -> channels.computeIfAbsent(bulk, _ -> dial.apply(peer)));
+    return leader
+        .filter(peer -> peer.equals(to))
+        .map(peer -> channels.computeIfAbsent(bulk, _ -> dial.apply(peer)));
   }
 
   private static Channel forwarding(ManagedChannel connection) {

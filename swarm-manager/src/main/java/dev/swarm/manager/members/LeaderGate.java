@@ -1,8 +1,8 @@
 package dev.swarm.manager.members;
 
-import dev.swarm.v1.VolumesGrpc;
 import dev.swarm.core.port.EventLoop;
 import dev.swarm.manager.tls.ForwardedCaller;
+import dev.swarm.v1.VolumesGrpc;
 import docker.swarmkit.v1.DispatcherGrpc;
 import io.grpc.Channel;
 import io.grpc.Metadata;
@@ -35,7 +35,11 @@ public final class LeaderGate implements ServerInterceptor {
 
   private static final String REGISTRATION = DispatcherGrpc.getSessionMethod().getFullMethodName();
 
-  private static final Set<String> BULK_METHODS = Set.of(VolumesGrpc.getExportVolumeMethod().getFullMethodName(), VolumesGrpc.getImportVolumeMethod().getFullMethodName(), VolumesGrpc.getAttachVolumeMethod().getFullMethodName());
+  private static final Set<String> BULK_METHODS =
+      Set.of(
+          VolumesGrpc.getExportVolumeMethod().getFullMethodName(),
+          VolumesGrpc.getImportVolumeMethod().getFullMethodName(),
+          VolumesGrpc.getAttachVolumeMethod().getFullMethodName());
 
   private final BooleanSupplier leads;
   private final Supplier<Optional<Channel>> bulk;
@@ -53,7 +57,11 @@ public final class LeaderGate implements ServerInterceptor {
   }
 
   /** Creates a gate that forwards volume data on the channel that {@code bulk} supplies. */
-  public LeaderGate(BooleanSupplier leads, Supplier<Optional<Channel>> leader, Supplier<Optional<Channel>> bulk, EventLoop events) {
+  public LeaderGate(
+      BooleanSupplier leads,
+      Supplier<Optional<Channel>> leader,
+      Supplier<Optional<Channel>> bulk,
+      EventLoop events) {
     this.bulk = bulk;
     this.leads = leads;
     this.leader = leader;
@@ -92,7 +100,9 @@ public final class LeaderGate implements ServerInterceptor {
     boolean isBulk = BULK_METHODS.contains(call.getMethodDescriptor().getFullMethodName());
     return ForwardedCaller.isForwarded(headers)
         ? Optional.empty()
-        : (isBulk ? bulk : leader).get().map(channel -> GrpcCallProxy.start(call, headers, channel));
+        : (isBulk ? bulk : leader)
+            .get()
+            .map(channel -> GrpcCallProxy.start(call, headers, channel));
   }
 
   /** Retries the calls that wait for a leader. Call when the leader may have changed. */

@@ -13,8 +13,12 @@ public final class DuplexCalls {
   private DuplexCalls() {}
 
   /** Accepts a stream from an agent in this JVM. The result is thread-safe. */
-  public static <I, O> StreamReceiver<I> acceptLocal(EventLoop events, StreamReceiver<O> receiver, Function<StreamPeer<O>, StreamReceiver<I>> open) {
-    StreamReceiver<I> stream = open.apply(
+  public static <I, O> StreamReceiver<I> acceptLocal(
+      EventLoop events,
+      StreamReceiver<O> receiver,
+      Function<StreamPeer<O>, StreamReceiver<I>> open) {
+    StreamReceiver<I> stream =
+        open.apply(
             new StreamPeer<>() {
               @Override
               public void send(O message) {
@@ -40,7 +44,8 @@ public final class DuplexCalls {
   }
 
   /** Accepts a gRPC call. The receiver and the peer are confined to {@code events}. */
-  public static <I, O> StreamObserver<I> accept(EventLoop events, StreamObserver<O> out, Function<StreamPeer<O>, StreamReceiver<I>> open) {
+  public static <I, O> StreamObserver<I> accept(
+      EventLoop events, StreamObserver<O> out, Function<StreamPeer<O>, StreamReceiver<I>> open) {
     ServerCallStreamObserver<O> call = (ServerCallStreamObserver<O>) out;
     GrpcPeer<O> peer = new GrpcPeer<>(call);
     StreamReceiver<I> receiver = open.apply(peer);

@@ -53,7 +53,8 @@ record ArchiveSession(
       outcome = Replies.status(e);
     } catch (IOException e) {
       String why = transfer.abort(Reason.of(e));
-      outcome = Status.FAILED_PRECONDITION.withDescription("cannot " + verb + " the volume: " + why);
+      outcome =
+          Status.FAILED_PRECONDITION.withDescription("cannot " + verb + " the volume: " + why);
     } finally {
       transfer.close();
       client.close(outcome);
@@ -101,7 +102,9 @@ record ArchiveSession(
     VolumeStream node = transfer.invite(copy.node(), invitation.setName(copy.name()));
     VolumeTransferStarted started = node.receive(KindCase.STARTED).getStarted();
     client.frames.send(
-        VolumeFrame.newBuilder().setStarted(started.toBuilder().setNodeName(nodeName(copy))).build());
+        VolumeFrame.newBuilder()
+            .setStarted(started.toBuilder().setNodeName(nodeName(copy)))
+            .build());
     return node;
   }
 

@@ -81,7 +81,10 @@ public final class MoveRunner implements CommitListener {
     Progress known = progress.getOrDefault(move.getId(), Map.of()).get(move.getName());
     return known == null
         ? move
-        : move.toBuilder().setTotalBytes(known.totalBytes).setSentBytes(known.sentBytes.get()).build();
+        : move.toBuilder()
+            .setTotalBytes(known.totalBytes)
+            .setSentBytes(known.sentBytes.get())
+            .build();
   }
 
   @Override
@@ -141,7 +144,9 @@ public final class MoveRunner implements CommitListener {
             snapshot.nodeName(move.destination()));
   }
 
-  /** Has no effect on a finished move. If it is not committed, the next commit or leader retries. */
+  /**
+   * Has no effect on a finished move. If it is not committed, the next commit or leader retries.
+   */
   private void end(MoveSteps steps, String failure) {
     state.submit(steps.fail(failure)).whenComplete((_, _) -> running.remove(steps.id()));
   }

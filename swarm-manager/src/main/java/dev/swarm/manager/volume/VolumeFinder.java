@@ -113,7 +113,8 @@ record VolumeFinder(Requests state, AgentRequests agents, Clock clock) {
     if (copies.size() == 1) {
       return new VolumeControl(name, new NodeId(copies.getFirst().getNodeId()));
     }
-    List<String> nodes = copies.stream().limit(NAMED_NODES_MAX).map(VolumeCopy::getNodeName).toList();
+    List<String> nodes =
+        copies.stream().limit(NAMED_NODES_MAX).map(VolumeCopy::getNodeName).toList();
     throw new RejectedException(
         copies.isEmpty()
             ? Refuse.notFound("volume", name)

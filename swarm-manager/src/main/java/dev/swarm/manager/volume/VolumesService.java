@@ -11,7 +11,6 @@ import dev.swarm.core.plan.Requests;
 import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.IdSource;
 import dev.swarm.core.store.Snapshot;
-import dev.swarm.core.volume.VolumeChanges;
 import dev.swarm.core.volume.move.VolumeControl;
 import dev.swarm.core.volume.move.VolumeReport;
 import dev.swarm.core.wire.VolumeProtocol;

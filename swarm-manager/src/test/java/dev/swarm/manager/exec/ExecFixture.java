@@ -1,6 +1,5 @@
 package dev.swarm.manager.exec;
 
-import dev.swarm.manager.stream.StreamPeer;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.swarm.core.loop.Controllers;
@@ -21,6 +20,7 @@ import dev.swarm.core.store.Snapshot;
 import dev.swarm.manager.dispatcher.Dispatcher;
 import dev.swarm.manager.loop.ControlLoop;
 import dev.swarm.manager.raft.MemoryLog;
+import dev.swarm.manager.stream.StreamPeer;
 import dev.swarm.v1.AgentAnswer;
 import dev.swarm.v1.ExecInput;
 import dev.swarm.v1.ExecInvitation;

@@ -1,6 +1,5 @@
 package dev.swarm.worker.engine;
 
-import java.util.Optional;
 import dev.swarm.core.PublicApi;
 import dev.swarm.v1.ExecStart;
 import docker.swarmkit.v1.LogMessage;
@@ -8,6 +7,7 @@ import docker.swarmkit.v1.Task;
 import docker.swarmkit.v1.TaskSpec;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;

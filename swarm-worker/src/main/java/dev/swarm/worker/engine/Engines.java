@@ -1,6 +1,5 @@
 package dev.swarm.worker.engine;
 
-import java.util.Optional;
 import dev.swarm.v1.ExecStart;
 import docker.swarmkit.v1.EngineDescription;
 import docker.swarmkit.v1.LogMessage;
@@ -12,6 +11,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

@@ -1,7 +1,5 @@
 package dev.swarm.worker.session;
 
-import dev.swarm.v1.VolumesGrpc;
-import dev.swarm.v1.VolumeFrame;
 import dev.swarm.core.PublicApi;
 import dev.swarm.core.port.AgentLink;
 import dev.swarm.core.port.Cancellable;
@@ -21,6 +19,8 @@ import dev.swarm.v1.TakeBreakRequest;
 import dev.swarm.v1.TakeBreakResponse;
 import dev.swarm.v1.TellTasksRequest;
 import dev.swarm.v1.TellTasksResponse;
+import dev.swarm.v1.VolumeFrame;
+import dev.swarm.v1.VolumesGrpc;
 import docker.swarmkit.v1.AssignmentsMessage;
 import docker.swarmkit.v1.AssignmentsRequest;
 import docker.swarmkit.v1.DispatcherGrpc;
@@ -75,7 +75,8 @@ public final class GrpcAgentLink implements AgentLink {
    * Creates a link.
    *
    * @param standing called once for the persistent channel, which is shut down on close
-   * @param fresh supplies a single-use channel for each repeat of an unanswered heartbeat, and for each volume transfer
+   * @param fresh supplies a single-use channel for each repeat of an unanswered heartbeat, and for
+   *     each volume transfer
    */
   public GrpcAgentLink(Supplier<ManagedChannel> standing, Supplier<ManagedChannel> fresh) {
     this.standing = standing.get();
@@ -163,7 +164,8 @@ public final class GrpcAgentLink implements AgentLink {
 
   /**
    * Uses a connection of its own, so that heartbeats do not queue behind the data. A new connection
-   * also gets the native cipher, which may not have been loaded yet when the daemon first connected.
+   * also gets the native cipher, which may not have been loaded yet when the daemon first
+   * connected.
    */
   @Override
   public StreamReceiver<VolumeFrame> attachVolume(StreamReceiver<VolumeFrame> receiver) {

@@ -167,7 +167,8 @@ final class NodeVolumes {
       long free = Files.getFileStore(root).getUsableSpace();
       if (Long.compareUnsigned(free, bytes) < 0) {
         throw new IOException(
-            "the volume needs %d MiB, but only %d MiB are free".formatted(bytes >>> 20, free >> 20));
+            "the volume needs %d MiB, but only %d MiB are free"
+                .formatted(bytes >>> 20, free >> 20));
       }
       // An archive need not have an entry for its root, and the daemon's umask may be strict.
       Files.setPosixFilePermissions(

@@ -83,7 +83,8 @@ public final class VolumeHandler {
   /** The leader ends the call, after the last frame or an error. */
   private static void run(VolumeTransfer transfer, StreamReceiver<VolumeFrame> call) {
     String what =
-        "%s of volume %s".formatted(transfer.invitation().getRole(), transfer.invitation().getName());
+        "%s of volume %s"
+            .formatted(transfer.invitation().getRole(), transfer.invitation().getName());
     String why = "internal error; see the node's daemon log";
     try {
       transfer.run();

@@ -1,11 +1,11 @@
 package dev.swarm.core.control.node;
 
-import dev.swarm.core.plan.Rejection.RejectedException;
-import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.control.ListFilters;
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
+import dev.swarm.core.plan.Rejection;
+import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.wire.ToWire;

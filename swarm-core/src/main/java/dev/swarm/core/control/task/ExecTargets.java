@@ -41,7 +41,8 @@ public final class ExecTargets {
    */
   public Task select(String target, String node) throws RejectedException {
     Candidates candidates = candidates(target);
-    Optional<NodeId> on = node.isEmpty() ? Optional.empty() : Optional.of(NodeQueries.resolve(snapshot, node));
+    Optional<NodeId> on =
+        node.isEmpty() ? Optional.empty() : Optional.of(NodeQueries.resolve(snapshot, node));
     List<Task> placed =
         candidates.tasks().stream()
             .filter(task -> on.isEmpty() || task.node().equals(on.get()))

@@ -15,7 +15,8 @@ import java.util.function.BiFunction;
 
 /**
  * The steps that the leader records while it copies a move's data. A step is rejected if the move
- * has ended or another attempt has begun, or if the services have changed so that it must not go on.
+ * has ended or another attempt has begun, or if the services have changed so that it must not go
+ * on.
  */
 public record MoveSteps(String id, int attempt) {
   private static final String SUPERSEDED = "the move has ended or was restarted";
@@ -41,7 +42,8 @@ public record MoveSteps(String id, int attempt) {
 
   /** Stops the tasks, after the passes that ran beside them. */
   public Decision<Snapshot> freeze() {
-    return step(Phase.COPYING, (_, move) -> List.of(VolumeOperations.put(move.in(Phase.FROZEN, ""))));
+    return step(
+        Phase.COPYING, (_, move) -> List.of(VolumeOperations.put(move.in(Phase.FROZEN, ""))));
   }
 
   /**

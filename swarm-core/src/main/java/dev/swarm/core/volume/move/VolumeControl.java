@@ -87,10 +87,13 @@ public record VolumeControl(String name, NodeId node) {
   public static Decision<VolumeOperation> cancel(String name, NodeId source) {
     return (draft, _) -> {
       List<VolumeOperation> running =
-          VolumeOperations.transferring(draft, name).filter(one -> source.isNone() || one.source().equals(source)).toList();
+          VolumeOperations.transferring(draft, name)
+              .filter(one -> source.isNone() || one.source().equals(source))
+              .toList();
       if (running.size() != 1) {
         String why = running.isEmpty() ? "no data is being copied" : "specify the source node";
-        return Verdict.reject(Refuse.precondition("cannot cancel the move of volume %s: %s".formatted(name, why)));
+        return Verdict.reject(
+            Refuse.precondition("cannot cancel the move of volume %s: %s".formatted(name, why)));
       }
       String why = "the move was cancelled";
       return Verdict.accept(
@@ -99,11 +102,15 @@ public record VolumeControl(String name, NodeId node) {
     };
   }
 
-  /** Chooses the current copy, unless {@code keep} is {@link NodeId#NONE}, and ends the warnings. */
+  /**
+   * Chooses the current copy, unless {@code keep} is {@link NodeId#NONE}, and ends the warnings.
+   */
   public static Decision<String> resolve(String name, NodeId keep) {
     return (draft, _) -> {
       if (VolumeOperations.transferring(draft, name).findAny().isPresent()) {
-        return Verdict.reject(Refuse.precondition("cannot resolve volume %s while it is being moved or exported".formatted(name)));
+        return Verdict.reject(
+            Refuse.precondition(
+                "cannot resolve volume %s while it is being moved or exported".formatted(name)));
       }
       return keep.isNone() || draft.nodes().contains(keep)
           ? VolumeChanges.resolve(draft, name, draft.nodes().find(keep))

@@ -80,7 +80,9 @@ public record VolumeDrain(Snapshot snapshot, NodeId node) {
       return Plan.NOTHING;
     }
     List<String> left = new ArrayList<>(remaining());
-    earlier.stream().filter(VolumeOperation::isUnsuccessful).forEach(m -> left.removeAll(m.volumes()));
+    earlier.stream()
+        .filter(VolumeOperation::isUnsuccessful)
+        .forEach(m -> left.removeAll(m.volumes()));
     Plan failure = Plan.NOTHING;
     // A group that fits nowhere goes last, because it may have to follow another one.
     while (!left.isEmpty()) {

@@ -119,7 +119,8 @@ public final class VolumeMoveController implements Controller<SourceKey> {
         .formatted(VolumeControl.describe(task), error.isEmpty() ? "" : ": " + error);
   }
 
-  private static boolean isDue(VolumeOperation move, Duration after, Instant now, Plan.Builder plan) {
+  private static boolean isDue(
+      VolumeOperation move, Duration after, Instant now, Plan.Builder plan) {
     Instant due = move.meta().updatedAt().plus(after);
     if (now.isBefore(due)) {
       plan.wakeAt(due);

@@ -2,13 +2,15 @@ package dev.swarm.core.volume.move;
 
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
+import dev.swarm.core.model.NodeVolume;
+import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.VolumeOperation;
 import dev.swarm.core.model.VolumeOperation.Phase;
+import dev.swarm.core.model.VolumeWriter;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
-import dev.swarm.core.store.Table;
 import dev.swarm.core.store.VolumeNames;
 import dev.swarm.core.volume.Volumes;
 import java.util.ArrayList;
@@ -49,16 +51,46 @@ public final class VolumeOperations {
         .findFirst();
   }
 
-  /** Whether the task must not run on the node, because it mounts a volume that is frozen there. */
-  public static boolean freezes(Snapshot snapshot, Task task, Node node) {
-    Table<String, VolumeOperation> operations = snapshot.table(StoredKinds.VOLUME_OPERATIONS);
-    return !operations.isEmpty()
-        && operations.stream()
-            .filter(one -> one.phase() == Phase.FROZEN && one.source().equals(node.id()))
-            .anyMatch(
-                one ->
-                    !Collections.disjoint(
-                        one.volumes(), VolumeNames.mounted(task.template(), task.slot(), node)));
+  /** Whether a task on {@code node} must stop, because it mounts a volume that is frozen there. */
+  public static boolean stops(Snapshot snapshot, Task task, Node node) {
+    return !snapshot.table(StoredKinds.VOLUME_OPERATIONS).isEmpty()
+        && task.occupiesNode()
+        && frozenFor(snapshot, task).anyMatch(copy -> copy.node().equals(node.id()));
+  }
+
+  /** Returns why a pending task must wait, if it could be placed on a frozen volume. */
+  public static Optional<String> waitOf(Snapshot snapshot, Task task) {
+    if (snapshot.table(StoredKinds.VOLUME_OPERATIONS).isEmpty()) {
+      return Optional.empty();
+    }
+    return frozenFor(snapshot, task)
+        .filter(copy -> homeOf(snapshot, task, copy.name()).orElse(copy.node()).equals(copy.node()))
+        .findFirst()
+        .map(copy -> "waiting for the move or export of volume " + copy.name());
+  }
+
+  private static Stream<NodeVolume> frozenFor(Snapshot snapshot, Task task) {
+    return all(snapshot)
+        .filter(one -> one.phase() == Phase.FROZEN)
+        .flatMap(
+            one ->
+                VolumeNames.mounted(
+                        task.template(), task.slot(), snapshot.nodes().get(one.source()))
+                    .stream()
+                    .filter(one.volumes()::contains)
+                    .map(name -> NodeVolume.of(name, one.source())));
+  }
+
+  /** Returns the node that the task is bound to, or whose copy of the volume it will use. */
+  private static Optional<NodeId> homeOf(Snapshot snapshot, Task task, String name) {
+    if (!task.node().isNone() || !(task.slot() instanceof Slot.Replica(int replica))) {
+      return Optional.of(task.node());
+    }
+    return snapshot
+        .table(StoredKinds.VOLUME_WRITERS)
+        .find(VolumeWriter.id(task.template().service().getName(), replica, name))
+        .map(VolumeWriter::node)
+        .filter(id -> snapshot.nodes().find(id).filter(Node::isReady).isPresent());
   }
 
   /** Whether all tasks that mount the operation's volumes on the source have ended. */

@@ -97,7 +97,8 @@ public final class VolumeReport {
   public static VolumeMove move(Snapshot snapshot, VolumeOperation move, String name) {
     State state =
         switch (move.phase()) {
-          case FROZEN -> VolumeOperations.isQuiet(snapshot, move) ? State.FINISHING : State.STOPPING;
+          case FROZEN ->
+              VolumeOperations.isQuiet(snapshot, move) ? State.FINISHING : State.STOPPING;
           case COPYING, STARTING, DONE, FAILED, CANCELLED -> State.valueOf(move.phase().name());
         };
     String message =

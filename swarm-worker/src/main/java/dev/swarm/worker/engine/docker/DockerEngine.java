@@ -1,6 +1,5 @@
 package dev.swarm.worker.engine.docker;
 
-import dev.swarm.worker.engine.VolumeStore;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.core.PublicApi;
 import dev.swarm.core.port.Clock;
@@ -16,6 +15,7 @@ import dev.swarm.worker.engine.Machine;
 import dev.swarm.worker.engine.TaskCommand;
 import dev.swarm.worker.engine.Unit;
 import dev.swarm.worker.engine.UsageReading;
+import dev.swarm.worker.engine.VolumeStore;
 import dev.swarm.worker.network.EngineSwarmMode;
 import dev.swarm.worker.network.Latecomers;
 import dev.swarm.worker.secret.FileMount;
