@@ -12,6 +12,7 @@ import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.store.Delta.Changed;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.volume.move.VolumeDrain;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.Optional;
@@ -50,7 +51,7 @@ public final class DrainPolicy {
     if (drain.get().isOverdue(now)) {
       return new TaskReplacementVerdict.Evicted(new Cause.DrainDeadline(node.id()));
     }
-    return task.slot() instanceof Slot.Replica
+    return task.slot() instanceof Slot.Replica && !VolumeDrain.holds(snapshot, task, node)
         ? new TaskReplacementVerdict.Draining(drain.get().deadline())
         : new TaskReplacementVerdict.Held(drain.get().deadline());
   }

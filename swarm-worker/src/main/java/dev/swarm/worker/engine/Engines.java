@@ -11,6 +11,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -120,6 +121,11 @@ public final class Engines implements Engine {
               parts.forEach(readings::putAll);
               return readings;
             });
+  }
+
+  @Override
+  public Optional<VolumeStore> volumes() {
+    return engines.stream().flatMap(engine -> engine.volumes().stream()).findFirst();
   }
 
   @Override

@@ -6,6 +6,7 @@ import docker.swarmkit.v1.Task;
 import docker.swarmkit.v1.TaskSpec;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
 
@@ -70,6 +71,11 @@ public abstract class ForwardingEngine implements Engine {
   @Override
   public CompletionStage<Map<String, UsageReading>> usage(List<Task> tasks) {
     return engine.usage(tasks);
+  }
+
+  @Override
+  public Optional<VolumeStore> volumes() {
+    return engine.volumes();
   }
 
   @Override

@@ -15,6 +15,7 @@ import dev.swarm.worker.engine.Machine;
 import dev.swarm.worker.engine.TaskCommand;
 import dev.swarm.worker.engine.Unit;
 import dev.swarm.worker.engine.UsageReading;
+import dev.swarm.worker.engine.VolumeStore;
 import dev.swarm.worker.network.EngineSwarmMode;
 import dev.swarm.worker.network.Latecomers;
 import dev.swarm.worker.secret.FileMount;
@@ -461,6 +462,11 @@ public final class DockerEngine implements Engine {
   @Override
   public CompletionStage<Map<String, UsageReading>> usage(List<Task> tasks) {
     return usageReader.read(tasks);
+  }
+
+  @Override
+  public Optional<VolumeStore> volumes() {
+    return Optional.of(new DockerVolumeStore(api));
   }
 
   @Override
