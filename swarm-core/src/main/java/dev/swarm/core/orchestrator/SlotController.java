@@ -19,7 +19,6 @@ import dev.swarm.core.spec.RescheduleDelay;
 import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Delta.Changed;
 import dev.swarm.core.store.Snapshot;
-import dev.swarm.core.store.StoredKinds;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.Consumer;
@@ -78,9 +77,6 @@ public final class SlotController implements Controller<SlotKey> {
         onNode(now, changed.latest().id(), wake);
       }
     }
-    delta
-        .of(StoredKinds.VOLUME_OPERATIONS)
-        .forEach(changed -> runnableOn(now, changed.latest().source(), wake));
     if (delta.massReceded()) {
       now.down().keys().stream().sorted().forEach(down -> runnableOn(now, down, wake));
     }

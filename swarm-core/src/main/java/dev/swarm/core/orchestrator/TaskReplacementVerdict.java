@@ -12,7 +12,6 @@ import dev.swarm.core.spec.OnDisconnect;
 import dev.swarm.core.spec.RescheduleDelay;
 import dev.swarm.core.spec.TaskPolicy;
 import dev.swarm.core.store.Snapshot;
-import dev.swarm.core.volume.move.VolumeOperations;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -62,10 +61,6 @@ sealed interface TaskReplacementVerdict {
     Node node = snapshot.nodes().get(task.node());
     if (node == null) {
       return new Evicted(new Cause.NodeRemoved(task.node()));
-    }
-    if (VolumeOperations.stops(snapshot, task, node)) {
-      return new Evicted(
-          node.isDrained() ? new Cause.Drained(node.id()) : Cause.Plain.VOLUME_CHANGED);
     }
     if (node.isDrained() && !DrainPolicy.exempts(service)) {
       return DrainPolicy.verdict(snapshot, task, service, node, now);

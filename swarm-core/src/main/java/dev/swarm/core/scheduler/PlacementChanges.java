@@ -13,7 +13,6 @@ import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Delta.Changed;
 import dev.swarm.core.store.NodeTasks;
 import dev.swarm.core.store.Snapshot;
-import dev.swarm.core.store.StoredKinds;
 import dev.swarm.core.store.Table;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -63,7 +62,6 @@ public final class PlacementChanges {
     PlacementRuleChanges.changedNodes(now, delta).forEach(this::addNode);
     boolean all =
         AddressReleaseDetector.anyIn(delta)
-            || !delta.of(StoredKinds.VOLUME_OPERATIONS).isEmpty()
             || EncryptionSupport.isExtendedBy(delta)
             || PlacementRuleChanges.affectsAllNodes(now, delta);
     if (!all && changedNodes.isEmpty()) {

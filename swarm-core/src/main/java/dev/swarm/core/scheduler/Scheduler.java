@@ -24,7 +24,6 @@ import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoppingTasks;
 import dev.swarm.core.store.Table;
-import dev.swarm.core.volume.move.VolumeOperations;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -71,11 +70,6 @@ public final class Scheduler {
       if (++looked > TASKS_PER_PASS) {
         cut = true;
         break;
-      }
-      Optional<String> frozen = VolumeOperations.waitOf(snapshot, task);
-      if (frozen.isPresent()) {
-        explain(task, frozen.get(), now, plan);
-        continue;
       }
       (task.node().isNone() ? anywhere : preset).add(task);
     }
