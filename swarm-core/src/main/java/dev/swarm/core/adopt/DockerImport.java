@@ -128,7 +128,7 @@ public final class DockerImport {
             NetworkConverter.cursors(networks, services),
             List.of(),
             List.of())
-        .toSnapshot();
+        .toSnapshotWithVolumes();
   }
 
   /** Returns the highest object version and the latest update time. */

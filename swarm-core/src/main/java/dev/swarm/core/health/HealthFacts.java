@@ -22,6 +22,7 @@ import java.util.List;
  * @param services all services, sorted by name
  * @param waits tasks that stay on a Down node instead of being rescheduled
  * @param adopting whether an adoption is the reason why orchestration is paused
+ * @param missingData the volumes on which tasks started without their latest data
  */
 @PublicApi
 public record HealthFacts(
@@ -36,7 +37,8 @@ public record HealthFacts(
     boolean leaderHeard,
     List<ServiceHealth> services,
     List<NodeWaits.Wait> waits,
-    boolean adopting) {
+    boolean adopting,
+    List<MissingData> missingData) {
   public HealthFacts {
     managers = List.copyOf(managers);
     nodes = List.copyOf(nodes);
@@ -45,6 +47,37 @@ public record HealthFacts(
     setAside = List.copyOf(setAside);
     services = List.copyOf(services);
     waits = List.copyOf(waits);
+    missingData = List.copyOf(missingData);
+  }
+
+  /** Creates the health check input for a cluster whose tasks all have their data. */
+  public HealthFacts(
+      Instant at,
+      List<ManagerHealth> managers,
+      List<NodeHealth> nodes,
+      List<PendingTasks> pending,
+      List<NetworkHealth> networks,
+      List<String> setAside,
+      boolean holdsStill,
+      Instant tasksStayUntil,
+      boolean leaderHeard,
+      List<ServiceHealth> services,
+      List<NodeWaits.Wait> waits,
+      boolean adopting) {
+    this(
+        at,
+        managers,
+        nodes,
+        pending,
+        networks,
+        setAside,
+        holdsStill,
+        tasksStayUntil,
+        leaderHeard,
+        services,
+        waits,
+        adopting,
+        List.of());
   }
 
   /** Creates the health check input for a cluster that is not being adopted. */
@@ -123,6 +156,7 @@ public record HealthFacts(
         leaderHeard,
         ServiceHealth.of(state, at),
         NodeWaits.of(state, at),
-        OrchestrationPause.isAdoption(state));
+        OrchestrationPause.isAdoption(state),
+        MissingData.of(state));
   }
 }

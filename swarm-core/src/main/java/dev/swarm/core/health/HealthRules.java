@@ -52,6 +52,7 @@ public final class HealthRules {
     judgeNodes(facts, problems);
     facts.setAside().forEach(what -> problems.add(setAside(what)));
     judgeServices(facts, problems);
+    VolumeHealthRules.judge(facts.missingData(), problems);
     facts.pending().forEach(tasks -> PendingTaskHealthRules.judge(tasks, facts.at(), problems));
     facts.networks().forEach(network -> NetworkHealthRules.judge(network, problems));
     Status status =

@@ -1,6 +1,7 @@
 package dev.swarm.core.health;
 
 import dev.swarm.core.model.TaskStatus;
+import dev.swarm.core.store.VolumeNodes;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -17,13 +18,21 @@ final class PendingTaskHealthRules {
         && Duration.between(tasks.since(), now).compareTo(PLACED_WITHIN) < 0) {
       return;
     }
-    problems.add(
-        "service %s: %d task%s pending: %s. %s, or reduce the service's requirements with 'swarm service update'"
+    String pending =
+        "service %s: %d task%s pending: %s"
             .formatted(
                 tasks.service(),
                 tasks.count(),
                 tasks.count() == 1 ? " is" : "s are",
-                tasks.reason().isEmpty() ? "not scheduled yet" : tasks.reason(),
+                tasks.reason().isEmpty() ? "not scheduled yet" : tasks.reason());
+    if (tasks.reason().startsWith(VolumeNodes.WAITING)) {
+      problems.add(pending); // the reason has its own remedy
+      return;
+    }
+    problems.add(
+        "%s. %s, or reduce the service's requirements with 'swarm service update'"
+            .formatted(
+                pending,
                 tasks.reason().equals(TaskStatus.NO_ADDRESS)
                     ? "Move the service to a network with a larger --subnet"
                     : "Add a suitable node"));

@@ -1,6 +1,8 @@
 package dev.swarm.core.model;
 
 import dev.swarm.core.PublicApi;
+import dev.swarm.core.spec.RescheduleDelay;
+import java.util.Optional;
 
 /**
  * The cluster object: its spec, certificate authority, join tokens and keys.
@@ -27,6 +29,14 @@ public record Cluster(String id, Meta meta, docker.swarmkit.v1.Cluster object) {
    */
   public int featureLevel() {
     return FeatureLevel.said(object.getFeatureLevel());
+  }
+
+  /** Returns the swarm's default for {@code --reschedule-after}, if the operator has set one. */
+  @PublicApi.Excluded
+  public Optional<RescheduleDelay> rescheduleDelay() {
+    return featureLevel() < FeatureLevel.VOLUMES
+        ? Optional.empty()
+        : RescheduleDelay.configured(object.getSpec().getAnnotations());
   }
 
   public Cluster withMeta(Meta newMeta) {

@@ -12,6 +12,7 @@ import dev.swarm.core.spec.StopGrace;
 import dev.swarm.core.spec.Storage;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoppingTasks;
+import dev.swarm.core.volume.VolumeRule;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -58,14 +59,15 @@ final class ReplacementStartPolicy {
           snapshot
               .nodes()
               .find(stopping.node())
-              .map(node -> freeAt(service, stopping, node, held))
+              .map(node -> freeAt(snapshot, service, stopping, node, held))
               .orElse(Instant.MIN);
       startAt = later(startAt, free);
     }
     return startAt;
   }
 
-  private static Instant freeAt(Service service, Task stopping, Node node, Task held) {
+  private static Instant freeAt(
+      Snapshot snapshot, Service service, Task stopping, Node node, Task held) {
     if (node.id().equals(held.node())) {
       return Instant.MAX; // two tasks of one slot never overlap on one node
     }
@@ -79,7 +81,7 @@ final class ReplacementStartPolicy {
           : Instant.MAX;
     }
     if (node.isDown()) {
-      return afterNodeLoss(service, stopping, node.status().since());
+      return afterNodeLoss(snapshot, service, stopping, node.status().since());
     }
     Instant asked = stopping.meta().updatedAt();
     return later(
@@ -91,15 +93,14 @@ final class ReplacementStartPolicy {
    * Returns when a replacement may start if its predecessor's node failed during the shutdown. The
    * predecessor may still write to shared storage.
    */
-  private static Instant afterNodeLoss(Service service, Task stopping, Instant downSince) {
-    if (Storage.of(stopping.template().spec()) != Storage.SHARED
+  private static Instant afterNodeLoss(
+      Snapshot snapshot, Service service, Task stopping, Instant downSince) {
+    if (VolumeRule.storage(snapshot, stopping) != Storage.SHARED
         || !stopping.meta().updatedAt().isBefore(downSince)) {
       return Instant.MIN;
     }
     Instant limit = downSince.plus(RescheduleDelay.SHARED_STORAGE);
-    Instant configured =
-        RescheduleDelay.of(service.spec().getAnnotations(), stopping.template().spec())
-            .endsAt(downSince);
+    Instant configured = VolumeRule.delay(snapshot, service, stopping).endsAt(downSince);
     return configured.isBefore(limit) ? configured : limit;
   }
 

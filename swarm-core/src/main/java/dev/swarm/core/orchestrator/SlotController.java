@@ -9,6 +9,7 @@ import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskId;
+import dev.swarm.core.model.VolumeWriter;
 import dev.swarm.core.orchestrator.ServiceController.ServiceKey;
 import dev.swarm.core.orchestrator.SlotController.SlotKey;
 import dev.swarm.core.placement.PlacementRuleChanges;
@@ -19,6 +20,8 @@ import dev.swarm.core.spec.RescheduleDelay;
 import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Delta.Changed;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.StoredKinds;
+import dev.swarm.core.volume.VolumeRule;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.Consumer;
@@ -77,7 +80,8 @@ public final class SlotController implements Controller<SlotKey> {
         onNode(now, changed.latest().id(), wake);
       }
     }
-    if (delta.massReceded()) {
+    onVolumes(now, delta, wake);
+    if (delta.massReceded() || VolumeRule.changesDefaultDelay(delta)) {
       now.down().keys().stream().sorted().forEach(down -> runnableOn(now, down, wake));
     }
     for (Changed<Service> changed : delta.services()) {
@@ -96,6 +100,17 @@ public final class SlotController implements Controller<SlotKey> {
       }
       if (DrainPolicy.releasesGlobalTasks(now, changed)) {
         globalsOn(now, changed.latest().node(), wake);
+      }
+    }
+  }
+
+  private static void onVolumes(Snapshot now, Delta delta, Consumer<? super SlotKey> wake) {
+    VolumeRule.changedHolds(delta).forEach(node -> runnableOn(now, node, wake));
+    for (Changed<VolumeWriter> changed : delta.of(StoredKinds.VOLUME_WRITERS)) {
+      VolumeWriter writer = changed.latest();
+      ServiceId service = now.servicesByName().get(writer.service());
+      if (service != null && writer.redirected()) {
+        wake.accept(new SlotKey(service, new Slot.Replica(writer.replica())));
       }
     }
   }

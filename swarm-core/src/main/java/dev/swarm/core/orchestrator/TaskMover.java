@@ -20,7 +20,9 @@ import dev.swarm.core.spec.UpdatePolicy;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.MoveIndex;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.StoppingTasks;
 import dev.swarm.core.store.UpdateRules;
+import dev.swarm.core.store.VolumeNodes;
 import docker.swarmkit.v1.NodeSpec;
 import docker.swarmkit.v1.UpdateConfig.FailureAction;
 import java.time.Duration;
@@ -164,7 +166,9 @@ final class TaskMover {
   private void start(MovingSlot moving, Task old) {
     Move move = moving.move();
     if (moving.replacement().isEmpty()) {
-      create(moving, move.target(), startsFirst(service, old), 0);
+      // The scheduler chooses for a task with a local volume, because its data decides.
+      boolean local = Storage.of(service.spec().getTask()) == Storage.LOCAL;
+      create(moving, local ? NodeId.NONE : move.target(), startsFirst(service, old), 0);
     }
     plan.add(
         new Command.Make(
@@ -274,7 +278,8 @@ final class TaskMover {
                 .find(old.node())
                 .filter(node -> node.spec().getAvailability() == NodeSpec.Availability.PAUSE)
                 .isPresent();
-    if (replacement.isHeld() && !paused) {
+    boolean mayHelp = !paused && !replacement.status().err().startsWith(VolumeNodes.WAITING);
+    if ((replacement.isHeld() && mayHelp) || StoppingTasks.mustMakeRoom(old, replacement)) {
       stop(moving, old); // it may hold the port or the resources that the replacement needs
     } else if (now.isBefore(timeout)) {
       plan.wakeAt(timeout);

@@ -9,9 +9,9 @@ import dev.swarm.core.model.TaskState;
 import dev.swarm.core.placement.Filters;
 import dev.swarm.core.placement.PlacementRuleEnforcer;
 import dev.swarm.core.spec.OnDisconnect;
-import dev.swarm.core.spec.RescheduleDelay;
 import dev.swarm.core.spec.TaskPolicy;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.volume.VolumeRule;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -62,6 +62,9 @@ sealed interface TaskReplacementVerdict {
     if (node == null) {
       return new Evicted(new Cause.NodeRemoved(task.node()));
     }
+    if (VolumeRule.mustLeave(snapshot, task, node)) {
+      return new Evicted(Cause.Plain.VOLUME_CHANGED);
+    }
     if (node.isDrained() && !DrainPolicy.exempts(service)) {
       return DrainPolicy.verdict(snapshot, task, service, node, now);
     }
@@ -82,8 +85,7 @@ sealed interface TaskReplacementVerdict {
     Instant since = node.status().since();
     Instant until = MassFailure.heldUntil(snapshot, node);
     if (task.slot() instanceof Slot.Replica) { // a global task is never rescheduled elsewhere
-      Instant delayed =
-          RescheduleDelay.of(service.spec().getAnnotations(), task.template().spec()).endsAt(since);
+      Instant delayed = VolumeRule.delay(snapshot, service, task).endsAt(since);
       until = delayed.isAfter(until) ? delayed : until;
     }
     // Without a delay the task is due even if this manager's clock is behind its predecessor's.

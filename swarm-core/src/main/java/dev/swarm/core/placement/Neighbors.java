@@ -2,6 +2,7 @@ package dev.swarm.core.placement;
 
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
+import dev.swarm.core.model.NodeVolume;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Slot;
@@ -9,6 +10,8 @@ import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.spec.PlacementRules;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.StoredKinds;
+import dev.swarm.core.store.VolumeIndex;
 import docker.swarmkit.v1.Annotations;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -218,5 +221,17 @@ public final class Neighbors {
   /** Whether the node has a task whose {@code --with} rule names this service. */
   public boolean hasFollowersOn(NodeId node) {
     return followers.stream().anyMatch(other -> snapshot.tasksOn(node).load().activeOf(other) > 0);
+  }
+
+  /** Whether the node has the current data of a service whose {@code --with} names this service. */
+  public boolean hasFollowerDataOn(NodeId node) {
+    return VolumeIndex.members(
+            snapshot.volumeIndex().byNode(), node, snapshot.table(StoredKinds.VOLUMES))
+        .stream()
+        .filter(copy -> copy.state() == NodeVolume.State.CURRENT)
+        .flatMap(copy -> copy.services().stream())
+        .anyMatch(
+            name ->
+                followers.contains(snapshot.servicesByName().getOrDefault(name, ServiceId.NONE)));
   }
 }

@@ -49,6 +49,12 @@ public final class Room {
         && has(policy.generic());
   }
 
+  /** Whether the CPU and memory would suffice for {@code next} once {@code old} has stopped. */
+  public boolean couldReplace(TaskPolicy old, TaskPolicy next) {
+    return (next.nanoCpus() <= 0 || next.nanoCpus() <= nanoCpus + old.nanoCpus())
+        && (next.memoryBytes() <= 0 || next.memoryBytes() <= memoryBytes + old.memoryBytes());
+  }
+
   private boolean has(Map<String, Integer> wanted) {
     return wanted.isEmpty() || generic().has(wanted);
   }

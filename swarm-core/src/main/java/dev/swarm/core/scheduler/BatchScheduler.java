@@ -3,7 +3,6 @@ package dev.swarm.core.scheduler;
 import dev.swarm.core.allocator.AddressBook;
 import dev.swarm.core.allocator.TaskNetworks;
 import dev.swarm.core.model.Node;
-import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskId;
@@ -12,6 +11,7 @@ import dev.swarm.core.placement.Filters;
 import dev.swarm.core.placement.Needs;
 import dev.swarm.core.placement.Room;
 import dev.swarm.core.plan.Plan;
+import dev.swarm.core.scheduler.VolumeAffinity.Access;
 import dev.swarm.core.spec.Storage;
 import dev.swarm.core.spec.TaskPolicy;
 import dev.swarm.core.store.Snapshot;
@@ -27,11 +27,15 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Chooses nodes for a batch of tasks with the same spec. A task with a node-local volume prefers
+ * Chooses nodes for a batch of tasks with the same spec. A task with a node-local volume returns to
  * that volume's node. For the rest, nodes are taken from a priority queue and then filtered.
  */
 final class BatchScheduler {
   private static final Duration EXPLAIN_AGAIN_AFTER = Duration.ofSeconds(30);
+
+  private static final String OTHER_COPIES =
+      "no suitable node (the nodes that fit have an older or incomplete copy of the task's volume;"
+          + " see 'swarm volume ls', and remove one with 'swarm volume rm NAME --node NODE')";
 
   private final Snapshot snapshot;
   private final Service service;
@@ -40,11 +44,15 @@ final class BatchScheduler {
   private final TaskNetworks networks;
   private final TaskPolicy policy;
   private final Needs needs;
+  private final VolumeAffinity volumes;
 
   /** Maps each blocked task to its predecessor that is still stopping on the chosen node. */
   private final Map<TaskId, Task> blocked = new HashMap<>();
 
   private boolean placed;
+
+  /** Whether a node that fits was skipped because of the volumes that it has or lacks. */
+  private boolean skippedForVolumes;
 
   private BatchScheduler(
       Snapshot snapshot, Service service, Task first, Instant now, Plan.Builder plan) {
@@ -55,6 +63,7 @@ final class BatchScheduler {
     networks = TaskNetworks.of(snapshot, first.template(), new AddressBook(snapshot));
     policy = Scheduler.policyOf(service, first);
     needs = Needs.of(snapshot, service, policy, networks);
+    volumes = new VolumeAffinity(snapshot, service, needs, now);
   }
 
   /**
@@ -72,35 +81,38 @@ final class BatchScheduler {
     if (batch.placed) {
       plan.more(); // the next pass sees the capacity that they used
     } else if (!rest.isEmpty()) {
-      batch.spread(new ArrayDeque<>(rest));
+      batch.spread(new ArrayDeque<>(rest), Access.ALLOWED);
     }
     return batch.placed;
   }
 
   /** Places tasks on the nodes that hold their volumes; returns those that may go anywhere. */
   private List<Task> returnToVolumes(List<Task> tasks) {
-    VolumeAffinity affinity = new VolumeAffinity(snapshot, service, needs, now);
+
     List<Task> rest = new ArrayList<>();
     for (Task task : tasks) {
       if (placed && networks.isOpen()) {
         break; // the first task on a network decides which nodes can reach it
       }
-      switch (affinity.choose(task)) {
+      switch (volumes.choose(task)) {
         case VolumeAffinity.Choice.Return(Room room) ->
             networks
                 .attach(room.node())
                 .ifPresentOrElse(
                     places -> {
-                      Scheduler.assign(
-                          task, room.node(), places, room.take(policy), NodeId.NONE, plan);
+                      Scheduler.assign(task, room.node(), places, room.take(policy), volumes, plan);
                       placed = true;
                     },
                     () -> Scheduler.explain(task, TaskStatus.NO_ADDRESS, now, plan));
         case VolumeAffinity.Choice.Wait(String reason, Instant until) -> {
           plan.wakeAt(until);
-          Scheduler.explain(task, reason, now, plan);
+          if (volumes.isShared(task)) {
+            rest.add(task);
+          } else {
+            Scheduler.explain(task, reason, now, plan);
+          }
         }
-        case VolumeAffinity.Choice.Anywhere() -> rest.add(task);
+        case VolumeAffinity.Choice.TimedOut _, VolumeAffinity.Choice.Anywhere _ -> rest.add(task);
       }
     }
     return rest;
@@ -119,20 +131,21 @@ final class BatchScheduler {
               .flatMap(old -> snapshot.nodes().find(old.node()).stream())
               .filter(node -> filters.admit(node))
               .filter(node -> Scheduler.blocker(snapshot, task, node).isEmpty())
+              .filter(node -> volumes.access(task, node) == Access.ALLOWED)
               .map(node -> new Room(node, snapshot.tasksOn(node.id()).load(), service.id()))
               .filter(free -> filters.admit(free, task.slot()))
               .findFirst();
       Optional<TaskNetworks.Places> places = room.flatMap(free -> networks.attach(free.node()));
       if (places.isPresent()) {
         Room free = room.orElseThrow();
-        Scheduler.assign(task, free.node(), places.get(), free.take(policy), NodeId.NONE, plan);
+        Scheduler.assign(task, free.node(), places.get(), free.take(policy), volumes, plan);
         placed = true;
         return; // the next pass sees this task
       }
     }
   }
 
-  private void spread(Deque<Task> tasks) {
+  private void spread(Deque<Task> tasks, Access worst) {
     Filters filters = new Filters(needs);
     SpreadTree nodes = new CandidateFinder(snapshot, service, now).find(needs, filters);
     boolean exhausted = false;
@@ -142,7 +155,7 @@ final class BatchScheduler {
         break;
       }
       CandidateNode candidateNode = choice.get().candidate();
-      if (!candidateNode.fits(filters) || !advanceToAllowed(tasks, candidateNode.node())) {
+      if (!candidateNode.fits(filters) || !advanceToAllowed(tasks, candidateNode.node(), worst)) {
         choice.get().passOver();
         continue;
       }
@@ -161,8 +174,12 @@ final class BatchScheduler {
     if (tasks.isEmpty()) {
       return;
     }
-    if (placed && networks.isOpen()) {
-      plan.more(); // the rest can be explained once the networks are in use
+    if (placed && (networks.isOpen() || skippedForVolumes)) {
+      plan.more(); // the next pass sees the networks and the capacity that are now in use
+      return;
+    }
+    if (skippedForVolumes && worst == Access.ALLOWED) {
+      spread(tasks, Access.LAST_CHOICE);
       return;
     }
     explain(tasks, exhausted ? TaskStatus.NO_ADDRESS : filters.explain(snapshot.nodes().values()));
@@ -172,26 +189,25 @@ final class BatchScheduler {
    * Rotates {@code tasks} until the first may start on {@code node}; false if none may. A task must
    * wait while the task it replaces is stopping there.
    */
-  private boolean advanceToAllowed(Deque<Task> tasks, Node node) {
+  private boolean advanceToAllowed(Deque<Task> tasks, Node node, Access worst) {
     for (int i = tasks.size(); i > 0; i--) {
       Task task = tasks.getFirst();
       Optional<Task> stopping = Scheduler.blocker(snapshot, task, node);
-      if (stopping.isEmpty()) {
+      if (volumes.access(task, node).compareTo(worst) > 0) {
+        skippedForVolumes = true;
+      } else if (stopping.isEmpty()) {
         return true;
+      } else {
+        blocked.put(task.id(), stopping.get());
       }
-      blocked.put(task.id(), stopping.get());
       tasks.addLast(tasks.removeFirst());
     }
     return false;
   }
 
   private void assign(Task task, CandidateNode candidateNode, TaskNetworks.Places places) {
-    NodeId volumeLeftOn =
-        VolumeAffinity.volumeNode(snapshot, task)
-            .filter(node -> !node.equals(candidateNode.node().id()))
-            .orElse(NodeId.NONE);
-    Scheduler.assign(
-        task, candidateNode.node(), places, candidateNode.take(policy), volumeLeftOn, plan);
+
+    Scheduler.assign(task, candidateNode.node(), places, candidateNode.take(policy), volumes, plan);
     placed = true;
   }
 
@@ -199,9 +215,16 @@ final class BatchScheduler {
     // A change that frees capacity requeues the service; this timer only refreshes the reason.
     plan.wakeAt(now.plus(EXPLAIN_AGAIN_AFTER));
     for (Task task : tasks) {
-      Task stopping = blocked.get(task.id());
       Scheduler.explain(
-          task, stopping == null ? why : StoppingTasks.explain(snapshot, stopping), now, plan);
+          task, volumes.waitingFor(task).orElseGet(() -> reason(task, why)), now, plan);
     }
+  }
+
+  private String reason(Task task, String why) {
+    Task stopping = blocked.get(task.id());
+    if (stopping != null) {
+      return StoppingTasks.explain(snapshot, stopping);
+    }
+    return skippedForVolumes ? OTHER_COPIES : why;
   }
 }

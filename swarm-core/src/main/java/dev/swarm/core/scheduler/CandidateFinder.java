@@ -53,6 +53,7 @@ final class CandidateFinder {
         // If a restart or an update chose another node, the followers would have to move too.
         fit.stream()
             .filter(node -> !needs.neighbors().hasFollowersOn(node.node().id()))
+            .filter(node -> !needs.neighbors().hasFollowerDataOn(node.node().id()))
             .forEach(CandidateNode::loseTies);
       }
       return SpreadTree.of(mayExcludeDocker ? mutuallyReachable(fit) : fit, labels);

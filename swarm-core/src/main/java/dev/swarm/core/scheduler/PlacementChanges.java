@@ -3,17 +3,19 @@ package dev.swarm.core.scheduler;
 import dev.swarm.core.allocator.EncryptionSupport;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
+import dev.swarm.core.model.NodeVolume;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.placement.Filters;
 import dev.swarm.core.placement.PlacementRuleChanges;
-import dev.swarm.core.spec.Storage;
 import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Delta.Changed;
 import dev.swarm.core.store.NodeTasks;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.StoredKinds;
 import dev.swarm.core.store.Table;
+import dev.swarm.core.volume.VolumeRule;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -50,7 +52,7 @@ public final class PlacementChanges {
   }
 
   private void on(Delta delta) {
-    boolean volumesMayMove = false;
+    boolean volumesMayMove = changesVolumes(delta);
     for (Changed<Node> changed : delta.nodes()) {
       if (Delta.concernsTasks(changed)) {
         addNode(changed.latest().id());
@@ -64,7 +66,7 @@ public final class PlacementChanges {
         AddressReleaseDetector.anyIn(delta)
             || EncryptionSupport.isExtendedBy(delta)
             || PlacementRuleChanges.affectsAllNodes(now, delta);
-    if (!all && changedNodes.isEmpty()) {
+    if (!all && !volumesMayMove && changedNodes.isEmpty()) {
       return;
     }
     List<ServiceId> affected = new ArrayList<>();
@@ -75,6 +77,21 @@ public final class PlacementChanges {
     }
     affected.sort(null);
     affected.forEach(wake);
+  }
+
+  /** Whether the change may release tasks that wait for a volume. A first start releases none. */
+  private static boolean changesVolumes(Delta delta) {
+    return VolumeRule.changesDefaultDelay(delta)
+        || !VolumeRule.changedHolds(delta).isEmpty()
+        || delta.of(StoredKinds.VOLUME_WRITERS).stream()
+            .anyMatch(writer -> writer.before().isPresent())
+        || delta.of(StoredKinds.VOLUMES).stream()
+            .anyMatch(
+                copy ->
+                    copy.before().isPresent()
+                        && !copy.before()
+                            .map(NodeVolume::state)
+                            .equals(copy.after().map(NodeVolume::state)));
   }
 
   private void addNode(NodeId node) {
@@ -105,14 +122,14 @@ public final class PlacementChanges {
   /**
    * Whether a task of the service may now fit on a node.
    *
-   * @param volumesMayMove whether a node changed; a task that waits for the node with its local
-   *     volume may then be placeable
+   * @param volumesMayMove whether a node or a volume changed; a task that waits for the node with
+   *     its local volume may then be placeable
    */
   private boolean mayFit(ServiceId id, boolean volumesMayMove) {
     Service service = now.services().get(id);
     return service != null
         && (hasOutdatedTasks(id)
-            || (volumesMayMove && Storage.of(service.spec().getTask()) == Storage.LOCAL)
+            || (volumesMayMove && service.spec().getTask().getContainer().getMountsCount() > 0)
             || Filters.couldTake(now, changedNodes.values(), service));
   }
 

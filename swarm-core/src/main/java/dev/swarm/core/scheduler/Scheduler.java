@@ -24,6 +24,7 @@ import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoppingTasks;
 import dev.swarm.core.store.Table;
+import dev.swarm.core.volume.VolumeRule;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -175,8 +176,18 @@ public final class Scheduler {
       TaskPolicy policy = policyOf(service, task);
       TaskNetworks networks =
           networksOf.computeIfAbsent(task.template(), key -> TaskNetworks.of(snapshot, key, book));
-      Filters filters =
-          new Filters(new Needs(service.id(), policy, networks, neighbors, service.isSystem()));
+      Needs needs = new Needs(service.id(), policy, networks, neighbors, service.isSystem());
+      VolumeAffinity volumes = new VolumeAffinity(snapshot, service, needs, now);
+      if (volumes.access(task, node) == VolumeAffinity.Access.FORBIDDEN) {
+        explain(
+            task,
+            VolumeRule.hold(snapshot, task, node)
+                .orElse("no suitable node (the task's volume is on another node)"),
+            now,
+            plan);
+        continue;
+      }
+      Filters filters = new Filters(needs);
       Room room = new Room(node, snapshot.tasksOn(node.id()).load(), service.id());
       if (!filters.admit(node) || !filters.admit(room, task.slot())) {
         explain(task, filters.explain(List.of(node)), now, plan);
@@ -193,7 +204,7 @@ public final class Scheduler {
         continue;
       }
       given.add(node.id());
-      assign(task, node, places.get(), room.take(policy), NodeId.NONE, plan);
+      assign(task, node, places.get(), room.take(policy), volumes, plan);
       if (networks.isOpen() && !node.tellsStock()) {
         plan.more();
         return;
@@ -214,8 +225,13 @@ public final class Scheduler {
       Node node,
       TaskNetworks.Places places,
       List<Claim> claims,
-      NodeId volumeLeftOn,
+      VolumeAffinity volumes,
       Plan.Builder plan) {
+    if (volumes.access(task, node) == VolumeAffinity.Access.FORBIDDEN) {
+      throw new IllegalStateException(
+          "the volumes of task %s forbid node %s".formatted(task.id(), node.id()));
+    }
+    NodeId volumeLeftOn = volumes.leftOn(task, node.id());
     places
         .node()
         .ifPresent(

@@ -15,7 +15,10 @@ import java.util.regex.Pattern;
  * @param limit absent if the task waits until the node is removed
  */
 public record RescheduleDelay(Optional<Duration> limit) {
-  /** The service label that overrides the default: a duration, or {@code never}. */
+  /**
+   * The label of a service, or of the swarm, that overrides the default: a duration, or {@code
+   * never}.
+   */
   public static final String LABEL = "dev.swarm.reschedule-after";
 
   public static final String REFUSAL =
@@ -44,7 +47,18 @@ public record RescheduleDelay(Optional<Duration> limit) {
    * @param task the spec that the task runs
    */
   public static RescheduleDelay of(Annotations service, TaskSpec task) {
-    return configured(service).orElseGet(() -> after(defaultFor(Storage.of(task))));
+    return of(service, Storage.of(task), Optional.empty());
+  }
+
+  /**
+   * Returns the delay for a task that writes {@code storage}. The swarm's default applies only to
+   * node-local volumes, so that {@code never} does not end the failover of other services.
+   */
+  public static RescheduleDelay of(
+      Annotations service, Storage storage, Optional<RescheduleDelay> swarm) {
+    return configured(service)
+        .or(() -> swarm.filter(_ -> storage == Storage.LOCAL))
+        .orElseGet(() -> after(defaultFor(storage)));
   }
 
   public static boolean isValid(Annotations service) {
@@ -75,7 +89,8 @@ public record RescheduleDelay(Optional<Duration> limit) {
     return limit.map(start::plus).orElse(Instant.MAX);
   }
 
-  private static Optional<RescheduleDelay> configured(Annotations service) {
+  /** Returns the value of the label of a service or the swarm, if it is set and valid. */
+  public static Optional<RescheduleDelay> configured(Annotations service) {
     return Optional.ofNullable(service.getLabelsMap().get(LABEL)).flatMap(RescheduleDelay::parse);
   }
 

@@ -69,7 +69,7 @@ public enum Storage {
 
   /** Whether the node reports that the data of its volume {@code name} is not on its own disk. */
   public static boolean isShared(NodeDescription node, String name) {
-    for (VolumeDescription volume : node.getVolumesList()) {
+    for (VolumeDescription volume : node.getEngine().getVolumesList()) {
       if (volume.getName().equals(name)) {
         return of(volume) == SHARED;
       }

@@ -66,7 +66,7 @@ final class SlotProgressClassifier {
     Task serving = old.isEmpty() || unreachable ? null : UpdateRules.serving(old);
     List<TaskId> surplus = serving == null ? List.of() : idsExcept(old, serving);
     TaskId replaced =
-        serving != null && replacement != null && canTakeOver(replacement)
+        serving != null && replacement != null && canTakeOver(replacement, serving)
             ? serving.id()
             : TaskId.NONE;
     TaskId failed = failure == null ? TaskId.NONE : failure.id();
@@ -146,16 +146,20 @@ final class SlotProgressClassifier {
   }
 
   /**
-   * Whether the old task may stop. With start-first, the new task must be running. With stop-first,
-   * the new task must be prepared (image pulled) or unschedulable: the old task may hold the
-   * resources it needs.
+   * Whether the old task may stop. With start-first, the new task must be running, or need the old
+   * task's place on the node with their volume. With stop-first, the new task must be prepared
+   * (image pulled) or unschedulable: the old task may hold the resources it needs. Stopping it does
+   * not help a task that waits for its volume's node.
    */
-  private boolean canTakeOver(Task replacement) {
+  private boolean canTakeOver(Task replacement, Task serving) {
     // A held task was created under stop-first, and starts only after the old task has stopped.
     if (policy.startFirst() && replacement.desired() == TaskState.RUNNING) {
-      return replacement.state() == TaskState.RUNNING;
+      return replacement.state() == TaskState.RUNNING
+          || StoppingTasks.mustMakeRoom(serving, replacement);
     }
     return !replacement.state().isBefore(TaskState.READY)
-        || (replacement.state() == TaskState.PENDING && !replacement.status().err().isEmpty());
+        || (replacement.state() == TaskState.PENDING
+            && !replacement.status().err().isEmpty()
+            && !replacement.status().err().startsWith(VolumeNodes.WAITING));
   }
 }

@@ -344,6 +344,11 @@ final class SnapshotEditor {
     }
   }
 
+  Snapshot recordVolumes() {
+    convertVolumeNodes();
+    return build(/* recount= */ false);
+  }
+
   private void convertVolumeNodes() {
     Table<ServiceId, Table<Slot, NodeId>> locations = volumeNodes.build();
     recorder.convert(tasks.tasks(), services.build(), locations);

@@ -51,4 +51,9 @@ public record SnapshotImage(
   public Snapshot toSnapshot() {
     return new SnapshotEditor(Snapshot.EMPTY, index, at).restore(this);
   }
+
+  /** Like {@link #toSnapshot}, and records the volumes that the task history shows. */
+  public Snapshot toSnapshotWithVolumes() {
+    return new SnapshotEditor(toSnapshot(), index, at).recordVolumes();
+  }
 }

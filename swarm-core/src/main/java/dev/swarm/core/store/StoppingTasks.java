@@ -58,6 +58,17 @@ public final class StoppingTasks {
     return stopping.state().isTerminal()
         ? "node %s could not stop the previous task %s: remove its container, then run 'swarm service update --force %s'"
             .formatted(node, stopping.id(), stopping.template().service().getName())
-        : "waiting for the previous task %s to stop on node %s".formatted(stopping.id(), node);
+        : waitingFor(stopping) + node;
+  }
+
+  /**
+   * Whether the scheduler can place {@code next} on its volume's node only if {@code old} stops.
+   */
+  public static boolean mustMakeRoom(Task old, Task next) {
+    return next.isUnscheduled() && next.status().err().startsWith(waitingFor(old));
+  }
+
+  private static String waitingFor(Task stopping) {
+    return "waiting for the previous task " + stopping.id() + " to stop on node ";
   }
 }

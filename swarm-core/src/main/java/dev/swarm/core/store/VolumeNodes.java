@@ -15,6 +15,9 @@ import java.util.Optional;
  * the node recorded in the cluster state, or the replica's task history if none is recorded.
  */
 public final class VolumeNodes {
+  /** The start of the error of a pending task that waits for the node with its volume. */
+  public static final String WAITING = "waiting for node ";
+
   private VolumeNodes() {}
 
   /**

@@ -71,7 +71,7 @@ final class VolumeRecorder {
         boolean missed = copies().contains(NodeVolume.id(name, leftOn));
         put(started(copy, missed ? leftOn : NodeId.NONE, false), service);
         put(new VolumeWriter(service, replica, source, Meta.NONE, name, id, List.of(), false));
-      } else if (runs && (!writer.redirected() || List.of(id, leftOn).contains(writer.node()))) {
+      } else if (runs && (!writer.redirected() || writer.node().equals(id) || !leftOn.isNone())) {
         follow(writer, copy);
       }
     }
@@ -102,7 +102,8 @@ final class VolumeRecorder {
   /** Returns the copy after a replica's first start on it, with the data that the replica lacks. */
   private NodeVolume started(NodeVolume copy, NodeId leftOn, boolean returns) {
     NodeVolume current = copy.state() == State.LEFT_BEHIND ? copy.withState(State.CURRENT) : copy;
-    return isShared(copy) && (leftOn.isNone() || isShared(NodeVolume.of(copy.name(), leftOn)))
+    return isShared(copy)
+            && (store.node(leftOn) == null || isShared(NodeVolume.of(copy.name(), leftOn)))
         ? current
         : current.withLoss(
             leftOn.isNone() ? copy.dataLeftOn() : leftOn,

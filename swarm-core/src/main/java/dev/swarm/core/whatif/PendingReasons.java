@@ -10,10 +10,10 @@ import dev.swarm.core.model.TaskState;
 import dev.swarm.core.model.TaskStatus;
 import dev.swarm.core.plan.Command;
 import dev.swarm.core.scheduler.Scheduler;
-import dev.swarm.core.spec.RescheduleDelay;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoppingTasks;
+import dev.swarm.core.volume.VolumeRule;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
@@ -51,9 +51,7 @@ final class PendingReasons {
   }
 
   private boolean waitsForNode(Service service, Task task, Node node) {
-    return RescheduleDelay.of(service.spec().getAnnotations(), task.template().spec())
-        .endsAt(node.status().since())
-        .isAfter(now);
+    return VolumeRule.delay(snapshot, service, task).endsAt(node.status().since()).isAfter(now);
   }
 
   /** Asks the scheduler about a replacement, which is never created if it fits nowhere. */

@@ -8,7 +8,7 @@ import dev.swarm.core.orchestrator.SlotController.SlotKey;
 import dev.swarm.core.spec.Storage;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.UpdateRules;
-import dev.swarm.core.store.VolumeNodes;
+import dev.swarm.core.volume.VolumeRule;
 import dev.swarm.v1.PendingTask;
 import dev.swarm.v1.TaskChange;
 import dev.swarm.v1.VolumeLeft;
@@ -149,10 +149,13 @@ final class SlotOutcome {
             .map(Mount::getSource)
             .distinct()
             .toList();
-    return VolumeNodes.of(before, key.service(), key.slot())
-        .filter(_ -> !volumes.isEmpty())
+    VolumeRule rule = new VolumeRule(before);
+    return rule.homes(next).stream()
+        .filter(home -> !rule.isShared(home) || !rule.reaches(next.node(), home))
+        .map(VolumeRule.Home::node)
         .filter(
             node -> scenario.vacates(node) || (next.occupiesNode() && !next.node().equals(node)))
+        .findFirst()
         .map(
             node ->
                 VolumeLeft.newBuilder()

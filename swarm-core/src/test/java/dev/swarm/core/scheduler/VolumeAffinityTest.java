@@ -48,7 +48,7 @@ class VolumeAffinityTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"6,0", "6,1", "6,5", "5,0", "5,1", "5,5"})
+  @CsvSource({"7,0", "7,5", "6,0", "6,1", "6,5", "5,0", "5,1", "5,5"})
   void crashLoopingTaskStaysOnVolumeNodeWithAnyHistoryLimit(int level, int limit) {
     clusterFixture.cluster(level, limit);
     ServiceId id = start(DB);
@@ -64,12 +64,13 @@ class VolumeAffinityTest {
     }
     assertEquals(Math.max(1, limit), clusterFixture.tasks(id).size());
     assertEquals(
-        level < FeatureLevel.SAFE_FAILOVER, clusterFixture.snapshot().volumeNodes().isEmpty());
+        level != FeatureLevel.SAFE_FAILOVER, clusterFixture.snapshot().volumeNodes().isEmpty());
     assertFalse(clusterFixture.apiTask(current(id).id()).getReason().contains("stayed behind"));
   }
 
   @Test
-  void volumeLocationSurvivesScaleToZeroUntilServiceIsRemoved() {
+  void locationAtLevel6SurvivesScaleToZeroUntilServiceIsRemoved() {
+    clusterFixture.cluster(FeatureLevel.SAFE_FAILOVER, 5);
     ServiceId id = start(DB);
     clusterFixture.update(id, ServiceSpecFixtures.replicas(DB, 0));
     clusterFixture.run();
@@ -113,7 +114,8 @@ class VolumeAffinityTest {
     clusterFixture.settle();
     clusterFixture.advanceTime(Duration.ofSeconds(50));
     assertEquals(
-        "waiting for node home, which has volume pgdata",
+        "waiting for node home, which has volume pgdata but is not ready: make the node available,"
+            + " or run 'swarm node update --availability drain home' to start without the data",
         clusterFixture.liveTasks(id).getLast().status().err());
     clusterFixture.state(home, Node.State.READY);
     clusterFixture.run();

@@ -4,7 +4,10 @@ import com.google.protobuf.ByteString;
 import dev.swarm.core.model.Config;
 import dev.swarm.core.model.Invitation;
 import dev.swarm.core.model.Meta;
+import dev.swarm.core.model.NodeId;
+import dev.swarm.core.model.NodeVolume;
 import dev.swarm.core.model.Secret;
+import dev.swarm.core.model.VolumeWriter;
 import dev.swarm.v1.DataKind;
 import dev.swarm.v1.DataVersion;
 import dev.swarm.v1.StackRevision;
@@ -22,6 +25,14 @@ final class RandomObjectChanges {
   static Change next(Random dice) {
     String id = "o" + dice.nextInt(2);
     boolean put = dice.nextInt(3) > 0;
+    NodeVolume copy =
+        NodeVolume.of(id, new NodeId("n" + dice.nextInt(2)))
+            .withState(NodeVolume.State.values()[dice.nextInt(3)])
+            .withServices(List.of("db"))
+            .withLoss(new NodeId("n2"), dice.nextBoolean());
+    VolumeWriter writer =
+        new VolumeWriter(
+            "db", 1, id, Meta.NONE, id, copy.node(), List.of(new NodeId("n2")), dice.nextBoolean());
     List<Change> changes =
         List.of(
             put ? new Change.PutSecret(secret(id, dice)) : new Change.RemoveSecret(id),
@@ -31,6 +42,12 @@ final class RandomObjectChanges {
                 ? new Change.PutStackRevision(
                     StackRevision.newBuilder().setStack(id).setNumber(dice.nextInt(3)).build())
                 : new Change.RemoveStackRevision(id, dice.nextInt(3)),
+            put
+                ? new Change.Put<>(StoredKinds.VOLUMES, copy)
+                : new Change.Remove(StoredKinds.VOLUMES, copy.id()),
+            put
+                ? new Change.Put<>(StoredKinds.VOLUME_WRITERS, writer)
+                : new Change.Remove(StoredKinds.VOLUME_WRITERS, writer.id()),
             new Change.SetDataVersion(
                 dice.nextBoolean() ? DataKind.DATA_KIND_SECRET : DataKind.DATA_KIND_CONFIG,
                 id,

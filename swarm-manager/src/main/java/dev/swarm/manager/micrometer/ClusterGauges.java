@@ -183,6 +183,11 @@ public final class ClusterGauges implements MeterBinder {
             Optional.of(report.facts().waits().stream().mapToLong(wait -> wait.tasks()).sum()));
     health(
         registry,
+        "volumes.unresolved",
+        "Copies of volumes on which a task started without its latest data",
+        report -> Optional.of(report.facts().missingData().size()));
+    health(
+        registry,
         "commit.seconds",
         "Time that the slowest manager took to get an empty Raft entry committed during the health"
             + " check",

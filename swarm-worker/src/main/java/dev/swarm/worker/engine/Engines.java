@@ -48,9 +48,11 @@ public final class Engines implements Engine {
 
   static EngineOffer merge(List<EngineOffer> offers) {
     TreeSet<PluginDescription> plugins = new TreeSet<>(PLUGIN_ORDER);
-    EngineDescription.Builder engine = offers.getFirst().engine().toBuilder().clearPlugins();
+    EngineDescription.Builder engine =
+        offers.getFirst().engine().toBuilder().clearPlugins().clearVolumes();
     for (EngineOffer offer : offers) {
       plugins.addAll(offer.engine().getPluginsList());
+      engine.addAllVolumes(offer.engine().getVolumesList());
       offer.engine().getLabelsMap().forEach(engine::putLabels);
     }
     return new EngineOffer(

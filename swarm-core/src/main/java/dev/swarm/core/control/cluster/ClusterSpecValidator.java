@@ -1,10 +1,14 @@
 package dev.swarm.core.control.cluster;
 
 import dev.swarm.core.control.Checks;
+import dev.swarm.core.control.Refuse;
 import dev.swarm.core.model.Cluster;
+import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.spec.Defaults;
+import dev.swarm.core.spec.RescheduleDelay;
 import docker.swarmkit.v1.AcceptancePolicy.RoleAdmissionPolicy;
+import docker.swarmkit.v1.Annotations;
 import docker.swarmkit.v1.CAConfig;
 import docker.swarmkit.v1.ClusterSpec;
 import docker.swarmkit.v1.ExternalCA;
@@ -127,7 +131,24 @@ final class ClusterSpecValidator {
 
   static Optional<Rejection> checkAgainst(Cluster old, ClusterSpec spec) {
     return Checks.refuseIf(
-        !old.name().equals(spec.getAnnotations().getName()),
-        "modification of cluster name is not allowed: it is '" + old.name() + "'");
+            !old.name().equals(spec.getAnnotations().getName()),
+            "modification of cluster name is not allowed: it is '" + old.name() + "'")
+        .or(() -> rescheduleDelay(old, spec.getAnnotations()));
+  }
+
+  private static Optional<Rejection> rescheduleDelay(Cluster old, Annotations labels) {
+    String value = labels.getLabelsMap().get(RescheduleDelay.LABEL);
+    if (value == null
+        || value.equals(
+            old.object().getSpec().getAnnotations().getLabelsMap().get(RescheduleDelay.LABEL))) {
+      return Checks.OK;
+    }
+    if (old.featureLevel() < FeatureLevel.VOLUMES) {
+      return Optional.of(
+          Refuse.precondition(
+              "a default for --reschedule-after needs feature level %d, but the swarm is at level %d: upgrade all managers"
+                  .formatted(FeatureLevel.VOLUMES, old.featureLevel())));
+    }
+    return Checks.refuseIf(!RescheduleDelay.isValid(labels), RescheduleDelay.REFUSAL);
   }
 }

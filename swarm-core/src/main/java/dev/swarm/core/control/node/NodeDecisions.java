@@ -93,8 +93,9 @@ public final class NodeDecisions {
 
   /** Marks a registering node Ready and stores its description. */
   public static Decision<Node> register(NodeId id, NodeDescription told, String addr) {
-    NodeDescription description = sanitized(told);
+    NodeDescription whole = sanitized(told);
     return (draft, context) -> {
+      NodeDescription description = storable(whole, draft.featureLevel());
       Node known = draft.nodes().get(id);
       if (known == null && !draft.holdsStill()) {
         return Verdict.reject(Rejection.notFound(AgentLink.UNKNOWN_NODE));
@@ -112,6 +113,12 @@ public final class NodeDecisions {
           same ? List.of() : List.of(new Change.PutNode(ready)),
           snapshot -> Objects.requireNonNullElse(snapshot.nodes().get(id), ready));
     };
+  }
+
+  private static NodeDescription storable(NodeDescription told, int featureLevel) {
+    return featureLevel >= FeatureLevel.VOLUMES || told.getEngine().getVolumesCount() == 0
+        ? told
+        : told.toBuilder().setEngine(told.getEngine().toBuilder().clearVolumes()).build();
   }
 
   private static Node readyAs(Node node, String addr, Instant since) {

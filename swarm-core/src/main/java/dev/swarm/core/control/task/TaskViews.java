@@ -9,10 +9,10 @@ import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
-import dev.swarm.core.spec.RescheduleDelay;
 import dev.swarm.core.spec.Storage;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoppingTasks;
+import dev.swarm.core.volume.VolumeRule;
 import dev.swarm.core.wire.ToWire;
 import java.time.Duration;
 import java.time.Instant;
@@ -84,9 +84,7 @@ public final class TaskViews {
       return Optional.empty();
     }
     String waiting = "node down: waiting for " + node.name();
-    Instant until =
-        RescheduleDelay.of(service.spec().getAnnotations(), task.template().spec())
-            .endsAt(node.status().since());
+    Instant until = VolumeRule.delay(snapshot, service, task).endsAt(node.status().since());
     if (service.mode().isGlobal() || !until.isAfter(snapshot.at())) {
       return Optional.of(waiting);
     }

@@ -60,6 +60,7 @@ public final class DockerEngine implements Engine {
   private static final long DESCRIBE_SECONDS_MAX = 8;
 
   private final EngineApi api;
+  private final VolumeDescriptions volumeDescriptions = new VolumeDescriptions(this::listVolumes);
   private final Supplier<String> nodeId;
   private final SecretMountPreparer files;
   private final VolumeOptionsMismatchDetector volumes;
@@ -202,6 +203,10 @@ public final class DockerEngine implements Engine {
         .handle(this::described);
   }
 
+  private CompletionStage<JsonNode> listVolumes() {
+    return async(() -> api.get("/volumes"));
+  }
+
   private EngineOffer offer() {
     JsonNode info = api.get("/info");
     // Podman has no managed plugins and answers 404.
@@ -210,6 +215,11 @@ public final class DockerEngine implements Engine {
         privileges
             .advertise(EngineDescriptionMapper.of(info, plugins, spansNodes))
             .withConditions(disk.conditions(info));
+    offer =
+        new EngineOffer(
+            offer.platform(),
+            offer.resources(),
+            offer.engine().toBuilder().addAllVolumes(volumeDescriptions.get()).build());
     return recordSwarmMode(info).isPresent() ? offer.away() : offer;
   }
 

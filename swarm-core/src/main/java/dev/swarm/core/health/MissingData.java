@@ -1,0 +1,38 @@
+package dev.swarm.core.health;
+
+import dev.swarm.core.PublicApi;
+import dev.swarm.core.model.NodeVolume;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.StoredKinds;
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * A copy of a volume on which a task started without its latest data, until the operator resolves
+ * that.
+ *
+ * @param node the name of the node with the copy
+ * @param services the services that have written the copy
+ * @param dataLeftOn the name of the node that had the latest data; empty if there is none
+ * @param outdated whether the task started on older data, rather than without its data
+ */
+@PublicApi
+public record MissingData(
+    String volume, String node, List<String> services, String dataLeftOn, boolean outdated) {
+
+  /** Returns all such copies, sorted by volume and node. */
+  public static List<MissingData> of(Snapshot state) {
+    return state.table(StoredKinds.VOLUMES).stream()
+        .filter(NodeVolume::isUnresolved)
+        .map(
+            copy ->
+                new MissingData(
+                    copy.name(),
+                    state.nodeName(copy.node()),
+                    copy.services(),
+                    state.nodeName(copy.dataLeftOn()),
+                    copy.outdated()))
+        .sorted(Comparator.comparing(MissingData::volume).thenComparing(MissingData::node))
+        .toList();
+  }
+}

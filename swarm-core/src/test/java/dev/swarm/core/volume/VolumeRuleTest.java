@@ -1,0 +1,307 @@
+package dev.swarm.core.volume;
+
+import static dev.swarm.core.stage.ServiceSpecFixtures.constraint;
+import static dev.swarm.core.stage.ServiceSpecFixtures.cpus;
+import static dev.swarm.core.stage.ServiceSpecFixtures.global;
+import static dev.swarm.core.stage.ServiceSpecFixtures.image;
+import static dev.swarm.core.stage.ServiceSpecFixtures.label;
+import static dev.swarm.core.stage.ServiceSpecFixtures.port;
+import static dev.swarm.core.stage.ServiceSpecFixtures.replicated;
+import static dev.swarm.core.stage.ServiceSpecFixtures.update;
+import static dev.swarm.core.stage.ServiceSpecFixtures.volume;
+import static dev.swarm.core.stage.ServiceSpecFixtures.with;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.swarm.core.health.MissingData;
+import dev.swarm.core.model.Cluster;
+import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.core.model.Node;
+import dev.swarm.core.model.NodeId;
+import dev.swarm.core.model.NodeVolume.State;
+import dev.swarm.core.model.ServiceId;
+import dev.swarm.core.model.Task;
+import dev.swarm.core.model.TaskState;
+import dev.swarm.core.orchestrator.TaskMoves;
+import dev.swarm.core.spec.PlacementRules;
+import dev.swarm.core.spec.RescheduleDelay;
+import dev.swarm.core.spec.Storage;
+import dev.swarm.core.stage.ClusterFixture;
+import dev.swarm.core.store.Change;
+import dev.swarm.core.store.StoredKinds;
+import docker.swarmkit.v1.NodeSpec.Availability;
+import docker.swarmkit.v1.ServiceSpec;
+import docker.swarmkit.v1.UpdateConfig.UpdateOrder;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class VolumeRuleTest {
+  private static final ServiceSpec DB = volume(replicated("db", 1), "data");
+  private static final NodeId SPARE = new NodeId("spare");
+
+  private final ClusterFixture cluster = new ClusterFixture();
+  private final NodeId home = cluster.node("home", 4, UnaryOperator.identity());
+
+  /** Runs the service on a node that is busier than the one that joins afterwards. */
+  private ServiceId start(ServiceSpec spec) {
+    cluster.running(constraint(replicated("other", 3), "node.hostname==home"));
+    ServiceId id = cluster.running(spec);
+    cluster.node("spare", 8, UnaryOperator.identity());
+    return id;
+  }
+
+  private Task current(ServiceId id) {
+    return cluster.liveTasks(id).getLast();
+  }
+
+  private void assertRunsOn(NodeId node, ServiceId id) {
+    cluster.run();
+    Task task = cluster.only(cluster.liveTasks(id));
+    assertEquals(node, task.node(), task.status().err());
+    assertEquals(TaskState.RUNNING, task.state());
+  }
+
+  private void assertWaits(ServiceId id, String text) {
+    cluster.run();
+    assertTrue(current(id).isUnscheduled(), current(id)::toString);
+    assertTrue(current(id).status().err().contains(text), current(id).status().err());
+  }
+
+  private void apply(List<Change> changes) {
+    cluster.apply(changes.toArray(Change[]::new));
+  }
+
+  private void remove(ServiceId id) {
+    cluster.apply(new Change.RemoveService(id));
+    cluster.run();
+  }
+
+  private List<MissingData> missing() {
+    return MissingData.of(cluster.snapshot());
+  }
+
+  private State stateOn(NodeId node) {
+    return Volumes.find(cluster.snapshot(), "data", node).orElseThrow().state();
+  }
+
+  private void drainAndActivate(NodeId node) {
+    cluster.availability(node, Availability.DRAIN);
+    cluster.run();
+    cluster.availability(node, Availability.ACTIVE);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"port", "reservation", "limit"})
+  void startFirstTaskThatCannotRunBesideItsPredecessorStopsFirst(String obstacle) {
+    ServiceSpec plain = update(DB, config -> config.setOrder(UpdateOrder.START_FIRST));
+    ServiceSpec spec =
+        switch (obstacle) {
+          case "port" -> port(plain, 443);
+          case "reservation" -> cpus(plain, 3);
+          default -> with(plain, s -> s.getTaskBuilder().getPlacementBuilder().setMaxReplicas(1));
+        };
+    ServiceId id = start(spec);
+    cluster.update(id, image(spec, "two"));
+    assertRunsOn(home, id);
+    Task updated = current(id);
+    assertEquals("two", updated.template().spec().getContainer().getImage());
+    cluster.advanceTime(Duration.ofMinutes(1));
+    cluster.apply(TaskMoves.restart(updated));
+    assertRunsOn(home, id);
+    assertFalse(current(id).id().equals(updated.id()));
+    assertEquals(List.of(), missing());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"db", "renamed"})
+  void serviceThatIsCreatedAgainReturnsToItsVolume(String name) {
+    remove(start(volume(replicated("db", 1), "data-{{.Task.Slot}}")));
+    cluster.failOver();
+    assertRunsOn(home, cluster.service(volume(replicated(name, 1), "data-1")));
+    assertEquals(List.of(), missing());
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {FeatureLevel.INVITATIONS, FeatureLevel.SAFE_FAILOVER})
+  void locationSurvivesRemovalRightAfterTheUpgrade(int level) {
+    cluster.cluster(level, 5);
+    ServiceId id = start(DB);
+    assertEquals(List.of(), Volumes.all(cluster.snapshot()));
+    cluster.cluster(FeatureLevel.VOLUMES, 5);
+    assertTrue(cluster.snapshot().volumeNodes().isEmpty());
+    remove(id);
+    assertRunsOn(home, cluster.service(DB));
+  }
+
+  @Test
+  void volumeThatIsDroppedAndAddedAgainTakesTheTaskBack() {
+    ServiceId id = start(DB);
+    cluster.update(id, replicated("db", 1));
+    assertRunsOn(SPARE, id);
+    cluster.advanceTime(Duration.ofMinutes(1));
+    cluster.update(id, DB);
+    assertRunsOn(home, id);
+  }
+
+  @Test
+  void followerWaitsForItsVolumeAndDrawsItsCompanionBack() {
+    ServiceSpec web = replicated("web", 1);
+    ServiceId companion = cluster.running(web);
+    ServiceId id = start(label(DB, PlacementRules.WITH_LABEL, "web"));
+    cluster.update(companion, constraint(web, "node.hostname==spare"));
+    assertWaits(id, "waiting for node home, which has volume data but cannot run the task");
+    cluster.update(companion, image(web, "two"));
+    assertRunsOn(home, id);
+  }
+
+  @Test
+  void updateKeepsTheOldTaskOnAPausedNodeUntilTheDelayEnds() {
+    ServiceId id = start(DB);
+    Task old = current(id);
+    cluster.availability(home, Availability.PAUSE);
+    cluster.update(id, image(DB, "two"));
+    assertWaits(id, "is paused: run 'swarm volume move data NODE'");
+    cluster.advanceTime(RescheduleDelay.LOCAL_VOLUME.minusMillis(1));
+    assertTrue(cluster.task(old.id()).isRunnable());
+    cluster.advanceTime(Duration.ofMillis(1));
+    assertRunsOn(SPARE, id);
+    assertEquals(
+        List.of(new MissingData("data", "spare", List.of("db"), "home", false)), missing());
+  }
+
+  @Test
+  void swarmDefaultAppliesToWaitingTasksWithLocalVolumesOnly() {
+    cluster.cluster(FeatureLevel.VOLUMES, 5);
+    ServiceId web = cluster.running(replicated("web", 1));
+    ServiceId id = start(DB);
+    setDefaultDelay("never");
+    cluster.state(home, Node.State.DOWN);
+    cluster.advanceTime(Duration.ofHours(1));
+    assertRunsOn(SPARE, web);
+    assertEquals(home, current(id).node());
+    setDefaultDelay("1m");
+    assertRunsOn(SPARE, id);
+  }
+
+  private void setDefaultDelay(String value) {
+    Cluster old = cluster.snapshot().cluster().orElseThrow();
+    var object = old.object().toBuilder();
+    object.getSpecBuilder().getAnnotationsBuilder().putLabels(RescheduleDelay.LABEL, value);
+    cluster.apply(new Change.PutCluster(old.withObject(object.build())));
+  }
+
+  @Test
+  void timeoutNeverUsesAnOlderCopyButADrainDoesAsALastChoice() {
+    ServiceId id = start(DB);
+    drainAndActivate(home);
+    assertEquals(State.LEFT_BEHIND, stateOn(home));
+    cluster.accept((now, _) -> VolumeChanges.resolve(now, "data", Optional.empty()));
+    assertEquals(List.of(), missing());
+    cluster.state(SPARE, Node.State.DOWN);
+    cluster.advanceTime(Duration.ofHours(1));
+    assertEquals(SPARE, current(id).node());
+    cluster.availability(SPARE, Availability.DRAIN);
+    assertRunsOn(home, id);
+    assertEquals(List.of(new MissingData("data", "home", List.of("db"), "spare", true)), missing());
+  }
+
+  @Test
+  void drainPrefersABusyNodeToOneWithAnOlderCopy() {
+    ServiceId id = start(DB);
+    drainAndActivate(home);
+    NodeId busy = cluster.node("busy");
+    cluster.running(constraint(replicated("load", 9), "node.hostname==busy"));
+    cluster.availability(SPARE, Availability.DRAIN);
+    assertRunsOn(busy, id);
+  }
+
+  @Test
+  void keepingTheOlderCopyReturnsTheTask() {
+    ServiceId id = start(DB);
+    drainAndActivate(home);
+    cluster.accept((now, _) -> VolumeChanges.resolve(now, "data", now.nodes().find(home)));
+    assertRunsOn(home, id);
+    assertEquals(State.LEFT_BEHIND, stateOn(SPARE));
+    assertEquals(List.of(), missing());
+  }
+
+  @Test
+  void taskWaitsUntilAllItsVolumesHaveMoved() {
+    ServiceId id = start(volume(DB, "logs"));
+    apply(VolumeChanges.moved(cluster.snapshot(), "data", home, SPARE));
+    assertWaits(id, "spare, which has volume data, and node home, which has volume logs");
+    apply(VolumeChanges.moved(cluster.snapshot(), "logs", home, SPARE));
+    assertRunsOn(SPARE, id);
+    assertEquals(State.LEFT_BEHIND, stateOn(home));
+    assertEquals(List.of(), missing());
+  }
+
+  @Test
+  void noTaskUsesAnIncompleteCopy() {
+    ServiceId id = start(DB);
+    apply(VolumeChanges.incomplete(cluster.snapshot(), "data", SPARE));
+    cluster.availability(home, Availability.DRAIN);
+    assertWaits(id, "incomplete copy");
+    ServiceId everywhere = cluster.service(volume(global("agent"), "data"));
+    assertWaits(everywhere, "whose copy of volume data is incomplete");
+    apply(VolumeChanges.removed(cluster.snapshot(), "data", SPARE));
+    assertRunsOn(SPARE, id);
+    assertRunsOn(SPARE, everywhere);
+  }
+
+  @Test
+  void newServiceStartsOnAnImportedCopy() {
+    start(replicated("web", 1));
+    apply(VolumeChanges.imported(cluster.snapshot(), "data", home));
+    assertRunsOn(home, cluster.service(DB));
+  }
+
+  @Test
+  void volumeThatNodesReportAsSharedFailsOverAmongThoseNodes() {
+    ServiceId id = start(DB);
+    NodeId sharing = cluster.node("sharing");
+    cluster.running(constraint(replicated("load", 9), "node.hostname==sharing"));
+    for (NodeId node : List.of(home, sharing)) {
+      var description = cluster.node(node).description().toBuilder();
+      description
+          .getEngineBuilder()
+          .addVolumes(Storage.describe("data", "local", Map.of("type", "nfs")));
+      cluster.apply(new Change.PutNode(cluster.node(node).withDescription(description.build())));
+    }
+    cluster.state(home, Node.State.DOWN);
+    cluster.advanceTime(RescheduleDelay.SHARED_STORAGE);
+    assertRunsOn(sharing, id);
+    assertEquals(List.of(), missing());
+  }
+
+  @Test
+  void removedNodeIsForgottenOnceTheLossIsReported() {
+    ServiceId id = start(DB);
+    cluster.apply(new Change.RemoveNode(home));
+    assertRunsOn(SPARE, id);
+    assertEquals(1, missing().size());
+    assertEquals(List.of(), Volumes.on(cluster.snapshot(), home));
+    remove(id);
+    cluster.apply(new Change.RemoveNode(SPARE));
+    assertEquals(List.of(), Volumes.all(cluster.snapshot()));
+    assertTrue(cluster.snapshot().table(StoredKinds.VOLUME_WRITERS).isEmpty());
+  }
+
+  @Test
+  void shortLivedServicesLeaveALimitedNumberOfRecords() {
+    for (int i = 0; i < 20; i++) {
+      remove(cluster.running(volume(replicated("backup" + i, 1), "data")));
+    }
+    assertEquals(16, cluster.snapshot().table(StoredKinds.VOLUME_WRITERS).size());
+    remove(cluster.running(volume(replicated("many", 1050), "many-{{.Task.Slot}}")));
+    cluster.running(volume(replicated("next", 49), "next-{{.Task.Slot}}"));
+    assertEquals(1049, Volumes.all(cluster.snapshot()).size());
+  }
+}
