@@ -66,7 +66,8 @@ final class TarHeader {
       return digits.isEmpty() ? 0 : Long.parseUnsignedLong(digits, 8);
     } catch (NumberFormatException | ArithmeticException e) {
       throw new IOException(
-          "cannot extract the archive: a header is damaged, or the data is not an uncompressed tar archive",
+          "cannot extract the archive: a header is damaged, or the data is not an uncompressed tar"
+              + " archive",
           e);
     }
   }

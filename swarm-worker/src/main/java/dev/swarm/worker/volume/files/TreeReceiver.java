@@ -62,7 +62,8 @@ public final class TreeReceiver implements AutoCloseable {
   private void receive(DataInputStream in) throws IOException {
     if (in.readUnsignedByte() != PassFormat.VERSION) {
       throw new IOException(
-          "cannot receive the volume: the sender uses an unknown format; run the same version on both nodes");
+          "cannot receive the volume: the sender uses an unknown format; run the same version on"
+              + " both nodes");
     }
     int flag = in.readUnsignedByte();
     require(flag <= 1);

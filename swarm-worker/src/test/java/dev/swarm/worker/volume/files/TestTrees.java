@@ -135,7 +135,8 @@ final class TestTrees {
       setXattr(program, "security.capability", "0100000200040000" + "00".repeat(12));
       setXattr(root.resolve("soft"), "trusted.link", "02");
     }
-    Files.setAttribute(program, "unix:mode", 06555);
+    Files.setAttribute(program, "unix:mode", 06755);
+    Files.setAttribute(Files.writeString(root.resolve("read-only"), "text"), "unix:mode", 0444);
     Files.setAttribute(root, "unix:mode", 01751);
     run(root, "touch", "-d", "@-1.25", "hole");
   }

@@ -80,7 +80,7 @@ class TreeCopyTest {
               Descriptor file = root.pin("tail")) {
             file.removeXattr("system.posix_acl_access");
           }
-          TestTrees.run(volume, "touch", "program");
+          TestTrees.run(volume, "touch", "program", "read-only");
         });
     TestTrees.assertSparse(copy);
     assertEquals(Map.of("user.root", "\1"), TestTrees.xattrs(copy).get(""));
