@@ -22,8 +22,6 @@ interface Copy {
   State: string;
   Driver: string;
   Services: string[];
-  /** The node that had the data, if tasks started on this copy without it. */
-  DataLeftOn?: string;
   Move?: Move;
 }
 
@@ -32,9 +30,19 @@ interface VolumeList {
   Warnings: string[];
 }
 
-/** Each request queries the nodes, so pages that show only the notices ask less often. */
+/** A copy on which a task started without its latest data, in GET /swarm/health. */
+interface Loss {
+  Volume: string;
+  Node: string;
+  Services: string[];
+  /** Empty if no node is known to have the data. */
+  DataLeftOn: string;
+  /** Whether the task started on older data, rather than on none. */
+  Outdated: boolean;
+}
+
 const PAGE_REFRESH_MS = 3_000;
-const NOTICE_REFRESH_MS = 30_000;
+const NOTICE_REFRESH_MS = 15_000;
 
 const STATE_LOOKS: Record<string, Look> = {
   current: "running",
@@ -43,16 +51,12 @@ const STATE_LOOKS: Record<string, Look> = {
   incomplete: "failed",
 };
 
-const useVolumes = (everyMs: number) =>
-  useFetched("", () => get<VolumeList>("swarm/volumes"), everyMs);
-
-const keyOf = (copy: Copy): string => `${copy.Name} ${copy.NodeID}`;
-
 export function Volumes() {
-  const { value, error } = useVolumes(PAGE_REFRESH_MS);
+  const { value, error } = useFetched("", () => get<VolumeList>("swarm/volumes"), PAGE_REFRESH_MS);
   return (
     <>
       <h1>Volumes</h1>
+      <MissingData />
       {error !== undefined ? (
         <Empty title="Cannot list the volumes.">{error}</Empty>
       ) : value ? (
@@ -67,7 +71,6 @@ export function Volumes() {
 function List({ of }: { of: VolumeList }) {
   return (
     <>
-      <Notices of={of.Volumes} />
       {of.Warnings.map((warning) => (
         <p key={warning} class="notice">
           {warning}
@@ -78,7 +81,7 @@ function List({ of }: { of: VolumeList }) {
       ) : (
         <ul class="rows" aria-label="Volumes">
           {of.Volumes.map((copy) => (
-            <li key={keyOf(copy)}>
+            <li key={`${copy.Name} ${copy.NodeID}`}>
               <Row copy={copy} />
             </li>
           ))}
@@ -147,21 +150,28 @@ function MoveProgress({ move }: { move: Move }) {
 
 /** Warns about tasks that run without their earlier data: in one service, or in all. */
 export function MissingData({ service }: { service?: string }) {
-  const copies = useVolumes(NOTICE_REFRESH_MS).value?.Volumes ?? [];
-  return <Notices of={copies.filter((copy) => !service || copy.Services.includes(service))} />;
+  const { value } = useFetched(
+    "",
+    () => get<{ MissingData?: Loss[] }>("swarm/health"),
+    NOTICE_REFRESH_MS,
+  );
+  return (value?.MissingData ?? [])
+    .filter((loss) => !service || loss.Services.includes(service))
+    .map((loss) => <Notice key={`${loss.Volume} ${loss.Node}`} of={loss} />);
 }
 
-function Notices({ of }: { of: Copy[] }) {
-  return of
-    .filter((copy) => copy.DataLeftOn)
-    .map((copy) => (
-      <p key={keyOf(copy)} class="refusal missing-data" role="alert">
-        {copy.Services.join(", ") || "A task"} started on {copy.NodeName} without the data that
-        volume <b>{copy.Name}</b> had on {copy.DataLeftOn}. To return to that data, run{" "}
-        <code>
-          swarm volume resolve --keep {copy.DataLeftOn} {copy.Name}
-        </code>
-        . To keep the new copy, run <code>swarm volume resolve {copy.Name}</code>.
-      </p>
-    ));
+function Notice({ of: { Volume, Node, Services, DataLeftOn, Outdated } }: { of: Loss }) {
+  return (
+    <p class="refusal missing-data" role="alert">
+      A task of {Services.join(" or ")} started on {Node}{" "}
+      {Outdated ? "on an older copy of" : "without its earlier data in"} volume <b>{Volume}</b>. To
+      accept that, run <code>swarm volume resolve {Volume}</code>.
+      {DataLeftOn && (
+        <>
+          {" "}
+          To return to the data on {DataLeftOn}, add <code>--keep {DataLeftOn}</code>.
+        </>
+      )}
+    </p>
+  );
 }

@@ -42,7 +42,7 @@ final class DashboardApiProxy {
           AllowedRoute.of("GET", "info|events|nodes|services|tasks|networks|secrets|configs"),
           AllowedRoute.of("GET", "(services|tasks)/ID/logs"),
           AllowedRoute.of(
-              "GET", "swarm/(stats|volumes)|stacks/[A-Za-z0-9][A-Za-z0-9_.-]*/revisions"),
+              "GET", "swarm/(health|stats|volumes)|stacks/[A-Za-z0-9][A-Za-z0-9_.-]*/revisions"),
           AllowedRoute.of("POST", "swarm/whatif"),
           AllowedRoute.of("POST", "(services|nodes)/ID/update"),
           AllowedRoute.of("DELETE", "services/ID"));

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.cli.node.engineapi.http.ApiExchange;
 import dev.swarm.core.health.HealthReport;
 import dev.swarm.core.health.ManagerHealth;
+import dev.swarm.core.health.MissingData;
 import dev.swarm.core.health.NetworkHealth;
 import dev.swarm.core.health.NodeHealth;
 import dev.swarm.core.health.PendingTasks;
@@ -55,6 +56,8 @@ final class HealthRoutes {
     report.facts().pending().forEach(tasks -> add(tasks, pending.addObject()));
     ArrayNode networks = out.putArray("Networks");
     report.facts().networks().forEach(network -> add(network, networks.addObject()));
+    ArrayNode missing = out.putArray("MissingData");
+    report.facts().missingData().forEach(copy -> add(copy, missing.addObject()));
     report.facts().setAside().forEach(out.putArray("SetAside")::add);
     return out;
   }
@@ -146,6 +149,14 @@ final class HealthRoutes {
     out.put("Tasks", tasks.count());
     out.put("Reason", tasks.reason());
     out.put("Since", tasks.since().toString());
+  }
+
+  private static void add(MissingData copy, ObjectNode out) {
+    out.put("Volume", copy.volume());
+    out.put("Node", copy.node());
+    copy.services().forEach(out.putArray("Services")::add);
+    out.put("DataLeftOn", copy.dataLeftOn());
+    out.put("Outdated", copy.outdated());
   }
 
   private static void add(NetworkHealth network, ObjectNode out) {
