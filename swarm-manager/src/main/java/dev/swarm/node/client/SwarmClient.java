@@ -2,6 +2,7 @@ package dev.swarm.node.client;
 
 import com.google.protobuf.Message;
 import dev.swarm.core.PublicApi;
+import dev.swarm.core.spec.RescheduleDelay;
 import dev.swarm.worker.api.ConflictException;
 import dev.swarm.worker.api.InvalidRequestException;
 import dev.swarm.worker.api.SwarmException;
@@ -17,6 +18,7 @@ import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -186,6 +188,29 @@ public final class SwarmClient {
    */
   public Cluster updateCluster(Consumer<ClusterSpec.Builder> edit) {
     return updateCluster(edit, KeyRotation.getDefaultInstance());
+  }
+
+  /**
+   * Sets how long a task with a local volume waits for its node, unless its service sets a delay,
+   * like {@code swarm update --reschedule-after}.
+   *
+   * @param delay a duration such as {@code 10m}, {@code never}, or {@code default} for 5 minutes
+   */
+  public Cluster setRescheduleAfter(String delay) {
+    return updateCluster(
+        spec -> {
+          if (delay.equals("default")) {
+            spec.getAnnotationsBuilder().removeLabels(RescheduleDelay.LABEL);
+          } else {
+            spec.getAnnotationsBuilder().putLabels(RescheduleDelay.LABEL, delay);
+          }
+        });
+  }
+
+  /** Returns the value of {@link #setRescheduleAfter}; empty if the built-in default applies. */
+  public Optional<String> rescheduleAfter() {
+    return Optional.ofNullable(
+        cluster().getSpec().getAnnotations().getLabelsMap().get(RescheduleDelay.LABEL));
   }
 
   /** Returns the tokens with which nodes join this swarm. */

@@ -2,6 +2,7 @@ package dev.swarm.cli.client.render;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.http.DockerCommandHintRewriter;
+import dev.swarm.core.spec.RescheduleDelay;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -94,6 +95,12 @@ public final class InfoFormatter {
         beat == ADAPTIVE_HEARTBEAT_NANOS
             ? "depends on the swarm's size"
             : duration(spec.path("Dispatcher").path("HeartbeatPeriod")));
+    line(
+        "Reschedule after",
+        spec.path("Labels")
+                .path(RescheduleDelay.LABEL)
+                .asText(RescheduleDelay.LOCAL_VOLUME.toMinutes() + "m")
+            + " (tasks with local volumes)");
     line("Certificate validity", duration(spec.path("CAConfig").path("NodeCertExpiry")));
     cluster
         .path("Spec")

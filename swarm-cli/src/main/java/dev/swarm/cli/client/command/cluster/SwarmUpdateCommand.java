@@ -9,6 +9,7 @@ import dev.swarm.cli.client.command.flag.UsageError;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.framework.OptimisticSpecUpdater;
+import dev.swarm.cli.client.command.spec.ServicePolicyFlagApplier;
 import dev.swarm.cli.http.Json;
 import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.terminal.Flag;
@@ -50,7 +51,12 @@ public final class SwarmUpdateCommand {
         Flag.value(
             "listen-addr",
             "address",
-            "Address to listen on as a manager, with --advertise-addr (<ip|interface>[:port])"));
+            "Address to listen on as a manager, with --advertise-addr (<ip|interface>[:port])"),
+        Flag.value(
+            "reschedule-after",
+            "duration",
+            "How long a task with a local volume waits for its node, unless its service sets"
+                + " --reschedule-after (\"10m\", \"never\", or \"default\" for 5m)"));
   }
 
   private static int move(CommandContext commandContext, ParsedFlags parsedFlags)
@@ -131,6 +137,7 @@ public final class SwarmUpdateCommand {
         spec -> {
           SwarmSpecFlags.apply(parsedFlags, spec);
           SwarmSpecFlags.applyCa(parsedFlags, spec, root);
+          ServicePolicyFlagApplier.rescheduleAfter(parsedFlags, spec);
         },
         now ->
             parsedFlags

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 
 /** Writes the update, rollback, restart, health check and resource flags into a service spec. */
-final class ServicePolicyFlagApplier {
+public final class ServicePolicyFlagApplier {
   private final ParsedFlags parsedFlags;
 
   ServicePolicyFlagApplier(ParsedFlags parsedFlags) {
@@ -168,7 +168,8 @@ final class ServicePolicyFlagApplier {
 
   /**
    * Applies {@code --on-disconnect}: whether tasks stop when their node loses contact with the
-   * managers. It is stored as a service label so that Docker's client can set it too.
+   * managers. It is stored as a label of the service or the swarm, which Docker's client keeps in
+   * an update.
    */
   static void onDisconnect(ParsedFlags parsedFlags, ObjectNode spec) {
     switch (parsedFlags.text("on-disconnect")) {
@@ -182,7 +183,7 @@ final class ServicePolicyFlagApplier {
    * Applies {@code --reschedule-after}: how long to wait before replacing the tasks of a node that
    * is down. It is stored as a service label so that Docker's client can set it too.
    */
-  static void rescheduleAfter(ParsedFlags parsedFlags, ObjectNode spec) {
+  public static void rescheduleAfter(ParsedFlags parsedFlags, ObjectNode spec) {
     switch (parsedFlags
         .value("reschedule-after", ServicePolicyFlagApplier::rescheduleDelay)
         .orElse("")) {

@@ -64,6 +64,7 @@ class InfoCommandTest {
          Task history:          5
          Snapshots:             every 10000 log entries; 2 older snapshots kept
          Heartbeat:             depends on the swarm's size
+         Reschedule after:      5m (tasks with local volumes)
          Certificate validity:  3 months
          Root rotation:         none
          Autolock:              on
