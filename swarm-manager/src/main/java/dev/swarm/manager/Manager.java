@@ -86,6 +86,9 @@ import dev.swarm.manager.tls.Authority;
 import dev.swarm.manager.tls.Caller;
 import dev.swarm.manager.tls.OpenCalls;
 import dev.swarm.manager.tls.P521NodeDetector;
+import dev.swarm.manager.volume.MoveRunner;
+import dev.swarm.manager.volume.TransferBroker;
+import dev.swarm.manager.volume.VolumesService;
 import dev.swarm.v1.ClusterCheckupGrpc;
 import dev.swarm.v1.ExecGrpc;
 import dev.swarm.v1.ListSilencesRequest;
@@ -93,6 +96,7 @@ import dev.swarm.v1.ManagerCheckupGrpc;
 import dev.swarm.v1.ReadIndexRequest;
 import dev.swarm.v1.RecoveryGrpc;
 import dev.swarm.v1.TellFeatureLevelRequest;
+import dev.swarm.v1.VolumesGrpc;
 import docker.swarmkit.v1.CAGrpc;
 import docker.swarmkit.v1.LogBrokerGrpc;
 import docker.swarmkit.v1.NodeSpec;
@@ -171,6 +175,8 @@ public final class Manager implements AutoCloseable {
   private final Dispatcher dispatcher;
   private final LogBroker broker;
   private final ExecBroker execs;
+  private final TransferBroker transfers;
+  private final MoveRunner volumeMoves;
   private final StateConditionNotifier stateConditionNotifier;
   private final LeaderChannel leader;
   private final LeaderGate gate;
@@ -222,7 +228,7 @@ public final class Manager implements AutoCloseable {
     control.listen(execs);
     String self = options.identity().current().nodeId();
     leader = new LeaderChannel(log.log(), self, log::dial);
-    gate = new LeaderGate(this::leads, leader::get, memberEvents);
+    gate = new LeaderGate(this::leads, leader::get, leader::bulk, memberEvents);
     leadershipHandler =
         new LeadershipHandler(
             control,
@@ -247,6 +253,10 @@ public final class Manager implements AutoCloseable {
     control.listen(new RootKeeper(control, memberEvents, secrets));
     stateConditionNotifier = new StateConditionNotifier(control::snapshot, blocking);
     control.listen(stateConditionNotifier);
+    transfers = new TransferBroker(logEvents, ids, control, dispatcher.requests());
+    control.listen(transfers);
+    volumeMoves = new MoveRunner(control, transfers, stateConditionNotifier::when, clock);
+    control.listen(volumeMoves);
     watch = new WatchService(blocking);
     control.listen(watch);
     String name = "swarm-" + ids.next();
@@ -381,6 +391,11 @@ public final class Manager implements AutoCloseable {
         GrpcService.of(new ExecService(execs), MANAGER, OF_NODES)
             .except(ExecGrpc.getAttachMethod(), NODE),
         GrpcService.of(
+                new VolumesService(control, transfers, volumeMoves, ids, clock, blocking),
+                MANAGER,
+                OF_NODES)
+            .except(VolumesGrpc.getAttachVolumeMethod(), NODE),
+        GrpcService.of(
             new StatsService(control, dispatcher.requests(), clock, blocking), MANAGER, OF_PEOPLE),
         GrpcService.of(
             new MaintenanceService(
@@ -396,7 +411,8 @@ public final class Manager implements AutoCloseable {
         GrpcService.of(new InvitationsService(control, secrets, clock), MANAGER, OF_NODES),
         GrpcService.of(new RevisionsService(control, blocking), MANAGER, OF_PEOPLE),
         GrpcService.of(whatIf, MANAGER, OF_PEOPLE),
-        GrpcService.of(new DrainService(control, whatIf, clock, portCalls), MANAGER, OF_PEOPLE),
+        GrpcService.of(
+            new DrainService(control, whatIf, volumeMoves, clock, portCalls), MANAGER, OF_PEOPLE),
         GrpcService.of(new TaskMovesService(control, clock, blocking), MANAGER, OF_NODES));
     if (log.isShared()) {
       services.add(
@@ -539,7 +555,8 @@ public final class Manager implements AutoCloseable {
    */
   public AgentLink link(NodeId id) {
     String host = options.advertise().host();
-    LocalAgentLink link = new LocalAgentLink(id, host, dispatcher, broker, execs, links::remove);
+    LocalAgentLink link =
+        new LocalAgentLink(id, host, dispatcher, broker, execs, transfers, links::remove);
     links.add(link);
     if (closed) {
       link.close(CLOSED);
@@ -773,6 +790,8 @@ public final class Manager implements AutoCloseable {
     closed = true;
     execs.close();
     transferLeadership();
+    volumeMoves.leading(false);
+    transfers.close();
     leadershipHandler.close();
     links.forEach(link -> link.close(CLOSED));
     dispatcher.close();

@@ -14,6 +14,7 @@ import dev.swarm.core.orchestrator.DrainPolicy;
 import dev.swarm.core.orchestrator.TaskMoves;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.volume.move.VolumeDrain;
 import dev.swarm.v1.DrainStatus;
 import dev.swarm.v1.DrainedTask;
 import dev.swarm.v1.DrainedTask.State;
@@ -64,9 +65,11 @@ public final class DrainReport {
                 .setStartedAt(Durations.toWire(found.startedAt()))
                 .setDeadline(Durations.toWire(found.deadline())));
     replicas().forEach((replica, task) -> status.addTasks(describe(replica, task)));
-    return status
-        .setComplete(status.getTasksList().stream().allMatch(DrainedTask::getDone))
-        .build();
+    status.setComplete(status.getTasksList().stream().allMatch(DrainedTask::getDone));
+    drain
+        .filter(Drain::moveVolumes)
+        .ifPresent(found -> new VolumeDrain(snapshot, node.id()).report(found, status));
+    return status.build();
   }
 
   /** Returns the replicas that the drain concerns, each with its task on the node. */

@@ -14,6 +14,7 @@ import dev.swarm.core.rebalance.AutoRebalanceController;
 import dev.swarm.core.scheduler.WaitingController;
 import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.volume.move.VolumeMoveController;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
@@ -37,6 +38,7 @@ public final class Controllers implements Rules {
               new WaitingController(),
               new RescheduleController(),
               new AutoRebalanceController(),
+              new VolumeMoveController(),
               new AttachmentController()));
 
   private final List<Controller<?>> list;

@@ -13,6 +13,7 @@ import dev.swarm.v1.TakeBreakRequest;
 import dev.swarm.v1.TakeBreakResponse;
 import dev.swarm.v1.TellTasksRequest;
 import dev.swarm.v1.TellTasksResponse;
+import dev.swarm.v1.VolumeFrame;
 import docker.swarmkit.v1.AssignmentsMessage;
 import docker.swarmkit.v1.AssignmentsRequest;
 import docker.swarmkit.v1.HeartbeatRequest;
@@ -109,6 +110,14 @@ public interface AgentLink extends AutoCloseable {
    */
   default StreamReceiver<ExecOutput> attachExec(StreamReceiver<ExecInput> receiver) {
     throw new UnsupportedOperationException("the node's connection does not support exec");
+  }
+
+  /**
+   * Opens the stream of a volume transfer, and returns its thread-safe sending side. Closing that
+   * side cancels the stream. The stream must not delay heartbeats. Unsupported by default.
+   */
+  default StreamReceiver<VolumeFrame> attachVolume(StreamReceiver<VolumeFrame> receiver) {
+    throw new UnsupportedOperationException("the node's connection cannot transfer volumes");
   }
 
   /** Drops the connection; streams are closed, pending calls fail. */

@@ -20,6 +20,7 @@ import dev.swarm.core.store.Snapshot;
 import dev.swarm.manager.dispatcher.Dispatcher;
 import dev.swarm.manager.loop.ControlLoop;
 import dev.swarm.manager.raft.MemoryLog;
+import dev.swarm.manager.stream.StreamPeer;
 import dev.swarm.v1.AgentAnswer;
 import dev.swarm.v1.ExecInput;
 import dev.swarm.v1.ExecInvitation;
@@ -86,12 +87,12 @@ final class ExecFixture {
   }
 
   /** Records what the leader sends to a client or an agent, and delivers that side's messages. */
-  final class Peer<R, S> implements ExecPeer<R> {
+  final class Peer<R, S> implements StreamPeer<R> {
     final List<R> received = new ArrayList<>();
     @Nullable Status status;
     private final StreamReceiver<S> leader;
 
-    private Peer(Function<ExecPeer<R>, StreamReceiver<S>> open) {
+    private Peer(Function<StreamPeer<R>, StreamReceiver<S>> open) {
       leader = open.apply(this);
     }
 

@@ -7,6 +7,7 @@ import docker.swarmkit.v1.Task;
 import docker.swarmkit.v1.TaskSpec;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
@@ -98,6 +99,11 @@ public interface Engine extends AutoCloseable {
    */
   default CompletionStage<Map<String, UsageReading>> usage(List<Task> tasks) {
     return CompletableFuture.completedFuture(Map.of());
+  }
+
+  /** Returns the engine's named volumes, for {@code swarm volume}. By default it has none. */
+  default Optional<VolumeStore> volumes() {
+    return Optional.empty();
   }
 
   /** Lists the IDs of this node's tasks that exist in the engine. Must complete within 30 s. */

@@ -11,6 +11,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -48,9 +49,11 @@ public final class Engines implements Engine {
 
   static EngineOffer merge(List<EngineOffer> offers) {
     TreeSet<PluginDescription> plugins = new TreeSet<>(PLUGIN_ORDER);
-    EngineDescription.Builder engine = offers.getFirst().engine().toBuilder().clearPlugins();
+    EngineDescription.Builder engine =
+        offers.getFirst().engine().toBuilder().clearPlugins().clearVolumes();
     for (EngineOffer offer : offers) {
       plugins.addAll(offer.engine().getPluginsList());
+      engine.addAllVolumes(offer.engine().getVolumesList());
       offer.engine().getLabelsMap().forEach(engine::putLabels);
     }
     return new EngineOffer(
@@ -120,6 +123,11 @@ public final class Engines implements Engine {
               parts.forEach(readings::putAll);
               return readings;
             });
+  }
+
+  @Override
+  public Optional<VolumeStore> volumes() {
+    return engines.stream().flatMap(engine -> engine.volumes().stream()).findFirst();
   }
 
   @Override

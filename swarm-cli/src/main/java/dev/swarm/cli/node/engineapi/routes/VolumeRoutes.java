@@ -1,0 +1,146 @@
+package dev.swarm.cli.node.engineapi.routes;
+
+import dev.swarm.cli.node.engineapi.http.ApiErrorException;
+import dev.swarm.cli.node.engineapi.http.ApiExchange;
+import dev.swarm.cli.node.engineapi.json.VolumeJsonMappings;
+import dev.swarm.core.port.Reason;
+import dev.swarm.core.text.Printable;
+import dev.swarm.manager.volume.ArchiveCall;
+import dev.swarm.v1.ExportVolumeRequest;
+import dev.swarm.v1.ImportVolumeRequest;
+import dev.swarm.v1.ListVolumesRequest;
+import dev.swarm.v1.MoveVolumeRequest;
+import dev.swarm.v1.RemoveVolumeRequest;
+import dev.swarm.v1.ResolveVolumeRequest;
+import dev.swarm.v1.VolumeMove;
+import dev.swarm.v1.VolumeReference;
+import dev.swarm.v1.VolumesGrpc;
+import dev.swarm.v1.VolumesGrpc.VolumesBlockingStub;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Serves {@code /swarm/volumes}, the named volumes of all nodes. Docker's {@code /volumes} routes
+ * go to this node's engine.
+ */
+final class VolumeRoutes {
+  private static final Logger LOG = LoggerFactory.getLogger(VolumeRoutes.class);
+
+  /** Exceeds the time that the leader gives a node to measure or delete a volume. */
+  private static final Duration DISK_WORK_TIMEOUT = Duration.ofMinutes(3);
+
+  /** Keeps the header within the server's size limit. */
+  private static final int NAMED_WRITERS_MAX = 5;
+
+  private final LeaderGrpcClient swarm;
+
+  VolumeRoutes(LeaderGrpcClient swarm) {
+    this.swarm = swarm;
+  }
+
+  void list(ApiExchange exchange) throws IOException {
+    ListVolumesRequest request =
+        ListVolumesRequest.newBuilder()
+            .setName(exchange.parameter("name").orElse(""))
+            .setNode(exchange.parameter("node").orElse(""))
+            .setSizes(exchange.strictFlag("sizes"))
+            .build();
+    exchange.reply(200, VolumeJsonMappings.LIST.write(slowVolumes().listVolumes(request)));
+  }
+
+  void remove(ApiExchange exchange) throws IOException {
+    RemoveVolumeRequest request =
+        RemoveVolumeRequest.newBuilder()
+            .setVolume(reference(exchange))
+            .setForce(exchange.strictFlag("force"))
+            .build();
+    exchange.reply(200, VolumeJsonMappings.REMOVED.write(slowVolumes().removeVolume(request)));
+  }
+
+  void resolve(ApiExchange exchange) throws IOException {
+    ResolveVolumeRequest request =
+        exchange.body(VolumeJsonMappings.RESOLVE_REQUEST, ResolveVolumeRequest.class).toBuilder()
+            .setName(exchange.variable("name"))
+            .build();
+    exchange.reply(200, VolumeJsonMappings.RESOLVED.write(volumes().resolveVolume(request)));
+  }
+
+  void move(ApiExchange exchange) throws IOException {
+    MoveVolumeRequest request =
+        exchange.body(VolumeJsonMappings.MOVE_REQUEST, MoveVolumeRequest.class).toBuilder()
+            .setVolume(reference(exchange))
+            .build();
+    reply(exchange, volumes().moveVolume(request));
+  }
+
+  void moveStatus(ApiExchange exchange) throws IOException {
+    reply(exchange, volumes().getVolumeMove(reference(exchange)));
+  }
+
+  void cancelMove(ApiExchange exchange) throws IOException {
+    reply(exchange, volumes().cancelVolumeMove(reference(exchange)));
+  }
+
+  void exportArchive(ApiExchange exchange) {
+    ExportVolumeRequest request =
+        ExportVolumeRequest.newBuilder()
+            .setVolume(reference(exchange))
+            .setStopWriters(exchange.strictFlag("stop"))
+            .build();
+    try (ArchiveCall call = ArchiveCall.export(swarm.channel(), request)) {
+      if (call.started().getWritersCount() > 0) {
+        exchange.setHeader(
+            "Swarm-Volume-Writers",
+            call.started().getWritersList().stream()
+                .limit(NAMED_WRITERS_MAX)
+                .map(writer -> URLEncoder.encode(writer, StandardCharsets.UTF_8))
+                .collect(Collectors.joining(", ")));
+      }
+      exchange.replyArchive(call.input());
+    } catch (IOException e) {
+      // Once the response has begun, the client learns only that it is incomplete.
+      String cause = Printable.of(Reason.of(e));
+      LOG.warn(
+          "the export of volume {} failed: {}", Printable.of(exchange.variable("name")), cause);
+      throw new ApiErrorException(500, cause);
+    }
+  }
+
+  void importArchive(ApiExchange exchange) throws IOException {
+    ImportVolumeRequest request =
+        ImportVolumeRequest.newBuilder().setVolume(reference(exchange)).build();
+    try (ArchiveCall call = ArchiveCall.importInto(swarm.channel(), request);
+        InputStream archive = exchange.bodyStream(Long.MAX_VALUE)) {
+      archive.transferTo(call.output());
+      call.finishImport();
+    } catch (IOException e) {
+      throw new ApiErrorException(500, Printable.of(Reason.of(e)));
+    }
+    exchange.reply(204);
+  }
+
+  private static void reply(ApiExchange exchange, VolumeMove move) throws IOException {
+    exchange.reply(200, VolumeJsonMappings.MOVE.write(move));
+  }
+
+  private static VolumeReference reference(ApiExchange exchange) {
+    return VolumeReference.newBuilder()
+        .setName(exchange.variable("name"))
+        .setNode(exchange.parameter("node").orElse(""))
+        .build();
+  }
+
+  private VolumesBlockingStub slowVolumes() {
+    return volumes().withDeadlineAfter(DISK_WORK_TIMEOUT);
+  }
+
+  private VolumesBlockingStub volumes() {
+    return swarm.stub(VolumesGrpc::newBlockingStub);
+  }
+}
