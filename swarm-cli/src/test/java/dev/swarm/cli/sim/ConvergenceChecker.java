@@ -1,5 +1,7 @@
 package dev.swarm.cli.sim;
 
+import dev.swarm.core.model.Cause;
+import dev.swarm.core.model.Drain;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
@@ -8,8 +10,10 @@ import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.network.NetworkView;
 import dev.swarm.core.network.ViewChange;
+import dev.swarm.core.placement.Neighbors;
 import dev.swarm.core.spec.ServiceMode;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.volume.VolumeRule;
 import docker.swarmkit.v1.NodeRole;
 import docker.swarmkit.v1.NodeSpec.Availability;
 import docker.swarmkit.v1.Placement;
@@ -246,7 +250,34 @@ final class ConvergenceChecker {
     return task.state() == TaskState.PENDING
         && now.nodes().stream()
             .filter(node -> task.node().isNone() || node.id().equals(task.node()))
+            .filter(node -> volumesAllow(now, service, task, node))
             .noneMatch(node -> isEligible(service, node) && hasRoom(now, service, task, node));
+  }
+
+  /** Whether the task must take the node if it fits, at the latest when its delay has ended. */
+  private static boolean volumesAllow(Snapshot now, Service service, Task task, Node node) {
+    VolumeRule rule = new VolumeRule(now);
+    for (VolumeRule.Home home : rule.homes(task)) {
+      Node holder = now.nodes().get(home.node());
+      if (home.node().equals(node.id())) {
+        return true;
+      }
+      if (holder == null
+          || !PlacementInvariant.meets(holder, service.spec().getTask().getPlacement())) {
+        continue;
+      }
+      if (holder.isDrained()) {
+        return holder.drain().filter(Drain::keepVolumes).isEmpty();
+      }
+      Cause cause = task.attempt().cause();
+      boolean endless =
+          StatefulSpecGenerator.rescheduleDelay(service.spec()).equals(StatefulSpecGenerator.NEVER)
+              || cause.equals(new Cause.Drained(holder.id()))
+              || cause.equals(new Cause.DrainDeadline(holder.id()))
+              || (isPaused(service) && task.status().err().contains("previous task"));
+      return !endless && !rule.hasOlderCopy(task, node);
+    }
+    return true;
   }
 
   static boolean hasRoom(Snapshot now, Service service, Task waiting, Node node) {
@@ -268,7 +299,8 @@ final class ConvergenceChecker {
     Resources wants = waiting.template().spec().getResources().getReservations();
     Resources has = node.description().getResources();
     Placement placement = service.spec().getTask().getPlacement();
-    return (wants.getNanoCpus() == 0 || nanoCpus + wants.getNanoCpus() <= has.getNanoCpus())
+    return Neighbors.of(now, service).allow(node.id())
+        && (wants.getNanoCpus() == 0 || nanoCpus + wants.getNanoCpus() <= has.getNanoCpus())
         && (wants.getMemoryBytes() == 0
             || memoryBytes + wants.getMemoryBytes() <= has.getMemoryBytes())
         && (placement.getMaxReplicas() == 0 || ofService < placement.getMaxReplicas())

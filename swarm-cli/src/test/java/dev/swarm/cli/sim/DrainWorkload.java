@@ -47,11 +47,15 @@ final class DrainWorkload {
       simulation.note("moves the tasks of " + node);
       simulation.workload().request(moveAll(node, simRandom.of(simulation.hosts()).nodeId()));
     } else {
+      boolean stateful = simulation.statefulSpecs().isPresent();
+      boolean stopPinned = stateful && simRandom.oneIn(2);
       DrainNodeRequest drain =
           DrainNodeRequest.newBuilder()
               .setNodeId(node.value())
               .setDeadline(Durations.toWire(simRandom.millis(1000, 60_000)))
               .setAllowPending(simRandom.oneIn(3))
+              .setStopPinned(stopPinned)
+              .setLeaveVolumes(stateful && !stopPinned)
               .build();
       simulation.note("drains " + node);
       simulation.workload().request(DrainControl.start(drain));

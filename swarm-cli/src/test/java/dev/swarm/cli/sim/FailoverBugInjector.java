@@ -10,6 +10,8 @@ import dev.swarm.core.plan.Command;
 import dev.swarm.core.plan.Plan;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.volume.VolumeChanges;
+import dev.swarm.core.volume.Volumes;
 import dev.swarm.manager.dispatcher.Dispatcher;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
@@ -17,6 +19,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
+import java.util.stream.Stream;
 
 /** Implements the deliberately injected failover bugs that {@link InjectedBug} lists. */
 final class FailoverBugInjector {
@@ -80,6 +83,16 @@ final class FailoverBugInjector {
                 .findFirst()
                 .map(node -> new Change.AssignTask(task.id(), node))
                 .orElse(assign));
+  }
+
+  static Plan forgettingVolumes(Snapshot snapshot, Plan sound) {
+    Stream<Command> removals =
+        Volumes.all(snapshot).stream()
+            .filter(copy -> Volumes.services(snapshot, copy).isEmpty())
+            .flatMap(copy -> VolumeChanges.removed(snapshot, copy.name(), copy.node()).stream())
+            .map(change -> new Command.Make(change, Cause.Plain.NONE));
+    return new Plan(
+        Stream.concat(sound.commands().stream(), removals).toList(), sound.wakeAt(), sound.more());
   }
 
   static Plan hidingLeftVolumes(Snapshot snapshot, Plan sound) {

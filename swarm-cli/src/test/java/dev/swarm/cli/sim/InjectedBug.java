@@ -58,6 +58,8 @@ enum InjectedBug {
   NO_FAILOVER(SingleFaultScenario.LATE_REPLACEMENT),
   /** The scheduler ignores which node has a slot's volume. */
   NO_VOLUME_AFFINITY(VolumeAffinityInvariant.LEFT_VOLUME),
+  /** A volume's location is forgotten when its service is removed. */
+  VOLUME_FORGOTTEN(VolumeAffinityInvariant.LEFT_VOLUME),
   /** A task that leaves its volume behind does not say so. */
   UNEXPLAINED_MOVE(VolumeAffinityInvariant.UNEXPLAINED),
   /** A node is judged by a new heartbeat period one heartbeat before it receives that period. */
@@ -130,6 +132,8 @@ enum InjectedBug {
           changed(sound, (_, key, plan) -> key instanceof RescheduleKey ? Plan.NOTHING : plan);
       case NO_VOLUME_AFFINITY ->
           changed(sound, (now, _, plan) -> FailoverBugInjector.avoidingVolumes(now, plan));
+      case VOLUME_FORGOTTEN ->
+          changed(sound, (now, _, plan) -> FailoverBugInjector.forgettingVolumes(now, plan));
       case UNEXPLAINED_MOVE ->
           changed(sound, (now, _, plan) -> FailoverBugInjector.hidingLeftVolumes(now, plan));
       case DRAIN_LOST_IN_ELECTION -> DrainBugInjector.forgettingDrains(sound);

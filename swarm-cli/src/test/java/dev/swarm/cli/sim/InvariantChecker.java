@@ -34,6 +34,7 @@ final class InvariantChecker {
   private final Simulation simulation;
   private final List<Invariant> invariants;
   private final ContainerOverlapInvariant overlaps;
+  private final VolumeAffinityInvariant volumes;
   private final Map<Integer, Integer> images = new HashMap<>();
   private final Map<Long, Snapshot> history = new HashMap<>();
   private Snapshot newest = Snapshot.EMPTY;
@@ -43,6 +44,7 @@ final class InvariantChecker {
   InvariantChecker(Simulation simulation) {
     this.simulation = simulation;
     overlaps = new ContainerOverlapInvariant(simulation);
+    volumes = new VolumeAffinityInvariant(simulation);
     invariants =
         new ArrayList<>(
             List.of(
@@ -56,11 +58,15 @@ final class InvariantChecker {
                 overlaps,
                 new DrainInvariant(simulation),
                 new RescheduleInvariant(simulation),
-                new VolumeAffinityInvariant(simulation)));
+                volumes));
   }
 
   ContainerOverlapInvariant overlaps() {
     return overlaps;
+  }
+
+  VolumeAffinityInvariant volumes() {
+    return volumes;
   }
 
   void whileChecking(Invariant invariant, Runnable action) {

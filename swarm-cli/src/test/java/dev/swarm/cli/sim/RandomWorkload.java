@@ -55,6 +55,7 @@ final class RandomWorkload {
   private final SimRandom simRandom;
   private final RandomSpecGenerator randomSpecGenerator;
   private final List<TrackedService> services = new ArrayList<>();
+  private final List<ServiceSpec> removed = new ArrayList<>();
   private boolean initialized;
   private int phase; // numbers the request phases; pending requests of an older phase are skipped
 
@@ -156,6 +157,9 @@ final class RandomWorkload {
                 OrchestrationConfig.newBuilder()
                     .setTaskHistoryRetentionLimit(simRandom.of(List.of(0, 1, 2, 5))))
             .build();
+    if (simulation.statefulSpecs().isPresent()) {
+      spec = spec.toBuilder().setAnnotations(StatefulSpecGenerator.SWARM_LABELS).build();
+    }
     changes.add(
         new Change.PutCluster(
             new Cluster(
@@ -394,7 +398,14 @@ final class RandomWorkload {
     } else if (dice < 72) {
       rollBack(leader, simRandom.of(free));
     } else if (dice < 80) {
-      remove(leader, simRandom.of(free));
+      TrackedService chosen = simRandom.of(free);
+      leader
+          .control()
+          .snapshot()
+          .services()
+          .find(chosen.id)
+          .ifPresent(service -> removed.add(service.spec()));
+      remove(leader, chosen);
     } else {
       Node node =
           leader.control().snapshot().nodes().get(simRandom.of(simulation.hosts()).nodeId());
@@ -412,10 +423,23 @@ final class RandomWorkload {
         : placed;
   }
 
+  /**
+   * Returns the spec of the service that was removed last, as for a stack that is deployed again.
+   */
+  private Optional<ServiceSpec> removedSpec() {
+    return removed.isEmpty() || simRandom.oneIn(4)
+        ? Optional.empty()
+        : Optional.of(removed.removeLast());
+  }
+
   private void create(SimManager.Process leader) {
     TrackedService trackedService = new TrackedService();
     ServiceSpec plain = onNetworks(randomSpecGenerator.service("s" + services.size()));
-    ServiceSpec spec = simulation.statefulSpecs().map(more -> more.created(plain)).orElse(plain);
+    ServiceSpec spec =
+        simulation
+            .statefulSpecs()
+            .map(more -> removedSpec().orElseGet(() -> more.created(plain)))
+            .orElse(plain);
     services.add(trackedService);
     trackedService.busy = true;
     trackedService.ever.add(spec);

@@ -242,6 +242,7 @@ final class SimEngine implements Engine {
           }
           container.phase = Phase.RUNNING;
           checkCapacity();
+          simulation.invariants().volumes().started(task, host);
           simulation.atMostOneTaskInvariant().ifPresent(law -> law.started(task, host));
           scheduleExit(container);
           return container.unit();

@@ -146,7 +146,10 @@ final class Simulation {
                 new SingleFaultScenario(
                     this, simRandom.split(), drills[Math.floorMod(seed, drills.length)]))
             : Optional.empty();
-    statefulSpecs = drill.map(_ -> new StatefulSpecGenerator(simRandom.split()));
+    statefulSpecs =
+        drill.isPresent() || (kind == Kind.WITH_DRAINS && seed % 2 == 0)
+            ? Optional.of(new StatefulSpecGenerator(simRandom.split()))
+            : Optional.empty();
     drains =
         kind == Kind.WITH_DRAINS
             ? Optional.of(new DrainWorkload(this, simRandom.split()))

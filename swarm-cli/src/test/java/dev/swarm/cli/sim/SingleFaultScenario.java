@@ -8,6 +8,7 @@ import dev.swarm.core.model.TaskState;
 import dev.swarm.core.spec.Defaults;
 import dev.swarm.core.spec.OnDisconnect;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.volume.VolumeRule;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -163,7 +164,8 @@ final class SingleFaultScenario {
         && service.template().isCurrent(task)
         && waited.compareTo(StatefulSpecGenerator.rescheduleDelay(service.spec())) >= 0
         && (OnDisconnect.of(task.template().service()).isPresent()
-            || simulation.hosts().stream()
-                .anyMatch(other -> VolumeAffinityInvariant.canTake(now, other.nodeId(), task)));
+            || now.nodes().stream()
+                .filter(other -> !new VolumeRule(now).hasOlderCopy(task, other))
+                .anyMatch(other -> VolumeAffinityInvariant.canTake(now, other.id(), task)));
   }
 }

@@ -1,8 +1,11 @@
 package dev.swarm.cli.sim;
 
 import dev.swarm.core.spec.Durations;
+import dev.swarm.core.spec.PlacementRules;
+import docker.swarmkit.v1.Annotations;
 import docker.swarmkit.v1.ContainerSpec;
 import docker.swarmkit.v1.Mount;
+import docker.swarmkit.v1.PortConfig;
 import docker.swarmkit.v1.ServiceSpec;
 import docker.swarmkit.v1.TaskSpec;
 import docker.swarmkit.v1.UpdateConfig.UpdateOrder;
@@ -18,7 +21,14 @@ final class StatefulSpecGenerator {
   static final Duration STOP_GRACE = Duration.ofSeconds(90);
 
   private static final String LABEL = "dev.swarm.reschedule-after";
-  private static final Duration NEVER = Duration.ofDays(10_000);
+  private static final int SWARM_DELAY_SECONDS = 60;
+
+  /** The swarm's default delay. It is short, so that a series of waits ends within a run. */
+  static final Annotations SWARM_LABELS =
+      Annotations.newBuilder().putLabels(LABEL, SWARM_DELAY_SECONDS + "s").build();
+
+  private static final int PROXY_PORT = 8443;
+  static final Duration NEVER = Duration.ofDays(10_000);
 
   /**
    * The kind of storage that a service mounts. It never changes, and is encoded in the mount's
@@ -31,9 +41,9 @@ final class StatefulSpecGenerator {
     BIND(30),
     NFS(30),
     /** Each slot has a node-local volume of its own. */
-    OWN_VOLUME(300),
+    OWN_VOLUME(SWARM_DELAY_SECONDS),
     /** One node-local volume that all such services write. */
-    COMMON_VOLUME(300);
+    COMMON_VOLUME(SWARM_DELAY_SECONDS);
 
     private final Duration delay;
 
@@ -62,8 +72,23 @@ final class StatefulSpecGenerator {
   }
 
   ServiceSpec created(ServiceSpec spec) {
-    return with(
-        spec, simRandom.oneIn(4) ? Kind.OWN_VOLUME : simRandom.of(List.of(Kind.values())), true);
+    Kind kind = simRandom.oneIn(3) ? Kind.OWN_VOLUME : simRandom.of(List.of(Kind.values()));
+    ServiceSpec.Builder more = spec.toBuilder();
+    if (kind.isLocal() && spec.hasReplicated()) {
+      if (simRandom.oneIn(4)) {
+        more.getUpdateBuilder().setOrder(UpdateOrder.START_FIRST);
+        more.getEndpointBuilder()
+            .clearPorts()
+            .addPortsBuilder()
+            .setTargetPort(443)
+            .setPublishedPort(PROXY_PORT)
+            .setPublishMode(PortConfig.PublishMode.HOST);
+      }
+      if (simRandom.oneIn(4) && !spec.getAnnotations().getName().equals("s0")) {
+        more.getAnnotationsBuilder().putLabels(PlacementRules.WITH_LABEL, "s0");
+      }
+    }
+    return with(more.build(), kind, true);
   }
 
   ServiceSpec updated(ServiceSpec old, ServiceSpec spec) {
@@ -83,7 +108,10 @@ final class StatefulSpecGenerator {
             .putLabels(LABEL, simRandom.of(List.of("0s", "10s", "45s", "never")));
       }
     }
-    if (simRandom.percent(75)) { // most invariants are about stop-first
+    boolean proxy =
+        spec.getEndpoint().getPortsList().stream()
+            .anyMatch(port -> port.getPublishedPort() == PROXY_PORT);
+    if (!proxy && simRandom.percent(75)) { // most invariants are about stop-first
       if (spec.hasUpdate()) {
         spec.getUpdateBuilder().setOrder(UpdateOrder.STOP_FIRST);
       }

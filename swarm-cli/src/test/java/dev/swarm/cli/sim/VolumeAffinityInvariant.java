@@ -1,92 +1,171 @@
 package dev.swarm.cli.sim;
 
 import dev.swarm.core.control.task.TaskControl;
+import dev.swarm.core.model.Drain;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
+import dev.swarm.core.model.NodeVolume;
 import dev.swarm.core.model.Service;
-import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskId;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.volume.Volumes;
 import docker.swarmkit.v1.ListTasksRequest;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Checks that a task with a node-local volume is assigned to the node where its slot last ran, if
- * that node can take it. Otherwise the task's reason must say that the volume stayed behind.
+ * Checks that a replica leaves the node where its containers wrote a local volume only by an
+ * operator's decision, and that the loss is reported. The engines tell it what was written, so it
+ * does not depend on the managers' records. A write counts once the managers know that its task
+ * ran.
  */
 final class VolumeAffinityInvariant implements InvariantChecker.Invariant {
-  static final String LEFT_VOLUME = "although the node with its volume can take it";
+  static final String LEFT_VOLUME = "although nothing released it from its volume";
+  static final String OLDER_COPY = "where a timeout gives it older data";
   static final String UNEXPLAINED = "without saying that its volume stayed behind";
 
   private final Simulation simulation;
 
-  /** Each slot's latest assignment. Kept here, because the task history may be limited. */
-  private final Map<SlotId, Assignment> latest = new HashMap<>();
+  /** The node on which each task's container really started. */
+  private final Map<TaskId, NodeId> started = new HashMap<>();
 
-  private record SlotId(ServiceId service, Slot slot) {}
+  private final Map<Writer, NodeId> latestData = new HashMap<>();
+  private final Map<Writer, Set<NodeId>> anyData = new HashMap<>();
 
-  /**
-   * @param hasVolume whether a task of the slot is known to have run on that node
-   */
-  private record Assignment(TaskId task, NodeId node, boolean hasVolume) {}
+  /** A replica, by the service's name, so that it includes a service that is created again. */
+  private record Writer(String service, Slot slot, String volume) {
+    static Optional<Writer> of(Task task) {
+      if (!(task.slot() instanceof Slot.Replica)
+          || !StatefulSpecGenerator.Kind.of(task.template().spec()).isLocal()) {
+        return Optional.empty();
+      }
+      String source = task.template().spec().getContainer().getMounts(0).getSource();
+      return Optional.of(
+          new Writer(
+              task.template().service().getName(),
+              task.slot(),
+              source.replace("{{.Task.Slot}}", task.slot().toString())));
+    }
+  }
 
   VolumeAffinityInvariant(Simulation simulation) {
     this.simulation = simulation;
   }
 
+  void started(docker.swarmkit.v1.Task task, SimWorkerHost host) {
+    if (StatefulSpecGenerator.Kind.of(task.getSpec()).isLocal()) {
+      started.put(new TaskId(task.getId()), host.nodeId());
+    }
+  }
+
   @Override
   public void check(Snapshot before, Snapshot after) {
-    // A slot that was scaled away starts again without a volume.
-    latest.keySet().removeIf(slot -> isGivenUp(after.tasksIn(slot.service(), slot.slot())));
+    if (started.isEmpty()) {
+      return;
+    }
+    Set<Writer> changed = new HashSet<>();
+    for (Task old : before.tasks().values()) {
+      NodeId node = started.get(old.id());
+      if (node != null && old.isRunnable() && !hasRun(old)) {
+        Optional<Task> task = after.tasks().find(old.id());
+        if (task.map(VolumeAffinityInvariant::hasRun).orElse(true)) {
+          Writer.of(old)
+              .ifPresent(writer -> wrote(after, writer, task, node, !changed.add(writer)));
+        }
+      }
+    }
     for (Task task : after.tasks().values()) {
-      if (task.slot() instanceof Slot.Replica
-          && !task.node().isNone()
-          && task.desired() != TaskState.REMOVE
-          && StatefulSpecGenerator.Kind.of(task.template().spec()).isLocal()) {
-        track(before, after, task);
+      if (task.isDispatched()
+          && before.tasks().find(task.id()).filter(Task::isDispatched).isEmpty()) {
+        Writer.of(task)
+            .filter(writer -> !changed.contains(writer))
+            .ifPresent(writer -> checkAssignment(before, after, task, writer));
       }
     }
   }
 
-  private static boolean isGivenUp(List<Task> tasks) {
-    return tasks.stream().allMatch(task -> task.desired() == TaskState.REMOVE);
+  private static boolean hasRun(Task task) {
+    return task.attempt().hasRun() || task.state() == TaskState.COMPLETE;
   }
 
-  private void track(Snapshot before, Snapshot after, Task task) {
-    SlotId slot = new SlotId(task.serviceId(), task.slot());
-    Assignment last = latest.get(slot);
-    if (before.tasks().find(task.id()).filter(old -> !old.node().isNone()).isEmpty()) {
-      boolean hadVolume = last != null && last.hasVolume();
-      boolean stays = last != null && last.node().equals(task.node());
-      if (last != null && hadVolume && !stays) {
-        checkMove(before, after, task, last.node());
+  private void wrote(Snapshot now, Writer writer, Optional<Task> task, NodeId node, boolean twice) {
+    if (twice || task.filter(Task::isRunnable).isEmpty()) {
+      // The order of the changes within the entry decides whose data counts.
+      latestData.remove(writer);
+      return;
+    }
+    NodeId earlier = latestData.put(writer, node);
+    anyData.computeIfAbsent(writer, _ -> new HashSet<>()).add(node);
+    if (earlier != null
+        && !earlier.equals(node)
+        && now.nodes().contains(earlier)
+        && now.nodes().contains(node)
+        && Volumes.find(now, writer.volume(), node).filter(NodeVolume::isUnresolved).isEmpty()) {
+      simulation.reportViolation("%s runs on %s %s".formatted(writer, node, UNEXPLAINED));
+    }
+  }
+
+  // One entry may hold the assignment and a change of the node or the service after or before it.
+  private void checkAssignment(Snapshot before, Snapshot after, Task task, Writer writer) {
+    NodeId from = latestData.get(writer);
+    if (from == null || from.equals(task.node())) {
+      return;
+    }
+    List<Service> versions =
+        Stream.of(before, after)
+            .flatMap(s -> s.services().find(task.serviceId()).stream())
+            .toList();
+    boolean released = false;
+    boolean timedOut = false;
+    for (Service service : versions) {
+      for (Snapshot state : List.of(before, after)) {
+        Node node = state.nodes().get(from);
+        released |= node == null || isGivenUp(node, service);
+        timedOut |= node != null && hasWaited(state, service, task, node, after.at());
       }
-      latest.put(slot, new Assignment(task.id(), task.node(), hadVolume && stays));
-    } else if (last != null && last.task().equals(task.id()) && task.attempt().hasRun()) {
-      latest.put(slot, new Assignment(task.id(), task.node(), true));
+    }
+    String move = "task %s moves from %s to %s ".formatted(task.id(), from, task.node());
+    if (!released && !timedOut) {
+      simulation.reportViolation(move + LEFT_VOLUME);
+    } else if (!released && anyData.getOrDefault(writer, Set.of()).contains(task.node())) {
+      simulation.reportViolation(move + OLDER_COPY);
+    } else if (before.nodes().contains(from)
+        && after.nodes().contains(from)
+        && !reason(after, task).contains("stayed behind")) {
+      simulation.reportViolation(move + UNEXPLAINED);
     }
   }
 
-  private void checkMove(Snapshot before, Snapshot after, Task task, NodeId from) {
-    if (Stream.of(before, after).allMatch(snapshot -> canTake(snapshot, from, task))) {
-      simulation.reportViolation(
-          "task %s moves from %s %s".formatted(task.id(), from, LEFT_VOLUME));
-    } else if (!reason(after, task).contains("stayed behind")) {
-      simulation.reportViolation(
-          "task %s moves from %s %s".formatted(task.id(), from, UNEXPLAINED));
-    }
+  private static boolean isGivenUp(Node node, Service service) {
+    return (node.isDrained() && node.drain().filter(Drain::keepVolumes).isEmpty())
+        || !PlacementInvariant.meets(node, service.spec().getTask().getPlacement());
+  }
+
+  private static boolean hasWaited(
+      Snapshot state, Service service, Task task, Node node, Instant now) {
+    Duration delay = StatefulSpecGenerator.rescheduleDelay(service.spec());
+    Instant since = node.isDown() ? node.status().since() : task.meta().createdAt();
+    return (node.lacksItsEngine() || !canTake(state, node.id(), task))
+        && (delay.isZero() || !now.isBefore(since.plus(delay)));
   }
 
   private static String reason(Snapshot snapshot, Task task) {
     ListTasksRequest.Builder request = ListTasksRequest.newBuilder();
     request.getFiltersBuilder().addIdPrefixes(task.id().value());
-    return TaskControl.list(snapshot, request.build()).getTasks(0).getReason();
+    return TaskControl.list(snapshot, request.build()).getTasksList().stream()
+        .map(docker.swarmkit.v1.Task::getReason)
+        .findFirst()
+        .orElse("stayed behind"); // the same entry removed the service, which hides its tasks
   }
 
   static boolean canTake(Snapshot snapshot, NodeId id, Task task) {

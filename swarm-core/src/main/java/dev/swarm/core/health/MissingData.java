@@ -4,6 +4,7 @@ import dev.swarm.core.PublicApi;
 import dev.swarm.core.model.NodeVolume;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
+import dev.swarm.core.volume.Volumes;
 import java.util.Comparator;
 import java.util.List;
 
@@ -15,10 +16,16 @@ import java.util.List;
  * @param services the services that have written the copy
  * @param dataLeftOn the name of the node that had the latest data; empty if there is none
  * @param outdated whether the task started on older data, rather than without its data
+ * @param recoverable whether the copy with the latest data still exists
  */
 @PublicApi
 public record MissingData(
-    String volume, String node, List<String> services, String dataLeftOn, boolean outdated) {
+    String volume,
+    String node,
+    List<String> services,
+    String dataLeftOn,
+    boolean outdated,
+    boolean recoverable) {
 
   /** Returns all such copies, sorted by volume and node. */
   public static List<MissingData> of(Snapshot state) {
@@ -31,7 +38,9 @@ public record MissingData(
                     state.nodeName(copy.node()),
                     copy.services(),
                     state.nodeName(copy.dataLeftOn()),
-                    copy.outdated()))
+                    copy.outdated(),
+                    state.nodes().contains(copy.dataLeftOn())
+                        && Volumes.find(state, copy.name(), copy.dataLeftOn()).isPresent()))
         .sorted(Comparator.comparing(MissingData::volume).thenComparing(MissingData::node))
         .toList();
   }

@@ -25,6 +25,8 @@ final class VolumeHealthRules {
             copy.outdated() ? "on an older copy of the data" : "without its earlier data",
             known ? ", and its latest data was left on node " + copy.dataLeftOn() : "",
             others == 0 ? "" : " (likewise on %d more; see 'swarm volume ls')".formatted(others),
-            known ? "; to return to that data, add '--keep %s'".formatted(copy.dataLeftOn()) : "");
+            copy.recoverable()
+                ? "; to return to that data, add '--keep %s'".formatted(copy.dataLeftOn())
+                : "");
   }
 }

@@ -49,10 +49,20 @@ public final class Room {
         && has(policy.generic());
   }
 
-  /** Whether the CPU and memory would suffice for {@code next} once {@code old} has stopped. */
+  /**
+   * Whether the CPU, memory, ports and replica limit would allow {@code next} once {@code old} has
+   * stopped.
+   */
   public boolean couldReplace(TaskPolicy old, TaskPolicy next) {
     return (next.nanoCpus() <= 0 || next.nanoCpus() <= nanoCpus + old.nanoCpus())
-        && (next.memoryBytes() <= 0 || next.memoryBytes() <= memoryBytes + old.memoryBytes());
+        && (next.memoryBytes() <= 0 || next.memoryBytes() <= memoryBytes + old.memoryBytes())
+        && (next.maxReplicas() == 0 || ofService <= next.maxReplicas())
+        && next.portsOn(node.carriesOverlays()).stream()
+            .allMatch(
+                port ->
+                    load.ports().keys().stream()
+                        .filter(port::conflictsWith)
+                        .allMatch(old.portsOn(node.carriesOverlays())::contains));
   }
 
   private boolean has(Map<String, Integer> wanted) {

@@ -317,9 +317,8 @@ class GracefulDrainTest {
     cluster.availability(a, Availability.ACTIVE);
     cluster.apply(new Change.AssignTask(cluster.only(cluster.liveTasks(otherId)).id(), a));
     cluster.run();
-    assertEquals(
-        "waiting for node a, which has volume data",
-        cluster.only(cluster.liveTasks(db)).status().err());
+    String error = cluster.only(cluster.liveTasks(db)).status().err();
+    assertTrue(error.startsWith("waiting for node a, which has volume data but cannot run"), error);
 
     cluster.update(otherId, replicas(other, 0));
     cluster.run();

@@ -105,11 +105,11 @@ class TaskMoverTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void restartGivesUpInsteadOfLeavingALocalVolume(boolean paused) {
-    ServiceSpec spec = web(1, paused ? UpdateOrder.STOP_FIRST : UpdateOrder.START_FIRST);
+  void restartOnAPausedNodeGivesUpInsteadOfLeavingALocalVolume(boolean startFirst) {
+    ServiceSpec spec = web(1, startFirst ? UpdateOrder.START_FIRST : UpdateOrder.STOP_FIRST);
     ServiceId web = cluster.running(volume(port(spec, 80), "data"));
     cluster.node("b");
-    cluster.availability(a, paused ? Availability.PAUSE : Availability.ACTIVE);
+    cluster.availability(a, Availability.PAUSE);
 
     List<Task> before = restartAll(web);
 

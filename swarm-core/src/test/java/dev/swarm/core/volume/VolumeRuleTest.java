@@ -4,6 +4,7 @@ import static dev.swarm.core.stage.ServiceSpecFixtures.constraint;
 import static dev.swarm.core.stage.ServiceSpecFixtures.cpus;
 import static dev.swarm.core.stage.ServiceSpecFixtures.global;
 import static dev.swarm.core.stage.ServiceSpecFixtures.image;
+import static dev.swarm.core.stage.ServiceSpecFixtures.job;
 import static dev.swarm.core.stage.ServiceSpecFixtures.label;
 import static dev.swarm.core.stage.ServiceSpecFixtures.port;
 import static dev.swarm.core.stage.ServiceSpecFixtures.replicated;
@@ -14,6 +15,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.swarm.core.health.HealthFacts;
+import dev.swarm.core.health.HealthRules;
 import dev.swarm.core.health.MissingData;
 import dev.swarm.core.model.Cluster;
 import dev.swarm.core.model.FeatureLevel;
@@ -141,6 +144,34 @@ class VolumeRuleTest {
   }
 
   @Test
+  void updateKeepsTheOldTaskIfStoppingItWouldNotMakeRoom() {
+    ServiceSpec spec = label(DB, RescheduleDelay.LABEL, "never");
+    cluster.running(port(replicated("proxy", 1), 443));
+    ServiceId id = start(spec);
+    Task old = current(id);
+    for (ServiceSpec next : List.of(cpus(spec, 6), port(spec, 443))) {
+      cluster.update(id, next);
+      cluster.advanceTime(Duration.ofHours(1));
+      assertWaits(id, "waiting for node home");
+      assertTrue(cluster.task(old.id()).isRunnable());
+      cluster.update(id, spec);
+      assertRunsOn(home, id);
+    }
+  }
+
+  @Test
+  void jobRunsAgainOnItsVolume() {
+    cluster.running(constraint(replicated("other", 3), "node.hostname==home"));
+    ServiceSpec spec = volume(job("import", 1, 1), "data");
+    ServiceId id = cluster.job(spec);
+cluster.run();
+    cluster.report(cluster.only(cluster.tasks(id)).id(), TaskState.COMPLETE);
+    cluster.node("spare");
+    cluster.runAgain(id, spec);
+    assertRunsOn(home, id);
+  }
+
+  @Test
   void volumeThatIsDroppedAndAddedAgainTakesTheTaskBack() {
     ServiceId id = start(DB);
     cluster.update(id, replicated("db", 1));
@@ -173,7 +204,7 @@ class VolumeRuleTest {
     cluster.advanceTime(Duration.ofMillis(1));
     assertRunsOn(SPARE, id);
     assertEquals(
-        List.of(new MissingData("data", "spare", List.of("db"), "home", false)), missing());
+        List.of(new MissingData("data", "spare", List.of("db"), "home", false, true)), missing());
   }
 
   @Test
@@ -209,7 +240,8 @@ class VolumeRuleTest {
     assertEquals(SPARE, current(id).node());
     cluster.availability(SPARE, Availability.DRAIN);
     assertRunsOn(home, id);
-    assertEquals(List.of(new MissingData("data", "home", List.of("db"), "spare", true)), missing());
+    assertEquals(
+        List.of(new MissingData("data", "home", List.of("db"), "spare", true, true)), missing());
   }
 
   @Test
@@ -226,6 +258,14 @@ class VolumeRuleTest {
   void keepingTheOlderCopyReturnsTheTask() {
     ServiceId id = start(DB);
     drainAndActivate(home);
+cluster.run();
+HealthFacts facts =
+        HealthFacts.of(cluster.now(), cluster.snapshot(), List.of(), List.of(), List.of(), true);
+    assertEquals(
+        "volume data: a task of db started on node spare without its earlier data, and its latest"
+            + " data was left on node home; to accept that, run 'swarm volume resolve data'; to"
+            + " return to that data, add '--keep home'",
+        HealthRules.judge(facts).problems().getLast());
     cluster.accept((now, _) -> VolumeChanges.resolve(now, "data", now.nodes().find(home)));
     assertRunsOn(home, id);
     assertEquals(State.LEFT_BEHIND, stateOn(SPARE));
@@ -286,7 +326,7 @@ class VolumeRuleTest {
     ServiceId id = start(DB);
     cluster.apply(new Change.RemoveNode(home));
     assertRunsOn(SPARE, id);
-    assertEquals(1, missing().size());
+    assertFalse(missing().getFirst().recoverable());
     assertEquals(List.of(), Volumes.on(cluster.snapshot(), home));
     remove(id);
     cluster.apply(new Change.RemoveNode(SPARE));

@@ -1,0 +1,30 @@
+package dev.swarm.core.control.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.swarm.core.model.Cluster;
+import dev.swarm.core.model.Meta;
+import dev.swarm.core.plan.Rejection;
+import dev.swarm.core.spec.RescheduleDelay;
+import docker.swarmkit.v1.ClusterSpec;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class DefaultRescheduleDelayTest {
+  @ParameterizedTest
+  @CsvSource({"7,never,''", "7,10m,''", "7,soon,must be never", "6,never,needs feature level 7"})
+  void valueMustBeValidAndNeedsTheFeatureLevel(int level, String value, String error) {
+    Cluster old =
+        new Cluster(
+            "id",
+            Meta.NONE,
+            docker.swarmkit.v1.Cluster.newBuilder().setFeatureLevel(level).build());
+    ClusterSpec.Builder spec = ClusterSpec.newBuilder();
+    spec.getAnnotationsBuilder().putLabels(RescheduleDelay.LABEL, value);
+    String message =
+        ClusterSpecValidator.checkAgainst(old, spec.build()).map(Rejection::message).orElse("");
+    assertEquals(error.isEmpty(), message.isEmpty(), message);
+    assertTrue(message.contains(error), message);
+  }
+}
