@@ -164,7 +164,7 @@ class VolumeRuleTest {
     cluster.running(constraint(replicated("other", 3), "node.hostname==home"));
     ServiceSpec spec = volume(job("import", 1, 1), "data");
     ServiceId id = cluster.job(spec);
-cluster.run();
+    cluster.run();
     cluster.report(cluster.only(cluster.tasks(id)).id(), TaskState.COMPLETE);
     cluster.node("spare");
     cluster.runAgain(id, spec);
@@ -258,8 +258,8 @@ cluster.run();
   void keepingTheOlderCopyReturnsTheTask() {
     ServiceId id = start(DB);
     drainAndActivate(home);
-cluster.run();
-HealthFacts facts =
+    cluster.run();
+    HealthFacts facts =
         HealthFacts.of(cluster.now(), cluster.snapshot(), List.of(), List.of(), List.of(), true);
     assertEquals(
         "volume data: a task of db started on node spare without its earlier data, and its latest"
