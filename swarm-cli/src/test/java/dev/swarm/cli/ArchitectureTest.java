@@ -51,11 +51,12 @@ class ArchitectureTest {
           Map.entry("model", Set.of("constraint", "spec")),
           Map.entry("port", Set.of()),
           Map.entry("sim", Set.of("port")),
-          Map.entry("store", Set.of("model", "spec", "wire")),
+          Map.entry("store", Set.of("model", "spec", "template", "wire")),
           Map.entry("network", Set.of("model", "spec", "store", "template")),
           Map.entry("kernel", Set.of("model", "network", "store")),
           Map.entry("gossip", Set.of("model", "network", "store")),
           Map.entry("names", Set.of("model", "network", "store")),
+          Map.entry("volume", Set.of("model", "spec", "store")),
           Map.entry("plan", Set.of("model", "port", "store")),
           Map.entry("wire", Set.of("model", "net", "spec")),
           Map.entry("codec", Set.of("model", "store", "wire")),
@@ -63,7 +64,15 @@ class ArchitectureTest {
           Map.entry("placement", Set.of("allocator", "constraint", "model", "spec", "store")),
           Map.entry(
               "scheduler",
-              Set.of("allocator", "constraint", "model", "placement", "plan", "spec", "store")),
+              Set.of(
+                  "allocator",
+                  "constraint",
+                  "model",
+                  "placement",
+                  "plan",
+                  "spec",
+                  "store",
+                  "volume")),
           Map.entry(
               "orchestrator",
               Set.of(
@@ -74,7 +83,8 @@ class ArchitectureTest {
                   "plan",
                   "scheduler",
                   "spec",
-                  "store")),
+                  "store",
+                  "volume")),
           Map.entry(
               "control",
               Set.of(
@@ -85,11 +95,13 @@ class ArchitectureTest {
                   "net",
                   "network",
                   "pki",
+                  "placement",
                   "plan",
                   "port",
                   "spec",
                   "store",
                   "template",
+                  "volume",
                   "wire")),
           Map.entry(
               "loop",
@@ -115,7 +127,8 @@ class ArchitectureTest {
                   "plan",
                   "spec",
                   "store")),
-          Map.entry("health", Set.of("model", "net", "orchestrator", "pki", "spec", "store")),
+          Map.entry(
+              "health", Set.of("model", "net", "orchestrator", "pki", "spec", "store", "volume")),
           Map.entry(
               "whatif",
               Set.of(
@@ -127,7 +140,8 @@ class ArchitectureTest {
                   "port",
                   "scheduler",
                   "spec",
-                  "store")),
+                  "store",
+                  "volume")),
           Map.entry("doctor", Set.of("kernel", "net")),
           Map.entry(
               "maintenance",
@@ -162,14 +176,24 @@ class ArchitectureTest {
   /** For each subpackage of core.control, the sibling packages that it may use. */
   private static final Map<String, Set<String>> CONTROL =
       Map.of(
-          "service", Set.of("task"),
-          "task", Set.of(),
-          "node", Set.of("cluster"),
-          "cluster", Set.of(),
-          "network", Set.of(),
-          "revision", Set.of("config", "secret", "service"),
-          "secret", Set.of(),
-          "config", Set.of());
+          "service",
+          Set.of("task"),
+          "task",
+          Set.of(),
+          "node",
+          Set.of("cluster"),
+          "cluster",
+          Set.of(),
+          "network",
+          Set.of(),
+          "revision",
+          Set.of("config", "secret", "service"),
+          "secret",
+          Set.of(),
+          "volume",
+          Set.of(),
+          "config",
+          Set.of());
 
   /** The packages on the client's class path: all of dev.swarm.cli except cli.node. */
   private static final String[] CLIENT_PACKAGES = {

@@ -1,5 +1,6 @@
 package dev.swarm.cli.sim;
 
+import dev.swarm.core.control.volume.VolumeChanges;
 import dev.swarm.core.model.Cause;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
@@ -10,7 +11,6 @@ import dev.swarm.core.plan.Command;
 import dev.swarm.core.plan.Plan;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
-import dev.swarm.core.volume.VolumeChanges;
 import dev.swarm.core.volume.Volumes;
 import dev.swarm.manager.dispatcher.Dispatcher;
 import java.lang.reflect.Constructor;

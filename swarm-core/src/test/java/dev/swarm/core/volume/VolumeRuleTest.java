@@ -15,6 +15,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.swarm.core.control.volume.VolumeChanges;
 import dev.swarm.core.health.HealthFacts;
 import dev.swarm.core.health.HealthRules;
 import dev.swarm.core.health.MissingData;

@@ -1,4 +1,4 @@
-package dev.swarm.core.volume;
+package dev.swarm.core.control.volume;
 
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.model.FeatureLevel;
@@ -13,6 +13,7 @@ import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
+import dev.swarm.core.volume.Volumes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
