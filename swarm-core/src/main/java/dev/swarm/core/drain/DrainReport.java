@@ -115,7 +115,9 @@ public final class DrainReport {
   private boolean wasDrained(Task task) {
     Cause cause = task.attempt().cause();
     return !task.isRunnable()
-        && (cause.equals(new Cause.Drained(node.id())) || cause instanceof Cause.DrainDeadline)
+        && (cause.equals(new Cause.Drained(node.id()))
+            || cause instanceof Cause.DrainDeadline
+            || (cause == Cause.Plain.VOLUME_CHANGED && VolumeDrain.isActive(node)))
         && drain.filter(found -> task.meta().updatedAt().isBefore(found.startedAt())).isEmpty();
   }
 

@@ -17,6 +17,7 @@ import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
 import dev.swarm.core.store.VolumeNames;
 import dev.swarm.core.store.VolumeNodes;
+import dev.swarm.core.volume.move.VolumeOperations;
 import docker.swarmkit.v1.Mount;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -24,6 +25,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Finds where a task's data is, and which copies the task must not use. */
 public final class VolumeRule {
@@ -48,6 +50,9 @@ public final class VolumeRule {
    * stopped, and the tasks that need it wait without a time limit.
    */
   private static Optional<String> hold(Snapshot snapshot, String name, Node node) {
+    if (VolumeOperations.isFrozen(snapshot, name, node.id())) {
+      return Optional.of("whose volume %s is being moved or exported".formatted(name));
+    }
     return Volumes.find(snapshot, name, node.id())
         .filter(copy -> copy.state() == State.INCOMPLETE)
         .map(
@@ -83,9 +88,15 @@ public final class VolumeRule {
 
   /** Returns the nodes on which the change may have put a copy on hold, or ended a hold. */
   public static List<NodeId> changedHolds(Delta delta) {
-    return delta.of(StoredKinds.VOLUMES).stream()
-        .filter(changed -> isIncomplete(changed.before()) != isIncomplete(changed.after()))
-        .map(changed -> changed.latest().node())
+    if (delta.objects().isEmpty()) {
+      return List.of();
+    }
+    return Stream.concat(
+            delta.of(StoredKinds.VOLUME_OPERATIONS).stream()
+                .map(changed -> changed.latest().source()),
+            delta.of(StoredKinds.VOLUMES).stream()
+                .filter(changed -> isIncomplete(changed.before()) != isIncomplete(changed.after()))
+                .map(changed -> changed.latest().node()))
         .toList();
   }
 

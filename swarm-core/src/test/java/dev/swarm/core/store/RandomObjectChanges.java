@@ -7,6 +7,8 @@ import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.NodeVolume;
 import dev.swarm.core.model.Secret;
+import dev.swarm.core.model.VolumeOperation;
+import dev.swarm.core.model.VolumeOperation.Phase;
 import dev.swarm.core.model.VolumeWriter;
 import dev.swarm.v1.DataKind;
 import dev.swarm.v1.DataVersion;
@@ -33,6 +35,10 @@ final class RandomObjectChanges {
     VolumeWriter writer =
         new VolumeWriter(
             "db", 1, id, Meta.NONE, id, copy.node(), List.of(new NodeId("n2")), dice.nextBoolean());
+    VolumeOperation move =
+        VolumeOperation.of(id, List.of(id), copy.node(), new NodeId("n2"), Phase.COPYING)
+            .nextAttempt()
+            .in(Phase.values()[dice.nextInt(Phase.values().length)], "why");
     List<Change> changes =
         List.of(
             put ? new Change.PutSecret(secret(id, dice)) : new Change.RemoveSecret(id),
@@ -48,6 +54,9 @@ final class RandomObjectChanges {
             put
                 ? new Change.Put<>(StoredKinds.VOLUME_WRITERS, writer)
                 : new Change.Remove(StoredKinds.VOLUME_WRITERS, writer.id()),
+            put
+                ? new Change.Put<>(StoredKinds.VOLUME_OPERATIONS, move)
+                : new Change.Remove(StoredKinds.VOLUME_OPERATIONS, id),
             new Change.SetDataVersion(
                 dice.nextBoolean() ? DataKind.DATA_KIND_SECRET : DataKind.DATA_KIND_CONFIG,
                 id,

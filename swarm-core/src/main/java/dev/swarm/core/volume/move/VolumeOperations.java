@@ -1,17 +1,12 @@
 package dev.swarm.core.volume.move;
 
-import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
-import dev.swarm.core.model.NodeVolume;
-import dev.swarm.core.model.Slot;
-import dev.swarm.core.model.Task;
 import dev.swarm.core.model.VolumeOperation;
 import dev.swarm.core.model.VolumeOperation.Phase;
-import dev.swarm.core.model.VolumeWriter;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
-import dev.swarm.core.store.VolumeNames;
+import dev.swarm.core.store.Table;
 import dev.swarm.core.volume.Volumes;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -51,46 +46,16 @@ public final class VolumeOperations {
         .findFirst();
   }
 
-  /** Whether a task on {@code node} must stop, because it mounts a volume that is frozen there. */
-  public static boolean stops(Snapshot snapshot, Task task, Node node) {
-    return !snapshot.table(StoredKinds.VOLUME_OPERATIONS).isEmpty()
-        && task.occupiesNode()
-        && frozenFor(snapshot, task).anyMatch(copy -> copy.node().equals(node.id()));
-  }
-
-  /** Returns why a pending task must wait, if it could be placed on a frozen volume. */
-  public static Optional<String> waitOf(Snapshot snapshot, Task task) {
-    if (snapshot.table(StoredKinds.VOLUME_OPERATIONS).isEmpty()) {
-      return Optional.empty();
-    }
-    return frozenFor(snapshot, task)
-        .filter(copy -> homeOf(snapshot, task, copy.name()).orElse(copy.node()).equals(copy.node()))
-        .findFirst()
-        .map(copy -> "waiting for the move or export of volume " + copy.name());
-  }
-
-  private static Stream<NodeVolume> frozenFor(Snapshot snapshot, Task task) {
-    return all(snapshot)
-        .filter(one -> one.phase() == Phase.FROZEN)
-        .flatMap(
-            one ->
-                VolumeNames.mounted(
-                        task.template(), task.slot(), snapshot.nodes().get(one.source()))
-                    .stream()
-                    .filter(one.volumes()::contains)
-                    .map(name -> NodeVolume.of(name, one.source())));
-  }
-
-  /** Returns the node that the task is bound to, or whose copy of the volume it will use. */
-  private static Optional<NodeId> homeOf(Snapshot snapshot, Task task, String name) {
-    if (!task.node().isNone() || !(task.slot() instanceof Slot.Replica(int replica))) {
-      return Optional.of(task.node());
-    }
-    return snapshot
-        .table(StoredKinds.VOLUME_WRITERS)
-        .find(VolumeWriter.id(task.template().service().getName(), replica, name))
-        .map(VolumeWriter::node)
-        .filter(id -> snapshot.nodes().find(id).filter(Node::isReady).isPresent());
+  /** Whether no task may use the copy, because of a move's last pass or an export. */
+  public static boolean isFrozen(Snapshot snapshot, String name, NodeId node) {
+    Table<String, VolumeOperation> operations = snapshot.table(StoredKinds.VOLUME_OPERATIONS);
+    return !operations.isEmpty()
+        && operations.stream()
+            .anyMatch(
+                one ->
+                    one.phase() == Phase.FROZEN
+                        && one.source().equals(node)
+                        && one.volumes().contains(name));
   }
 
   /** Whether all tasks that mount the operation's volumes on the source have ended. */

@@ -201,15 +201,15 @@ class VolumeMoveTest {
   }
 
   @Test
-  void replicaThatIsAddedDuringTheFreezeWaits() {
+  void replicaThatIsAddedDuringTheFreezeStaysOffTheSource() {
     VolumeOperation move = cluster.accept(data.move(target));
     perform(stepsOf(move).subList(0, 1));
     cluster.update(db, replicas(DB, 2));
     cluster.run();
-    assertEquals(List.of(), runsOn(db));
+    assertEquals(List.of(target), runsOn(db));
 
-    perform(stepsOf(move).subList(1, 3));
-    assertEquals(target, cluster.only(cluster.liveTasks(db, 1)).node());
+    // The new replica has its own data under the same name, which the move must not replace.
+    assertRefused(MoveSteps.of(move).beginInstall(), "another copy of volume data");
   }
 
   @Test
