@@ -79,7 +79,7 @@ class GrpcAuthorizationTest {
           """
           Dispatcher/Session Dispatcher/Heartbeat Dispatcher/UpdateTaskStatus Dispatcher/Tasks
           Dispatcher/Assignments Dispatcher/UpdateVolumeStatus
-          AgentRequests/Answer Exec/Attach
+          AgentRequests/Answer Exec/Attach Volumes/AttachVolume
           LogBroker/ListenSubscriptions LogBroker/PublishLogs
           ResourceAllocator/AttachNetwork ResourceAllocator/DetachNetwork
           NodeUpdates/Follow NodeUpdates/Applied NodeUpdates/TellTasks NodeUpdates/TakeBreak

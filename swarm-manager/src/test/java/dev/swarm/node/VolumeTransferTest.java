@@ -123,13 +123,17 @@ class VolumeTransferTest {
     drainMovesTheVolumeBackOnceItsOldCopyIsRemoved();
   }
 
+  private SwarmNode startManager(String name) throws IOException {
+    return nodes.start(SwarmNode.builder(nodes.dataDir(name)).hostname(name).listen(nodes.address(name)).engine(engine(name)));
+  }
+
   private void startCluster() throws IOException {
-    SwarmNode first = nodes.start(nodes.builder("m1").engine(engine("m1")));
+    SwarmNode first = startManager("m1");
     first.init(nodes.address("m1"));
     managers.add(first);
     var tokens = first.client().joinTokens();
     for (String name : List.of("m2", "m3")) {
-      SwarmNode node = nodes.start(nodes.builder(name).engine(engine(name)));
+      SwarmNode node = startManager(name);
       join(() -> node.join(tokens.manager(), nodes.address("m1")), node::status);
       await("the manager is a voter", () -> node.status().controlAvailable());
       managers.add(node);

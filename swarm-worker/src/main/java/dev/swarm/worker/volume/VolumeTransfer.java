@@ -87,6 +87,7 @@ record VolumeTransfer(NodeVolumes volumes, VolumeInvitation invitation, VolumeSt
       boolean complete;
       do {
         complete = receiver.receivePass(leader.input());
+        leader.receive(KindCase.END); // the source withholds it if a container used the volume
         leader.send(VolumeProtocol.DONE);
       } while (!complete);
       install(staging, invitation.getLabelsMap());
