@@ -67,6 +67,13 @@ groups:
         annotations:
           summary: "{{ $value }} services have a paused update or rollback"
           description: "'swarm health' names them. Fix the service with 'swarm service update', or run 'swarm service rollback'."
+      - alert: SwarmVolumeDataMissing
+        expr: max(swarm_health_volumes_unresolved{job="swarm"}) > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: "Tasks started without their latest data on {{ $value }} volumes"
+          description: "'swarm health' names them. Choose a copy with 'swarm volume resolve'."
       - alert: SwarmNodeNetworkFailed
         expr: max(swarm_health_nodes_network_failed{job="swarm"}) > 0
         for: 1m
