@@ -248,6 +248,8 @@ final class ConvergenceChecker {
 
   private static boolean waits(Snapshot now, Service service, Task task) {
     return task.state() == TaskState.PENDING
+        && now.tasksIn(task.serviceId(), task.slot()).stream()
+            .noneMatch(stopping -> !stopping.isRunnable() && stopping.occupiesNode())
         && now.nodes().stream()
             .filter(node -> task.node().isNone() || node.id().equals(task.node()))
             .filter(node -> volumesAllow(now, service, task, node))
