@@ -124,7 +124,11 @@ class VolumeTransferTest {
   }
 
   private SwarmNode startManager(String name) throws IOException {
-    return nodes.start(SwarmNode.builder(nodes.dataDir(name)).hostname(name).listen(nodes.address(name)).engine(engine(name)));
+    return nodes.start(
+        SwarmNode.builder(nodes.dataDir(name))
+            .hostname(name)
+            .listen(nodes.address(name))
+            .engine(engine(name)));
   }
 
   private void startCluster() throws IOException {
