@@ -109,6 +109,7 @@ class ArchitectureTest {
                   "allocator",
                   "codec",
                   "model",
+                  "move",
                   "orchestrator",
                   "plan",
                   "port",
@@ -142,6 +143,21 @@ class ArchitectureTest {
                   "spec",
                   "store",
                   "volume")),
+          Map.entry(
+              "move",
+              Set.of(
+                  "allocator",
+                  "control",
+                  "model",
+                  "orchestrator",
+                  "placement",
+                  "plan",
+                  "port",
+                  "scheduler",
+                  "spec",
+                  "store",
+                  "volume",
+                  "wire")),
           Map.entry("doctor", Set.of("kernel", "net")),
           Map.entry(
               "maintenance",
@@ -149,7 +165,15 @@ class ArchitectureTest {
           Map.entry("stats", Set.of("model", "plan", "spec", "store", "text")),
           Map.entry(
               "drain",
-              Set.of("control", "model", "orchestrator", "placement", "plan", "spec", "store")),
+              Set.of(
+                  "control",
+                  "model",
+                  "move",
+                  "orchestrator",
+                  "placement",
+                  "plan",
+                  "spec",
+                  "store")),
           Map.entry(
               "adopt",
               Set.of(

@@ -255,7 +255,7 @@ public final class Manager implements AutoCloseable {
     control.listen(stateConditionNotifier);
     transfers = new TransferBroker(logEvents, ids, control, dispatcher.requests());
     control.listen(transfers);
-    volumeMoves = new MoveRunner(control, transfers, stateConditionNotifier::when, clock);
+    volumeMoves = new MoveRunner(control, transfers, stateConditionNotifier::when, clock, blocking);
     control.listen(volumeMoves);
     watch = new WatchService(blocking);
     control.listen(watch);
@@ -412,7 +412,9 @@ public final class Manager implements AutoCloseable {
         GrpcService.of(new RevisionsService(control, blocking), MANAGER, OF_PEOPLE),
         GrpcService.of(whatIf, MANAGER, OF_PEOPLE),
         GrpcService.of(
-            new DrainService(control, whatIf, volumeMoves, clock, portCalls), MANAGER, OF_PEOPLE),
+            new DrainService(control, whatIf, volumeMoves::withProgress, clock, portCalls),
+            MANAGER,
+            OF_PEOPLE),
         GrpcService.of(new TaskMovesService(control, clock, blocking), MANAGER, OF_NODES));
     if (log.isShared()) {
       services.add(

@@ -195,7 +195,12 @@ public final class Worker implements AutoCloseable {
     ExecHandler execs =
         new ExecHandler(b.exec, need(b.engine, "engine"), tasks::tasks, Thread::startVirtualThread);
     requests.registerWithLink(ExecProtocol.INVITE, execs::accept);
-    volumes = new VolumeHandler(need(b.engine, "engine"), requests);
+    // File system calls would block the few carrier threads that all virtual threads share.
+    volumes =
+        new VolumeHandler(
+            need(b.engine, "engine"),
+            requests,
+            work -> Thread.ofPlatform().daemon().name("swarm-volume").start(work));
     agent =
         new Agent(
             loop,

@@ -10,11 +10,11 @@ import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskId;
 import dev.swarm.core.model.TaskState;
+import dev.swarm.core.move.VolumeDrain;
 import dev.swarm.core.orchestrator.DrainPolicy;
 import dev.swarm.core.orchestrator.TaskMoves;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.store.Snapshot;
-import dev.swarm.core.volume.move.VolumeDrain;
 import dev.swarm.v1.DrainStatus;
 import dev.swarm.v1.DrainedTask;
 import dev.swarm.v1.DrainedTask.State;
@@ -117,7 +117,7 @@ public final class DrainReport {
     return !task.isRunnable()
         && (cause.equals(new Cause.Drained(node.id()))
             || cause instanceof Cause.DrainDeadline
-            || (cause == Cause.Plain.VOLUME_CHANGED && VolumeDrain.isActive(node)))
+            || (cause == Cause.Plain.VOLUME_CHANGED && DrainPolicy.movesVolumes(node)))
         && drain.filter(found -> task.meta().updatedAt().isBefore(found.startedAt())).isEmpty();
   }
 

@@ -12,7 +12,8 @@ import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.store.Delta.Changed;
 import dev.swarm.core.store.Snapshot;
-import dev.swarm.core.volume.move.VolumeDrain;
+import dev.swarm.core.store.VolumeNames;
+import dev.swarm.core.volume.Volumes;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.Optional;
@@ -40,6 +41,20 @@ public final class DrainPolicy {
     return snapshot.nodes().find(node).flatMap(DrainPolicy::of);
   }
 
+  /** Whether the node's current drain moves volumes. */
+  public static boolean movesVolumes(Node node) {
+    return of(node).filter(Drain::moveVolumes).isPresent();
+  }
+
+  /** Whether the drain leaves the task to the move of its volumes. */
+  private static boolean leavesWithVolumes(Snapshot snapshot, Task task, Node node) {
+    return movesVolumes(node)
+        && task.slot() instanceof Slot.Replica
+        && VolumeNames.written(task.template()).stream()
+            .map(mount -> VolumeNames.of(mount, task.template(), task.slot(), node))
+            .anyMatch(name -> !Volumes.isShared(snapshot, name, node.id()));
+  }
+
   /** Decides whether a live task on a drained node must stop now. */
   static TaskReplacementVerdict verdict(
       Snapshot snapshot, Task task, Service service, Node node, Instant now) {
@@ -51,7 +66,7 @@ public final class DrainPolicy {
     if (drain.get().isOverdue(now)) {
       return new TaskReplacementVerdict.Evicted(new Cause.DrainDeadline(node.id()));
     }
-    return task.slot() instanceof Slot.Replica && !VolumeDrain.holds(snapshot, task, node)
+    return task.slot() instanceof Slot.Replica && !leavesWithVolumes(snapshot, task, node)
         ? new TaskReplacementVerdict.Draining(drain.get().deadline())
         : new TaskReplacementVerdict.Held(drain.get().deadline());
   }

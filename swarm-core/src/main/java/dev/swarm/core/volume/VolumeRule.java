@@ -17,7 +17,6 @@ import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
 import dev.swarm.core.store.VolumeNames;
 import dev.swarm.core.store.VolumeNodes;
-import dev.swarm.core.volume.move.VolumeOperations;
 import docker.swarmkit.v1.Mount;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -50,7 +49,7 @@ public final class VolumeRule {
    * stopped, and the tasks that need it wait without a time limit.
    */
   private static Optional<String> hold(Snapshot snapshot, String name, Node node) {
-    if (VolumeOperations.isFrozen(snapshot, name, node.id())) {
+    if (Volumes.isFrozen(snapshot, name, node.id())) {
       return Optional.of("whose volume %s is being moved or exported".formatted(name));
     }
     return Volumes.find(snapshot, name, node.id())

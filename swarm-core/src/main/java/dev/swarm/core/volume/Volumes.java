@@ -5,10 +5,13 @@ import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.NodeVolume;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Task;
+import dev.swarm.core.model.VolumeOperation;
+import dev.swarm.core.model.VolumeOperation.Phase;
 import dev.swarm.core.model.VolumeWriter;
 import dev.swarm.core.spec.Storage;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
+import dev.swarm.core.store.Table;
 import dev.swarm.core.store.VolumeIndex;
 import dev.swarm.core.store.VolumeNames;
 import java.util.Comparator;
@@ -68,6 +71,18 @@ public final class Volumes {
         .filter(Task::occupiesNode)
         .filter(task -> VolumeNames.mounted(task.template(), task.slot(), node).contains(name))
         .toList();
+  }
+
+  /** Whether no task may use the copy, because of a move's last pass or an export. */
+  public static boolean isFrozen(Snapshot snapshot, String name, NodeId node) {
+    Table<String, VolumeOperation> operations = snapshot.table(StoredKinds.VOLUME_OPERATIONS);
+    return !operations.isEmpty()
+        && operations.stream()
+            .anyMatch(
+                one ->
+                    one.phase() == Phase.FROZEN
+                        && one.source().equals(node)
+                        && one.volumes().contains(name));
   }
 
   /** Whether the node reports that the volume's data is not on the node's own disk. */

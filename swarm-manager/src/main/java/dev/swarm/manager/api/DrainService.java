@@ -10,12 +10,12 @@ import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.plan.Requests;
 import dev.swarm.core.port.Clock;
 import dev.swarm.core.store.Snapshot;
-import dev.swarm.manager.volume.MoveRunner;
 import dev.swarm.v1.DrainNodeRequest;
 import dev.swarm.v1.DrainStatus;
 import dev.swarm.v1.DrainsGrpc;
 import dev.swarm.v1.GetDrainStatusRequest;
 import dev.swarm.v1.Prediction;
+import dev.swarm.v1.VolumeMove;
 import dev.swarm.v1.WhatIfRequest;
 import io.grpc.Context;
 import io.grpc.stub.StreamObserver;
@@ -23,20 +23,25 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.UnaryOperator;
 
 /** Implements the Drains gRPC service. Predictions and reports run off the control loop. */
 public final class DrainService extends DrainsGrpc.DrainsImplBase {
   private final Requests requests;
   private final WhatIfService whatIf;
-  private final MoveRunner moves;
+  private final UnaryOperator<VolumeMove> addProgress;
   private final Clock clock;
   private final Executor executor;
 
   public DrainService(
-      Requests requests, WhatIfService whatIf, MoveRunner moves, Clock clock, Executor executor) {
+      Requests requests,
+      WhatIfService whatIf,
+      UnaryOperator<VolumeMove> addProgress,
+      Clock clock,
+      Executor executor) {
     this.requests = requests;
     this.whatIf = whatIf;
-    this.moves = moves;
+    this.addProgress = addProgress;
     this.clock = clock;
     this.executor = executor;
   }
@@ -104,7 +109,7 @@ public final class DrainService extends DrainsGrpc.DrainsImplBase {
   private DrainStatus withProgress(DrainStatus status) {
     return status.toBuilder()
         .clearVolumeMoves()
-        .addAllVolumeMoves(status.getVolumeMovesList().stream().map(moves::withProgress).toList())
+        .addAllVolumeMoves(status.getVolumeMovesList().stream().map(addProgress).toList())
         .build();
   }
 

@@ -1,6 +1,6 @@
 package dev.swarm.manager.volume;
 
-import dev.swarm.core.wire.VolumeStream;
+import dev.swarm.host.VolumeStream;
 import dev.swarm.v1.ExportVolumeRequest;
 import dev.swarm.v1.ImportVolumeRequest;
 import dev.swarm.v1.VolumeFrame;

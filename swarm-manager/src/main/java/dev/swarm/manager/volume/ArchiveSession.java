@@ -1,14 +1,14 @@
 package dev.swarm.manager.volume;
 
+import dev.swarm.core.move.VolumeControl;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.plan.Requests;
 import dev.swarm.core.port.IdSource;
 import dev.swarm.core.port.Reason;
 import dev.swarm.core.store.Snapshot;
-import dev.swarm.core.volume.move.VolumeControl;
 import dev.swarm.core.wire.VolumeProtocol;
-import dev.swarm.core.wire.VolumeStream;
+import dev.swarm.host.VolumeStream;
 import dev.swarm.manager.api.Replies;
 import dev.swarm.manager.volume.TransferBroker.Transfer;
 import dev.swarm.v1.ExportVolumeRequest;

@@ -1,6 +1,9 @@
 package dev.swarm.manager.volume;
 
 import dev.swarm.core.model.VolumeOperation;
+import dev.swarm.core.move.MoveSteps;
+import dev.swarm.core.move.VolumeControl;
+import dev.swarm.core.move.VolumeOperations;
 import dev.swarm.core.plan.Requests;
 import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.Reason;
@@ -8,11 +11,8 @@ import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
 import dev.swarm.core.text.Printable;
-import dev.swarm.core.volume.move.MoveSteps;
-import dev.swarm.core.volume.move.VolumeControl;
-import dev.swarm.core.volume.move.VolumeOperations;
 import dev.swarm.core.wire.VolumeProtocol;
-import dev.swarm.core.wire.VolumeStream;
+import dev.swarm.host.VolumeStream;
 import dev.swarm.manager.loop.CommitListener;
 import dev.swarm.manager.volume.TransferBroker.Transfer;
 import dev.swarm.v1.VolumeFrame;
@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -51,6 +52,7 @@ public final class MoveRunner implements CommitListener {
   private final TransferBroker broker;
   private final Function<Predicate<Snapshot>, CompletionStage<Snapshot>> when;
   private final Clock clock;
+  private final Executor threads;
 
   /** The operations that a thread of this manager works on. */
   private final Map<String, Transfer> running = new ConcurrentHashMap<>();
@@ -69,7 +71,9 @@ public final class MoveRunner implements CommitListener {
       Requests state,
       TransferBroker broker,
       Function<Predicate<Snapshot>, CompletionStage<Snapshot>> when,
-      Clock clock) {
+      Clock clock,
+      Executor threads) {
+    this.threads = threads;
     this.state = state;
     this.broker = broker;
     this.when = when;
@@ -110,7 +114,7 @@ public final class MoveRunner implements CommitListener {
       if (operation.isTransferring() && !running.containsKey(operation.id())) {
         Transfer transfer = broker.open();
         running.put(operation.id(), transfer);
-        Thread.ofVirtual().name("swarm-volume-move").start(() -> run(operation, transfer));
+        threads.execute(() -> run(operation, transfer));
       }
     }
   }

@@ -1,7 +1,7 @@
 package dev.swarm.manager.volume;
 
 import dev.swarm.core.port.EventLoop;
-import dev.swarm.core.wire.VolumeStream;
+import dev.swarm.host.VolumeStream;
 import dev.swarm.manager.stream.StreamPeer;
 import dev.swarm.v1.VolumeFrame;
 import io.grpc.Status;

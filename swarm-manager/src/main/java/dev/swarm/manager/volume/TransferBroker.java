@@ -11,7 +11,7 @@ import dev.swarm.core.port.StreamReceiver;
 import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.wire.VolumeProtocol;
-import dev.swarm.core.wire.VolumeStream;
+import dev.swarm.host.VolumeStream;
 import dev.swarm.manager.dispatcher.AgentRequestException;
 import dev.swarm.manager.dispatcher.AgentRequests;
 import dev.swarm.manager.loop.CommitListener;

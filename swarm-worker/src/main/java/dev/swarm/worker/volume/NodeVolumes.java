@@ -19,8 +19,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -34,6 +34,7 @@ final class NodeVolumes {
   private static final String STAGING_PREFIX = "swarm-staging-";
 
   private final VolumeStore store;
+  private final AtomicLong stagingCount = new AtomicLong();
   private final Set<String> activeStaging = ConcurrentHashMap.newKeySet();
 
   NodeVolumes(VolumeStore store) {
@@ -154,7 +155,7 @@ final class NodeVolumes {
    */
   final class Staging implements AutoCloseable {
     private final String target;
-    private final String name = STAGING_PREFIX + UUID.randomUUID();
+    private final String name = STAGING_PREFIX + stagingCount.incrementAndGet();
     private Path root = Path.of("");
 
     private Staging(String target) {

@@ -7,7 +7,7 @@ import dev.swarm.core.text.Printable;
 import dev.swarm.core.wire.AgentMethod;
 import dev.swarm.core.wire.Excerpt;
 import dev.swarm.core.wire.VolumeProtocol;
-import dev.swarm.core.wire.VolumeStream;
+import dev.swarm.host.VolumeStream;
 import dev.swarm.v1.VolumeAnswer;
 import dev.swarm.v1.VolumeFrame;
 import dev.swarm.v1.VolumeInvitation;
@@ -21,6 +21,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,10 +29,12 @@ import org.slf4j.LoggerFactory;
 public final class VolumeHandler {
   private static final Logger LOG = LoggerFactory.getLogger(VolumeHandler.class);
 
+  private final Executor threads;
   private final Optional<NodeVolumes> volumes;
   private final Set<StreamReceiver<VolumeFrame>> calls = ConcurrentHashMap.newKeySet();
 
-  public VolumeHandler(Engine engine, RequestHandlers requests) {
+  public VolumeHandler(Engine engine, RequestHandlers requests, Executor threads) {
+    this.threads = threads;
     volumes = engine.volumes().map(NodeVolumes::new);
     requests.register(VolumeProtocol.LIST, request -> async(() -> volumes().list(request)));
     requests.register(VolumeProtocol.REMOVE, volume -> async(() -> remove(volume.getName())));
@@ -40,7 +43,7 @@ public final class VolumeHandler {
 
   /** Removes the data of transfers that the daemon's previous run did not finish. */
   public void start() {
-    volumes.ifPresent(present -> Thread.startVirtualThread(present::removeLeftovers));
+    volumes.ifPresent(present -> threads.execute(present::removeLeftovers));
   }
 
   /** Ends all transfers. */
@@ -76,7 +79,7 @@ public final class VolumeHandler {
     calls.add(call);
     var _ = stream.ended().thenRun(() -> calls.remove(call));
     call.next(VolumeFrame.newBuilder().setAttach(invitation.getTransferId()).build());
-    start(() -> run(new VolumeTransfer(present, invitation, stream), call));
+    threads.execute(() -> run(new VolumeTransfer(present, invitation, stream), call));
     return CompletableFuture.completedFuture(VolumeAnswer.getDefaultInstance());
   }
 
@@ -100,9 +103,9 @@ public final class VolumeHandler {
     }
   }
 
-  private static <R> CompletionStage<R> async(Callable<R> work) {
+  private <R> CompletionStage<R> async(Callable<R> work) {
     CompletableFuture<R> result = new CompletableFuture<>();
-    start(
+    threads.execute(
         () -> {
           try {
             result.complete(work.call());
@@ -111,10 +114,5 @@ public final class VolumeHandler {
           }
         });
     return result;
-  }
-
-  /** File system calls would block the few carrier threads that all virtual threads share. */
-  private static void start(Runnable work) {
-    Thread.ofPlatform().daemon().name("swarm-volume").start(work);
   }
 }

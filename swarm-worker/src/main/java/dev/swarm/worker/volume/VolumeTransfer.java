@@ -1,7 +1,7 @@
 package dev.swarm.worker.volume;
 
 import dev.swarm.core.wire.VolumeProtocol;
-import dev.swarm.core.wire.VolumeStream;
+import dev.swarm.host.VolumeStream;
 import dev.swarm.v1.VolumeFrame;
 import dev.swarm.v1.VolumeFrame.KindCase;
 import dev.swarm.v1.VolumeInvitation;

@@ -1,7 +1,10 @@
-package dev.swarm.core.wire;
+package dev.swarm.host;
 
 import com.google.protobuf.ByteString;
 import dev.swarm.core.port.StreamReceiver;
+import dev.swarm.core.wire.AgentMethod;
+import dev.swarm.core.wire.Excerpt;
+import dev.swarm.core.wire.VolumeProtocol;
 import dev.swarm.v1.VolumeFrame;
 import dev.swarm.v1.VolumeFrame.KindCase;
 import java.io.IOException;

@@ -1,4 +1,4 @@
-package dev.swarm.core.volume.move;
+package dev.swarm.core.move;
 
 import dev.swarm.core.model.Cause;
 import dev.swarm.core.model.Node;
@@ -7,6 +7,8 @@ import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.model.VolumeOperation;
 import dev.swarm.core.model.VolumeOperation.Phase;
+import dev.swarm.core.move.VolumeMoveController.SourceKey;
+import dev.swarm.core.orchestrator.DrainPolicy;
 import dev.swarm.core.plan.Command;
 import dev.swarm.core.plan.Controller;
 import dev.swarm.core.plan.Key;
@@ -15,7 +17,6 @@ import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
-import dev.swarm.core.volume.move.VolumeMoveController.SourceKey;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -50,7 +51,7 @@ public final class VolumeMoveController implements Controller<SourceKey> {
   public Stream<SourceKey> all(Snapshot snapshot) {
     Stream<NodeId> draining =
         snapshot.volumeIndex().byNode().keys().stream()
-            .filter(id -> snapshot.nodes().find(id).filter(VolumeDrain::isActive).isPresent());
+            .filter(id -> snapshot.nodes().find(id).filter(DrainPolicy::movesVolumes).isPresent());
     return Stream.concat(draining, VolumeOperations.all(snapshot).map(VolumeOperation::source))
         .distinct()
         .sorted()
@@ -74,7 +75,7 @@ public final class VolumeMoveController implements Controller<SourceKey> {
   @Override
   public Plan reconcile(Snapshot snapshot, SourceKey key, Instant now) {
     Node node = snapshot.nodes().get(key.node());
-    boolean draining = node != null && VolumeDrain.isActive(node);
+    boolean draining = node != null && DrainPolicy.movesVolumes(node);
     Plan.Builder plan = Plan.builder();
     for (VolumeOperation move : VolumeOperations.from(snapshot, key.node()).toList()) {
       if (move.isTransferring()) {

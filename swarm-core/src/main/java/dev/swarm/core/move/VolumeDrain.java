@@ -1,13 +1,11 @@
-package dev.swarm.core.volume.move;
+package dev.swarm.core.move;
 
 import dev.swarm.core.control.Refuse;
+import dev.swarm.core.control.volume.VolumeChanges;
 import dev.swarm.core.model.Cause;
 import dev.swarm.core.model.Drain;
-import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.NodeVolume;
-import dev.swarm.core.model.Slot;
-import dev.swarm.core.model.Task;
 import dev.swarm.core.model.VolumeOperation;
 import dev.swarm.core.model.VolumeOperation.Phase;
 import dev.swarm.core.orchestrator.DrainPolicy;
@@ -16,8 +14,6 @@ import dev.swarm.core.plan.Plan;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
-import dev.swarm.core.store.VolumeNames;
-import dev.swarm.core.volume.VolumeChanges;
 import dev.swarm.core.volume.Volumes;
 import dev.swarm.v1.DrainStatus;
 import java.time.Instant;
@@ -30,20 +26,6 @@ import java.util.Optional;
  * move that fails is not repeated until the drain is.
  */
 public record VolumeDrain(Snapshot snapshot, NodeId node) {
-  /** Whether the node's current drain moves volumes. */
-  public static boolean isActive(Node node) {
-    return DrainPolicy.of(node).filter(Drain::moveVolumes).isPresent();
-  }
-
-  /** Whether the drain leaves the task to the move of its volumes. */
-  public static boolean holds(Snapshot snapshot, Task task, Node node) {
-    return isActive(node)
-        && task.slot() instanceof Slot.Replica
-        && VolumeNames.written(task.template()).stream()
-            .map(mount -> VolumeNames.of(mount, task.template(), task.slot(), node))
-            .anyMatch(name -> !Volumes.isShared(snapshot, name, node.id()));
-  }
-
   /** Returns why no drain of the node can move volumes. */
   public Optional<Rejection> refusal() {
     return VolumeChanges.refusalOfLevel(snapshot)

@@ -1,6 +1,7 @@
-package dev.swarm.core.volume.move;
+package dev.swarm.core.move;
 
 import dev.swarm.core.control.Refuse;
+import dev.swarm.core.control.volume.VolumeChanges;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.NodeVolume;
 import dev.swarm.core.model.Service;
@@ -13,7 +14,6 @@ import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.OrchestrationPause;
 import dev.swarm.core.store.Snapshot;
-import dev.swarm.core.volume.VolumeChanges;
 import dev.swarm.core.volume.Volumes;
 import java.util.List;
 import java.util.Optional;

@@ -1,10 +1,11 @@
-package dev.swarm.core.wire;
+package dev.swarm.host;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import dev.swarm.core.wire.VolumeProtocol;
 import dev.swarm.v1.VolumeFrame;
 import java.io.IOException;
 import java.io.InputStream;

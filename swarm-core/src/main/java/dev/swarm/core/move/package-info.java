@@ -1,5 +1,5 @@
 /** Decides when volumes move between nodes, and when they may be exported, imported or removed. */
 @NullMarked
-package dev.swarm.core.volume.move;
+package dev.swarm.core.move;
 
 import org.jspecify.annotations.NullMarked;

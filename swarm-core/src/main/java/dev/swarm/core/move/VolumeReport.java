@@ -1,4 +1,4 @@
-package dev.swarm.core.volume.move;
+package dev.swarm.core.move;
 
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.NodeVolume;

@@ -1,4 +1,4 @@
-package dev.swarm.core.volume.move;
+package dev.swarm.core.move;
 
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.VolumeOperation;
@@ -6,7 +6,6 @@ import dev.swarm.core.model.VolumeOperation.Phase;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
-import dev.swarm.core.store.Table;
 import dev.swarm.core.volume.Volumes;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -44,18 +43,6 @@ public final class VolumeOperations {
     return transferring(snapshot, name)
         .filter(one -> one.source().equals(node) || one.destination().equals(node))
         .findFirst();
-  }
-
-  /** Whether no task may use the copy, because of a move's last pass or an export. */
-  public static boolean isFrozen(Snapshot snapshot, String name, NodeId node) {
-    Table<String, VolumeOperation> operations = snapshot.table(StoredKinds.VOLUME_OPERATIONS);
-    return !operations.isEmpty()
-        && operations.stream()
-            .anyMatch(
-                one ->
-                    one.phase() == Phase.FROZEN
-                        && one.source().equals(node)
-                        && one.volumes().contains(name));
   }
 
   /** Whether all tasks that mount the operation's volumes on the source have ended. */

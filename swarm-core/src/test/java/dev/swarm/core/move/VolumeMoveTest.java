@@ -1,4 +1,4 @@
-package dev.swarm.core.volume.move;
+package dev.swarm.core.move;
 
 import static dev.swarm.core.stage.ServiceSpecFixtures.constraint;
 import static dev.swarm.core.stage.ServiceSpecFixtures.cpus;

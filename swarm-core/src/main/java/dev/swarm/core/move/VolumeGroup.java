@@ -1,7 +1,8 @@
-package dev.swarm.core.volume.move;
+package dev.swarm.core.move;
 
 import dev.swarm.core.allocator.AddressBook;
 import dev.swarm.core.allocator.TaskNetworks;
+import dev.swarm.core.control.volume.VolumeChanges;
 import dev.swarm.core.model.Cause;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
@@ -22,7 +23,6 @@ import dev.swarm.core.store.Change;
 import dev.swarm.core.store.OrchestrationPause;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.VolumeNames;
-import dev.swarm.core.volume.VolumeChanges;
 import dev.swarm.core.volume.Volumes;
 import java.time.Instant;
 import java.util.ArrayDeque;

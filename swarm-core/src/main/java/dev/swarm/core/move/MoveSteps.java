@@ -1,13 +1,13 @@
-package dev.swarm.core.volume.move;
+package dev.swarm.core.move;
 
 import dev.swarm.core.control.Refuse;
+import dev.swarm.core.control.volume.VolumeChanges;
 import dev.swarm.core.model.VolumeOperation;
 import dev.swarm.core.model.VolumeOperation.Phase;
 import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
-import dev.swarm.core.volume.VolumeChanges;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

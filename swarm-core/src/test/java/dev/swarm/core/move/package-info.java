@@ -1,0 +1,4 @@
+@NullMarked
+package dev.swarm.core.move;
+
+import org.jspecify.annotations.NullMarked;
