@@ -136,7 +136,7 @@ final class ComposeServiceSchema {
           .field("working_dir", TEXT)
           .field("ports", ComposePortSchema.PORTS)
           .field("volumes", ComposeVolumeSchema.VOLUMES)
-          .field("tmpfs", TEXT_OR_TEXTS)
+          .field("tmpfs", ComposeVolumeSchema::tmpfs)
           .field("networks", ComposeServiceSchema::networks)
           .field("secrets", list(ComposeServiceSchema::file))
           .field("configs", list(ComposeServiceSchema::file))

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 class StackConversionTest {
@@ -442,6 +443,44 @@ class StackConversionTest {
             "Ignoring deprecated options:\n\n"
                 + "container_name: Setting the container name is not supported.\n\n"),
         composeProject.warnings());
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          volumes: ['data:/d:r0']           | unknown option "r0"; the mount is writable
+          volumes: ['data:/d:ro,nocpy']     | unknown option "nocpy"; the mount is read-only
+          volumes: ['/a:/d:Z']              | option "Z": a swarm does not relabel
+          volumes: ['data:/d:ro,rw']        | option "rw" conflicts with "ro", which applies
+          volumes: ['data:/d:rw,ro']        | option "rw" conflicts with "ro", which applies
+          volumes: ['/a:/d:shared,rslave']  | option "shared" conflicts with "rslave"
+          volumes: ['data:/d,ro']           | "ro" is part of the path "/d,ro"
+          tmpfs: '/t:ro,rw'                 | option "rw" conflicts with "ro"
+          tmpfs: ['/t:size=1m,size=2m']     | option "size=1m" conflicts with "size=2m"
+          volumes: [{type: volume, target: /d, volume: {subpath: s}}] | need a named volume
+          """)
+  void mountOptionThatIsNotAppliedCausesAWarningWithFileAndLine(String entry, String reason)
+      throws IOException {
+    List<String> warnings = project("services:\n  a:\n    " + entry + "\n    image: x").warnings();
+
+    assertEquals(1, warnings.size(), warnings::toString);
+    assertTrue(warnings.getFirst().startsWith("Ignoring stdin:3:"), warnings::toString);
+    assertTrue(warnings.getFirst().contains(reason), warnings::toString);
+  }
+
+  @Test
+  void validMountOptionsCauseNoWarning() throws IOException {
+    String yaml =
+        """
+        services:
+          a:
+            image: x
+            volumes: ['data:/a:ro,ro,nocopy', '/b:/b:rw,cached,rslave', /c]
+            tmpfs: [/t, '/u:ro,size=1m,mode=1777']
+        """;
+    assertEquals(List.of(), project(yaml).warnings());
   }
 
   @Test
