@@ -65,6 +65,8 @@ public final class DrainReport {
                 .setDeadline(Durations.toWire(found.deadline())));
     replicas().forEach((replica, task) -> status.addTasks(describe(replica, task)));
     return status
+        .addAllWarnings(
+            DrainRisks.warnings(snapshot, node.id(), drain.filter(Drain::keepVolumes).isPresent()))
         .setComplete(status.getTasksList().stream().allMatch(DrainedTask::getDone))
         .build();
   }

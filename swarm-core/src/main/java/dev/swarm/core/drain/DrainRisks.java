@@ -1,6 +1,7 @@
 package dev.swarm.core.drain;
 
 import dev.swarm.core.control.Refuse;
+import dev.swarm.core.control.service.MountWarnings;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.placement.Filters;
@@ -19,7 +20,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Refuses a drain whose predicted effect on the tasks the request does not accept. */
+/**
+ * Refuses a drain whose predicted effect on the tasks the request does not accept, and warns about
+ * effects that cannot be predicted.
+ */
 public final class DrainRisks {
   private static final int NAMES_MAX = 3;
 
@@ -51,6 +55,35 @@ public final class DrainRisks {
   public static Optional<Rejection> refusal(
       Snapshot snapshot, DrainNodeRequest request, Prediction prediction) {
     return new DrainRisks(snapshot, request).refusal(prediction);
+  }
+
+  /**
+   * Returns a warning for each service that the drain would move away from a writable bind mount.
+   *
+   * @param stopPinned whether pinned tasks wait for the node instead of moving
+   */
+  public static List<String> warnings(Snapshot snapshot, NodeId node, boolean stopPinned) {
+    DrainRisks risks =
+        new DrainRisks(snapshot, DrainNodeRequest.newBuilder().setNodeId(node.value()).build());
+    return risks
+        .replicatedServices()
+        .flatMap(
+            service ->
+                MountWarnings.ofMove(service.spec())
+                    .filter(
+                        _ ->
+                            !(stopPinned
+                                ? risks.isPinned(service.name())
+                                : risks.matchesNoOtherNode(service)))
+                    .stream())
+        .sorted()
+        .toList();
+  }
+
+  private Stream<Service> replicatedServices() {
+    return snapshot.tasksOn(node).load().perService().keys().stream()
+        .flatMap(id -> snapshot.services().find(id).stream())
+        .filter(service -> !service.mode().isGlobal());
   }
 
   private Optional<Rejection> refusal(Prediction prediction) {
@@ -150,9 +183,7 @@ public final class DrainRisks {
     if (!request.getStopPinned() || request.getAllowPending()) {
       return List.of();
     }
-    return snapshot.tasksOn(node).load().perService().keys().stream()
-        .flatMap(id -> snapshot.services().find(id).stream())
-        .filter(service -> !service.mode().isGlobal())
+    return replicatedServices()
         .flatMap(
             service ->
                 targets(service)
@@ -171,11 +202,14 @@ public final class DrainRisks {
 
   /** Whether the service has a local volume, or its constraints match no other node. */
   private boolean isTied(Service service) {
-    return Storage.of(service.spec().getTask()) == Storage.LOCAL
-        || snapshot.nodes().stream()
-            .noneMatch(
-                other ->
-                    !other.id().equals(node) && Filters.select(other, service.template().policy()));
+    return Storage.of(service.spec().getTask()) == Storage.LOCAL || matchesNoOtherNode(service);
+  }
+
+  private boolean matchesNoOtherNode(Service service) {
+    return snapshot.nodes().stream()
+        .noneMatch(
+            other ->
+                !other.id().equals(node) && Filters.select(other, service.template().policy()));
   }
 
   private static String summary(List<String> names) {

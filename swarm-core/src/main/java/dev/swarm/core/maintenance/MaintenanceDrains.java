@@ -13,7 +13,9 @@ import dev.swarm.v1.DrainedTask;
 import dev.swarm.v1.MaintenanceRun;
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The drain of a run's current node. Pinned tasks stop, and start there again afterwards. */
 final class MaintenanceDrains {
@@ -37,6 +39,16 @@ final class MaintenanceDrains {
       refusal = DrainRisks.refusal(state, request, WhatIf.drain(state, node, now));
     }
     return refusal.map(Rejection::message);
+  }
+
+  /** Covers the queued nodes too, so that the operator is warned before the first drain. */
+  static List<String> warnings(Snapshot state, MaintenanceRun run) {
+    return Stream.concat(
+            Stream.of(run.getCurrent().getNodeId()), run.getQueuedNodeIdsList().stream())
+        .filter(id -> !id.isEmpty())
+        .flatMap(id -> DrainRisks.warnings(state, new NodeId(id), /* stopPinned= */ true).stream())
+        .distinct()
+        .toList();
   }
 
   /** Returns what the drain is waiting for; empty once the host can be shut down. */

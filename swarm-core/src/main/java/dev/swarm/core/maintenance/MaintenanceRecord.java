@@ -127,6 +127,9 @@ public final class MaintenanceRecord {
     for (Node node : MaintenanceQueue.ordered(state, run.getQueuedNodeIdsList(), leader)) {
       status.addNodes(entry(state, node.id().value(), Phase.QUEUED));
     }
+    if (MaintenanceRules.isUnfinished(run)) {
+      status.addAllWarnings(MaintenanceDrains.warnings(state, run));
+    }
     return status.build();
   }
 

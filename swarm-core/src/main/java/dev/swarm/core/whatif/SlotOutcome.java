@@ -109,6 +109,14 @@ final class SlotOutcome {
         : TaskChange.Kind.RESTART;
   }
 
+  /** Whether the replica would run on another node than before. */
+  boolean changesNode() {
+    return !currentNode().isNone()
+        && !remaining.isEmpty()
+        && remaining.getLast().occupiesNode()
+        && !remaining.getLast().node().equals(currentNode());
+  }
+
   /** Returns the slot's newest task if it would not run, or could not leave its node. */
   Optional<Task> stuckTask() {
     if (remaining.isEmpty()) {
@@ -160,6 +168,7 @@ final class SlotOutcome {
                     .setTask(taskName())
                     .setNode(nameOf(node))
                     .addAllVolumes(volumes)
+                    .setLost(scenario.lost().contains(node))
                     .build());
   }
 }

@@ -1,8 +1,10 @@
 package dev.swarm.core.whatif;
 
 import dev.swarm.core.control.Refuse;
+import dev.swarm.core.control.service.MountWarnings;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
+import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.orchestrator.SlotController.SlotKey;
 import dev.swarm.core.plan.Rejection.RejectedException;
@@ -13,7 +15,9 @@ import dev.swarm.v1.PendingTask;
 import dev.swarm.v1.PredictedQuorum;
 import dev.swarm.v1.Prediction;
 import dev.swarm.v1.PredictionOrBuilder;
+import dev.swarm.v1.VolumeLeft;
 import dev.swarm.v1.WhatIfRequest;
+import docker.swarmkit.v1.ServiceSpec;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -131,6 +135,7 @@ public final class WhatIf {
     PendingReasons reasons = new PendingReasons(simulation.snapshot(), simulation.now());
     Set<String> deployed = scenario.deployment().serviceNames();
     Set<ServiceId> removed = Set.copyOf(scenario.deployment().removed());
+    Set<String> moved = new HashSet<>();
     for (SlotOutcome slot : outcomes(simulation, scenario.vacated())) {
       if (entries(prediction) >= ENTRIES_MAX) {
         prediction.setIncompleteReason(TOO_LARGE);
@@ -143,6 +148,9 @@ public final class WhatIf {
       if (named || !changedAnyway.contains(slot.key())) {
         slot.change().ifPresent(prediction::addChanges);
         slot.volumeLeft(scenario).ifPresent(prediction::addVolumesLeft);
+        if (slot.changesNode()) {
+          moved.add(slot.service());
+        }
       }
       // A global task is bound to its node, so vacating that node does not make it pending.
       boolean affected = slot.globalNode().isEmpty() ? named : deployed.contains(slot.service());
@@ -151,14 +159,29 @@ public final class WhatIf {
           .map(task -> hasLeader || already ? reasons.of(task) : NO_QUORUM)
           .ifPresent(reason -> prediction.addPending(slot.pending(reason, already)));
     }
+    // The snapshot has the previous spec of a rejected service.
+    if (prediction.getErrorsCount() == 0) {
+      specs(simulation, deployed)
+          .forEach(spec -> MountWarnings.ofStartFirst(spec).ifPresent(prediction::addWarnings));
+    }
+    specs(simulation, moved)
+        .forEach(spec -> MountWarnings.ofMove(spec).ifPresent(prediction::addWarnings));
     prediction.setIncomplete(!prediction.getIncompleteReason().isEmpty());
     return prediction
         .setFits(
             hasLeader
                 && !prediction.getIncomplete()
                 && prediction.getErrorsCount() == 0
+                && prediction.getVolumesLeftList().stream().noneMatch(VolumeLeft::getLost)
                 && prediction.getPendingList().stream().allMatch(PendingTask::getAlreadyPending))
         .build();
+  }
+
+  private static Stream<ServiceSpec> specs(Simulation simulation, Set<String> names) {
+    return names.stream()
+        .sorted()
+        .flatMap(name -> simulation.snapshot().serviceNamed(name).stream())
+        .map(Service::spec);
   }
 
   /** Adds a prediction for the additional failure of each node, in the order of node names. */
@@ -170,6 +193,7 @@ public final class WhatIf {
             .sorted(Comparator.comparing(Node::name).thenComparing(Node::id))
             .toList();
     int entries = entries(base);
+    Set<String> warned = new HashSet<>(base.getWarningsList());
     for (Node node : nodes) {
       boolean late = timedOut.getAsBoolean();
       if (late || entries >= ENTRIES_MAX) {
@@ -179,7 +203,8 @@ public final class WhatIf {
         return all.setFits(false).setIncomplete(true).setIncompleteReason(reason).build();
       }
       Prediction loss = predict(scenario.alsoLosing(node.id()));
-      Prediction.Builder brief = loss.toBuilder().clearErrors().clearPending();
+      Prediction.Builder brief = loss.toBuilder().clearErrors().clearPending().clearWarnings();
+      loss.getWarningsList().stream().filter(warned::add).forEach(all::addWarnings);
       loss.getPendingList().stream()
           .filter(task -> !task.getAlreadyPending())
           .forEach(brief::addPending);

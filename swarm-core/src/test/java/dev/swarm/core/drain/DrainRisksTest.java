@@ -1,20 +1,25 @@
 package dev.swarm.core.drain;
 
+import static dev.swarm.core.stage.ServiceSpecFixtures.bind;
 import static dev.swarm.core.stage.ServiceSpecFixtures.constraint;
 import static dev.swarm.core.stage.ServiceSpecFixtures.cpus;
 import static dev.swarm.core.stage.ServiceSpecFixtures.global;
 import static dev.swarm.core.stage.ServiceSpecFixtures.label;
 import static dev.swarm.core.stage.ServiceSpecFixtures.replicated;
 import static dev.swarm.core.stage.ServiceSpecFixtures.volume;
+import static dev.swarm.core.stage.ServiceSpecFixtures.with;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.spec.PlacementRules;
 import dev.swarm.core.stage.ClusterFixture;
+import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.whatif.WhatIf;
 import dev.swarm.v1.DrainNodeRequest;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class DrainRisksTest {
@@ -79,6 +84,32 @@ class DrainRisksTest {
     cluster.node("b", 1, spec -> spec);
 
     assertContains("big.1 would stay pending", refusal(request().setStopPinned(true)));
+  }
+
+  private List<String> warnedServices(DrainNodeRequest.Builder request) {
+    Snapshot after = cluster.accept(DrainControl.start(request.build()));
+    return DrainReport.of(after, cluster.node(a), cluster.now()).getWarningsList().stream()
+        .map(warning -> warning.split(" ", -1)[1])
+        .toList();
+  }
+
+  @Test
+  void writableBindMountCausesAWarningOnlyIfItsTaskMoves() {
+    cluster.cluster(FeatureLevel.known(), 5);
+    cluster.running(bind(replicated("files", 2), "/srv"));
+    cluster.running(bind(replicated("proxy", 1), "/var/run/docker.sock"));
+    cluster.running(bind(global("agent"), "/srv"));
+    cluster.running(bind(constraint(replicated("pinned", 1), "node.hostname==a"), "/srv"));
+    cluster.running(
+        with(
+            bind(volume(replicated("db", 1), "data"), "/srv"),
+            spec ->
+                spec.getTaskBuilder().getContainerBuilder().getMountsBuilder(0).setTarget("/db")));
+    cluster.node("b");
+
+    assertEquals("", refusal(request().setStopPinned(true)));
+    assertEquals(List.of("files"), warnedServices(request().setStopPinned(true)));
+    assertEquals(List.of("db", "files"), warnedServices(request().setLeaveVolumes(true)));
   }
 
   @Test

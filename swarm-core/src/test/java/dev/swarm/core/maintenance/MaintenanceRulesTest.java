@@ -1,5 +1,7 @@
 package dev.swarm.core.maintenance;
 
+import static dev.swarm.core.stage.ServiceSpecFixtures.bind;
+import static dev.swarm.core.stage.ServiceSpecFixtures.constraint;
 import static dev.swarm.core.stage.ServiceSpecFixtures.cpus;
 import static dev.swarm.core.stage.ServiceSpecFixtures.replicated;
 import static dev.swarm.core.stage.ServiceSpecFixtures.with;
@@ -8,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.swarm.core.control.service.MountWarnings;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
@@ -25,6 +28,7 @@ import dev.swarm.v1.MaintenanceRun.State;
 import dev.swarm.v1.NodeMaintenance.Phase;
 import docker.swarmkit.v1.Mount;
 import docker.swarmkit.v1.NodeSpec.Availability;
+import docker.swarmkit.v1.ServiceSpec;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -53,6 +57,23 @@ final class MaintenanceRulesTest {
     assertEquals(State.COMPLETED, maintenance.run().getState());
     assertEquals(List.of("w1", "w2", "m1", "m3", "m2"), maintenance.run().getDoneNodeIdsList());
     assertTrue(cluster.snapshot().nodes().stream().allMatch(Node::isActive));
+  }
+
+  @Test
+  void bindMountCausesOneWarningBeforeTheFirstDrainAndDoesNotStopTheRun() throws Exception {
+    ServiceSpec files = bind(constraint(replicated("files", 3), "node.role==manager"), "/srv");
+    cluster.running(files);
+    maintenance.start();
+
+    assertEquals(
+        List.of(MountWarnings.ofMove(files).orElseThrow()),
+        MaintenanceRecord.status(cluster.snapshot(), maintenance.run(), maintenance.leader())
+            .getWarningsList());
+    while (maintenance.run().getState() == State.RUNNING) {
+      maintenance.runCommand(0);
+      maintenance.finishNode();
+    }
+    assertEquals(State.COMPLETED, maintenance.run().getState());
   }
 
   @Test

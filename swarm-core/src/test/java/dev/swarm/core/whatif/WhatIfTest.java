@@ -1,5 +1,6 @@
 package dev.swarm.core.whatif;
 
+import static dev.swarm.core.stage.ServiceSpecFixtures.bind;
 import static dev.swarm.core.stage.ServiceSpecFixtures.constraint;
 import static dev.swarm.core.stage.ServiceSpecFixtures.cpus;
 import static dev.swarm.core.stage.ServiceSpecFixtures.global;
@@ -13,6 +14,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.swarm.core.control.service.MountWarnings;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.plan.Rejection.RejectedException;
@@ -29,6 +31,8 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class WhatIfTest {
   private final ClusterFixture cluster = new ClusterFixture();
@@ -189,6 +193,39 @@ class WhatIfTest {
         prediction.getLossesList().stream()
             .map(loss -> loss.getNode() + " " + loss.getPrediction().getFits())
             .toList());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"5m", "never"})
+  void lostVolumeDoesNotFitWhetherTheTaskMovesOrWaits(String delay) throws RejectedException {
+    cluster.running(label(volume(replicated("db", 1), "data"), RescheduleDelay.LABEL, delay));
+    cluster.node("b");
+
+    Prediction lost = predict(request().addLose("a"));
+    assertFalse(lost.getFits());
+    assertTrue(lost.getVolumesLeft(0).getLost());
+    assertEquals(delay.equals("never") ? 1 : 0, lost.getPendingCount());
+
+    Prediction any = predict(request().setLoseAny(true));
+    assertFalse(any.getFits());
+    assertEquals(lost.getVolumesLeftList(), any.getLosses(0).getPrediction().getVolumesLeftList());
+    assertTrue(any.getLosses(1).getPrediction().getFits());
+  }
+
+  @Test
+  void moveAwayFromBindMountFitsWithOneWarning() throws RejectedException {
+    cluster.node("b");
+    ServiceSpec files = bind(replicated("files", 2), "/srv");
+    cluster.running(files);
+
+    for (WhatIfRequest.Builder request :
+        List.of(request().addDrain("a"), request().setLoseAny(true))) {
+      Prediction prediction = predict(request);
+      assertTrue(prediction.getFits());
+      assertEquals(
+          List.of(MountWarnings.ofMove(files).orElseThrow()), prediction.getWarningsList());
+    }
+    assertEquals(List.of(), predict(request().putScale("files", 3)).getWarningsList());
   }
 
   @Test

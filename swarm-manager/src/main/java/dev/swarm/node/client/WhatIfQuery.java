@@ -33,7 +33,10 @@ public final class WhatIfQuery {
     this.request = request;
   }
 
-  /** Adds the permanent failure of a node. */
+  /**
+   * Adds the permanent failure of a node. The prediction does not fit if a replica's local volume
+   * is on that node; see {@code VolumeLeft.getLost}.
+   */
   public WhatIfQuery lose(String node) {
     return with(WhatIfRequest.newBuilder().addLose(node).build());
   }
@@ -79,7 +82,7 @@ public final class WhatIfQuery {
 
   /**
    * Runs the simulation on the leader. A spec that the manager would reject is listed in the
-   * result's errors.
+   * result's errors, and a risk to data in its warnings.
    *
    * @throws NotFoundException if a node, or a service to scale or remove, does not exist
    * @throws InvalidRequestException if the query is empty or scales a global service

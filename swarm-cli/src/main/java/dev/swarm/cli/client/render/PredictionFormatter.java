@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -58,14 +59,19 @@ public final class PredictionFormatter {
       return failing == 0
           ? "Fits: the swarm tolerates the loss of any one node"
           : "Does not fit: the swarm does not tolerate the loss of %d of %s"
-              .formatted(failing, count(losses.size(), "node"));
+                  .formatted(failing, count(losses.size(), "node"))
+              + lostVolumes(losses).map(lost -> "; " + lost).orElse("");
     }
-    if (losesQuorum(prediction)) {
-      return "Does not fit: the managers would lose quorum";
-    }
+    List<String> problems = new ArrayList<>();
     int pending = pending(prediction, false).size();
-    if (pending > 0) {
-      return "Does not fit: %s would not run".formatted(count(pending, "task"));
+    if (losesQuorum(prediction)) {
+      problems.add("the managers would lose quorum");
+    } else if (pending > 0) {
+      problems.add(count(pending, "task") + " would not run");
+    }
+    lostVolumes(List.of(prediction)).ifPresent(problems::add);
+    if (!problems.isEmpty()) {
+      return "Does not fit: " + String.join("; ", problems);
     }
     int changes = prediction.path("Changes").size();
     int volumes = prediction.path("VolumesLeft").size();
@@ -73,6 +79,25 @@ public final class PredictionFormatter {
         + (volumes == 0
             ? ""
             : ", but %s would leave a local volume behind".formatted(count(volumes, "task")));
+  }
+
+  private static Optional<String> lostVolumes(List<JsonNode> predictions) {
+    List<String> names =
+        predictions.stream()
+            .flatMap(prediction -> prediction.path("VolumesLeft").valueStream())
+            .filter(left -> left.path("Lost").asBoolean())
+            .flatMap(
+                left ->
+                    left.path("Volumes")
+                        .valueStream()
+                        .map(volume -> cell(volume) + " on " + cell(left, "Node")))
+            .distinct()
+            .toList();
+    return names.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "%s %s would be lost"
+                .formatted(names.size() == 1 ? "volume" : "volumes", summary(names)));
   }
 
   private static boolean losesQuorum(JsonNode prediction) {
@@ -125,14 +150,17 @@ public final class PredictionFormatter {
 
   private static List<String> loss(JsonNode loss) {
     List<JsonNode> pending = pending(loss, false);
+    List<String> problems = new ArrayList<>();
+    lostVolumes(List.of(loss)).ifPresent(problems::add);
+    if (losesQuorum(loss)) {
+      problems.add("nothing can be rescheduled");
+    } else if (!pending.isEmpty()) {
+      problems.add(cell(pending.getFirst(), "Task") + ": " + cell(pending.getFirst(), "Reason"));
+    }
     String result =
         loss.path("Fits").asBoolean()
             ? "fits"
-            : losesQuorum(loss)
-                ? "nothing can be rescheduled"
-                : pending.isEmpty()
-                    ? "unknown"
-                    : cell(pending.getFirst(), "Task") + ": " + cell(pending.getFirst(), "Reason");
+            : problems.isEmpty() ? "unknown" : String.join("; ", problems);
     long moved =
         list(loss, "Changes").stream()
             .filter(change -> cell(change, "Action").equals("move"))
@@ -161,11 +189,12 @@ public final class PredictionFormatter {
   }
 
   private static String names(List<JsonNode> tasks) {
-    return tasks.stream()
-            .limit(NAMES_MAX)
-            .map(task -> cell(task, "Task"))
-            .collect(Collectors.joining(", "))
-        + (tasks.size() > NAMES_MAX ? " and " + (tasks.size() - NAMES_MAX) + " more" : "");
+    return summary(tasks.stream().map(task -> cell(task, "Task")).toList());
+  }
+
+  private static String summary(List<String> names) {
+    return names.stream().limit(NAMES_MAX).collect(Collectors.joining(", "))
+        + (names.size() > NAMES_MAX ? " and " + (names.size() - NAMES_MAX) + " more" : "");
   }
 
   private static String volumes(JsonNode left) {

@@ -13,6 +13,8 @@ import dev.swarm.core.text.Printable;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.time.Duration;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -28,6 +30,7 @@ final class MaintenanceDriver {
   private final String command;
   private final PrintStream progress;
   private final ObjectNode request = Json.object();
+  private final Set<String> warned = new HashSet<>();
   private JsonNode status;
   private String lastLine = "";
 
@@ -52,6 +55,12 @@ final class MaintenanceDriver {
   /** Returns the final status, once the run has completed, stopped or been aborted. */
   JsonNode run() throws IOException, InterruptedException {
     while (status.path("State").asText().equals("running")) {
+      status
+          .path("Warnings")
+          .valueStream()
+          .map(JsonNode::asText)
+          .filter(warned::add)
+          .forEach(commandContext::warn);
       JsonNode current = status.path("Current");
       show(MaintenanceFormatter.progress(status));
       act(current.path("ID").asText(), current.path("Phase").asText());

@@ -60,6 +60,7 @@ public final class NodeDrainCommand {
     RequestTarget target = NodeDrainWatcher.target(context.nodeReference(operands.getFirst()));
     JsonNode status =
         flags.on("status") ? context.api().get(target) : context.api().post(target, request);
+    context.warn(status);
 
     if (format.isEmpty()) {
       status = follow(context, status, flags.on("wait"));

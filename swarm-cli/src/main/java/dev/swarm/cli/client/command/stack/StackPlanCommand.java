@@ -40,9 +40,9 @@ public final class StackPlanCommand {
         StackDeployRequest.read(commandContext, parsedFlags, operands.getFirst());
     StackPlan plan = new StackPlanner(commandContext, request).plan();
     plan.payloads().forEach(payload -> payload.warnings().forEach(commandContext::warn));
-    JsonNode report =
-        new StackPlanReportBuilder(commandContext, plan)
-            .build(new StackImpactPredictor(commandContext, plan).predict());
+    JsonNode prediction = new StackImpactPredictor(commandContext, plan).predict();
+    commandContext.warn(prediction);
+    JsonNode report = new StackPlanReportBuilder(commandContext, plan).build(prediction);
     String format = parsedFlags.text("format");
     if (format.isEmpty()) {
       commandContext.print(StackPlanFormatter.render(report));

@@ -18,7 +18,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 
-/** Implements {@code swarm whatif}. Exits with 1 if something would not run. */
+/** Implements {@code swarm whatif}. Exits with 1 if a task would not run or data would be lost. */
 public final class WhatIfCommand {
   private WhatIfCommand() {}
 
@@ -42,6 +42,7 @@ public final class WhatIfCommand {
       throws IOException {
     JsonNode prediction =
         context.api().post(RequestTarget.of("swarm", "whatif"), request(context, flags));
+    context.warn(prediction);
     String format = flags.text("format");
     if (format.isEmpty()) {
       context.print(PredictionFormatter.render(prediction));

@@ -35,6 +35,7 @@ public final class DrainJsonMappings {
           .field("StartedAt", "started_at")
           .field("Deadline", "deadline")
           .always("Tasks", "tasks", TASK)
+          .field("Warnings", "warnings")
           .build();
 
   private DrainJsonMappings() {}

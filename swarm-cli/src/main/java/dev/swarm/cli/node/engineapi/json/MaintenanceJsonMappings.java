@@ -72,6 +72,7 @@ public final class MaintenanceJsonMappings {
           .always("Message", "message")
           .field("ClientID", "client_id")
           .field("WantsBootID", "wants_boot_id")
+          .field("Warnings", "warnings")
           .build();
 
   private MaintenanceJsonMappings() {}

@@ -73,6 +73,7 @@ public final class WhatIfJsonMappings {
           .always("Task", "task")
           .always("Node", "node")
           .always("Volumes", "volumes")
+          .always("Lost", "lost")
           .build();
 
   private static final ProtobufJsonMapping QUORUM =
@@ -90,7 +91,11 @@ public final class WhatIfJsonMappings {
           .build();
 
   public static final ProtobufJsonMapping PREDICTION =
-      outcome().always("Errors", "errors", ERROR).field("Losses", "losses", LOSS).build();
+      outcome()
+          .always("Errors", "errors", ERROR)
+          .field("Losses", "losses", LOSS)
+          .field("Warnings", "warnings")
+          .build();
 
   private WhatIfJsonMappings() {}
 

@@ -10,6 +10,7 @@ import dev.swarm.cli.node.engineapi.proxy.LocalEngineClient;
 import dev.swarm.core.control.service.AttachmentWarnings;
 import dev.swarm.core.control.service.HostAddressWarning;
 import dev.swarm.core.control.service.LocalVolumeWarning;
+import dev.swarm.core.control.service.MountWarnings;
 import dev.swarm.core.control.service.SchedulingWarnings;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.port.IdSource;
@@ -166,6 +167,7 @@ final class ServiceRoutes {
       ObjectNode reply, Service service, Map<String, Network> networks) {
     List<String> warnings = new ArrayList<>(AttachmentWarnings.of(service.getSpec(), networks));
     LocalVolumeWarning.of(service.getSpec(), this::nodes).ifPresent(warnings::add);
+    MountWarnings.ofStartFirst(service.getSpec()).ifPresent(warnings::add);
     HostAddressWarning.of(service, this::nodes).ifPresent(warnings::add);
     warnings.addAll(SchedulingWarnings.of(service.getSpec(), this::nodes, this::exists));
     reply.putNull("Warnings");

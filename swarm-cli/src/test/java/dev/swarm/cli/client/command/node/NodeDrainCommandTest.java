@@ -92,6 +92,16 @@ class NodeDrainCommandTest {
   }
 
   @Test
+  void warningIsPrintedOnceAndDoesNotFailTheDrain() throws IOException {
+    String warned = FakeDaemon.ok("{'NodeID':'n1','Draining':true,'Warnings':['careful']}");
+
+    Outcome outcome = drain("--wait", warned, warned, MOVED);
+
+    assertEquals("careful\n", outcome.err());
+    assertEquals(0, outcome.code());
+  }
+
+  @Test
   void statusChangesNothing() throws IOException {
     Outcome outcome = drain("--status", ACTIVE);
 

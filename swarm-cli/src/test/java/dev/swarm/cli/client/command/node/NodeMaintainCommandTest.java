@@ -90,6 +90,24 @@ final class NodeMaintainCommandTest {
   }
 
   @Test
+  void warningIsPrintedOnce() throws IOException {
+    String warned = FakeDaemon.ok("{'State':'running','Warnings':['careful']}");
+
+    Outcome outcome =
+        run(
+            List.of(warned, warned, COMPLETED),
+            "node",
+            "maintain",
+            "w1",
+            "--local",
+            "--run",
+            "true");
+
+    assertEquals("careful\n", outcome.err());
+    assertEquals(0, outcome.code());
+  }
+
+  @Test
   void rebootAnnouncementIsReportedBeforeTheCommandEnds() throws IOException {
     Outcome outcome =
         run(

@@ -124,6 +124,18 @@ class StackDeployTest {
   }
 
   @Test
+  void planAndDeployWarnAboutStartFirstWithAWritableMount() {
+    String yaml =
+        "services: {db: {image: db, volumes: ['/srv:/data'],"
+            + " deploy: {update_config: {order: start-first, monitor: 1ms}}}}";
+    for (String command : List.of("plan", "deploy", "deploy")) {
+      Outcome outcome = cluster.stack(command, "writers", yaml);
+      assertTrue(outcome.err().contains("can write to host path /srv at the same"), outcome.err());
+      assertEquals(command.equals("plan") ? 2 : 0, outcome.code(), outcome.err());
+    }
+  }
+
+  @Test
   void planReportsTasksThatDoNotFitAndSpecsThatTheManagerRejects() {
     Outcome large =
         cluster.stack(

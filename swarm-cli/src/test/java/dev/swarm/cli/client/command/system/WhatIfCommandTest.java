@@ -87,6 +87,34 @@ class WhatIfCommandTest {
   }
 
   @Test
+  void verdictNamesLostVolumes() throws IOException {
+    String lost =
+        "'Fits':false,'VolumesLeft':[{'Task':'db.1','Node':'n1','Volumes':['data'],'Lost':true}]";
+    String waiting = lost + ",'Pending':[{'Task':'db.1','Reason':'waiting'}]";
+
+    assertEquals(
+        "Does not fit: volume data on n1 would be lost",
+        run(lost, "whatif --lose n1").out().lines().findFirst().orElseThrow());
+    assertEquals(
+        "Does not fit: 1 task would not run; volume data on n1 would be lost",
+        run(waiting, "whatif --lose n1").out().lines().findFirst().orElseThrow());
+    Outcome any =
+        run(
+            "'Fits':false,'Warnings':['careful'],'Losses':[{'Node':'n1',%s}]".formatted(lost),
+            "whatif --lose-any");
+    assertEquals(
+        """
+        Does not fit: the swarm does not tolerate the loss of 1 of 1 node; volume data on n1 would be lost
+
+        LOST NODE   MOVED     NOT RUNNING   VOLUMES LEFT   QUORUM     RESULT
+        n1          0         0             1              survives   volume data on n1 would be lost
+        """,
+        any.out());
+    assertEquals("careful\n", any.err());
+    assertEquals(1, any.code());
+  }
+
+  @Test
   void invalidCommandLineSendsNoRequest() throws IOException {
     for (String line : List.of("whatif", "whatif --scale web", "whatif --scale web=-1")) {
       Outcome outcome = run("", line);

@@ -1,0 +1,77 @@
+package dev.swarm.core.control.service;
+
+import dev.swarm.core.spec.ServiceMode;
+import dev.swarm.core.spec.Storage;
+import dev.swarm.core.spec.TaskPolicy;
+import docker.swarmkit.v1.Endpoint;
+import docker.swarmkit.v1.Mount;
+import docker.swarmkit.v1.ServiceSpec;
+import docker.swarmkit.v1.UpdateConfig.UpdateOrder;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/** Warns about risks to the data in a service's writable mounts. The spec must be valid. */
+public final class MountWarnings {
+  private MountWarnings() {}
+
+  /** Returns a warning if an update or a rollback would run two writers on one mount. */
+  public static Optional<String> ofStartFirst(ServiceSpec spec) {
+    boolean update = spec.getUpdate().getOrder() == UpdateOrder.START_FIRST;
+    boolean rollback = spec.getRollback().getOrder() == UpdateOrder.START_FIRST;
+    if (!(update || rollback) || cannotOverlap(spec)) {
+      return Optional.empty();
+    }
+    String remedy =
+        update && rollback
+            ? "--update-order stop-first and --rollback-order stop-first"
+            : "--%s-order stop-first".formatted(update ? "update" : "rollback");
+    return written(spec, _ -> true)
+        .map(
+            mounts ->
+                ("service %s uses the order start-first, so an old and a new task can write to %s"
+                        + " at the same time. Unless the application supports that, set %s (in a"
+                        + " Compose file, order: stop-first), or mount the data read-only.")
+                    .formatted(spec.getAnnotations().getName(), mounts, remedy));
+  }
+
+  /** Whether a new task must run on the old task's node, which cannot run both. */
+  private static boolean cannotOverlap(ServiceSpec spec) {
+    Endpoint ports = Endpoint.newBuilder().addAllPorts(spec.getEndpoint().getPortsList()).build();
+    TaskPolicy policy = TaskPolicy.parse(spec.getTask(), ports);
+    return (ServiceMode.parse(spec).isGlobal() || Storage.of(spec.getTask()) == Storage.LOCAL)
+        && (!policy.fixedPorts().isEmpty() || policy.maxReplicas() == 1);
+  }
+
+  /**
+   * Returns a warning if a task that moves to another node may leave data in a bind mount behind.
+   * Only the operator knows whether a host directory is shared between nodes.
+   */
+  public static Optional<String> ofMove(ServiceSpec spec) {
+    return written(spec, mount -> mount.getType() == Mount.Type.BIND)
+        .map(
+            mounts ->
+                ("service %s writes to %s. Unless the nodes share that data, a task that moves to"
+                        + " another node starts without it. To keep the service on its node, use"
+                        + " --constraint node.hostname==NODE.")
+                    .formatted(spec.getAnnotations().getName(), mounts));
+  }
+
+  /** Names the selected mounts that hold written data: {@code volume db, host path /srv}. */
+  private static Optional<String> written(ServiceSpec spec, Predicate<Mount> selected) {
+    String names =
+        spec.getTask().getContainer().getMountsList().stream()
+            .filter(mount -> selected.test(mount) && Storage.of(mount) != Storage.NONE)
+            .map(MountWarnings::name)
+            .distinct()
+            .collect(Collectors.joining(", "));
+    return names.isEmpty() ? Optional.empty() : Optional.of(names);
+  }
+
+  private static String name(Mount mount) {
+    if (mount.getSource().isEmpty()) {
+      return "the volume at " + mount.getTarget();
+    }
+    return (mount.getType() == Mount.Type.BIND ? "host path " : "volume ") + mount.getSource();
+  }
+}
