@@ -77,8 +77,7 @@ final class TestReport {
         skipped,
         skipped == 0
             ? ""
-            : " Each skipped test needs what is listed above; as root, .ci/run installs the"
-                + " programs.");
+            : " Each skipped test needs what is listed above; as root, .ci/run installs the programs.");
     System.exit(failures == 0 ? 0 : 1);
   }
 
