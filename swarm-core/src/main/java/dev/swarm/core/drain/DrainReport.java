@@ -65,6 +65,8 @@ public final class DrainReport {
                 .setStartedAt(Durations.toWire(found.startedAt()))
                 .setDeadline(Durations.toWire(found.deadline())));
     replicas().forEach((replica, task) -> status.addTasks(describe(replica, task)));
+    boolean pinnedStay = drain.filter(one -> one.keepVolumes() && !one.moveVolumes()).isPresent();
+    status.addAllWarnings(DrainRisks.warnings(snapshot, node.id(), pinnedStay));
     status.setComplete(status.getTasksList().stream().allMatch(DrainedTask::getDone));
     drain
         .filter(Drain::moveVolumes)
