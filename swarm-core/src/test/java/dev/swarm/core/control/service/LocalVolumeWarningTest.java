@@ -10,6 +10,7 @@ import dev.swarm.core.stage.ServiceSpecFixtures;
 import docker.swarmkit.v1.ServiceSpec;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,7 +25,16 @@ class LocalVolumeWarningTest {
       Stream.of("a", "b").map(id -> clusterFixture.node(clusterFixture.node(id))).toList();
 
   private Optional<String> warning(ServiceSpec spec) {
-    return LocalVolumeWarning.of(spec, () -> nodes);
+    return LocalVolumeWarning.of(spec, () -> nodes, Optional::empty);
+  }
+
+  @Test
+  void swarmDefaultOfNeverSilencesTheWarningUnlessTheServiceOverridesIt() {
+    Supplier<Optional<RescheduleDelay>> never = () -> Optional.of(RescheduleDelay.NEVER);
+    ServiceSpec overridden = ServiceSpecFixtures.label(DB, RescheduleDelay.LABEL, "1m");
+
+    assertEquals(Optional.empty(), LocalVolumeWarning.of(DB, () -> nodes, never));
+    assertTrue(LocalVolumeWarning.of(overridden, () -> nodes, never).isPresent());
   }
 
   @Test
