@@ -77,7 +77,14 @@ class RaftSnapshotTest {
         proposed.add(i + "x".repeat(500_000));
         one.propose(proposed.getLast());
       }
-      eventually("a small log", () -> logBytes(raftTestCluster) < 12 << 20);
+      // A snapshot that falls due while another is being written starts with the next entry.
+      eventually(
+          "small log",
+          () -> {
+            proposed.add("next " + proposed.size());
+            one.propose(proposed.getLast());
+            return logBytes(raftTestCluster) < 12 << 20;
+          });
       raftTestCluster.stop("one");
       Manager again = raftTestCluster.start("one", Start.RESTART);
       again.stateMachine().awaitLeading();
