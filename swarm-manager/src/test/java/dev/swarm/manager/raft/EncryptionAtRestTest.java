@@ -43,6 +43,7 @@ class EncryptionAtRestTest {
       for (int i = 0; i < 25; i++) {
         one.propose(SECRET + i);
       }
+      raftTestCluster.awaitSnapshot("one");
       raftTestCluster.stop("one");
       int looked = 0;
       for (Path file : files()) {
@@ -66,6 +67,7 @@ class EncryptionAtRestTest {
       for (int i = 0; i < 15; i++) {
         one.propose("entry " + i);
       }
+      raftTestCluster.awaitSnapshot("one");
       raftTestCluster.stop("one");
       Path snapshot = file("snapshot-");
       flip(snapshot, (int) Files.size(snapshot) / 2);

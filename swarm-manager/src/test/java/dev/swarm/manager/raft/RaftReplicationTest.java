@@ -156,7 +156,7 @@ class RaftReplicationTest {
     for (int i = 0; i < 200; i++) {
       one.propose("entry " + i);
     }
-    awaitSnapshot("one");
+    raftTestCluster.awaitSnapshot("one");
     Manager two = raftTestCluster.join("two");
     two.stateMachine().awaitEntry("entry 199");
     assertEquals(1, two.stateMachine().restores());
@@ -178,6 +178,7 @@ class RaftReplicationTest {
       done(leader.log().propose(big));
     }
     propose(leader, "last");
+    raftTestCluster.awaitSnapshot(leader.peer().id());
     Manager back = raftTestCluster.start("three", Start.RESTART);
     back.stateMachine().awaitEntry("last");
     assertTrue(back.stateMachine().restores() > 0);
@@ -199,7 +200,7 @@ class RaftReplicationTest {
     for (int i = 0; i < 100; i++) {
       leader.propose("entry " + i);
     }
-    awaitSnapshot(leader.peer().id());
+    raftTestCluster.awaitSnapshot(leader.peer().id());
     Path from = raftTestCluster.home(leader.peer().id()).resolve("snapshots");
     try (var files = java.nio.file.Files.list(from)) {
       Path newest = files.sorted().toList().getLast();
@@ -335,19 +336,6 @@ class RaftReplicationTest {
   private void propose(Manager leader, String entry) {
     Manager now = leader.log().leadership().self() ? leader : raftTestCluster.leader();
     now.propose(entry);
-  }
-
-  private void awaitSnapshot(String id) throws IOException {
-    Path snapshots = raftTestCluster.home(id).resolve("snapshots");
-    for (int tries = 0; tries < 600; tries++) {
-      try (var files = java.nio.file.Files.list(snapshots)) {
-        if (files.anyMatch(file -> file.getFileName().toString().matches("snapshot-.*[0-9a-f]"))) {
-          return;
-        }
-      }
-      RaftTestCluster.waitALittle(this);
-    }
-    throw new AssertionError("no snapshot");
   }
 
   private static void await(Manager manager) {

@@ -28,7 +28,7 @@ class RaftSnapshotTest {
       for (int i = 0; i < 105; i++) {
         one.propose("entry " + i);
       }
-      eventually("a snapshot", () -> snapshots(raftTestCluster).size() > 0);
+      raftTestCluster.awaitSnapshot("one");
       raftTestCluster.stop("one");
       assertTrue(snapshots(raftTestCluster).size() <= 2, snapshots(raftTestCluster).toString());
       Manager again = raftTestCluster.start("one", Start.RESTART);

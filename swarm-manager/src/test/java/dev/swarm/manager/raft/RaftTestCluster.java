@@ -10,6 +10,7 @@ import io.grpc.inprocess.InProcessChannelBuilder;
 import io.grpc.inprocess.InProcessServerBuilder;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -146,6 +147,19 @@ final class RaftTestCluster implements AutoCloseable {
 
   /** Waits up to 50 ms, or until {@code monitor} is notified. */
   @SuppressWarnings("WaitNotInLoop") // the caller loops
+  /** Snapshots are written in the background, and stopping a manager abandons the write. */
+  void awaitSnapshot(String id) throws IOException {
+    for (int tries = 0; tries < 600; tries++) {
+      try (var files = Files.list(home(id).resolve("snapshots"))) {
+        if (files.anyMatch(file -> file.getFileName().toString().matches("snapshot-.*[0-9a-f]"))) {
+          return;
+        }
+      }
+      waitALittle(this);
+    }
+    throw new AssertionError("no snapshot");
+  }
+
   static void waitALittle(Object monitor) {
     synchronized (monitor) {
       try {
