@@ -28,7 +28,7 @@ class RaftSnapshotTest {
       for (int i = 0; i < 105; i++) {
         one.propose("entry " + i);
       }
-      eventually("a snapshot", () -> snapshots(raftTestCluster).size() > 0);
+      raftTestCluster.awaitSnapshot("one");
       raftTestCluster.stop("one");
       assertTrue(snapshots(raftTestCluster).size() <= 2, snapshots(raftTestCluster).toString());
       Manager again = raftTestCluster.start("one", Start.RESTART);
@@ -77,7 +77,14 @@ class RaftSnapshotTest {
         proposed.add(i + "x".repeat(500_000));
         one.propose(proposed.getLast());
       }
-      eventually("a small log", () -> logBytes(raftTestCluster) < 12 << 20);
+      // A snapshot that falls due while another is being written starts with the next entry.
+      eventually(
+          "small log",
+          () -> {
+            proposed.add("next " + proposed.size());
+            one.propose(proposed.getLast());
+            return logBytes(raftTestCluster) < 12 << 20;
+          });
       raftTestCluster.stop("one");
       Manager again = raftTestCluster.start("one", Start.RESTART);
       again.stateMachine().awaitLeading();
