@@ -17,7 +17,7 @@ import java.util.function.Function;
 
 /** Runs client command lines against a fake daemon, and captures their output and requests. */
 public final class CommandRunner {
-  static final Instant NOW = Instant.parse("2026-03-01T12:00:00Z");
+  public static final Instant NOW = Instant.parse("2026-03-01T12:00:00Z");
 
   public record Outcome(int code, String out, String err, List<FakeDaemon.Request> requests) {
     public String changes() {

@@ -183,6 +183,15 @@ class VolumeClientsTest {
   }
 
   @Test
+  void refusalByAnOlderLeaderNamesTheRemedy() {
+    Status refusal = Status.PERMISSION_DENIED.withDescription("unknown gRPC method Volumes/Any");
+    for (String command : List.of("ls", "export pg")) {
+      run(1, command, refusal);
+      assertError("older version (unknown gRPC method Volumes/Any); upgrade all managers");
+    }
+  }
+
+  @Test
   void rmAndResolveSendTheirFlags() {
     run(1, "rm -f --node a x pg", HAS_DATA, RemoveVolumeResponse.getDefaultInstance());
     assertRequest(RemoveVolumeRequest.class, "volume { name: \"pg\" node: \"a\" } force: true");

@@ -14,6 +14,7 @@ import dev.swarm.cli.http.Json;
 import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.cli.terminal.HelpPageFormatter;
+import dev.swarm.core.model.FeatureLevel;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.Function;
@@ -126,6 +127,11 @@ public final class SwarmUpdateCommand {
     }
     if (parsedFlags.hasAny("advertise-addr", "listen-addr")) {
       return move(commandContext, parsedFlags);
+    }
+    if (parsedFlags.has("reschedule-after")
+        && !parsedFlags.text("reschedule-after").equals("default")) {
+      commandContext.requireFeatureLevel(
+          FeatureLevel.VOLUMES, "set a default for --reschedule-after");
     }
     JsonNode swarm = commandContext.swarm();
     String root = swarm.path("TLSInfo").path("TrustRoot").asText();

@@ -91,6 +91,19 @@ public final class CommandContext {
     return api.get(RequestTarget.of("swarm"));
   }
 
+  /**
+   * Rejects a request that a leader of an older version would accept without its new part.
+   *
+   * @param operation completes the error message "cannot"
+   */
+  public void requireFeatureLevel(int level, String operation) throws IOException {
+    if (swarm().path("FeatureLevel").asInt() < level) {
+      throw new IOException(
+          "cannot %s: that requires Swarm managers with feature level %d; upgrade all managers"
+              .formatted(operation, level));
+    }
+  }
+
   public JsonNode service(String reference) throws IOException {
     return api.get(RequestTarget.of("services", reference));
   }

@@ -7,11 +7,13 @@ import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.flag.UsageError;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
+import dev.swarm.cli.client.render.HumanReadableUnitFormatter;
 import dev.swarm.cli.client.render.InspectOutputFormatter;
 import dev.swarm.cli.client.render.OutputTemplate;
 import dev.swarm.cli.http.Json;
 import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.terminal.Flag;
+import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.text.Printable;
 import java.io.IOException;
 import java.time.Duration;
@@ -58,6 +60,9 @@ public final class NodeDrainCommand {
     String format = flags.text("format");
     if (!format.isEmpty() && !format.equals("json")) {
       var _ = OutputTemplate.parse(format); // an invalid template must fail before the drain starts
+    }
+    if (flags.on("move-volumes")) {
+      context.requireFeatureLevel(FeatureLevel.VOLUMES, "move volumes");
     }
     RequestTarget target = NodeDrainWatcher.target(context.nodeReference(operands.getFirst()));
     JsonNode status =
@@ -133,6 +138,10 @@ public final class NodeDrainCommand {
             context.clientEnvironment().clock().instant(),
             Instant.parse(status.path("Deadline").asText()));
     long seconds = Math.ceilDiv(left.toMillis(), 1000);
-    return seconds > 0 ? "; tasks that remain after %d s are stopped".formatted(seconds) : "";
+    String time =
+        seconds < 2 * 3600
+            ? seconds + " s"
+            : HumanReadableUnitFormatter.human(Duration.ofSeconds(seconds));
+    return seconds > 0 ? "; tasks that remain after %s are stopped".formatted(time) : "";
   }
 }

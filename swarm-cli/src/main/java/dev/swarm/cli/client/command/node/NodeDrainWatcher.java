@@ -107,10 +107,16 @@ final class NodeDrainWatcher {
   }
 
   private Stream<String> volumeLines() {
-    return Stream.concat(moves.stream().map(NodeDrainWatcher::line), volumeErrors.stream());
+    // The errors describe the failed moves, which may have no destination.
+    Stream<VolumeMove> others =
+        moves.stream().filter(move -> move.outcome() != VolumeMove.Outcome.FAILED);
+    return Stream.concat(others.map(NodeDrainWatcher::line), volumeErrors.stream());
   }
 
   private static String line(VolumeMove move) {
+    if (move.outcome() == VolumeMove.Outcome.DONE && move.message().isEmpty()) {
+      return "volume %s: moved to %s".formatted(move.volume(), move.destination());
+    }
     boolean measured = move.isRunning() && move.totalBytes() > 0;
     return "volume %s to %s: %s%s"
         .formatted(

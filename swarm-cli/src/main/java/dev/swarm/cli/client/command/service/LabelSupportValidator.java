@@ -41,10 +41,8 @@ public final class LabelSupportValidator {
         LABELS.stream()
             .filter(label -> spec.path("Labels").has(label) && !before.has(label))
             .findFirst();
-    if (added.isPresent() && commandContext.swarm().path("FeatureLevel").asInt() < LEVEL) {
-      throw new IOException(
-          "cannot set the service label %s: that requires Swarm managers with feature level %d; upgrade all managers"
-              .formatted(added.get(), LEVEL));
+    if (added.isPresent()) {
+      commandContext.requireFeatureLevel(LEVEL, "set the service label " + added.get());
     }
   }
 }

@@ -5,6 +5,9 @@ import io.grpc.StatusRuntimeException;
 
 /** Maps gRPC errors from the leader to HTTP errors, following Docker Engine's status codes. */
 public final class GrpcToHttpErrorMapper {
+  /** A manager's refusal of a method that it lacks. Released clients also match on this text. */
+  private static final String UNKNOWN_METHOD = "unknown gRPC method ";
+
   private GrpcToHttpErrorMapper() {}
 
   public static ApiErrorException rejection(StatusRuntimeException failure) {
@@ -28,6 +31,9 @@ public final class GrpcToHttpErrorMapper {
 
   private static String message(Status status) {
     String description = status.getDescription();
+    if (description != null && description.startsWith(UNKNOWN_METHOD)) {
+      return "the leader runs an older version (%s); upgrade all managers".formatted(description);
+    }
     return switch (status.getCode()) {
       case DEADLINE_EXCEEDED ->
           "the swarm's leader did not answer in time; try again when the managers are healthy";

@@ -9,6 +9,7 @@ import dev.swarm.cli.client.command.CommandRunner.Outcome;
 import dev.swarm.cli.http.Json;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
@@ -64,15 +65,17 @@ class NodeDrainCommandTest {
     String status =
         """
         {'NodeID':'n1','Hostname':'a','Draining':true,'VolumeErrors':['logs fits on no node'],
-         'VolumeMoves':[{'Name':'pg','DestinationNodeName':'b','State':'%s','Message':'%<s',
+         'VolumeMoves':[{'Name':'logs','State':'failed','Ended':true,'Message':'fits on no node'},
+                        {'Name':'pg','DestinationNodeName':'b','State':'%s','Message':'%s',
                          'SentBytes':%d,'TotalBytes':100}]}
         """;
     Outcome outcome =
         drain(
             "--move-volumes --wait",
-            FakeDaemon.ok(status.formatted("copying", 41)),
-            FakeDaemon.ok(status.formatted("copying", 42)),
-            FakeDaemon.ok(status.formatted("done", 100)));
+            FakeDaemon.ok("{'FeatureLevel':7}"),
+            FakeDaemon.ok(status.formatted("copying", "copying", 41)),
+            FakeDaemon.ok(status.formatted("copying", "copying", 42)),
+            FakeDaemon.ok(status.formatted("done", "", 100)));
 
     assertTrue(outcome.changes().contains("{\"MoveVolumes\":true}"), outcome.changes());
     assertEquals(
@@ -80,11 +83,32 @@ class NodeDrainCommandTest {
         Draining node a.
         volume pg to b: copying (40% of 100B)
         logs fits on no node
-        volume pg to b: done
+        volume pg: moved to b
         """,
         outcome.out());
     assertEquals(1, outcome.code());
     assertTrue(outcome.err().contains("volumes of node a: logs fits on no node"), outcome.err());
+  }
+
+  @Test
+  void volumeRequestsThatAnOlderLeaderWouldIgnoreAreNotSent() throws IOException {
+    CommandRunner runner = new CommandRunner(folder, _ -> FakeDaemon.ok("{'FeatureLevel':6}"));
+    for (String line : List.of("node drain --move-volumes a", "update --reschedule-after never")) {
+      Outcome outcome = runner.run(line.split(" "));
+
+      assertEquals("", outcome.changes());
+      assertTrue(outcome.err().contains("feature level 7; upgrade all managers"), outcome.err());
+    }
+  }
+
+  @Test
+  void distantDeadlineIsShownInHours() throws IOException {
+    String status =
+        "{'Hostname':'a','Draining':true,'Deadline':'%s'}"
+            .formatted(CommandRunner.NOW.plus(Duration.ofDays(1)));
+    String output = drain("--status", FakeDaemon.ok(status)).out();
+
+    assertTrue(output.contains("tasks that remain after 24 hours are stopped"), output);
   }
 
   @Test
