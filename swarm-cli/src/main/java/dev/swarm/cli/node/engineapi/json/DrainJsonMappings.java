@@ -38,6 +38,7 @@ public final class DrainJsonMappings {
           .always("Tasks", "tasks", TASK)
           .field("VolumeMoves", "volume_moves", VolumeJsonMappings.MOVE)
           .field("VolumeErrors", "volume_errors")
+          .field("Warnings", "warnings")
           .build();
 
   private DrainJsonMappings() {}
