@@ -145,8 +145,6 @@ final class RaftTestCluster implements AutoCloseable {
     List.copyOf(running.keySet()).forEach(this::stop);
   }
 
-  /** Waits up to 50 ms, or until {@code monitor} is notified. */
-  @SuppressWarnings("WaitNotInLoop") // the caller loops
   /** Snapshots are written in the background, and stopping a manager abandons the write. */
   void awaitSnapshot(String id) throws IOException {
     for (int tries = 0; tries < 600; tries++) {
@@ -160,6 +158,8 @@ final class RaftTestCluster implements AutoCloseable {
     throw new AssertionError("no snapshot");
   }
 
+  /** Waits up to 50 ms, or until {@code monitor} is notified. */
+  @SuppressWarnings("WaitNotInLoop") // the caller loops
   static void waitALittle(Object monitor) {
     synchronized (monitor) {
       try {
