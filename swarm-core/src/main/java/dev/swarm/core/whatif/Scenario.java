@@ -4,11 +4,15 @@ import dev.swarm.core.control.Refuse;
 import dev.swarm.core.control.node.NodeControl;
 import dev.swarm.core.control.node.NodeDecisions;
 import dev.swarm.core.control.node.Voters;
+import dev.swarm.core.model.Drain;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
+import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Rejection.RejectedException;
+import dev.swarm.core.plan.Verdict;
+import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.v1.RejectedObject;
 import dev.swarm.v1.WhatIfRequest;
@@ -71,6 +75,7 @@ record Scenario(SortedSet<NodeId> lost, SortedSet<NodeId> drained, Deployment de
   List<RejectedObject> applyTo(Simulation simulation) {
     List<RejectedObject> errors = new ArrayList<>();
     for (NodeId id : drained) {
+      var _ = simulation.submit(releaseVolumes(id));
       Node node = simulation.snapshot().nodes().find(id).orElseThrow();
       UpdateNodeRequest drain =
           UpdateNodeRequest.newBuilder()
@@ -85,6 +90,18 @@ record Scenario(SortedSet<NodeId> lost, SortedSet<NodeId> drained, Deployment de
     var _ = simulation.submit(NodeDecisions.down(List.copyOf(lost), "simulated failure"));
     deployment.applyTo(simulation, errors::add);
     return errors;
+  }
+
+  /** A new drain replaces the node's current one, which may keep tasks with their volumes. */
+  private static Decision<Snapshot> releaseVolumes(NodeId id) {
+    return (draft, context) ->
+        Verdict.accept(
+            draft.nodes().find(id).stream()
+                .filter(node -> node.drain().filter(Drain::keepVolumes).isPresent())
+                .<Change>map(
+                    node -> new Change.PutNode(node.withDrain(Drain.unpaced(context.now()))))
+                .toList(),
+            after -> after);
   }
 
   private static ServiceSpec scaled(Service service, long replicas) throws RejectedException {

@@ -57,6 +57,22 @@ class DrainRisksTest {
   }
 
   @Test
+  void repeatedDrainIsJudgedWithoutTheEarlierDrainsOptions() {
+    cluster.runtimes(a, "container");
+    cluster.running(volume(replicated("db", 1), "pgdata"));
+    cluster.node("b");
+
+    for (var earlier : List.of(request().setMoveVolumes(true), request().setStopPinned(true))) {
+      cluster.accept(DrainControl.start(earlier.build()));
+      cluster.run();
+
+      assertEquals("", refusal(request().setMoveVolumes(true)));
+      assertEquals("", refusal(request().setLeaveVolumes(true)));
+      assertContains("db.1 would leave local volume pgdata behind", refusal(request()));
+    }
+  }
+
+  @Test
   void stopPinnedAcceptsAServiceThatRunsWithAPinnedOne() {
     cluster.running(constraint(replicated("pinned", 1), "node.hostname==a"));
     cluster.running(label(replicated("sidecar", 1), PlacementRules.WITH_LABEL, "pinned"));
@@ -110,6 +126,8 @@ class DrainRisksTest {
     assertEquals("", refusal(request().setStopPinned(true)));
     assertEquals(List.of("files"), warnedServices(request().setStopPinned(true)));
     assertEquals(List.of("db", "files"), warnedServices(request().setLeaveVolumes(true)));
+    cluster.runtimes(a, "container");
+    assertEquals(List.of("db", "files"), warnedServices(request().setMoveVolumes(true)));
   }
 
   @Test
