@@ -1,7 +1,6 @@
 package dev.swarm.core.spec;
 
 import docker.swarmkit.v1.Annotations;
-import docker.swarmkit.v1.TaskSpec;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.Instant;
@@ -41,18 +40,11 @@ public record RescheduleDelay(Optional<Duration> limit) {
 
   /**
    * Returns how long a task waits for its Down node: the service's {@code --reschedule-after}
-   * value, or else a default for the kind of storage that the task writes.
+   * value, or else a default for the kind of storage that the task writes. The swarm's default
+   * applies only to node-local volumes, so that {@code never} does not end the failover of other
+   * services.
    *
    * @param service the service's current labels, so that a change applies to existing tasks
-   * @param task the spec that the task runs
-   */
-  public static RescheduleDelay of(Annotations service, TaskSpec task) {
-    return of(service, Storage.of(task), Optional.empty());
-  }
-
-  /**
-   * Returns the delay for a task that writes {@code storage}. The swarm's default applies only to
-   * node-local volumes, so that {@code never} does not end the failover of other services.
    */
   public static RescheduleDelay of(
       Annotations service, Storage storage, Optional<RescheduleDelay> swarm) {

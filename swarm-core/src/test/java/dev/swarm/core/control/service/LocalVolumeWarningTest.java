@@ -22,9 +22,18 @@ class LocalVolumeWarningTest {
   private final ClusterFixture clusterFixture = new ClusterFixture();
   private final List<Node> nodes =
       Stream.of("a", "b").map(id -> clusterFixture.node(clusterFixture.node(id))).toList();
+  private Optional<RescheduleDelay> swarmDefault = Optional.empty();
 
   private Optional<String> warning(ServiceSpec spec) {
-    return LocalVolumeWarning.of(spec, () -> nodes);
+    return LocalVolumeWarning.of(spec, () -> nodes, () -> swarmDefault);
+  }
+
+  @Test
+  void swarmDefaultOfNeverSilencesTheWarningUnlessTheServiceOverridesIt() {
+    swarmDefault = Optional.of(RescheduleDelay.NEVER);
+
+    assertEquals(Optional.empty(), warning(DB));
+    assertTrue(warning(ServiceSpecFixtures.label(DB, RescheduleDelay.LABEL, "1m")).isPresent());
   }
 
   @Test

@@ -14,6 +14,7 @@ import dev.swarm.core.control.service.MountWarnings;
 import dev.swarm.core.control.service.SchedulingWarnings;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.port.IdSource;
+import dev.swarm.core.spec.RescheduleDelay;
 import dev.swarm.core.spec.ServiceMode;
 import dev.swarm.core.wire.FromWire;
 import docker.swarmkit.v1.ContainerSpec;
@@ -166,7 +167,7 @@ final class ServiceRoutes {
   private ObjectNode withWarnings(
       ObjectNode reply, Service service, Map<String, Network> networks) {
     List<String> warnings = new ArrayList<>(AttachmentWarnings.of(service.getSpec(), networks));
-    LocalVolumeWarning.of(service.getSpec(), this::nodes).ifPresent(warnings::add);
+    LocalVolumeWarning.of(service.getSpec(), this::nodes, this::rescheduleDefault).ifPresent(warnings::add);
     MountWarnings.ofStartFirst(service.getSpec()).ifPresent(warnings::add);
     HostAddressWarning.of(service, this::nodes).ifPresent(warnings::add);
     warnings.addAll(SchedulingWarnings.of(service.getSpec(), this::nodes, this::exists));
@@ -192,6 +193,15 @@ final class ServiceRoutes {
           .toList();
     } catch (StatusRuntimeException | ApiErrorException e) {
       return List.of();
+    }
+  }
+
+  /** Returns empty on error, like {@link #nodes}. */
+  private Optional<RescheduleDelay> rescheduleDefault() {
+    try {
+      return RescheduleDelay.configured(swarm.cluster().getSpec().getAnnotations());
+    } catch (StatusRuntimeException | ApiErrorException e) {
+      return Optional.empty();
     }
   }
 
