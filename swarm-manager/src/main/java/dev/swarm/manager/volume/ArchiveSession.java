@@ -39,13 +39,16 @@ record ArchiveSession(
   void run(KindCase request) {
     Status outcome = Status.INTERNAL.withDescription("internal error; see the leader's daemon log");
     String verb = request == KindCase.EXPORT_REQUEST ? "export" : "import";
+    String volume = "a volume";
     client.frames.ended().thenAccept(transfer::abort);
     transfer.ended().thenAccept(client.frames::closed);
     try {
       VolumeFrame first = client.frames.receive(request);
       if (first.hasExportRequest()) {
+        volume = "volume " + first.getExportRequest().getVolume().getName();
         export(first.getExportRequest());
       } else {
+        volume = "volume " + first.getImportRequest().getVolume().getName();
         importArchive(first.getImportRequest().getVolume());
       }
       outcome = Status.OK;
@@ -54,7 +57,7 @@ record ArchiveSession(
     } catch (IOException e) {
       String why = transfer.abort(Reason.of(e));
       outcome =
-          Status.FAILED_PRECONDITION.withDescription("cannot " + verb + " the volume: " + why);
+          Status.FAILED_PRECONDITION.withDescription("cannot %s %s: %s".formatted(verb, volume, why));
     } finally {
       transfer.close();
       client.close(outcome);

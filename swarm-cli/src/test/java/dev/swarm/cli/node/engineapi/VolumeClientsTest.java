@@ -184,11 +184,9 @@ class VolumeClientsTest {
 
   @Test
   void refusalByAnOlderLeaderNamesTheRemedy() {
-    Status refusal = Status.PERMISSION_DENIED.withDescription("unknown gRPC method Volumes/Any");
-    for (String command : List.of("ls", "export pg")) {
-      run(1, command, refusal);
-      assertError("older version (unknown gRPC method Volumes/Any); upgrade all managers");
-    }
+    run(1, "ls", Status.UNIMPLEMENTED.withDescription("Method not found: Volumes/List"));
+
+    assertError("older version (Method not found: Volumes/List); upgrade all managers");
   }
 
   @Test

@@ -5,8 +5,8 @@ import io.grpc.StatusRuntimeException;
 
 /** Maps gRPC errors from the leader to HTTP errors, following Docker Engine's status codes. */
 public final class GrpcToHttpErrorMapper {
-  /** A manager's refusal of a method that it lacks. Released clients also match on this text. */
-  private static final String UNKNOWN_METHOD = "unknown gRPC method ";
+  /** How a gRPC server's answer begins if it lacks the method. */
+  private static final String UNKNOWN_METHOD = "Method not found: ";
 
   private GrpcToHttpErrorMapper() {}
 
