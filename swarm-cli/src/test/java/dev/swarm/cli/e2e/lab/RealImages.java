@@ -80,7 +80,7 @@ public final class RealImages {
   private RealImages() {}
 
   /** The server of the newest installed Debian package. The file is missing if there is none. */
-  static Path postgresServer() {
+  public static Path postgresServer() {
     File versions = new File("/usr/lib/postgresql");
     return Arrays.stream(Objects.requireNonNullElse(versions.listFiles(), new File[0]))
         .map(version -> version.toPath().resolve("bin/postgres"))

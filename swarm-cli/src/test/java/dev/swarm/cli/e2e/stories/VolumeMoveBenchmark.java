@@ -1,0 +1,194 @@
+package dev.swarm.cli.e2e.stories;
+
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.WRITE;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import dev.swarm.cli.e2e.lab.ExternalCommands;
+import dev.swarm.cli.e2e.lab.Host;
+import dev.swarm.cli.e2e.lab.NeedsHosts;
+import dev.swarm.cli.e2e.lab.Poller;
+import dev.swarm.cli.e2e.lab.ScenarioLog;
+import dev.swarm.cli.e2e.lab.SshHost;
+import dev.swarm.cli.e2e.lab.SwarmDriver;
+import dev.swarm.cli.e2e.lab.SwarmSetup;
+import dev.swarm.cli.e2e.lab.TestEnvironment;
+import dev.swarm.cli.http.ApiClient;
+import dev.swarm.cli.http.Endpoint;
+import dev.swarm.cli.http.RequestTarget;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/**
+ * Compares a volume's move between two workers with {@code tar | ssh tar} between the same hosts.
+ * {@code -Dswarm.volume.megabytes} sets the size of the large file, and {@code
+ * -Dswarm.volume.files} the number of small files. Each case has new daemons, so that an earlier
+ * move cannot hide their memory growth.
+ */
+@NeedsHosts
+@Timeout(value = 30, unit = TimeUnit.MINUTES)
+final class VolumeMoveBenchmark {
+  private static final int MEGABYTES = Integer.getInteger("swarm.volume.megabytes", 1024);
+  private static final int FILES = Integer.getInteger("swarm.volume.files", 200_000);
+  private static final int BLOCK_BYTES = 64 * 1024;
+  private static final int SMALL_FILE_BYTES = 4096;
+  private static final Duration LIMIT = Duration.ofMinutes(10);
+  private static final RequestTarget MOVE = RequestTarget.of("swarm", "volumes", "data", "move");
+
+  private final TestEnvironment environment = TestEnvironment.open("volume-move-benchmark");
+  private final ScenarioLog log = environment.journal();
+  private final Host leader = environment.host("leader");
+  private final Host source = environment.host("source");
+  private final Host destination = environment.host("destination");
+  private final SplittableRandom random = new SplittableRandom(1);
+
+  /** Fills one of the equal parts of the data with new random bytes. */
+  private interface PartWriter {
+    void write(int part) throws IOException;
+  }
+
+  @AfterEach
+  void close() {
+    environment.close();
+  }
+
+  @Test
+  void oneLargeFile() throws IOException {
+    measure(
+        "one file of " + MEGABYTES + " MB",
+        MEGABYTES * (1024 * 1024 / BLOCK_BYTES),
+        block -> write("large", (long) block * BLOCK_BYTES, BLOCK_BYTES));
+  }
+
+  @Test
+  void manySmallFiles() throws IOException {
+    measure(FILES + " files", FILES, file -> write(file / 1000 + "/" + file, 0, SMALL_FILE_BYTES));
+  }
+
+  private void measure(String what, int parts, PartWriter writer) throws IOException {
+    String container = startService();
+    for (int part = 0; part < parts; part++) {
+      writer.write(part);
+    }
+    Duration copy = copyWithSsh();
+    Map<Host, Long> residentBefore = new HashMap<>();
+    for (Host node : List.of(source, destination, leader)) {
+      Files.writeString(Path.of("/proc/" + node.daemon().pid(), "clear_refs"), "5"); // resets VmHWM
+      residentBefore.put(node, node.daemon().kilobytes("VmRSS"));
+    }
+
+    try (ApiClient api = new ApiClient(Endpoint.parse(leader.daemon().url()))) {
+      Instant start = Instant.now();
+      api.post(MOVE, JsonNodeFactory.instance.objectNode().put("Destination", destination.name()));
+      Duration live = Duration.between(start, awaitState(api, "stopping"));
+      // The task ignores SIGTERM, so all changes fall between the first pass and the last.
+      for (int part = 0; part < parts; part += 100) {
+        writer.write(part);
+      }
+      source.docker("kill", container).ok();
+      Instant committed = awaitState(api, "starting", "done");
+      String stopped = source.docker("inspect", "-f", "{{.State.FinishedAt}}", container).line();
+      Duration outage = Duration.between(Instant.parse(stopped), committed);
+
+      log.step(
+          "%s: tar | ssh tar %d ms, copy while the task runs %d ms, outage %d ms"
+              .formatted(what, copy.toMillis(), live.toMillis(), outage.toMillis()));
+      log.atLeast(what + ": throughput against tar | ssh tar", ratio(copy, live.plus(outage)), 0.5);
+      log.measurement(what + ": outage with 1% changed", outage, copy.dividedBy(3));
+    }
+    for (Host node : List.of(source, destination, leader)) {
+      long growth = node.daemon().kilobytes("VmHWM") - residentBefore.getOrDefault(node, 0L);
+      log.atMost(what + ": MB of peak memory growth on the " + node, growth / 1024.0, 64);
+    }
+    run(source, "diff -r %s %s".formatted(data(source), data(destination)));
+  }
+
+  /** Returns the task's container on the source. */
+  private String startService() {
+    SwarmDriver swarm = SwarmSetup.start(leader, source, destination);
+    List.of(leader, destination).forEach(node -> swarm.availability(node, "pause"));
+    leader
+        .swarm(
+            "service",
+            "create",
+            "--detach",
+            "--name=holder",
+            "--stop-grace-period=10m",
+            "--mount=source=data,target=/data",
+            "busybox",
+            "sleep",
+            "100000")
+        .ok();
+    swarm.awaitReplicas("holder", 1);
+    swarm.availability(destination, "active");
+    return ExampleDatabase.container(source, "holder");
+  }
+
+  /** Flushes the disks before and after, so that neither copy pays for earlier writes. */
+  private Duration copyWithSsh() throws IOException {
+    SshHost server = SshHost.start(destination);
+    server.knownTo(source);
+    Path target = Files.createDirectory(destination.disk().resolve("copy"));
+    run(source, "sync -f " + data(source));
+    Instant start = Instant.now();
+    run(
+        source,
+        "tar -C %s -c . | ssh -i %s %s tar -C %s -x"
+            .formatted(data(source), server.key(), server.url(), target));
+    Instant copied = Instant.now();
+    run(destination, "sync -f " + target);
+    log.step(
+        "flushing the copy of tar, which only a move includes, took %d ms"
+            .formatted(Duration.between(copied, Instant.now()).toMillis()));
+    return Duration.between(start, copied);
+  }
+
+  private static Instant awaitState(ApiClient api, String... states) throws IOException {
+    while (true) {
+      JsonNode move = api.get(MOVE);
+      if (List.of(states).contains(move.path("State").asText())) {
+        return Instant.now();
+      }
+      assertFalse(move.path("Ended").asBoolean(), move::toString);
+      Poller.pause(Duration.ofMillis(25));
+    }
+  }
+
+  private void write(String name, long position, int length) throws IOException {
+    byte[] bytes = new byte[length];
+    random.nextBytes(bytes);
+    Path file = data(source).resolve(name);
+    Files.createDirectories(file.resolveSibling(""));
+    try (FileChannel channel = FileChannel.open(file, CREATE, WRITE)) {
+      channel.write(ByteBuffer.wrap(bytes), position);
+    }
+  }
+
+  private static void run(Host host, String script) {
+    List<String> command = host.inside(List.of("bash", "-o", "pipefail", "-c", script));
+    ExternalCommands.run(command, Map.of(), LIMIT).ok();
+  }
+
+  private static Path data(Host node) {
+    return node.disk().resolve("engine/volumes/data/_data");
+  }
+
+  private static double ratio(Duration dividend, Duration divisor) {
+    return dividend.toNanos() / (double) divisor.toNanos();
+  }
+}
