@@ -57,7 +57,8 @@ record ArchiveSession(
     } catch (IOException e) {
       String why = transfer.abort(Reason.of(e));
       outcome =
-          Status.FAILED_PRECONDITION.withDescription("cannot %s %s: %s".formatted(verb, volume, why));
+          Status.FAILED_PRECONDITION.withDescription(
+              "cannot %s %s: %s".formatted(verb, volume, why));
     } finally {
       transfer.close();
       client.close(outcome);

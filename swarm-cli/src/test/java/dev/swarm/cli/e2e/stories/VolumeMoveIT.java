@@ -132,7 +132,8 @@ final class VolumeMoveIT {
     PostgresLoad database =
         new PostgresLoad(environment.host("client"), source, List.of(older, newer), MEGABYTES);
     database.assertCompleteAndWritableOn(source);
-    assertEquals("Current", shell("swarm volume ls --size").table().cell("NAME", "pgdata", "STATE"));
+    assertEquals(
+        "Current", shell("swarm volume ls --size").table().cell("NAME", "pgdata", "STATE"));
     assertContains(shell("swarm volume inspect pgdata").ok(), source.name(), "\"db\"");
     return database;
   }

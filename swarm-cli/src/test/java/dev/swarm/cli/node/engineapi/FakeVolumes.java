@@ -1,7 +1,7 @@
 package dev.swarm.cli.node.engineapi;
 
 import dev.swarm.core.wire.VolumeProtocol;
-import dev.swarm.core.wire.VolumeStream;
+import dev.swarm.host.VolumeStream;
 import dev.swarm.v1.ListVolumesRequest;
 import dev.swarm.v1.ListVolumesResponse;
 import dev.swarm.v1.MoveVolumeRequest;

@@ -104,7 +104,7 @@ final class InProcessLeader implements AutoCloseable {
             .addService(new TaskMovesService(control, clock, Runnable::run))
             .addService(new RevisionsService(control, Runnable::run))
             .addService(whatIf)
-            .addService(new DrainService(control, whatIf, clock, Runnable::run))
+            .addService(new DrainService(control, whatIf, move -> move, clock, Runnable::run))
             .addService(
                 new InvitationsService(
                     control,

@@ -24,10 +24,13 @@ public final class LocalVolumeWarning {
    * @param swarmDefault the swarm's {@code --reschedule-after} value; likewise
    */
   public static Optional<String> of(
-      ServiceSpec spec, Supplier<List<Node>> nodes, Supplier<Optional<RescheduleDelay>> swarmDefault) {
+      ServiceSpec spec,
+      Supplier<List<Node>> nodes,
+      Supplier<Optional<RescheduleDelay>> swarmDefault) {
     if (Storage.of(spec.getTask()) != Storage.LOCAL
         || !ServiceMode.parse(spec).equals(new ServiceMode.Replicated(1))
-        || RescheduleDelay.of(spec.getAnnotations(), Storage.LOCAL, swarmDefault.get()).equals(RescheduleDelay.NEVER)
+        || RescheduleDelay.of(spec.getAnnotations(), Storage.LOCAL, swarmDefault.get())
+            .equals(RescheduleDelay.NEVER)
         || isPinned(TaskPolicy.parse(spec.getTask(), Endpoint.getDefaultInstance()), nodes)) {
       return Optional.empty();
     }

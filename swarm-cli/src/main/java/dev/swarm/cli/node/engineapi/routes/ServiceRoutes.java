@@ -167,7 +167,8 @@ final class ServiceRoutes {
   private ObjectNode withWarnings(
       ObjectNode reply, Service service, Map<String, Network> networks) {
     List<String> warnings = new ArrayList<>(AttachmentWarnings.of(service.getSpec(), networks));
-    LocalVolumeWarning.of(service.getSpec(), this::nodes, this::rescheduleDefault).ifPresent(warnings::add);
+    LocalVolumeWarning.of(service.getSpec(), this::nodes, this::rescheduleDefault)
+        .ifPresent(warnings::add);
     MountWarnings.ofStartFirst(service.getSpec()).ifPresent(warnings::add);
     HostAddressWarning.of(service, this::nodes).ifPresent(warnings::add);
     warnings.addAll(SchedulingWarnings.of(service.getSpec(), this::nodes, this::exists));
