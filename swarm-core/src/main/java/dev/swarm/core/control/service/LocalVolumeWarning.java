@@ -21,7 +21,7 @@ public final class LocalVolumeWarning {
    * data behind. The spec must be valid.
    *
    * @param nodes the cluster's nodes; only called if the result depends on them
-   * @param swarmDefault the swarm's default for {@code --reschedule-after}; likewise
+   * @param swarmDefault the swarm's {@code --reschedule-after} value; likewise
    */
   public static Optional<String> of(
       ServiceSpec spec,
@@ -29,9 +29,8 @@ public final class LocalVolumeWarning {
       Supplier<Optional<RescheduleDelay>> swarmDefault) {
     if (Storage.of(spec.getTask()) != Storage.LOCAL
         || !ServiceMode.parse(spec).equals(new ServiceMode.Replicated(1))
-        || RescheduleDelay.configured(spec.getAnnotations())
-            .or(swarmDefault)
-            .equals(Optional.of(RescheduleDelay.NEVER))
+        || RescheduleDelay.of(spec.getAnnotations(), Storage.LOCAL, swarmDefault.get())
+            .equals(RescheduleDelay.NEVER)
         || isPinned(TaskPolicy.parse(spec.getTask(), Endpoint.getDefaultInstance()), nodes)) {
       return Optional.empty();
     }

@@ -10,7 +10,6 @@ import dev.swarm.core.stage.ServiceSpecFixtures;
 import docker.swarmkit.v1.ServiceSpec;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,18 +22,18 @@ class LocalVolumeWarningTest {
   private final ClusterFixture clusterFixture = new ClusterFixture();
   private final List<Node> nodes =
       Stream.of("a", "b").map(id -> clusterFixture.node(clusterFixture.node(id))).toList();
+  private Optional<RescheduleDelay> swarmDefault = Optional.empty();
 
   private Optional<String> warning(ServiceSpec spec) {
-    return LocalVolumeWarning.of(spec, () -> nodes, Optional::empty);
+    return LocalVolumeWarning.of(spec, () -> nodes, () -> swarmDefault);
   }
 
   @Test
   void swarmDefaultOfNeverSilencesTheWarningUnlessTheServiceOverridesIt() {
-    Supplier<Optional<RescheduleDelay>> never = () -> Optional.of(RescheduleDelay.NEVER);
-    ServiceSpec overridden = ServiceSpecFixtures.label(DB, RescheduleDelay.LABEL, "1m");
+    swarmDefault = Optional.of(RescheduleDelay.NEVER);
 
-    assertEquals(Optional.empty(), LocalVolumeWarning.of(DB, () -> nodes, never));
-    assertTrue(LocalVolumeWarning.of(overridden, () -> nodes, never).isPresent());
+    assertEquals(Optional.empty(), warning(DB));
+    assertTrue(warning(ServiceSpecFixtures.label(DB, RescheduleDelay.LABEL, "1m")).isPresent());
   }
 
   @Test

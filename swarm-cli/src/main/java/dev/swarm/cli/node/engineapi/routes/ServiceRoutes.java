@@ -167,7 +167,7 @@ final class ServiceRoutes {
   private ObjectNode withWarnings(
       ObjectNode reply, Service service, Map<String, Network> networks) {
     List<String> warnings = new ArrayList<>(AttachmentWarnings.of(service.getSpec(), networks));
-    LocalVolumeWarning.of(service.getSpec(), this::nodes, this::defaultDelay)
+    LocalVolumeWarning.of(service.getSpec(), this::nodes, this::rescheduleDefault)
         .ifPresent(warnings::add);
     MountWarnings.ofStartFirst(service.getSpec()).ifPresent(warnings::add);
     HostAddressWarning.of(service, this::nodes).ifPresent(warnings::add);
@@ -197,7 +197,8 @@ final class ServiceRoutes {
     }
   }
 
-  private Optional<RescheduleDelay> defaultDelay() {
+  /** Returns empty on error, like {@link #nodes}. */
+  private Optional<RescheduleDelay> rescheduleDefault() {
     try {
       return RescheduleDelay.configured(swarm.cluster().getSpec().getAnnotations());
     } catch (StatusRuntimeException | ApiErrorException e) {
