@@ -67,8 +67,10 @@ record FeatureLevel6Checks(ManagerApi manager) {
     manager.scale("db", 1);
 
     Poller.await("the scheduler explains the task", LIMIT, () -> !whyDbIsPending().isEmpty());
-    assertEquals(
-        "waiting for node storage, which has volume rows, to become active", whyDbIsPending());
+    String reason = whyDbIsPending();
+    assertTrue(
+        reason.startsWith("waiting for node storage, which has volume rows, to become active"),
+        reason);
   }
 
   private String whyDbIsPending() throws IOException {

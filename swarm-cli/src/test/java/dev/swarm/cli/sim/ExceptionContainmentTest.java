@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import dev.swarm.core.loop.Controllers;
+import dev.swarm.core.move.VolumeMoveController;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -37,6 +38,8 @@ class ExceptionContainmentTest {
   static Stream<Named<Supplier<ExceptionInjector>>> everywhere() {
     return Stream.concat(
         Controllers.ALL.list().stream()
+            // Simulated nodes cannot transfer volumes, so that controller never has work.
+            .filter(controller -> !(controller instanceof VolumeMoveController))
             .map(
                 controller ->
                     Named.of(
