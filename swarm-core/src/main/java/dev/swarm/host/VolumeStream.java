@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class VolumeStream implements StreamReceiver<VolumeFrame> {
   private final Consumer<VolumeFrame> transport;
+  private final String prefix;
   private final CompletableFuture<String> ended = new CompletableFuture<>();
   private final Queue<VolumeFrame> received = new ArrayDeque<>(); // guarded by this
   private int inFlight; // guarded by this
@@ -33,7 +34,13 @@ public final class VolumeStream implements StreamReceiver<VolumeFrame> {
 
   /** Creates an end that sends through {@code transport}, which must not block. */
   public VolumeStream(Consumer<VolumeFrame> transport) {
+    this(transport, "");
+  }
+
+  /** Creates an end whose error messages start with {@code prefix}, which names the other end. */
+  public VolumeStream(Consumer<VolumeFrame> transport, String prefix) {
     this.transport = transport;
+    this.prefix = prefix;
   }
 
   @Override
@@ -61,10 +68,10 @@ public final class VolumeStream implements StreamReceiver<VolumeFrame> {
       if (endCause != null) {
         return;
       }
-      endCause = cause;
+      endCause = prefix + cause;
       notifyAll();
     }
-    ended.complete(cause);
+    ended.complete(prefix + cause);
   }
 
   /** Completes with the cause when the stream ends. */
@@ -102,7 +109,7 @@ public final class VolumeStream implements StreamReceiver<VolumeFrame> {
         return frame;
       }
     }
-    throw new IOException("the other side violated the volume transfer protocol");
+    throw new IOException(prefix + "the other side violated the volume transfer protocol");
   }
 
   @SuppressWarnings("WaitNotInLoop") // both callers loop

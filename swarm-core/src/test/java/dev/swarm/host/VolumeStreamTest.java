@@ -66,4 +66,16 @@ class VolumeStreamTest {
     stream.send(DATA);
     assertEquals(VolumeProtocol.WINDOW + 1, sent.size());
   }
+
+  /** A blocked reader can see the end before the listeners do, so both need the same message. */
+  @Test
+  void readerAndListenerGetTheSameCauseWithThePrefix() {
+    VolumeStream named = new VolumeStream(sent::add, "node w: ");
+
+    named.next(VolumeFrame.newBuilder().setError("the disk is full").build());
+
+    IOException failure = assertThrows(IOException.class, () -> named.input().read());
+    assertEquals("node w: the disk is full", failure.getMessage());
+    assertEquals(failure.getMessage(), named.ended().toCompletableFuture().join());
+  }
 }

@@ -14,9 +14,9 @@ final class PeerStream {
   private final EventLoop events;
   private volatile @Nullable StreamPeer<VolumeFrame> peer;
 
-  PeerStream(EventLoop events) {
+  PeerStream(EventLoop events, String errorPrefix) {
     this.events = events;
-    frames = new VolumeStream(frame -> events.execute(() -> write(frame)));
+    frames = new VolumeStream(frame -> events.execute(() -> write(frame)), errorPrefix);
   }
 
   /** Must be called before the first frame is sent. */

@@ -161,7 +161,7 @@ public final class TransferBroker implements CommitListener {
     VolumeStream invite(NodeId node, VolumeInvitation.Builder invitation) {
       Invited invited = new Invited(node, ids.next());
       String prefix = "node %s: ".formatted(state.snapshot().nodeName(node));
-      PeerStream stream = new PeerStream(events);
+      PeerStream stream = new PeerStream(events, prefix);
       nodes.add(node);
       abortIfLost(state.snapshot());
       invitations.put(invited, stream);
@@ -173,7 +173,7 @@ public final class TransferBroker implements CommitListener {
                   abort(prefix + "the node did not start the transfer in time");
                 }
               });
-      var _ = stream.frames.ended().thenAccept(why -> abort(prefix + why));
+      var _ = stream.frames.ended().thenAccept(this::abort);
       var _ =
           ended.thenAccept(
               why -> {

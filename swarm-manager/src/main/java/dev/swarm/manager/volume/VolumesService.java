@@ -194,7 +194,7 @@ public final class VolumesService extends VolumesGrpc.VolumesImplBase {
 
   private StreamObserver<VolumeFrame> serveArchive(
       KindCase request, StreamObserver<VolumeFrame> out) {
-    PeerStream client = new PeerStream(broker.events());
+    PeerStream client = new PeerStream(broker.events(), "");
     StreamObserver<VolumeFrame> in =
         DuplexCalls.accept(
             broker.events(),
