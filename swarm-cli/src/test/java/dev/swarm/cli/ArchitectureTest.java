@@ -203,7 +203,7 @@ class ArchitectureTest {
           "service",
           Set.of("task"),
           "task",
-          Set.of(),
+          Set.of("node"),
           "node",
           Set.of("cluster"),
           "cluster",
