@@ -71,16 +71,19 @@ final class ClientLibrariesIT {
       String id = docker.createServiceCmd(spec(1, "one")).exec().getId();
       awaitEvent(events, EventType.SERVICE, "create", id);
       awaitRunning(docker, 1, "one");
-      assertTrue(
-          events.stream()
-              .map(Event::getActor)
-              .anyMatch(
-                  actor ->
-                      actor != null
-                          && actor.getAttributes() != null
-                          && id.equals(actor.getAttributes().get("service.id"))
-                          && "running".equals(actor.getAttributes().get("state"))),
-          events::toString);
+      // The event stream can lag behind the task list.
+      Poller.await(
+          "an event says that the task runs",
+          LIMIT,
+          () ->
+              events.stream()
+                  .map(Event::getActor)
+                  .anyMatch(
+                      actor ->
+                          actor != null
+                              && actor.getAttributes() != null
+                              && id.equals(actor.getAttributes().get("service.id"))
+                              && "running".equals(actor.getAttributes().get("state"))));
 
       Service before = docker.inspectServiceCmd("from-java").exec();
       long version = Objects.requireNonNull(Objects.requireNonNull(before.getVersion()).getIndex());
