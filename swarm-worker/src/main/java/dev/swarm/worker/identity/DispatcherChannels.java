@@ -10,6 +10,8 @@ import dev.swarm.core.wire.MessageLimits;
 import dev.swarm.host.tls.TolerantSslContext;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
@@ -23,7 +25,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Opens this node's gRPC channels to managers. They share one network thread and use unpooled
+ * Opens this node's gRPC channels to managers. They share one network thread. Most use unpooled
  * buffers, because a worker has little traffic and should use little memory. Thread-safe.
  */
 public final class DispatcherChannels implements AutoCloseable {
@@ -36,6 +38,9 @@ public final class DispatcherChannels implements AutoCloseable {
   private final EventLoopGroup loops =
       new MultiThreadIoEventLoopGroup(
           1, new DefaultThreadFactory("swarm-agent-net", true), NioIoHandler.newFactory());
+  // One arena of each kind, which grows by 512 KB, and no caches in threads.
+  private final ByteBufAllocator pool =
+      new PooledByteBufAllocator(true, 1, 1, 8192, 6, 0, 0, false);
   private final Executor callbacks;
   private final Clock clock;
 
@@ -55,8 +60,17 @@ public final class DispatcherChannels implements AutoCloseable {
    * call, and each reconnect uses the latest certificate. Each channel is one TCP connection.
    */
   public ManagedChannel open(HostPort manager, IdentityHolder identity) {
+    return mutual(manager, identity).build();
+  }
+
+  /** Like {@link #open}, with pooled buffers, which save memory and CPU time in a bulk transfer. */
+  public ManagedChannel openPooled(HostPort manager, IdentityHolder identity) {
+    return mutual(manager, identity).withOption(ChannelOption.ALLOCATOR, pool).build();
+  }
+
+  private NettyChannelBuilder mutual(HostPort manager, IdentityHolder identity) {
     String name = PeerIdentity.MANAGER_NAME;
-    return build(
+    return builder(
         manager,
         name,
         TolerantSslContext.client(() -> identity.clientContext(name), Optional.of(name)));
@@ -65,19 +79,21 @@ public final class DispatcherChannels implements AutoCloseable {
   /** A channel without a client certificate, to a manager whose certificate {@code root} issued. */
   ManagedChannel openAnonymous(HostPort manager, RootCertificate root) {
     String name = PeerIdentity.CA_NAME;
-    return build(
-        manager,
-        name,
-        TolerantSslContext.client(
-            () -> TlsContexts.anonymous(root, name, clock), Optional.of(name)));
+    return builder(
+            manager,
+            name,
+            TolerantSslContext.client(
+                () -> TlsContexts.anonymous(root, name, clock), Optional.of(name)))
+        .build();
   }
 
   /** Opens a TLS channel that does not verify the server, to fetch the root CA before a join. */
   ManagedChannel openUnverified(HostPort manager) {
-    return build(
-        manager,
-        PeerIdentity.CA_NAME,
-        TolerantSslContext.client(TlsContexts::unverified, Optional.empty()));
+    return builder(
+            manager,
+            PeerIdentity.CA_NAME,
+            TolerantSslContext.client(TlsContexts::unverified, Optional.empty()))
+        .build();
   }
 
   /** Stops the network thread; channels still open fail. */
@@ -87,7 +103,7 @@ public final class DispatcherChannels implements AutoCloseable {
         loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly(2, TimeUnit.SECONDS);
   }
 
-  private ManagedChannel build(HostPort manager, String authority, SslContext sslContext) {
+  private NettyChannelBuilder builder(HostPort manager, String authority, SslContext sslContext) {
     return NettyChannelBuilder.forAddress(manager.host(), manager.port())
         .sslContext(sslContext)
         .overrideAuthority(authority)
@@ -104,7 +120,6 @@ public final class DispatcherChannels implements AutoCloseable {
         .maxInboundMessageSize(MessageLimits.ANSWERED_BYTES_MAX)
         .maxInboundMetadataSize(MessageLimits.HEADER_BYTES_MAX)
         .keepAliveTime(KEEPALIVE_SECONDS, TimeUnit.SECONDS)
-        .keepAliveTimeout(KEEPALIVE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
-        .build();
+        .keepAliveTimeout(KEEPALIVE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
   }
 }

@@ -198,7 +198,8 @@ public final class Membership implements AutoCloseable {
     // The local manager learns of a new leader first, and then ends the calls that it forwards.
     HostPort to =
         HostPort.manager(manager.forwardsToLeader() ? state.advertise() : preferRemote(address));
-    return new GrpcAgentLink(() -> channels.open(to, identity), () -> channels.open(to, identity));
+    return new GrpcAgentLink(
+        () -> channels.open(to, identity), () -> channels.openPooled(to, identity));
   }
 
   /** Returns {@code address}, or another manager's if {@code address} is this node's own. */

@@ -14,10 +14,8 @@ public record TreeSize(long files, long bytes) {
   /** Measures a volume, which a task may be writing to. */
   public static TreeSize of(Path volume) throws IOException {
     long[] sums = new long[2];
-    TreeWalker.walk(
+    TreeWalker.list(
         volume,
-        ScratchFile.defaultDirectory(),
-        TreeWalker.Tolerance.REMOVED,
         (entry, source) -> {
           if (!entry.path().isEmpty()) {
             sums[0]++;

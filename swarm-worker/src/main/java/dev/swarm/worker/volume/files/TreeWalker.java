@@ -30,6 +30,7 @@ final class TreeWalker {
 
   private final Path scratchDirectory;
   private final Tolerance tolerance;
+  private final boolean opensFiles;
   private final Visitor visitor;
   private final Descriptor descriptors;
   private final HardLinks hardLinks;
@@ -39,11 +40,13 @@ final class TreeWalker {
   private TreeWalker(
       Path scratchDirectory,
       Tolerance tolerance,
+      boolean opensFiles,
       Visitor visitor,
       Descriptor descriptors,
       HardLinks hardLinks) {
     this.scratchDirectory = scratchDirectory;
     this.tolerance = tolerance;
+    this.opensFiles = opensFiles;
     this.visitor = visitor;
     this.descriptors = descriptors;
     this.hardLinks = hardLinks;
@@ -51,13 +54,24 @@ final class TreeWalker {
 
   static void walk(Path volume, Path scratchDirectory, Tolerance tolerance, Visitor visitor)
       throws IOException {
+    walk(volume, scratchDirectory, tolerance, true, visitor);
+  }
+
+  /** Like {@link #walk}, without content or extended attributes, in half the time. */
+  static void list(Path volume, Visitor visitor) throws IOException {
+    walk(volume, ScratchFile.defaultDirectory(), Tolerance.REMOVED, false, visitor);
+  }
+
+  private static void walk(
+      Path volume, Path scratchDirectory, Tolerance tolerance, boolean opensFiles, Visitor visitor)
+      throws IOException {
     try (Descriptor root = Descriptor.root(volume);
         Descriptor descriptors = Descriptor.root(Path.of("/proc/self/fd"));
         HardLinks hardLinks = new HardLinks(scratchDirectory)) {
       TreeWalker walker =
-          new TreeWalker(scratchDirectory, tolerance, visitor, descriptors, hardLinks);
+          new TreeWalker(scratchDirectory, tolerance, opensFiles, visitor, descriptors, hardLinks);
       Status status = root.status();
-      walker.visit(entry(root, status, Kind.DIRECTORY, ""), root, status, 0);
+      walker.visit(walker.entry(root, status, Kind.DIRECTORY, ""), root, status, 0);
     }
   }
 
@@ -154,7 +168,7 @@ final class TreeWalker {
       } else {
         target = kind == Kind.SYMLINK ? pinned.readLink() : "";
       }
-      boolean readable = !mount && (kind == Kind.FILE || kind == Kind.DIRECTORY);
+      boolean readable = !mount && ((opensFiles && kind == Kind.FILE) || kind == Kind.DIRECTORY);
       try (Descriptor file = readable ? pinned.reopen(descriptors, false) : pinned) {
         Entry entry = entry(file, status, kind, target);
         visited = true;
@@ -182,8 +196,7 @@ final class TreeWalker {
     }
   }
 
-  private static Entry entry(Descriptor file, Status status, Kind kind, String target)
-      throws IOException {
+  private Entry entry(Descriptor file, Status status, Kind kind, String target) throws IOException {
     return new Entry(
         file.path,
         kind,
@@ -196,7 +209,7 @@ final class TreeWalker {
         status.major(),
         status.minor(),
         target,
-        kind == Kind.HARD_LINK ? Collections.emptySortedMap() : file.xattrs());
+        kind == Kind.HARD_LINK || !opensFiles ? Collections.emptySortedMap() : file.xattrs());
   }
 
   private static IOException changed(Descriptor file) {
