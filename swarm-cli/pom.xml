@@ -276,8 +276,8 @@
             </goals>
             <configuration>
               <outputDirectory>${project.build.directory}/swarm/lib/client</outputDirectory>
-              <!-- Of swarm-core the client uses only the template language; what else it needs is not here. -->
-              <includeArtifactIds>swarm-core,jackson-core,jackson-databind,jackson-annotations,snakeyaml-engine</includeArtifactIds>
+              <!-- ArchitectureTest lists the packages of swarm-core that work with only these. -->
+              <includeArtifactIds>swarm-core,swarm-proto,protobuf-java,jackson-core,jackson-databind,jackson-annotations,snakeyaml-engine</includeArtifactIds>
               <includeScope>runtime</includeScope>
             </configuration>
           </execution>

@@ -52,6 +52,16 @@
       <optional>true</optional> <!-- only for dev.swarm.host.tls -->
     </dependency>
     <dependency>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
+      <optional>true</optional> <!-- only for dev.swarm.compose -->
+    </dependency>
+    <dependency>
+      <groupId>org.snakeyaml</groupId>
+      <artifactId>snakeyaml-engine</artifactId>
+      <optional>true</optional> <!-- only for dev.swarm.compose and dev.swarm.host.yaml -->
+    </dependency>
+    <dependency>
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
     </dependency>

@@ -17,6 +17,7 @@ import com.tngtech.archunit.lang.SimpleConditionEvent;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import dev.swarm.host.DurableFiles;
+import dev.swarm.host.TextFileReader;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -38,6 +39,7 @@ class ArchitectureTest {
           .importPackages(
               "dev.swarm.core",
               "dev.swarm.host",
+              "dev.swarm.compose",
               "dev.swarm.manager",
               "dev.swarm.worker",
               "dev.swarm.node",
@@ -226,6 +228,7 @@ class ArchitectureTest {
     "dev.swarm.cli.config..",
     "dev.swarm.cli.doctor..",
     "dev.swarm.cli.http..",
+    "dev.swarm.cli.json..",
     "dev.swarm.cli.terminal.."
   };
 
@@ -500,6 +503,8 @@ class ArchitectureTest {
     classes()
         .that()
         .resideInAnyPackage(CLIENT_PACKAGES)
+        .and()
+        .haveNameNotMatching(".*[.]ProtobufJsonCache.*") // only the daemon fills the cache
         .should()
         .onlyDependOnClassesThat(
             resideInAnyPackage(CLIENT_PACKAGES)
@@ -509,6 +514,10 @@ class ArchitectureTest {
                         "org.jspecify..",
                         "com.fasterxml.jackson..",
                         "org.snakeyaml.engine..",
+                        "com.google.protobuf..",
+                        "docker.swarmkit.v1",
+                        "dev.swarm.v1",
+                        "dev.swarm.compose",
                         "dev.swarm.core.backup",
                         "dev.swarm.core.constraint",
                         "dev.swarm.core.docker",
@@ -520,8 +529,10 @@ class ArchitectureTest {
                         "dev.swarm.core.text",
                         "dev.swarm.host.exec",
                         "dev.swarm.host.net",
-                        "dev.swarm.host.registry"))
-                .or(type(DurableFiles.class)))
+                        "dev.swarm.host.registry",
+                        "dev.swarm.host.yaml"))
+                .or(type(DurableFiles.class))
+                .or(type(TextFileReader.class)))
         .because("its class path has nothing else, and every command waits for what it loads")
         .check(CLASSES);
   }

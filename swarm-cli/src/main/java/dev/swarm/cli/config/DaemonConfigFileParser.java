@@ -2,6 +2,7 @@ package dev.swarm.cli.config;
 
 import dev.swarm.core.text.Nearest;
 import dev.swarm.core.text.Printable;
+import dev.swarm.host.yaml.YamlDocumentParser;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.Iterator;

@@ -1,6 +1,7 @@
 package dev.swarm.cli.config;
 
 import dev.swarm.core.port.Reason;
+import dev.swarm.host.TextFileReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -1,9 +1,9 @@
 package dev.swarm.cli.node.command;
 
-import dev.swarm.cli.config.TextFileReader;
 import dev.swarm.cli.terminal.ExitCode;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.cli.terminal.HelpPageFormatter;
+import dev.swarm.host.TextFileReader;
 import java.io.File;
 import java.nio.file.InvalidPathException;
 import java.util.ArrayList;

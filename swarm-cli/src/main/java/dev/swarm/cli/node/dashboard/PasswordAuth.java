@@ -1,7 +1,7 @@
 package dev.swarm.cli.node.dashboard;
 
-import dev.swarm.cli.config.TextFileReader;
 import dev.swarm.core.port.Clock;
+import dev.swarm.host.TextFileReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

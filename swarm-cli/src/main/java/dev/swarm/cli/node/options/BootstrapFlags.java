@@ -6,11 +6,11 @@ import static dev.swarm.cli.config.DaemonOption.BOOTSTRAP_PEERS;
 import static dev.swarm.cli.config.DaemonOption.BOOTSTRAP_SECRET_FILE;
 
 import dev.swarm.cli.config.DaemonSettings;
-import dev.swarm.cli.config.TextFileReader;
 import dev.swarm.cli.node.bootstrap.BootstrapMessageCipher;
 import dev.swarm.cli.node.bootstrap.BootstrapOptions;
 import dev.swarm.core.net.HostPort;
 import dev.swarm.core.port.Reason;
+import dev.swarm.host.TextFileReader;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

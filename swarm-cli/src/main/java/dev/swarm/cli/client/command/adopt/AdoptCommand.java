@@ -1,8 +1,6 @@
 package dev.swarm.cli.client.command.adopt;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.swarm.cli.client.command.flag.DurationParser;
-import dev.swarm.cli.client.command.flag.InvalidValueException;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.flag.UsageError;
 import dev.swarm.cli.client.command.framework.Command;
@@ -16,6 +14,8 @@ import dev.swarm.cli.client.render.InspectOutputFormatter;
 import dev.swarm.cli.client.render.RevertPreviewFormatter;
 import dev.swarm.cli.http.Json;
 import dev.swarm.cli.terminal.Flag;
+import dev.swarm.core.text.DurationParser;
+import dev.swarm.core.text.InvalidValueException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

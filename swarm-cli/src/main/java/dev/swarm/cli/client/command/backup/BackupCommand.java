@@ -1,8 +1,6 @@
 package dev.swarm.cli.client.command.backup;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.swarm.cli.client.command.flag.InvalidValueException;
-import dev.swarm.cli.client.command.flag.NumberParser;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.flag.UsageError;
 import dev.swarm.cli.client.command.framework.Command;
@@ -13,6 +11,8 @@ import dev.swarm.cli.http.Json;
 import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.core.backup.BackupHead;
+import dev.swarm.core.text.InvalidValueException;
+import dev.swarm.core.text.NumberParser;
 import dev.swarm.core.text.Printable;
 import java.io.IOException;
 import java.io.InputStream;

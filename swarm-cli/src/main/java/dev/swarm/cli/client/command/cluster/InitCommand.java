@@ -1,8 +1,6 @@
 package dev.swarm.cli.client.command.cluster;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.swarm.cli.client.command.flag.InvalidValueException;
-import dev.swarm.cli.client.command.flag.NumberParser;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
@@ -10,6 +8,8 @@ import dev.swarm.cli.http.DaemonErrorException;
 import dev.swarm.cli.http.Json;
 import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.terminal.Flag;
+import dev.swarm.core.text.InvalidValueException;
+import dev.swarm.core.text.NumberParser;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;

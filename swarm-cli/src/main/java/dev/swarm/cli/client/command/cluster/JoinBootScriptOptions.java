@@ -1,10 +1,10 @@
 package dev.swarm.cli.client.command.cluster;
 
-import dev.swarm.cli.client.command.flag.InvalidValueException;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.flag.UsageError;
 import dev.swarm.cli.client.render.JoinBootScriptGenerator;
 import dev.swarm.cli.terminal.Flag;
+import dev.swarm.core.text.InvalidValueException;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;

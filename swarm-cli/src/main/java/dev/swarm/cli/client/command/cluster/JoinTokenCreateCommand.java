@@ -1,17 +1,17 @@
 package dev.swarm.cli.client.command.cluster;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.swarm.cli.client.command.flag.DurationParser;
-import dev.swarm.cli.client.command.flag.InvalidValueException;
-import dev.swarm.cli.client.command.flag.NumberParser;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
-import dev.swarm.cli.client.command.flag.TextSplitter;
 import dev.swarm.cli.client.command.flag.UsageError;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.http.Json;
 import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.terminal.Flag;
+import dev.swarm.core.text.DurationParser;
+import dev.swarm.core.text.InvalidValueException;
+import dev.swarm.core.text.NumberParser;
+import dev.swarm.core.text.TextSplitter;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -2,8 +2,6 @@ package dev.swarm.cli.client.command.cluster;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.swarm.cli.client.command.flag.InvalidValueException;
-import dev.swarm.cli.client.command.flag.NumberParser;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.flag.UsageError;
 import dev.swarm.cli.client.command.framework.Command;
@@ -15,6 +13,8 @@ import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.cli.terminal.HelpPageFormatter;
 import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.core.text.InvalidValueException;
+import dev.swarm.core.text.NumberParser;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.Function;

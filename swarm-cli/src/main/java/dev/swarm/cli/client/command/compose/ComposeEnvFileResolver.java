@@ -3,9 +3,9 @@ package dev.swarm.cli.client.command.compose;
 import dev.swarm.cli.client.command.compose.YamlValue.Mapping;
 import dev.swarm.cli.client.command.compose.YamlValue.Scalar;
 import dev.swarm.cli.client.command.compose.YamlValue.ScalarType;
-import dev.swarm.cli.client.command.flag.TextSplitter;
-import dev.swarm.cli.client.command.flag.UsageError;
-import dev.swarm.cli.client.command.spec.EnvVariableReader;
+import dev.swarm.compose.EnvVariableReader;
+import dev.swarm.core.port.Reason;
+import dev.swarm.core.text.TextSplitter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -76,8 +76,8 @@ final class ComposeEnvFileResolver {
         Scalar value = Scalar.text(name.place(), pair.value());
         result = result.with(pair.key(), own(pair.key(), value));
       }
-    } catch (UsageError e) {
-      throw name.place().error(String.valueOf(e.getMessage()));
+    } catch (IOException e) {
+      throw name.place().error(Reason.of(e));
     }
     return result;
   }

@@ -3,9 +3,9 @@ package dev.swarm.cli.client.command.compose;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.cli.client.command.compose.YamlValue.Mapping;
 import dev.swarm.cli.client.command.compose.YamlValue.Scalar;
-import dev.swarm.cli.client.command.flag.NumberParser;
 import dev.swarm.cli.client.command.spec.JsonFieldEditor;
 import dev.swarm.cli.http.Json;
+import dev.swarm.core.text.NumberParser;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,8 +1,8 @@
 package dev.swarm.cli.client.command.compose;
 
 import dev.swarm.cli.client.command.compose.YamlValue.Mapping;
-import dev.swarm.cli.config.TextFileReader;
 import dev.swarm.core.text.TextDecoder;
+import dev.swarm.host.TextFileReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;

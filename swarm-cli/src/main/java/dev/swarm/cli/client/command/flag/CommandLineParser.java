@@ -1,6 +1,7 @@
 package dev.swarm.cli.client.command.flag;
 
 import dev.swarm.cli.terminal.Flag;
+import dev.swarm.core.text.InvalidValueException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

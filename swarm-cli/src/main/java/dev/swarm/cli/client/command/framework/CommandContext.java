@@ -2,16 +2,16 @@ package dev.swarm.cli.client.command.framework;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.swarm.cli.client.command.flag.InvalidValueException;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
-import dev.swarm.cli.client.command.flag.TextSplitter;
 import dev.swarm.cli.http.ApiClient;
 import dev.swarm.cli.http.DaemonErrorException;
 import dev.swarm.cli.http.Json;
 import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.terminal.Sleeper;
 import dev.swarm.core.port.Reason;
+import dev.swarm.core.text.InvalidValueException;
 import dev.swarm.core.text.Printable;
+import dev.swarm.core.text.TextSplitter;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;

@@ -1,6 +1,6 @@
 package dev.swarm.cli.client.command.node;
 
-import dev.swarm.cli.client.command.flag.InvalidValueException;
+import dev.swarm.core.text.InvalidValueException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -2,12 +2,12 @@ package dev.swarm.cli.client.command.secret;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
-import dev.swarm.cli.client.command.flag.TextSplitter;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.spec.FlagValueParsers;
 import dev.swarm.cli.http.Json;
 import dev.swarm.cli.terminal.Flag;
+import dev.swarm.core.text.TextSplitter;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

@@ -1,14 +1,14 @@
 package dev.swarm.cli.client.command.service;
 
-import dev.swarm.cli.client.command.flag.DurationParser;
-import dev.swarm.cli.client.command.flag.InvalidValueException;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
-import dev.swarm.cli.client.command.flag.TextSplitter;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.framework.ObjectNameCache;
 import dev.swarm.cli.http.DaemonErrorException;
 import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.core.text.DurationParser;
+import dev.swarm.core.text.InvalidValueException;
 import dev.swarm.core.text.Printable;
+import dev.swarm.core.text.TextSplitter;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.URLDecoder;

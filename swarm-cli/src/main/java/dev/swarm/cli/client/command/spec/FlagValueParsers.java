@@ -1,10 +1,10 @@
 package dev.swarm.cli.client.command.spec;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.swarm.cli.client.command.flag.InvalidValueException;
-import dev.swarm.cli.client.command.flag.TextSplitter;
 import dev.swarm.cli.http.Json;
 import dev.swarm.core.net.Subnet;
+import dev.swarm.core.text.InvalidValueException;
+import dev.swarm.core.text.TextSplitter;
 import java.util.Collection;
 import java.util.Locale;
 import java.util.NavigableSet;

@@ -1,11 +1,11 @@
 package dev.swarm.cli.client.command.spec;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.swarm.cli.client.command.flag.InvalidValueException;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.core.spec.AutoRebalance;
 import dev.swarm.core.spec.SystemService;
+import dev.swarm.core.text.InvalidValueException;
 import java.util.List;
 import java.util.Map;
 

@@ -1,8 +1,8 @@
 package dev.swarm.cli.client.command.spec;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.swarm.cli.client.command.flag.TextSplitter;
 import dev.swarm.cli.http.Json;
+import dev.swarm.core.text.TextSplitter;
 import java.util.List;
 
 /** Parses {@code --network}: a name, or {@code name=net,alias=web,driver-opt=key=value}. */

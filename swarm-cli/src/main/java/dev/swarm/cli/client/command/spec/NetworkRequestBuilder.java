@@ -1,13 +1,13 @@
 package dev.swarm.cli.client.command.spec;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.swarm.cli.client.command.flag.InvalidValueException;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
-import dev.swarm.cli.client.command.flag.TextSplitter;
 import dev.swarm.cli.client.command.flag.UsageError;
 import dev.swarm.cli.http.Json;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.core.net.Subnet;
+import dev.swarm.core.text.InvalidValueException;
+import dev.swarm.core.text.TextSplitter;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -2,11 +2,11 @@ package dev.swarm.cli.client.command.spec;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.swarm.cli.client.command.flag.InvalidValueException;
-import dev.swarm.cli.client.command.flag.NumberParser;
-import dev.swarm.cli.client.command.flag.TextSplitter;
 import dev.swarm.cli.http.Json;
 import dev.swarm.core.spec.HostAddresses;
+import dev.swarm.core.text.InvalidValueException;
+import dev.swarm.core.text.NumberParser;
+import dev.swarm.core.text.TextSplitter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

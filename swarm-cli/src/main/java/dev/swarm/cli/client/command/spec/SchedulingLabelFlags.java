@@ -5,13 +5,14 @@ import static dev.swarm.cli.terminal.Flag.toggle;
 import static dev.swarm.cli.terminal.Flag.value;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.swarm.cli.client.command.flag.NumberParser;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.terminal.Flag;
+import dev.swarm.compose.SeccompProfileReader;
 import dev.swarm.core.spec.ContainerOption;
 import dev.swarm.core.spec.DeviceMapping;
 import dev.swarm.core.spec.GpuRequest;
 import dev.swarm.core.spec.PlacementRules;
+import dev.swarm.core.text.NumberParser;
 import java.nio.file.Path;
 import java.util.LinkedHashSet;
 import java.util.List;

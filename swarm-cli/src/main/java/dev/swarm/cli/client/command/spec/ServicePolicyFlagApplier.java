@@ -1,14 +1,14 @@
 package dev.swarm.cli.client.command.spec;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.swarm.cli.client.command.flag.DurationParser;
-import dev.swarm.cli.client.command.flag.InvalidValueException;
-import dev.swarm.cli.client.command.flag.NumberParser;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.flag.UsageError;
 import dev.swarm.core.spec.Defaults;
 import dev.swarm.core.spec.OnDisconnect;
 import dev.swarm.core.spec.RescheduleDelay;
+import dev.swarm.core.text.DurationParser;
+import dev.swarm.core.text.InvalidValueException;
+import dev.swarm.core.text.NumberParser;
 import java.util.List;
 import java.util.Map;
 

@@ -2,14 +2,15 @@ package dev.swarm.cli.client.command.spec;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.swarm.cli.client.command.flag.DurationParser;
-import dev.swarm.cli.client.command.flag.NumberParser;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
-import dev.swarm.cli.client.command.flag.TextSplitter;
 import dev.swarm.cli.client.command.flag.UsageError;
+import dev.swarm.compose.EnvVariableReader;
 import dev.swarm.core.docker.ImageReference;
 import dev.swarm.core.spec.HostAddresses;
 import dev.swarm.core.spec.OnDisconnect;
+import dev.swarm.core.text.DurationParser;
+import dev.swarm.core.text.NumberParser;
+import dev.swarm.core.text.TextSplitter;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;

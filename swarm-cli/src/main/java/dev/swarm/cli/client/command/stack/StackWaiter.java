@@ -1,6 +1,5 @@
 package dev.swarm.cli.client.command.stack;
 
-import dev.swarm.cli.client.command.flag.DurationParser;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.flag.UsageError;
 import dev.swarm.cli.client.command.framework.CommandContext;
@@ -8,6 +7,7 @@ import dev.swarm.cli.client.command.service.ConvergenceWaiter.WatchedService;
 import dev.swarm.cli.client.command.service.ServiceGroupWaiter;
 import dev.swarm.cli.client.command.service.WaitOptions;
 import dev.swarm.cli.terminal.Flag;
+import dev.swarm.core.text.DurationParser;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

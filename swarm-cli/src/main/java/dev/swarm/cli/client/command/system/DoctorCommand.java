@@ -1,7 +1,6 @@
 package dev.swarm.cli.client.command.system;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.swarm.cli.client.command.flag.InvalidValueException;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
@@ -19,6 +18,7 @@ import dev.swarm.cli.terminal.Flag;
 import dev.swarm.core.doctor.Finding;
 import dev.swarm.core.net.HostPort;
 import dev.swarm.core.net.Subnet;
+import dev.swarm.core.text.InvalidValueException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.swarm.cli.node.engineapi.http;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import dev.swarm.cli.node.engineapi.json.InvalidJsonException;
+import dev.swarm.cli.json.InvalidJsonException;
 import dev.swarm.worker.api.SwarmException;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;

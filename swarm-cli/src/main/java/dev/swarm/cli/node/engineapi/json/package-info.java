@@ -1,7 +1,4 @@
-/**
- * Two-way mappings ({@link ProtobufJsonMapping}) between the Docker Engine API's JSON and
- * SwarmKit's protobuf messages.
- */
+/** Builds the JSON responses that need facts of the local node. */
 @NullMarked
 package dev.swarm.cli.node.engineapi.json;
 

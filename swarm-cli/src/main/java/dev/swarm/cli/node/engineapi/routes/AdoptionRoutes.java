@@ -1,10 +1,10 @@
 package dev.swarm.cli.node.engineapi.routes;
 
+import dev.swarm.cli.json.JsonValueWithPath.Members;
+import dev.swarm.cli.json.ScalarJsonConverter;
 import dev.swarm.cli.node.engineapi.http.ApiErrorException;
 import dev.swarm.cli.node.engineapi.http.ApiExchange;
 import dev.swarm.cli.node.engineapi.json.AdoptionJsonWriter;
-import dev.swarm.cli.node.engineapi.json.JsonValueWithPath.Members;
-import dev.swarm.cli.node.engineapi.json.ScalarJsonConverter;
 import dev.swarm.node.adopt.AdoptRequest;
 import dev.swarm.node.adopt.Adoption;
 import dev.swarm.node.adopt.AdoptionStatus;

@@ -1,7 +1,7 @@
 package dev.swarm.cli.node.engineapi.routes;
 
+import dev.swarm.cli.json.DrainJsonMappings;
 import dev.swarm.cli.node.engineapi.http.ApiExchange;
-import dev.swarm.cli.node.engineapi.json.DrainJsonMappings;
 import dev.swarm.v1.DrainNodeRequest;
 import dev.swarm.v1.DrainsGrpc;
 import dev.swarm.v1.DrainsGrpc.DrainsBlockingStub;

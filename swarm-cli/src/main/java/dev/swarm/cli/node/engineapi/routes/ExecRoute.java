@@ -1,14 +1,14 @@
 package dev.swarm.cli.node.engineapi.routes;
 
-import static dev.swarm.cli.node.engineapi.json.ScalarJsonConverter.BOOL;
-import static dev.swarm.cli.node.engineapi.json.ScalarJsonConverter.COUNT;
-import static dev.swarm.cli.node.engineapi.json.ScalarJsonConverter.STRING;
+import static dev.swarm.cli.json.ScalarJsonConverter.BOOL;
+import static dev.swarm.cli.json.ScalarJsonConverter.COUNT;
+import static dev.swarm.cli.json.ScalarJsonConverter.STRING;
 
 import dev.swarm.cli.http.ExecFrame;
+import dev.swarm.cli.json.JsonValueWithPath;
 import dev.swarm.cli.node.engineapi.http.ApiClientIdentity;
 import dev.swarm.cli.node.engineapi.http.ApiErrorException;
 import dev.swarm.cli.node.engineapi.http.ApiExchange;
-import dev.swarm.cli.node.engineapi.json.JsonValueWithPath;
 import dev.swarm.node.client.ExecRequest;
 import dev.swarm.node.client.ExecSession;
 import dev.swarm.node.client.SwarmClient;

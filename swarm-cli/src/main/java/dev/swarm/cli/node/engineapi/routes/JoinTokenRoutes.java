@@ -2,8 +2,8 @@ package dev.swarm.cli.node.engineapi.routes;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import dev.swarm.cli.json.JoinTokenJsonMappings;
 import dev.swarm.cli.node.engineapi.http.ApiExchange;
-import dev.swarm.cli.node.engineapi.json.JoinTokenJsonMappings;
 import dev.swarm.v1.CreateInvitationRequest;
 import dev.swarm.v1.CreateInvitationResponse;
 import dev.swarm.v1.InvitationsGrpc;

@@ -1,7 +1,7 @@
 package dev.swarm.cli.node.engineapi.routes;
 
+import dev.swarm.cli.json.MaintenanceJsonMappings;
 import dev.swarm.cli.node.engineapi.http.ApiExchange;
-import dev.swarm.cli.node.engineapi.json.MaintenanceJsonMappings;
 import dev.swarm.v1.AbortMaintenanceRequest;
 import dev.swarm.v1.AdvanceMaintenanceRequest;
 import dev.swarm.v1.GetMaintenanceRequest;

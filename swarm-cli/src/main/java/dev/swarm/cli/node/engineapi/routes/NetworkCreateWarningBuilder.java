@@ -1,6 +1,6 @@
 package dev.swarm.cli.node.engineapi.routes;
 
-import dev.swarm.cli.node.engineapi.json.JsonValueWithPath;
+import dev.swarm.cli.json.JsonValueWithPath;
 import dev.swarm.core.control.network.NetworkWarnings;
 import docker.swarmkit.v1.NetworkSpec;
 import java.util.ArrayList;

@@ -1,9 +1,9 @@
 package dev.swarm.cli.node.engineapi.routes;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import dev.swarm.cli.json.NodeJsonMappings;
 import dev.swarm.cli.node.engineapi.http.ApiExchange;
 import dev.swarm.cli.node.engineapi.http.QueryFilters;
-import dev.swarm.cli.node.engineapi.json.NodeJsonMappings;
 import dev.swarm.v1.ReadmitNodeRequest;
 import dev.swarm.v1.RecoveryGrpc;
 import docker.swarmkit.v1.ListNodesRequest;

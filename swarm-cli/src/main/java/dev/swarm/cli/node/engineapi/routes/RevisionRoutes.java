@@ -1,9 +1,9 @@
 package dev.swarm.cli.node.engineapi.routes;
 
+import dev.swarm.cli.json.RevisionJsonMappings;
+import dev.swarm.cli.json.SecretAndConfigJsonMappings;
 import dev.swarm.cli.node.engineapi.http.ApiErrorException;
 import dev.swarm.cli.node.engineapi.http.ApiExchange;
-import dev.swarm.cli.node.engineapi.json.RevisionJsonMappings;
-import dev.swarm.cli.node.engineapi.json.SecretAndConfigJsonMappings;
 import dev.swarm.core.model.VersionNames;
 import dev.swarm.v1.ApplyDataRequest;
 import dev.swarm.v1.DataKind;

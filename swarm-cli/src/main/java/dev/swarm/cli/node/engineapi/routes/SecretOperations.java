@@ -1,8 +1,8 @@
 package dev.swarm.cli.node.engineapi.routes;
 
+import dev.swarm.cli.json.ProtobufJsonMapping;
+import dev.swarm.cli.json.SecretAndConfigJsonMappings;
 import dev.swarm.cli.node.engineapi.http.QueryFilters;
-import dev.swarm.cli.node.engineapi.json.ProtobufJsonMapping;
-import dev.swarm.cli.node.engineapi.json.SecretAndConfigJsonMappings;
 import docker.swarmkit.v1.CreateSecretRequest;
 import docker.swarmkit.v1.GetSecretRequest;
 import docker.swarmkit.v1.ListSecretsRequest;

@@ -1,8 +1,8 @@
 package dev.swarm.cli.node.engineapi.routes;
 
 import com.google.protobuf.Message;
+import dev.swarm.cli.json.ProtobufJsonMapping;
 import dev.swarm.cli.node.engineapi.http.QueryFilters;
-import dev.swarm.cli.node.engineapi.json.ProtobufJsonMapping;
 import docker.swarmkit.v1.Version;
 import java.util.List;
 import java.util.Set;

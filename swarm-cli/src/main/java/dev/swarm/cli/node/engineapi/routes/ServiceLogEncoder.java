@@ -1,7 +1,7 @@
 package dev.swarm.cli.node.engineapi.routes;
 
 import com.google.protobuf.ByteString;
-import dev.swarm.cli.node.engineapi.json.ApiTimeFormatter;
+import dev.swarm.cli.json.ApiTimeFormatter;
 import dev.swarm.core.docker.LogFrame;
 import docker.swarmkit.v1.LogAttr;
 import docker.swarmkit.v1.LogContext;

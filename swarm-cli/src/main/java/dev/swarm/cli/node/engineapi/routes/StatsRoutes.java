@@ -1,7 +1,7 @@
 package dev.swarm.cli.node.engineapi.routes;
 
+import dev.swarm.cli.json.StatsJsonMappings;
 import dev.swarm.cli.node.engineapi.http.ApiExchange;
-import dev.swarm.cli.node.engineapi.json.StatsJsonMappings;
 import dev.swarm.v1.GetStatsRequest;
 import dev.swarm.v1.StatsGrpc;
 import dev.swarm.v1.StatsReport;

@@ -1,9 +1,9 @@
 package dev.swarm.cli.node.engineapi.routes;
 
+import dev.swarm.cli.json.TaskJsonMappings;
+import dev.swarm.cli.json.TaskListJsonWriter;
 import dev.swarm.cli.node.engineapi.http.ApiExchange;
 import dev.swarm.cli.node.engineapi.http.QueryFilters;
-import dev.swarm.cli.node.engineapi.json.TaskJsonMappings;
-import dev.swarm.cli.node.engineapi.json.TaskListJsonWriter;
 import docker.swarmkit.v1.ListTasksRequest;
 import docker.swarmkit.v1.Task;
 import docker.swarmkit.v1.TaskState;

@@ -1,8 +1,8 @@
 package dev.swarm.cli.node.engineapi.routes;
 
+import dev.swarm.cli.json.VolumeJsonMappings;
 import dev.swarm.cli.node.engineapi.http.ApiErrorException;
 import dev.swarm.cli.node.engineapi.http.ApiExchange;
-import dev.swarm.cli.node.engineapi.json.VolumeJsonMappings;
 import dev.swarm.core.port.Reason;
 import dev.swarm.core.text.Printable;
 import dev.swarm.manager.volume.ArchiveCall;

@@ -1,7 +1,7 @@
 package dev.swarm.cli.node.engineapi.routes;
 
+import dev.swarm.cli.json.WhatIfJsonMappings;
 import dev.swarm.cli.node.engineapi.http.ApiExchange;
-import dev.swarm.cli.node.engineapi.json.WhatIfJsonMappings;
 import dev.swarm.v1.Prediction;
 import dev.swarm.v1.WhatIfGrpc;
 import dev.swarm.v1.WhatIfRequest;

@@ -1,0 +1,76 @@
+package dev.swarm.cli.json;
+
+import dev.swarm.v1.ListVolumesResponse;
+import dev.swarm.v1.MoveVolumeRequest;
+import dev.swarm.v1.RemoveVolumeResponse;
+import dev.swarm.v1.ResolveVolumeRequest;
+import dev.swarm.v1.ResolveVolumeResponse;
+import dev.swarm.v1.VolumeCopy;
+import dev.swarm.v1.VolumeMove;
+
+/** JSON mappings for the routes under {@code /swarm/volumes}. */
+public final class VolumeJsonMappings {
+  public static final ProtobufJsonMapping MOVE_REQUEST =
+      ProtobufJsonMapping.of(MoveVolumeRequest.getDefaultInstance())
+          .field("Destination", "destination")
+          .build();
+
+  public static final ProtobufJsonMapping MOVE =
+      ProtobufJsonMapping.of(VolumeMove.getDefaultInstance())
+          .always("ID", "id")
+          .always("Name", "name")
+          .always("SourceNodeID", "source_node_id")
+          .always("SourceNodeName", "source_node_name")
+          .always("DestinationNodeID", "destination_node_id")
+          .always("DestinationNodeName", "destination_node_name")
+          .always("State", "state")
+          .always("Ended", "ended")
+          .always("Message", "message")
+          .always("SentBytes", "sent_bytes")
+          .always("TotalBytes", "total_bytes")
+          .field("StartedAt", "started_at")
+          .build();
+
+  private static final ProtobufJsonMapping COPY =
+      ProtobufJsonMapping.of(VolumeCopy.getDefaultInstance())
+          .always("Name", "name")
+          .always("NodeID", "node_id")
+          .always("NodeName", "node_name")
+          .always("State", "state")
+          .always("Driver", "driver")
+          .always("Services", "services")
+          .always("InUse", "in_use")
+          // A measured size of 0 differs from an unknown size.
+          .written(
+              (from, out) -> {
+                if (from instanceof VolumeCopy copy && copy.hasSizeBytes()) {
+                  out.put("SizeBytes", copy.getSizeBytes());
+                }
+              })
+          .field("DataLeftOn", "data_left_on")
+          .field("Move", "move", MOVE)
+          .build();
+
+  public static final ProtobufJsonMapping LIST =
+      ProtobufJsonMapping.of(ListVolumesResponse.getDefaultInstance())
+          .always("Volumes", "copies", COPY)
+          .always("Warnings", "warnings")
+          .build();
+
+  public static final ProtobufJsonMapping REMOVED =
+      ProtobufJsonMapping.of(RemoveVolumeResponse.getDefaultInstance())
+          .always("NodeName", "node_name")
+          .build();
+
+  public static final ProtobufJsonMapping RESOLVE_REQUEST =
+      ProtobufJsonMapping.of(ResolveVolumeRequest.getDefaultInstance())
+          .field("KeepNode", "keep_node")
+          .build();
+
+  public static final ProtobufJsonMapping RESOLVED =
+      ProtobufJsonMapping.of(ResolveVolumeResponse.getDefaultInstance())
+          .always("Message", "message")
+          .build();
+
+  private VolumeJsonMappings() {}
+}

@@ -1,0 +1,5 @@
+/** Tests of the mappings between JSON and protobuf messages. */
+@NullMarked
+package dev.swarm.cli.json;
+
+import org.jspecify.annotations.NullMarked;
