@@ -2,6 +2,7 @@ package dev.swarm.core.loop;
 
 import dev.swarm.core.allocator.AttachmentController;
 import dev.swarm.core.allocator.BootstrapKeyController;
+import dev.swarm.core.deploy.DeployController;
 import dev.swarm.core.model.Cluster;
 import dev.swarm.core.move.VolumeMoveController;
 import dev.swarm.core.orchestrator.NodeController;
@@ -39,7 +40,8 @@ public final class Controllers implements Rules {
               new RescheduleController(),
               new AutoRebalanceController(),
               new VolumeMoveController(),
-              new AttachmentController()));
+              new AttachmentController(),
+              new DeployController()));
 
   private final List<Controller<?>> list;
   private final Map<Class<?>, Controller<?>> byKey = new HashMap<>();

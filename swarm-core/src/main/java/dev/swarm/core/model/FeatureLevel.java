@@ -45,6 +45,9 @@ public final class FeatureLevel {
   /** The format version that adds volumes and their moves. */
   public static final int VOLUMES = 7;
 
+  /** The format version that adds deploys that the managers run. */
+  public static final int DEPLOYS = 7;
+
   private static final int KNOWN = VOLUMES;
 
   private FeatureLevel() {}

@@ -101,6 +101,18 @@ public final class HostAddresses {
     return port.toBuilder().setHostIp(isAll(address) ? "" : address).build();
   }
 
+  /** Returns {@code spec} such that an update from {@code stored} inherits no port's address. */
+  public static ServiceSpec explicit(ServiceSpec spec, ServiceSpec stored) {
+    if (!spec.hasEndpoint() || !anyIn(stored.getEndpoint().getPortsList())) {
+      return spec;
+    }
+    ServiceSpec.Builder explicit = spec.toBuilder();
+    explicit.getEndpointBuilder().getPortsBuilderList().stream()
+        .filter(port -> port.getHostIp().isEmpty())
+        .forEach(port -> port.setHostIp(ALL));
+    return explicit.build();
+  }
+
   public static boolean anyIn(List<PortConfig> ports) {
     return ports.stream().anyMatch(port -> !port.getHostIp().isEmpty());
   }

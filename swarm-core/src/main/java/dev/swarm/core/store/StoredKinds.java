@@ -1,6 +1,8 @@
 package dev.swarm.core.store;
 
 import dev.swarm.core.model.Config;
+import dev.swarm.core.model.Deploy;
+import dev.swarm.core.model.DeployPart;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Invitation;
 import dev.swarm.core.model.Meta;
@@ -14,6 +16,8 @@ import dev.swarm.core.wire.FromWire;
 import dev.swarm.core.wire.ToWire;
 import dev.swarm.log.v1.Change;
 import dev.swarm.log.v1.Change.KindCase;
+import dev.swarm.log.v1.DeployPartRecord;
+import dev.swarm.log.v1.DeployRecord;
 import dev.swarm.log.v1.ImageHeader;
 import dev.swarm.log.v1.InvitationRecord;
 import dev.swarm.log.v1.VolumeOperationRecord;
@@ -172,6 +176,45 @@ public final class StoredKinds {
                   Change.Builder::setRemoveVolumeOperation),
               ImageHeader::getVolumeOperations,
               ImageHeader.Builder::setVolumeOperations));
+
+  public static final StoredKind<Deploy> DEPLOYS =
+      define(
+          Deploy.class,
+          FeatureLevel.DEPLOYS,
+          Deploy::id,
+          Deploy::meta,
+          Deploy::withMeta,
+          new KindCodec<>(
+              DeployRecord.parser(),
+              DeployCodec::encode,
+              DeployCodec::decode,
+              new Field<>(KindCase.PUT_DEPLOY, Change::getPutDeploy, Change.Builder::setPutDeploy),
+              new Field<>(
+                  KindCase.REMOVE_DEPLOY, Change::getRemoveDeploy, Change.Builder::setRemoveDeploy),
+              ImageHeader::getDeploys,
+              ImageHeader.Builder::setDeploys));
+
+  public static final StoredKind<DeployPart> DEPLOY_PARTS =
+      define(
+          DeployPart.class,
+          FeatureLevel.DEPLOYS,
+          DeployPart::id,
+          DeployPart::meta,
+          DeployPart::withMeta,
+          new KindCodec<>(
+              DeployPartRecord.parser(),
+              DeployCodec::encode,
+              DeployCodec::decode,
+              new Field<>(
+                  KindCase.PUT_DEPLOY_PART,
+                  Change::getPutDeployPart,
+                  Change.Builder::setPutDeployPart),
+              new Field<>(
+                  KindCase.REMOVE_DEPLOY_PART,
+                  Change::getRemoveDeployPart,
+                  Change.Builder::setRemoveDeployPart),
+              ImageHeader::getDeployParts,
+              ImageHeader.Builder::setDeployParts));
 
   private StoredKinds() {}
 

@@ -38,15 +38,17 @@ import java.util.stream.Collectors;
  * @param secrets the names of new secrets, or of secrets that get a new version
  * @param configs likewise for configs
  * @param services each spec updates the service with its name, or creates the service
+ * @param planned the changes of a dry run, which replace the requests for all of the above
  */
 record Deployment(
     List<NetworkSpec> networks,
     List<String> secrets,
     List<String> configs,
     List<ServiceId> removed,
-    List<ServiceSpec> services) {
+    List<ServiceSpec> services,
+    Optional<List<Change>> planned) {
   static final Deployment NONE =
-      new Deployment(List.of(), List.of(), List.of(), List.of(), List.of());
+      new Deployment(List.of(), List.of(), List.of(), List.of(), List.of(), Optional.empty());
 
   /** Stands for the data of a secret or config, which affects no controller. */
   private static final ByteString DATA = ByteString.copyFromUtf8("simulated");
@@ -59,6 +61,10 @@ record Deployment(
 
   /** Submits the changes in the order of a stack deploy, and skips those that are rejected. */
   void applyTo(Simulation simulation, Consumer<RejectedObject> errors) {
+    if (planned.isPresent()) {
+      simulation.apply(planned.get());
+      return;
+    }
     for (ServiceId id : removed) {
       String name = simulation.snapshot().services().find(id).map(Service::name).orElse(id.value());
       RemoveServiceRequest request =

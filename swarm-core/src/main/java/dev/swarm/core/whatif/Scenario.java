@@ -4,6 +4,7 @@ import dev.swarm.core.control.Refuse;
 import dev.swarm.core.control.node.NodeControl;
 import dev.swarm.core.control.node.NodeDecisions;
 import dev.swarm.core.control.node.Voters;
+import dev.swarm.core.deploy.DeployControl;
 import dev.swarm.core.model.Drain;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
@@ -15,6 +16,7 @@ import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.v1.RejectedObject;
+import dev.swarm.v1.StackPlan;
 import dev.swarm.v1.WhatIfRequest;
 import docker.swarmkit.v1.NodeSpec;
 import docker.swarmkit.v1.ServiceSpec;
@@ -24,6 +26,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -35,6 +38,25 @@ import java.util.stream.Stream;
 record Scenario(SortedSet<NodeId> lost, SortedSet<NodeId> drained, Deployment deployment) {
   static Scenario draining(NodeId node) {
     return new Scenario(new TreeSet<>(), new TreeSet<>(Set.of(node)), Deployment.NONE);
+  }
+
+  static Scenario deploying(Snapshot snapshot, DeployControl.Preview preview) {
+    List<StackPlan.Service> services = preview.plan().getServicesList();
+    List<ServiceId> removed =
+        services.stream()
+            .filter(each -> !each.hasAfter())
+            .flatMap(each -> snapshot.servicesByName().find(each.getName()).stream())
+            .toList();
+    List<ServiceSpec> specs =
+        services.stream()
+            .filter(StackPlan.Service::hasAfter)
+            .map(StackPlan.Service::getAfter)
+            .toList();
+    return new Scenario(
+        new TreeSet<>(),
+        new TreeSet<>(),
+        new Deployment(
+            List.of(), List.of(), List.of(), removed, specs, Optional.of(preview.changes())));
   }
 
   static Scenario of(Snapshot snapshot, WhatIfRequest request) throws RejectedException {
@@ -54,7 +76,8 @@ record Scenario(SortedSet<NodeId> lost, SortedSet<NodeId> drained, Deployment de
             request.getSecretsList(),
             request.getConfigsList(),
             removed,
-            specs));
+            specs,
+            Optional.empty()));
   }
 
   Scenario alsoLosing(NodeId node) {

@@ -1,5 +1,6 @@
 package dev.swarm.core.whatif;
 
+import dev.swarm.core.deploy.DeployController;
 import dev.swarm.core.loop.Controllers;
 import dev.swarm.core.loop.Rules;
 import dev.swarm.core.plan.Key;
@@ -67,7 +68,8 @@ final class SimulatedRules implements Rules {
 
   @Override
   public Plan reconcile(Snapshot snapshot, Key key, Instant now) {
-    if (quarantined.contains(key)) {
+    // A simulated job never completes, so a deploy that waits for one would time out.
+    if (quarantined.contains(key) || key instanceof DeployController.StackKey) {
       return Plan.NOTHING;
     }
     Plan plan = Controllers.ALL.reconcile(snapshot, key, now);

@@ -2,6 +2,8 @@ package dev.swarm.core.whatif;
 
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.control.service.MountWarnings;
+import dev.swarm.core.deploy.DeployControl;
+import dev.swarm.core.deploy.StackPlans;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Service;
@@ -15,6 +17,7 @@ import dev.swarm.v1.PendingTask;
 import dev.swarm.v1.PredictedQuorum;
 import dev.swarm.v1.Prediction;
 import dev.swarm.v1.PredictionOrBuilder;
+import dev.swarm.v1.StackPlan;
 import dev.swarm.v1.VolumeLeft;
 import dev.swarm.v1.WhatIfRequest;
 import docker.swarmkit.v1.ServiceSpec;
@@ -70,6 +73,21 @@ public final class WhatIf {
   }
 
   /**
+   * Completes the plan of a deploy with its effect on tasks.
+   *
+   * @param timedOut polled often; once it is true, the prediction ends as incomplete
+   */
+  public static StackPlan deploy(
+      Snapshot snapshot, DeployControl.Preview preview, Instant now, BooleanSupplier timedOut)
+      throws RejectedException {
+    requireOrchestration(snapshot);
+    return StackPlans.withPrediction(
+        preview.plan(),
+        new WhatIf(snapshot, Map.of(), now, timedOut)
+            .predict(Scenario.deploying(snapshot, preview)));
+  }
+
+  /**
    * Predicts the effect of the request's events.
    *
    * @param managers the Raft voters, and whether each is reachable
@@ -110,6 +128,10 @@ public final class WhatIf {
               "the what-if request names %d objects: the limit is %d"
                   .formatted(objects, OBJECTS_MAX)));
     }
+    requireOrchestration(snapshot);
+  }
+
+  private static void requireOrchestration(Snapshot snapshot) throws RejectedException {
     Optional<OrchestrationPause> pause = OrchestrationPause.of(snapshot);
     if (pause.isPresent()) {
       throw new RejectedException(Refuse.precondition(pause.get().refusal("simulate")));

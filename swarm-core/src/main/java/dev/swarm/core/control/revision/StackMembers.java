@@ -9,18 +9,18 @@ import java.util.Comparator;
 import java.util.List;
 
 /** Finds and compares the services of a stack, which only a label identifies. */
-final class StackMembers {
+public final class StackMembers {
   static final String LABEL = "com.docker.stack.namespace";
 
   private StackMembers() {}
 
   /** Returns the stack of an object; empty text if it belongs to none. */
-  static String stackOf(Annotations annotations) {
+  public static String stackOf(Annotations annotations) {
     return annotations.getLabelsOrDefault(LABEL, "");
   }
 
   /** Returns the stack's services, sorted by name. */
-  static List<Service> services(Snapshot snapshot, String stack) {
+  public static List<Service> services(Snapshot snapshot, String stack) {
     return snapshot.services().stream()
         .filter(service -> stackOf(service.spec().getAnnotations()).equals(stack))
         .sorted(Comparator.comparing(Service::name))

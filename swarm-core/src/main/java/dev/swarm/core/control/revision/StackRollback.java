@@ -2,6 +2,7 @@ package dev.swarm.core.control.revision;
 
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.control.revision.RollbackTarget.Step;
+import dev.swarm.core.control.service.PortHandover;
 import dev.swarm.core.control.service.ServiceControl;
 import dev.swarm.core.model.Payload;
 import dev.swarm.core.model.Service;
@@ -15,7 +16,6 @@ import dev.swarm.v1.ServiceOutcome;
 import dev.swarm.v1.StackRevision;
 import dev.swarm.v1.StackRevision.Status;
 import docker.swarmkit.v1.CreateServiceRequest;
-import docker.swarmkit.v1.ServiceSpec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -89,7 +89,7 @@ final class StackRollback {
 
   /**
    * Restores the services and returns the first failure. A rejected service is retried after the
-   * others, because one of them may hold its published port.
+   * others, because its placement rules may conflict with their current ones.
    */
   private Optional<String> restoreServices() {
     List<Step> open = target.steps();
@@ -111,10 +111,21 @@ final class StackRollback {
   }
 
   private Optional<Rejection> restore(Step step) {
-    Optional<Service> live = step.service();
+    for (Step other : target.steps()) {
+      staged
+          .snapshot()
+          .serviceNamed(name(other))
+          .filter(owner -> other != step && PortHandover.blocks(owner, step.spec()))
+          .ifPresent(
+              owner -> {
+                var _ = staged.update(owner, PortHandover.release(owner, step.spec()));
+              });
+    }
+    Optional<Service> live =
+        step.service().flatMap(old -> staged.snapshot().services().find(old.id()));
     Optional<Rejection> refused =
         live.isPresent()
-            ? staged.update(live.get(), withExplicitAddresses(step.spec(), live.get()))
+            ? staged.update(live.get(), HostAddresses.explicit(step.spec(), live.get().spec()))
             : staged.run(
                 ServiceControl.create(
                     CreateServiceRequest.newBuilder().setSpec(step.spec()).build()));
@@ -122,24 +133,12 @@ final class StackRollback {
       return refused;
     }
     if (live.isPresent()) {
-      reply.addServices(staged.outcomeOfUpdate(live.get()));
+      reply.addServices(staged.outcomeOfUpdate(step.service().orElseThrow()));
     } else {
       report(
           ServiceOutcome.Action.CREATED, staged.snapshot().serviceNamed(name(step)).orElseThrow());
     }
     return Optional.empty();
-  }
-
-  /** In an update, a port without a host address would keep the live one. */
-  private static ServiceSpec withExplicitAddresses(ServiceSpec spec, Service live) {
-    if (!spec.hasEndpoint() || !HostAddresses.anyIn(live.spec().getEndpoint().getPortsList())) {
-      return spec;
-    }
-    ServiceSpec.Builder explicit = spec.toBuilder();
-    explicit.getEndpointBuilder().getPortsBuilderList().stream()
-        .filter(port -> port.getHostIp().isEmpty())
-        .forEach(port -> port.setHostIp(HostAddresses.ALL));
-    return explicit.build();
   }
 
   /** Gives each of the stack's own restored versions its original name back. */

@@ -22,36 +22,47 @@ import java.util.Optional;
  * Collects the changes of a request that has several steps. Each step sees the earlier steps'
  * changes, and the request commits all of them or none.
  */
-final class StagedChanges {
+public final class StagedChanges {
   private final Decision.Context context;
   private final List<Change> changes = new ArrayList<>();
   private Snapshot snapshot;
 
-  StagedChanges(Snapshot draft, Decision.Context context) {
+  public StagedChanges(Snapshot draft, Decision.Context context) {
     this.snapshot = draft;
     this.context = context;
   }
 
-  Snapshot snapshot() {
+  public Snapshot snapshot() {
     return snapshot;
   }
 
-  Instant now() {
+  public Instant now() {
     return context.now();
   }
 
-  void add(Change change) {
+  public void add(Change change) {
     snapshot = snapshot.apply(context.index(), context.now(), List.of(change)).snapshot();
     changes.add(change);
   }
 
   /** Adds the changes of another request, or returns its rejection. */
   Optional<Rejection> run(Decision<?> decision) {
+    try {
+      var _ = submit(decision);
+      return Checks.OK;
+    } catch (Rejection.RejectedException e) {
+      return Optional.of(e.rejection());
+    }
+  }
+
+  /** Adds the changes of another request, and returns its reply. */
+  public <R> R submit(Decision<R> decision) throws Rejection.RejectedException {
     return switch (decision.decide(snapshot, context)) {
-      case Verdict.Rejected<?> rejected -> Optional.of(rejected.rejection());
-      case Verdict.Accepted<?> accepted -> {
+      case Verdict.Rejected<R> rejected ->
+          throw new Rejection.RejectedException(rejected.rejection());
+      case Verdict.Accepted<R> accepted -> {
         accepted.changes().forEach(this::add);
-        yield Checks.OK;
+        yield accepted.reply().apply(snapshot);
       }
     };
   }
@@ -75,6 +86,10 @@ final class StagedChanges {
         .setService(ToWire.service(after))
         .setBefore(ToWire.service(before))
         .build();
+  }
+
+  public List<Change> changes() {
+    return changes;
   }
 
   <R> Verdict<R> accept(R reply) {

@@ -47,7 +47,8 @@ public final class SchedulingWarnings {
     return warnings;
   }
 
-  private static boolean allows(Node node, Set<Privilege> needed) {
+  /** Whether the node's daemon allows all of the privileges. */
+  public static boolean allows(Node node, Set<Privilege> needed) {
     return node.description().getEngine().getPluginsList().stream()
         .filter(plugin -> plugin.getType().equals(Privilege.PLUGIN_TYPE))
         .flatMap(plugin -> Privilege.withKey(plugin.getName()).stream())

@@ -6,6 +6,7 @@ import dev.swarm.cli.client.command.compose.YamlValue.Scalar;
 import dev.swarm.cli.client.command.spec.FlagValueParsers;
 import dev.swarm.cli.client.command.spec.JsonFieldEditor;
 import dev.swarm.cli.http.Json;
+import dev.swarm.core.deploy.StackNamespace;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

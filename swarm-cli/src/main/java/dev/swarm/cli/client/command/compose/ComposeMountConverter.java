@@ -5,6 +5,7 @@ import dev.swarm.cli.client.command.compose.YamlValue.Mapping;
 import dev.swarm.cli.client.command.compose.YamlValue.Scalar;
 import dev.swarm.cli.client.command.spec.JsonFieldEditor;
 import dev.swarm.cli.http.Json;
+import dev.swarm.core.deploy.StackNamespace;
 import dev.swarm.core.text.NumberParser;
 import java.util.ArrayList;
 import java.util.List;

@@ -6,6 +6,7 @@ import dev.swarm.cli.client.command.compose.YamlValue.Scalar;
 import dev.swarm.cli.client.command.secret.SecretOrConfigKind;
 import dev.swarm.cli.client.command.spec.JsonFieldEditor;
 import dev.swarm.cli.http.Json;
+import dev.swarm.core.deploy.StackNamespace;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

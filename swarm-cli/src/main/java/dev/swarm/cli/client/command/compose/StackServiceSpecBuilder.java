@@ -6,6 +6,7 @@ import dev.swarm.cli.client.command.spec.JsonFieldEditor;
 import dev.swarm.cli.client.command.spec.ObjectIdResolver;
 import dev.swarm.cli.client.command.spec.PublishedPortParser;
 import dev.swarm.cli.http.Json;
+import dev.swarm.core.deploy.StackNamespace;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -2,11 +2,11 @@ package dev.swarm.cli.client.command.stack;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.swarm.cli.client.command.compose.StackNamespace;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.spec.JsonFieldEditor;
 import dev.swarm.cli.http.DaemonErrorException;
 import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.core.deploy.StackNamespace;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.spec.ContainerOption;
 import dev.swarm.core.spec.PlacementRules;

@@ -1,12 +1,12 @@
 package dev.swarm.cli.client.command.stack;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.swarm.cli.client.command.compose.StackNamespace;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.render.StackHistoryFormatter;
 import dev.swarm.cli.terminal.Flag;
+import dev.swarm.core.deploy.StackNamespace;
 import java.io.IOException;
 import java.util.List;
 import java.util.OptionalLong;

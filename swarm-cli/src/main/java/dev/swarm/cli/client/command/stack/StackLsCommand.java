@@ -2,7 +2,6 @@ package dev.swarm.cli.client.command.stack;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.swarm.cli.client.command.compose.StackNamespace;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
@@ -10,6 +9,7 @@ import dev.swarm.cli.client.render.StackTableFormatter;
 import dev.swarm.cli.http.Json;
 import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.terminal.Flag;
+import dev.swarm.core.deploy.StackNamespace;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

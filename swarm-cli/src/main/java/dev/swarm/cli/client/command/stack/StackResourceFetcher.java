@@ -2,11 +2,11 @@ package dev.swarm.cli.client.command.stack;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.swarm.cli.client.command.compose.StackNamespace;
 import dev.swarm.cli.client.command.flag.UsageError;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.http.Json;
 import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.core.deploy.StackNamespace;
 import java.io.IOException;
 
 /** Fetches the services, networks and other objects that belong to a stack. */

@@ -2,13 +2,13 @@ package dev.swarm.cli.client.command.stack;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.swarm.cli.client.command.compose.StackNamespace;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.service.ConvergenceWaiter.WatchedService;
 import dev.swarm.cli.client.command.service.RevisionReplies;
 import dev.swarm.cli.http.DaemonErrorException;
 import dev.swarm.cli.http.Json;
 import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.core.deploy.StackNamespace;
 import java.io.IOException;
 import java.util.List;
 import java.util.OptionalLong;

@@ -1,13 +1,13 @@
 package dev.swarm.cli.client.command.stack;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.swarm.cli.client.command.compose.StackNamespace;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.framework.ListCommandFlags;
 import dev.swarm.cli.client.render.ServiceTableFormatter;
 import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.core.deploy.StackNamespace;
 import java.io.IOException;
 import java.util.List;
 

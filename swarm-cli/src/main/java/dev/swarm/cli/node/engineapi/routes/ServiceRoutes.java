@@ -7,11 +7,7 @@ import dev.swarm.cli.node.engineapi.http.ApiErrorException;
 import dev.swarm.cli.node.engineapi.http.ApiExchange;
 import dev.swarm.cli.node.engineapi.http.QueryFilters;
 import dev.swarm.cli.node.engineapi.proxy.LocalEngineClient;
-import dev.swarm.core.control.service.AttachmentWarnings;
-import dev.swarm.core.control.service.HostAddressWarning;
-import dev.swarm.core.control.service.LocalVolumeWarning;
-import dev.swarm.core.control.service.MountWarnings;
-import dev.swarm.core.control.service.SchedulingWarnings;
+import dev.swarm.core.control.service.ServiceWarnings;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.port.IdSource;
 import dev.swarm.core.spec.RescheduleDelay;
@@ -33,7 +29,6 @@ import docker.swarmkit.v1.Version;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -166,12 +161,8 @@ final class ServiceRoutes {
 
   private ObjectNode withWarnings(
       ObjectNode reply, Service service, Map<String, Network> networks) {
-    List<String> warnings = new ArrayList<>(AttachmentWarnings.of(service.getSpec(), networks));
-    LocalVolumeWarning.of(service.getSpec(), this::nodes, this::rescheduleDefault)
-        .ifPresent(warnings::add);
-    MountWarnings.ofStartFirst(service.getSpec()).ifPresent(warnings::add);
-    HostAddressWarning.of(service, this::nodes).ifPresent(warnings::add);
-    warnings.addAll(SchedulingWarnings.of(service.getSpec(), this::nodes, this::exists));
+    List<String> warnings =
+        ServiceWarnings.of(service, networks, this::nodes, this::rescheduleDefault, this::exists);
     reply.putNull("Warnings");
     if (!warnings.isEmpty()) {
       warnings.forEach(reply.putArray("Warnings")::add);

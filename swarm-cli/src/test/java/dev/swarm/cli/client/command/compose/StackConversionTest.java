@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.cli.client.command.spec.ObjectIdResolver;
 import dev.swarm.cli.http.Json;
+import dev.swarm.core.deploy.StackNamespace;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -1,16 +1,10 @@
-package dev.swarm.cli.client.command.compose;
+package dev.swarm.core.deploy;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.swarm.cli.client.command.compose.YamlValue.Mapping;
-import dev.swarm.cli.client.command.spec.JsonFieldEditor;
+import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Optional;
 import java.util.regex.Pattern;
 
-/**
- * A stack's name, used to prefix and label its services, networks and other objects. The swarm
- * stores no stack object, only these labels.
- */
+/** A stack's name, used to prefix and label its services, networks and other objects. */
 public record StackNamespace(String name) {
   private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9][a-zA-Z0-9_-]*");
 
@@ -48,26 +42,10 @@ public record StackNamespace(String name) {
     return outer.startsWith(prefix) ? outer.substring(prefix.length()) : outer;
   }
 
-  /**
-   * Returns the name in the swarm of the Compose network, volume, secret or config {@code inner}:
-   * its {@code name:} value if set, else {@code inner}, prefixed with the stack's name unless it is
-   * external.
-   */
-  String resolve(String inner, Mapping declared) {
-    Optional<String> given = declared.text("name");
-    return given.orElseGet(() -> declared.on("external") ? inner : scope(inner));
-  }
-
-  /**
-   * Sets {@code Labels} in a JSON spec to {@code labels} plus {@code com.docker.stack.namespace}.
-   */
-  void label(ObjectNode node, Map<String, String> labels) {
-    ObjectNode all = node.putObject("Labels");
-    labels.forEach(all::put);
+  /** Returns {@code labels} with the label that names this stack. */
+  public Map<String, String> labelled(Map<String, String> labels) {
+    Map<String, String> all = new LinkedHashMap<>(labels);
     all.put(LABEL, name);
-  }
-
-  static void setMap(ObjectNode node, String field, Map<String, String> values) {
-    JsonFieldEditor.setMap(node, field, values);
+    return all;
   }
 }

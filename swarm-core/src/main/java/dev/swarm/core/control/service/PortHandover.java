@@ -1,0 +1,61 @@
+package dev.swarm.core.control.service;
+
+import dev.swarm.core.model.Service;
+import dev.swarm.core.spec.HostAddresses;
+import docker.swarmkit.v1.PortConfig;
+import docker.swarmkit.v1.ServiceSpec;
+import java.util.List;
+
+/**
+ * Moves a published port between two services that one operation changes. The old owner gives the
+ * port up in an update of its own, so that two services can also swap ports, and so that the
+ * automatic rollback of its next update does not claim the port again.
+ */
+public final class PortHandover {
+  private PortHandover() {}
+
+  /** Whether the service has a port that keeps {@code other} from being published. */
+  public static boolean blocks(Service owner, ServiceSpec other) {
+    return owner.endpoint().getPortsList().stream().anyMatch(port -> conflicts(port, other));
+  }
+
+  /** Whether both specs ask for a port that only one service can have. */
+  public static boolean conflict(ServiceSpec spec, ServiceSpec other) {
+    return spec.getEndpoint().getPortsList().stream().anyMatch(port -> conflicts(port, other));
+  }
+
+  /** Returns the owner's spec without the ports that {@code successor} needs. */
+  public static ServiceSpec release(Service owner, ServiceSpec successor) {
+    List<PortConfig> released =
+        owner.endpoint().getPortsList().stream()
+            .filter(port -> conflicts(port, successor))
+            .toList();
+    ServiceSpec.Builder spec = owner.spec().toBuilder();
+    // The label must not name a port that is gone, so its addresses move into the ports.
+    spec.getAnnotationsBuilder().removeLabels(HostAddresses.LABEL);
+    spec.getEndpointBuilder().clearPorts();
+    HostAddresses.ports(owner.spec()).stream()
+        .filter(port -> released.stream().noneMatch(allocated -> isAllocatedAs(port, allocated)))
+        .forEach(spec.getEndpointBuilder()::addPorts);
+    return HostAddresses.explicit(spec.build(), owner.spec());
+  }
+
+  private static boolean isAllocatedAs(PortConfig port, PortConfig allocated) {
+    return port.getProtocol() == allocated.getProtocol()
+        && (port.getPublishedPort() == 0
+            ? port.getTargetPort() == allocated.getTargetPort()
+            : port.getPublishedPort() == allocated.getPublishedPort());
+  }
+
+  /** Two host-mode ports conflict only on one node, which the scheduler prevents. */
+  private static boolean conflicts(PortConfig port, ServiceSpec other) {
+    return port.getPublishedPort() != 0
+        && other.getEndpoint().getPortsList().stream()
+            .anyMatch(
+                wanted ->
+                    wanted.getPublishedPort() == port.getPublishedPort()
+                        && wanted.getProtocol() == port.getProtocol()
+                        && (wanted.getPublishMode() == PortConfig.PublishMode.INGRESS
+                            || port.getPublishMode() == PortConfig.PublishMode.INGRESS));
+  }
+}

@@ -1,0 +1,227 @@
+package dev.swarm.core.deploy;
+
+import dev.swarm.core.control.Refuse;
+import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.core.model.Service;
+import dev.swarm.core.plan.Decision;
+import dev.swarm.core.plan.Rejection.RejectedException;
+import dev.swarm.core.plan.Verdict;
+import dev.swarm.core.store.Change;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.v1.DeployRequest;
+import dev.swarm.v1.DeployResponse;
+import dev.swarm.v1.DeployStatus;
+import dev.swarm.v1.Deployment;
+import dev.swarm.v1.GetDeployRequest;
+import dev.swarm.v1.StackPlan;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/** Handles the requests that start, preview, report and end the deploy of a stack. */
+public final class DeployControl {
+  /** The objects of a larger request are stored in Raft entries of their own. */
+  private static final int UPLOAD_BYTES = 256 << 10;
+
+  private static final int EARLIER_IDS_MAX = 32;
+
+  private DeployControl() {}
+
+  /**
+   * An accepted deploy.
+   *
+   * @param kept the services whose tasks the deploy does not replace
+   */
+  public record Started(DeployResponse response, List<Service> kept) {}
+
+  /**
+   * A dry run.
+   *
+   * @param changes what the deploy would write, apart from its own record
+   */
+  public record Preview(DryRun run, StackPlan plan, List<Change> changes) {}
+
+  /** Runs the deploy on a private copy of the state. */
+  public static Preview preview(Snapshot snapshot, DeployRequest request, Instant now)
+      throws RejectedException {
+    StagedCluster trial = trial(snapshot, request.getStack(), now);
+    DryRun run = dryRun(trial, request);
+    return new Preview(
+        run, run.plan().toBuilder().addAllWarnings(trial.warnings()).build(), trial.changes());
+  }
+
+  private static StagedCluster trial(Snapshot snapshot, String stack, Instant now) {
+    return new StagedCluster(stack, snapshot, StoredDeploys.trial(snapshot, now));
+  }
+
+  private static DryRun dryRun(StagedCluster trial, DeployRequest request)
+      throws RejectedException {
+    requireLevel(trial.snapshot());
+    if (!DeployRequests.fits(request)) {
+      throw new RejectedException(DeployRequests.tooLarge());
+    }
+    return DryRun.of(request, trial);
+  }
+
+  private static void requireLevel(Snapshot snapshot) throws RejectedException {
+    if (snapshot.featureLevel() < FeatureLevel.DEPLOYS) {
+      throw new RejectedException(
+          Refuse.unimplemented(
+              "the managers run deploys from feature level %d, but the swarm is at level %d: upgrade all managers"
+                  .formatted(FeatureLevel.DEPLOYS, snapshot.featureLevel())));
+    }
+  }
+
+  /** Whether a request needs {@link #uploads}. */
+  public static boolean isLarge(DeployRequest request) {
+    return request.getSerializedSize() > UPLOAD_BYTES;
+  }
+
+  /**
+   * Returns the requests that store the objects of a large stack, to submit before {@link #start}.
+   * The objects have no effect until then, and expire if the deploy does not start.
+   *
+   * @throws RejectedException if the deploy would be rejected
+   */
+  public static List<Decision<Boolean>> uploads(
+      Snapshot snapshot, DeployRequest request, Instant now) throws RejectedException {
+    List<Decision<Boolean>> uploads = new ArrayList<>();
+    if (!isRepeated(snapshot, request)) {
+      DryRun run = dryRun(trial(snapshot, request.getStack(), now), request);
+      for (String key : StoredDeploys.neededKeys(run.start(now))) {
+        Change put =
+            StoredDeploys.putPart(
+                request.getStack(), request.getId(), key, run.part(key).orElseThrow());
+        uploads.add((_, _) -> Verdict.accept(List.of(put), _ -> true));
+      }
+    }
+    return uploads;
+  }
+
+  /** Validates a deploy, supersedes the stack's running deploy, and takes the first steps. */
+  public static Decision<Started> start(DeployRequest request) {
+    return (draft, context) -> {
+      if (isRepeated(draft, request)) {
+        return Verdict.accept(List.of(), after -> started(after, request, List.of(), List.of()));
+      }
+      try {
+        return start(request, draft, context);
+      } catch (RejectedException e) {
+        return Verdict.reject(e.rejection());
+      }
+    };
+  }
+
+  private static boolean isRepeated(Snapshot snapshot, DeployRequest request) {
+    return ids(snapshot, request.getStack()).anyMatch(request.getId()::equals);
+  }
+
+  private static Stream<String> ids(Snapshot snapshot, String stack) {
+    return StoredDeploys.find(snapshot, stack).stream()
+        .flatMap(
+            deploy ->
+                Stream.concat(Stream.of(deploy.getId()), deploy.getEarlierIdsList().stream()));
+  }
+
+  private static Verdict<Started> start(
+      DeployRequest request, Snapshot draft, Decision.Context context) throws RejectedException {
+    String stack = request.getStack();
+    StagedCluster trial = trial(draft, stack, context.now());
+    DryRun run = dryRun(trial, request);
+    Deployment deploy =
+        run.start(context.now()).toBuilder()
+            .setStartVersion(context.index())
+            .addAllEarlierIds(ids(draft, stack).limit(EARLIER_IDS_MAX).toList())
+            .build();
+    StagedCluster cluster = new StagedCluster(stack, draft, context);
+    // The controller applies a stack whose changes need several Raft entries.
+    if (!trial.isFull() && !isLarge(request)) {
+      deploy =
+          DeployRun.advance(deploy, cluster, run::part, context.now()).status().getDeployment();
+    }
+    List<Change> changes = new ArrayList<>(cluster.changes());
+    for (String key : StoredDeploys.neededKeys(deploy)) {
+      if (StoredDeploys.part(draft, deploy, key).isEmpty()) {
+        changes.add(StoredDeploys.putPart(stack, deploy.getId(), key, run.part(key).orElseThrow()));
+      }
+    }
+    changes.addAll(StoredDeploys.replace(draft, stack, Optional.of(deploy)));
+    List<Service> kept = run.keptServices();
+    return Verdict.accept(changes, after -> started(after, request, trial.warnings(), kept));
+  }
+
+  private static Started started(
+      Snapshot after, DeployRequest request, List<String> warnings, List<Service> kept) {
+    DeployStatus status =
+        DeployReport.of(current(after, request.getStack(), request.getId()), List.of());
+    return new Started(
+        DeployResponse.newBuilder().setStatus(status).addAllWarnings(warnings).build(), kept);
+  }
+
+  private static Deployment current(Snapshot snapshot, String stack, String id) {
+    return StoredDeploys.find(snapshot, stack)
+        .filter(deploy -> id.isEmpty() || deploy.getId().equals(id))
+        .orElseGet(
+            () ->
+                Deployment.newBuilder()
+                    .setStack(stack)
+                    .setId(id)
+                    .setState(Deployment.State.SUPERSEDED)
+                    .build());
+  }
+
+  public static DeployStatus status(Snapshot snapshot, GetDeployRequest request, Instant now)
+      throws RejectedException {
+    requireLevel(snapshot);
+    String stack = request.getStack();
+    if (StoredDeploys.find(snapshot, stack).isEmpty()) {
+      throw new RejectedException(
+          Refuse.missing(
+              "stack %s has no deploy: the stack was removed, or was not deployed with 'swarm stack deploy'"
+                  .formatted(stack)));
+    }
+    return DeployReport.of(current(snapshot, stack, request.getId()), trial(snapshot, stack, now));
+  }
+
+  /** Makes a request that takes over a stack, such as a rollback, supersede its running deploy. */
+  public static <R> Decision<R> superseding(String stack, Decision<R> request) {
+    return andThen(
+        request,
+        draft ->
+            StoredDeploys.find(draft, stack)
+                .filter(DeployReport::isActive)
+                .map(
+                    deploy ->
+                        deploy.toBuilder()
+                            .clearPending()
+                            .setState(Deployment.State.SUPERSEDED)
+                            .build())
+                .map(ended -> StoredDeploys.replace(draft, stack, Optional.of(ended))));
+  }
+
+  /** Makes a request that removes a stack's history also remove its deploy. */
+  public static <R> Decision<R> forgetting(String stack, Decision<R> request) {
+    return andThen(
+        request,
+        draft ->
+            StoredDeploys.find(draft, stack)
+                .map(_ -> StoredDeploys.replace(draft, stack, Optional.empty())));
+  }
+
+  private static <R> Decision<R> andThen(
+      Decision<R> request, Function<Snapshot, Optional<List<Change>>> more) {
+    return (draft, context) -> {
+      Verdict<R> verdict = request.decide(draft, context);
+      return verdict instanceof Verdict.Accepted<R> accepted
+          ? Verdict.accept(
+              Stream.concat(
+                      accepted.changes().stream(), more.apply(draft).orElse(List.of()).stream())
+                  .toList(),
+              accepted.reply())
+          : verdict;
+    };
+  }
+}

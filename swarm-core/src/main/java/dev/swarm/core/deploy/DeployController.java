@@ -1,0 +1,164 @@
+package dev.swarm.core.deploy;
+
+import dev.swarm.core.control.revision.StackMembers;
+import dev.swarm.core.deploy.DeployController.StackKey;
+import dev.swarm.core.model.Cause;
+import dev.swarm.core.model.Deploy;
+import dev.swarm.core.model.DeployPart;
+import dev.swarm.core.model.Meta;
+import dev.swarm.core.model.Service;
+import dev.swarm.core.model.Task;
+import dev.swarm.core.plan.Command;
+import dev.swarm.core.plan.Controller;
+import dev.swarm.core.plan.Decision;
+import dev.swarm.core.plan.Key;
+import dev.swarm.core.plan.Plan;
+import dev.swarm.core.store.Change;
+import dev.swarm.core.store.Delta;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.StoredKinds;
+import dev.swarm.core.store.Table;
+import dev.swarm.v1.Deployment;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/** The controller that finishes each stack's deploy, and removes what deploys leave behind. */
+public final class DeployController implements Controller<StackKey> {
+  /** How long uploaded objects wait for their deploy, and a removed stack's deploy is kept. */
+  static final Duration RETENTION = Duration.ofMinutes(10);
+
+  /** The work queue key for the deploy of one stack. */
+  public record StackKey(String stack) implements Key {
+    @Override
+    public String describe(Snapshot snapshot) {
+      return "the deploy of stack " + stack;
+    }
+  }
+
+  @Override
+  public Class<StackKey> keys() {
+    return StackKey.class;
+  }
+
+  @Override
+  public Stream<StackKey> all(Snapshot snapshot) {
+    return Stream.concat(
+            snapshot.table(StoredKinds.DEPLOYS).keys().stream(),
+            snapshot.table(StoredKinds.DEPLOY_PARTS).stream().map(DeployPart::stack))
+        .distinct()
+        .sorted()
+        .map(StackKey::new);
+  }
+
+  @Override
+  public void wake(Snapshot now, Delta delta, Consumer<? super StackKey> wake) {
+    delta
+        .of(StoredKinds.DEPLOY_PARTS)
+        .forEach(part -> wake.accept(new StackKey(part.latest().stack())));
+    Table<String, Deploy> deploys = now.table(StoredKinds.DEPLOYS);
+    if (deploys.isEmpty()) {
+      return;
+    }
+    delta
+        .of(StoredKinds.DEPLOYS)
+        .forEach(deploy -> wake.accept(new StackKey(deploy.latest().id())));
+    for (Delta.Changed<Service> service : delta.services()) {
+      Stream.concat(service.before().stream(), service.after().stream())
+          .map(each -> StackMembers.stackOf(each.spec().getAnnotations()))
+          .filter(deploys::contains)
+          .map(StackKey::new)
+          .forEach(wake);
+    }
+    for (Delta.Changed<Task> task : delta.tasks()) {
+      Service service = now.services().get(task.latest().serviceId());
+      Deploy deploy =
+          service == null
+              ? null
+              : deploys.get(StackMembers.stackOf(service.spec().getAnnotations()));
+      if (deploy != null && DeployReport.isActive(deploy.deployment())) {
+        wake.accept(new StackKey(deploy.id()));
+      }
+    }
+    if (delta.nodes().stream().anyMatch(Delta::concernsTasks)) {
+      deploys.stream()
+          .filter(deploy -> DeployReport.isActive(deploy.deployment()))
+          .map(Deploy::id)
+          .sorted()
+          .map(StackKey::new)
+          .forEach(wake);
+    }
+  }
+
+  @Override
+  public Plan reconcile(Snapshot snapshot, StackKey key, Instant now) {
+    Plan.Builder plan = Plan.builder();
+    Optional<Deploy> stored = snapshot.table(StoredKinds.DEPLOYS).find(key.stack());
+    Set<String> needed =
+        stored.map(deploy -> StoredDeploys.neededIds(deploy.deployment())).orElse(Set.of());
+    snapshot.table(StoredKinds.DEPLOY_PARTS).stream()
+        .filter(part -> part.stack().equals(key.stack()) && !needed.contains(part.id()))
+        .sorted(Comparator.comparing(DeployPart::id))
+        .forEach(
+            part ->
+                expire(
+                    part.meta(),
+                    new Change.Remove(StoredKinds.DEPLOY_PARTS, part.id()),
+                    now,
+                    plan));
+    if (stored.isEmpty()) {
+      return plan.build();
+    }
+    Deployment deploy = stored.get().deployment();
+    if (DeployReport.isActive(deploy)) {
+      advance(snapshot, deploy, now, plan);
+    } else if (StackMembers.services(snapshot, key.stack()).isEmpty()) {
+      expire(stored.get().meta(), new Change.Remove(StoredKinds.DEPLOYS, key.stack()), now, plan);
+    }
+    return plan.build();
+  }
+
+  private static void expire(Meta meta, Change removal, Instant now, Plan.Builder plan) {
+    Instant due = meta.updatedAt().plus(RETENTION);
+    if (now.isBefore(due)) {
+      plan.wakeAt(due);
+    } else {
+      plan.add(new Command.Make(removal, Cause.Plain.NONE));
+    }
+  }
+
+  /** Runs the deploy once to see whether it can move, and again with real IDs if so. */
+  private static void advance(
+      Snapshot snapshot, Deployment deploy, Instant now, Plan.Builder plan) {
+    DeployRun.Result trial =
+        run(
+            deploy,
+            new StagedCluster(deploy.getStack(), snapshot, StoredDeploys.trial(snapshot, now)),
+            now);
+    plan.wakeAt(trial.wakeAt());
+    if (!trial.status().getDeployment().equals(deploy)) {
+      plan.add(
+          new Command.Draw(
+              (draft, at, ids) -> {
+                StagedCluster cluster =
+                    new StagedCluster(
+                        deploy.getStack(), draft, new Decision.Context(at, draft.index() + 1, ids));
+                Deployment next = run(deploy, cluster, at).status().getDeployment();
+                return Stream.concat(
+                        cluster.changes().stream(),
+                        StoredDeploys.replace(draft, deploy.getStack(), Optional.of(next)).stream())
+                    .toList();
+              },
+              Cause.Plain.UPDATE_GOES_ON));
+    }
+  }
+
+  private static DeployRun.Result run(Deployment deploy, StagedCluster cluster, Instant now) {
+    return DeployRun.advance(
+        deploy, cluster, key -> StoredDeploys.part(cluster.snapshot(), deploy, key), now);
+  }
+}

@@ -1,0 +1,134 @@
+package dev.swarm.core.deploy;
+
+import dev.swarm.core.spec.RestartPolicy;
+import dev.swarm.core.spec.ServiceMode;
+import dev.swarm.v1.Dependency;
+import dev.swarm.v1.ServiceProgressRequest.Goal;
+import dev.swarm.v1.StackService;
+import docker.swarmkit.v1.ServiceSpec;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BinaryOperator;
+import java.util.stream.Collectors;
+
+/** Groups the services of a stack into stages, by the length of their chains of dependencies. */
+public final class DeployOrder {
+  private static final List<Goal> WEAKEST_FIRST =
+      List.of(Goal.STARTED, Goal.RUNNING, Goal.CONVERGED, Goal.COMPLETED);
+
+  /**
+   * Services that are submitted together.
+   *
+   * @param after what the services of earlier stages must reach first
+   */
+  public record Stage(List<Dependency> after, List<StackService> services) {}
+
+  /** Thrown for a dependency that can never be met. */
+  public static final class InvalidDependency extends IllegalArgumentException {
+    private static final long serialVersionUID = 1;
+    private final String service;
+    private final String dependency;
+
+    private InvalidDependency(String service, String dependency, String message) {
+      super(message);
+      this.service = service;
+      this.dependency = dependency;
+    }
+
+    public String service() {
+      return service;
+    }
+
+    public String dependency() {
+      return dependency;
+    }
+  }
+
+  private final Map<String, StackService> services = new LinkedHashMap<>();
+  private final Map<String, Integer> depths = new HashMap<>();
+  private final StackNamespace stack;
+
+  private DeployOrder(StackNamespace stack, List<StackService> all) {
+    this.stack = stack;
+    all.forEach(service -> services.put(StackParts.name(service), service));
+  }
+
+  /**
+   * Returns the stages in deploy order.
+   *
+   * @throws InvalidDependency for a cycle, an unknown service, or a goal that it cannot reach
+   */
+  public static List<Stage> stages(StackNamespace stack, List<StackService> services) {
+    DeployOrder order = new DeployOrder(stack, services);
+    Map<Integer, List<StackService>> byDepth = new TreeMap<>();
+    for (StackService service : services) {
+      byDepth
+          .computeIfAbsent(order.depth(service, new ArrayList<>()), _ -> new ArrayList<>())
+          .add(service);
+    }
+    return byDepth.values().stream().map(DeployOrder::stage).toList();
+  }
+
+  private static Stage stage(List<StackService> services) {
+    Map<String, Dependency> after = new LinkedHashMap<>();
+    BinaryOperator<Dependency> stronger =
+        BinaryOperator.maxBy(Comparator.comparing(each -> WEAKEST_FIRST.indexOf(each.getGoal())));
+    services.forEach(
+        service ->
+            service.getAfterList().forEach(each -> after.merge(each.getService(), each, stronger)));
+    return new Stage(List.copyOf(after.values()), services);
+  }
+
+  private int depth(StackService service, List<String> path) {
+    String name = StackParts.name(service);
+    Integer known = depths.get(name);
+    if (known != null) {
+      return known;
+    }
+    path.add(name);
+    int depth = 0;
+    for (Dependency each : service.getAfterList()) {
+      depth = Math.max(depth, 1 + depth(checked(each, path), path));
+    }
+    path.removeLast();
+    depths.put(name, depth);
+    return depth;
+  }
+
+  private StackService checked(Dependency dependency, List<String> path) {
+    String name = dependency.getService();
+    String shown = stack.descope(name);
+    StackService found = services.get(name);
+    String problem;
+    if (found == null) {
+      problem = "undefined service \"%s\"; add it to the stack".formatted(shown);
+    } else if (path.contains(name)) {
+      String cycle =
+          path.stream()
+              .dropWhile(each -> !each.equals(name))
+              .map(stack::descope)
+              .collect(Collectors.joining(" -> "));
+      problem =
+          "dependency cycle: %s -> %s; remove one of these dependencies".formatted(cycle, shown);
+    } else if (dependency.getGoal() == Goal.COMPLETED && !ends(found.getSpec())) {
+      problem =
+          "service \"%s\" never completes, because its tasks are always restarted; give it \"deploy: {mode: replicated-job}\""
+              .formatted(shown);
+    } else if (dependency.getGoal() == Goal.UNRECOGNIZED) {
+      problem = "the goal for service \"%s\" is unknown".formatted(shown);
+    } else {
+      return found;
+    }
+    throw new InvalidDependency(path.getLast(), name, problem);
+  }
+
+  private static boolean ends(ServiceSpec spec) {
+    return ServiceMode.parse(spec).isJob()
+        || RestartPolicy.parse(spec.getTask()).condition() != RestartPolicy.Condition.ANY;
+  }
+}

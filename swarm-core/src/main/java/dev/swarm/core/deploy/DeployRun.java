@@ -1,0 +1,267 @@
+package dev.swarm.core.deploy;
+
+import dev.swarm.core.model.Service;
+import dev.swarm.core.plan.Rejection.RejectedException;
+import dev.swarm.core.progress.Progresses;
+import dev.swarm.core.spec.Durations;
+import dev.swarm.v1.DeployStatus;
+import dev.swarm.v1.DeployStep;
+import dev.swarm.v1.DeployStep.Kind;
+import dev.swarm.v1.Deployment;
+import dev.swarm.v1.Deployment.State;
+import dev.swarm.v1.Progress;
+import dev.swarm.v1.RollBackStackResponse;
+import dev.swarm.v1.ServiceProgress;
+import dev.swarm.v1.StackSpec;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/** Takes a deploy as far as it can go now: runs its steps, waits, fails and rolls back. */
+public final class DeployRun {
+  /** A rollback removes a new service with its logs, so clients get this long to read them. */
+  static final Duration LOG_GRACE = Duration.ofSeconds(2);
+
+  private static final int FAILURES_MAX = 10;
+  private static final int NAMES_MAX = 50;
+
+  private final Deployment.Builder deploy;
+  private final StackCluster cluster;
+  private final StepRunner runner;
+  private final Instant now;
+  private List<ServiceProgress> awaited = List.of();
+  private Instant wakeAt = Instant.MAX;
+
+  private DeployRun(
+      Deployment deploy,
+      StackCluster cluster,
+      Function<String, Optional<StackSpec>> parts,
+      Instant now) {
+    this.deploy = deploy.toBuilder();
+    this.cluster = cluster;
+    this.runner = new StepRunner(cluster, this.deploy, parts);
+    this.now = now;
+  }
+
+  /**
+   * The deploy after a run.
+   *
+   * @param wakeAt when to run it again even if no task changes
+   */
+  public record Result(DeployStatus status, Instant wakeAt) {}
+
+  /**
+   * Runs steps until one must wait, the deploy fails or ends, or the cluster is full.
+   *
+   * @param parts finds the stack's objects by their keys in {@link StackParts}
+   */
+  public static Result advance(
+      Deployment deploy,
+      StackCluster cluster,
+      Function<String, Optional<StackSpec>> parts,
+      Instant now) {
+    DeployRun run = new DeployRun(deploy, cluster, parts, now);
+    boolean more = true;
+    while (more && DeployReport.isActive(run.deploy) && !cluster.isFull()) {
+      more = run.step();
+    }
+    return new Result(DeployReport.of(run.deploy.build(), run.awaited), run.wakeAt);
+  }
+
+  /** Returns a deploy that only waits for a stack's rollback, and records its outcome. */
+  public static Deployment awaiting(
+      String stack, RollBackStackResponse rollback, Duration timeout, Instant now) {
+    return Deployment.newBuilder()
+        .setStack(stack)
+        .setTimeout(Durations.toWire(timeout))
+        .setTimedFrom(Durations.toWire(now))
+        .addAllDone(DeploySteps.ofRollback(rollback))
+        .addAllWarnings(rollback.getWarningsList())
+        .setRevision(rollback.getRecorded())
+        .addPending(DeploySteps.of(Kind.CONVERGE, stack))
+        .build();
+  }
+
+  /** Returns whether the next step may follow immediately. */
+  private boolean step() {
+    if (deploy.getPendingCount() == 0) {
+      end(true);
+      return false;
+    }
+    DeployStep next = deploy.getPending(0);
+    if (next.getKind() == Kind.WAIT || next.getKind() == Kind.CONVERGE) {
+      return await(next.getKind() == Kind.WAIT);
+    }
+    if (next.getKind() == Kind.RESTORE && !hasCome(Durations.toJava(deploy.getTimedFrom()))) {
+      return false;
+    }
+    try {
+      runner.run(next);
+      deploy.removePending(0);
+      return true;
+    } catch (RejectedException e) {
+      fail(
+          List.of(
+              ServiceProgress.newBuilder()
+                  .setProgress(Progresses.failed(runner.failure(next, e.getMessage())))
+                  .build()));
+      return false;
+    }
+  }
+
+  private boolean await(boolean forDependencies) {
+    awaited = DeployReport.progress(DeployReport.awaited(deploy), cluster);
+    List<ServiceProgress> failed = new ArrayList<>(inState(Progress.State.FAILED));
+    List<ServiceProgress> waiting = inState(Progress.State.WAITING);
+    Duration timeout = Durations.toJava(deploy.getTimeout());
+    // If a step depends on the outcome, the first failure decides. Otherwise all are reported.
+    boolean decided =
+        waiting.isEmpty() || (!failed.isEmpty() && (forDependencies || mayRollBack()));
+    if (!decided
+        && !timeout.isZero()
+        && hasCome(Durations.toJava(deploy.getTimedFrom()).plus(timeout))) {
+      waiting.forEach(service -> failed.add(timedOut(service, timeout)));
+    } else if (!decided) {
+      waiting.stream()
+          .filter(ServiceProgress::hasStableIn)
+          .forEach(service -> hasCome(now.plus(Durations.toJava(service.getStableIn()))));
+      return false;
+    }
+    if (!failed.isEmpty()) {
+      fail(failed);
+      return false;
+    }
+    for (int left = forDependencies ? awaited.size() : 1; left > 0; left--) {
+      deploy.addDone(deploy.getPending(0)).removePending(0);
+    }
+    return true;
+  }
+
+  private List<ServiceProgress> inState(Progress.State state) {
+    return awaited.stream().filter(service -> service.getProgress().getState() == state).toList();
+  }
+
+  /** Whether a time has come. If not, the deploy runs again then. */
+  private boolean hasCome(Instant time) {
+    if (time.isAfter(now) && time.isBefore(wakeAt)) {
+      wakeAt = time;
+    }
+    return !time.isAfter(now);
+  }
+
+  private static ServiceProgress timedOut(ServiceProgress service, Duration timeout) {
+    String limit = timeout.toString().substring("PT".length()).toLowerCase(Locale.ROOT);
+    return service.toBuilder()
+        .setProgress(
+            Progresses.failed(
+                "timed out after %s waiting for service %s: %s"
+                    .formatted(limit, service.getName(), service.getProgress().getMessage())))
+        .build();
+  }
+
+  private boolean mayRollBack() {
+    return deploy.getRollbackOnFailure() && deploy.getState() == State.RUNNING;
+  }
+
+  private void fail(List<ServiceProgress> failures) {
+    failures.stream()
+        .limit(FAILURES_MAX)
+        .forEach(
+            service ->
+                deploy.addFailures(
+                    service.toBuilder().clearReplicas().clearObstacles().clearWarnings()));
+    List<String> left = pending(Kind.SERVICE).map(DeployStep::getName).limit(NAMES_MAX).toList();
+    if (!left.isEmpty() && deploy.getPending(0).getKind() == Kind.WAIT) {
+      deploy.addWarnings("Not deployed, because a dependency failed: " + String.join(", ", left));
+    }
+    if (deploy.getDoneCount() > 0 && pending(Kind.RECORD).findAny().isPresent()) {
+      runner.record();
+    }
+    boolean rollsBack = mayRollBack() && deploy.getDoneCount() > 0;
+    end(false);
+    if (rollsBack) {
+      obstacleToRollback().ifPresentOrElse(deploy::addWarnings, () -> beginRollback(failures));
+    }
+  }
+
+  private Stream<DeployStep> pending(Kind kind) {
+    return deploy.getPendingList().stream().filter(step -> step.getKind() == kind);
+  }
+
+  private Optional<String> obstacleToRollback() {
+    if (deploy.getBaseline() == 0) {
+      return Optional.of(
+          ("Stack %1$s is new, so there is no revision to roll back to. Fix it and deploy again, or"
+                  + " remove it with 'swarm stack rm %1$s'.")
+              .formatted(deploy.getStack()));
+    }
+    return changedByAnotherClient()
+        .map(
+            service ->
+                ("Stack %1$s was not rolled back, because another client changed service %2$s"
+                        + " during the deploy. To undo both changes, run 'swarm stack rollback %1$s"
+                        + " %3$d'.")
+                    .formatted(deploy.getStack(), service, deploy.getBaseline()));
+  }
+
+  /** Finds a service that was added, removed or given new tasks by something but this deploy. */
+  private Optional<String> changedByAnotherClient() {
+    Map<String, Long> submitted = new TreeMap<>();
+    deploy.getDoneList().stream()
+        .filter(step -> step.getKind() == Kind.SERVICE || step.getKind() == Kind.RELEASE_PORTS)
+        .forEach(step -> submitted.put(step.getName(), step.getSpecVersion()));
+    for (Service service : cluster.services()) {
+      Long own = submitted.remove(service.name());
+      boolean changed = service.specVersion() > (own == null ? deploy.getStartVersion() : own);
+      // An automatic rollback of the service discards its previous spec.
+      if (changed && (own == null || service.previous().isPresent())) {
+        return Optional.of(service.name());
+      }
+    }
+    return submitted.keySet().stream().findFirst();
+  }
+
+  private void beginRollback(List<ServiceProgress> failures) {
+    boolean losesLogs =
+        failures.stream()
+            .anyMatch(
+                service ->
+                    !service.getFailedTaskId().isEmpty()
+                        && deploy.getDoneList().stream()
+                            .anyMatch(
+                                step ->
+                                    step.getAction() == DeployStep.Action.CREATED
+                                        && step.getId().equals(service.getServiceId())));
+    deploy
+        .setState(State.ROLLING_BACK)
+        .setTimedFrom(Durations.toWire(losesLogs ? now.plus(LOG_GRACE) : now));
+    deploy
+        .addPending(DeploySteps.of(Kind.RESTORE, deploy.getStack()))
+        .addPending(DeploySteps.of(Kind.CONVERGE, deploy.getStack()));
+  }
+
+  private void end(boolean converged) {
+    boolean restored =
+        deploy.getState() == State.ROLLING_BACK && pending(Kind.RESTORE).findAny().isEmpty();
+    runner.finish(converged);
+    deploy
+        .clearPending()
+        .setState(restored ? State.ROLLED_BACK : converged ? State.SUCCEEDED : State.FAILED);
+    if (restored) {
+      deploy.addWarnings(
+          "Stack %s was rolled back to revision %d%s. The deploy failed: %s"
+              .formatted(
+                  deploy.getStack(),
+                  deploy.getBaseline(),
+                  converged ? "" : ", but has not converged",
+                  deploy.getFailures(0).getProgress().getMessage().lines().findFirst().orElse("")));
+    }
+  }
+}

@@ -1,0 +1,93 @@
+package dev.swarm.core.deploy;
+
+import dev.swarm.core.control.Refuse;
+import dev.swarm.core.plan.Rejection.RejectedException;
+import dev.swarm.core.spec.HostAddresses;
+import dev.swarm.v1.DataKind;
+import dev.swarm.v1.StackService;
+import docker.swarmkit.v1.ConfigReference;
+import docker.swarmkit.v1.ContainerSpec;
+import docker.swarmkit.v1.NetworkAttachmentConfig;
+import docker.swarmkit.v1.SecretReference;
+import docker.swarmkit.v1.ServiceSpec;
+import docker.swarmkit.v1.TaskSpec;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Turns a stack's service into the spec to submit, given the cluster and the deployed service. */
+record ServiceSpecResolver(StackCluster cluster) {
+  ServiceSpec resolve(StackService wanted, Optional<ServiceSpec> deployed)
+      throws RejectedException {
+    ServiceSpec stored = deployed.orElse(ServiceSpec.getDefaultInstance());
+    ServiceSpec.Builder spec = wanted.getSpec().toBuilder();
+    spec.getAnnotationsBuilder()
+        .clearLabels()
+        .putAllLabels(new ContainerOptionGate(cluster, wanted.getSpec(), deployed).labels());
+    TaskSpec.Builder task = spec.getTaskBuilder().setForceUpdate(stored.getTask().getForceUpdate());
+    for (NetworkAttachmentConfig.Builder network : task.getNetworksBuilderList()) {
+      network.setTarget(networkId(network.getTarget()));
+    }
+    if (task.hasContainer()) {
+      resolveReferences(task.getContainerBuilder());
+      ImagePinning.choose(wanted, stored, spec).ifPresent(cluster::warn);
+    }
+    ServiceSpec resolved = spec.build();
+    if (deployed.isPresent()) {
+      resolved = new SpecMeaning(cluster::networkName).inStoredForm(resolved, stored);
+    }
+    return HostAddresses.explicit(withCredentials(resolved, wanted, stored), stored);
+  }
+
+  private String networkId(String name) throws RejectedException {
+    return cluster
+        .networkId(name)
+        .orElseThrow(
+            () ->
+                new RejectedException(
+                    Refuse.missing(
+                        "network \"%s\" is declared as external, but could not be found. You need to create a swarm-scoped network before the stack is deployed"
+                            .formatted(name))));
+  }
+
+  private void resolveReferences(ContainerSpec.Builder container) throws RejectedException {
+    for (SecretReference.Builder secret : container.getSecretsBuilderList()) {
+      secret.setSecretId(dataId(DataKind.DATA_KIND_SECRET, "secret", secret.getSecretName()));
+    }
+    for (ConfigReference.Builder config : container.getConfigsBuilderList()) {
+      String given = config.getConfigId().isEmpty() ? config.getConfigName() : config.getConfigId();
+      config.setConfigId(dataId(DataKind.DATA_KIND_CONFIG, "config", config.getConfigName()));
+      if (container.getPrivileges().getCredentialSpec().getConfig().equals(given)) {
+        container.getPrivilegesBuilder().getCredentialSpecBuilder().setConfig(config.getConfigId());
+      }
+    }
+  }
+
+  private String dataId(DataKind kind, String noun, String name) throws RejectedException {
+    return cluster
+        .dataId(kind, name)
+        .orElseThrow(() -> new RejectedException(Refuse.invalid(noun + " not found: " + name)));
+  }
+
+  /** A deploy without credentials keeps the stored ones. */
+  private static ServiceSpec withCredentials(
+      ServiceSpec spec, StackService wanted, ServiceSpec stored) {
+    Optional<String> auth =
+        Stream.of(wanted.getRegistryAuth(), credentials(wanted.getSpec()), credentials(stored))
+            .filter(text -> !text.isEmpty())
+            .findFirst();
+    if (auth.isEmpty() || !spec.getTask().hasContainer()) {
+      return spec;
+    }
+    ServiceSpec.Builder changed = spec.toBuilder();
+    changed
+        .getTaskBuilder()
+        .getContainerBuilder()
+        .getPullOptionsBuilder()
+        .setRegistryAuth(auth.get());
+    return changed.build();
+  }
+
+  private static String credentials(ServiceSpec spec) {
+    return spec.getTask().getContainer().getPullOptions().getRegistryAuth();
+  }
+}

@@ -1,0 +1,75 @@
+package dev.swarm.core.deploy;
+
+import dev.swarm.core.model.Node;
+import dev.swarm.core.model.Service;
+import dev.swarm.core.plan.Rejection.RejectedException;
+import dev.swarm.v1.ApplyDataRequest;
+import dev.swarm.v1.ApplyDataResponse;
+import dev.swarm.v1.DataKind;
+import dev.swarm.v1.RecordRevisionResponse;
+import dev.swarm.v1.RevisionSummary;
+import dev.swarm.v1.RollBackStackResponse;
+import dev.swarm.v1.ServiceProgress;
+import dev.swarm.v1.ServiceProgressRequest;
+import dev.swarm.v1.StackRevision;
+import docker.swarmkit.v1.NetworkSpec;
+import docker.swarmkit.v1.ServiceSpec;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What a deploy reads and changes, for one stack. The leader implements it on its state. For
+ * managers that cannot run a deploy, the CLI implements it with one request per change.
+ */
+public interface StackCluster {
+  int featureLevel();
+
+  List<Node> nodes();
+
+  /** Returns the stack's services, sorted by name. */
+  List<Service> services();
+
+  /** Returns the stack's service of that name. */
+  Optional<Service> service(String name);
+
+  /** Whether the stack has a network of that name. */
+  boolean hasNetwork(String name);
+
+  /** Returns the ID of the swarm network with that name or ID. */
+  Optional<String> networkId(String reference);
+
+  /** Returns the name of a network, or {@code reference} itself if the network is unknown. */
+  String networkName(String reference);
+
+  /** Returns the ID of the secret or config of that name. */
+  Optional<String> dataId(DataKind kind, String name);
+
+  /** Returns the stack's revisions; none if the managers keep none. */
+  List<RevisionSummary> history();
+
+  /** Returns the progress of a service; empty if the service was removed. */
+  Optional<ServiceProgress> progress(ServiceProgressRequest request);
+
+  void createNetwork(NetworkSpec spec) throws RejectedException;
+
+  ApplyDataResponse applyData(ApplyDataRequest request) throws RejectedException;
+
+  Service create(ServiceSpec spec) throws RejectedException;
+
+  Service update(Service old, ServiceSpec spec) throws RejectedException;
+
+  void remove(Service service) throws RejectedException;
+
+  /** Records a revision. The rejection is UNIMPLEMENTED if the managers keep no revisions. */
+  RecordRevisionResponse record(StackRevision.Cause cause) throws RejectedException;
+
+  RecordRevisionResponse finish(long revision, boolean succeeded) throws RejectedException;
+
+  RollBackStackResponse rollBack(long revision) throws RejectedException;
+
+  /** Reports a warning to the client that requested the deploy. */
+  void warn(String warning);
+
+  /** Whether the changes so far must be committed before the next step. */
+  boolean isFull();
+}

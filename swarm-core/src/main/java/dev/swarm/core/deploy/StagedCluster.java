@@ -1,0 +1,260 @@
+package dev.swarm.core.deploy;
+
+import dev.swarm.core.codec.EntryCodec;
+import dev.swarm.core.control.Networks;
+import dev.swarm.core.control.References;
+import dev.swarm.core.control.Refuse;
+import dev.swarm.core.control.network.NetworkControl;
+import dev.swarm.core.control.network.NetworkWarnings;
+import dev.swarm.core.control.revision.DataVersionControl;
+import dev.swarm.core.control.revision.StackMembers;
+import dev.swarm.core.control.revision.StackRevisionControl;
+import dev.swarm.core.control.revision.StagedChanges;
+import dev.swarm.core.control.service.ServiceControl;
+import dev.swarm.core.control.service.ServiceWarnings;
+import dev.swarm.core.model.Network;
+import dev.swarm.core.model.Node;
+import dev.swarm.core.model.Payload;
+import dev.swarm.core.model.Service;
+import dev.swarm.core.model.ServiceId;
+import dev.swarm.core.plan.Decision;
+import dev.swarm.core.plan.Rejection.RejectedException;
+import dev.swarm.core.progress.ServiceConvergence;
+import dev.swarm.core.spec.RescheduleDelay;
+import dev.swarm.core.store.Change;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.wire.ToWire;
+import dev.swarm.v1.ApplyDataRequest;
+import dev.swarm.v1.ApplyDataResponse;
+import dev.swarm.v1.DataKind;
+import dev.swarm.v1.FinishRevisionRequest;
+import dev.swarm.v1.ListRevisionsRequest;
+import dev.swarm.v1.RecordRevisionRequest;
+import dev.swarm.v1.RecordRevisionResponse;
+import dev.swarm.v1.RevisionSummary;
+import dev.swarm.v1.RollBackStackRequest;
+import dev.swarm.v1.RollBackStackResponse;
+import dev.swarm.v1.ServiceProgress;
+import dev.swarm.v1.ServiceProgressRequest;
+import dev.swarm.v1.StackRevision;
+import docker.swarmkit.v1.Annotations;
+import docker.swarmkit.v1.CreateNetworkRequest;
+import docker.swarmkit.v1.CreateServiceRequest;
+import docker.swarmkit.v1.NetworkSpec;
+import docker.swarmkit.v1.RemoveServiceRequest;
+import docker.swarmkit.v1.ServiceSpec;
+import docker.swarmkit.v1.UpdateServiceRequest;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Applies a deploy's steps to a private copy of the leader's state, with the usual requests. */
+final class StagedCluster implements StackCluster {
+  /** Leaves room in a Raft entry for the largest step and for the deploy's own record. */
+  private static final int BATCH_BYTES = 256 << 10;
+
+  private final String stack;
+  private final StagedChanges staged;
+  private final Set<String> warnings = new LinkedHashSet<>();
+  private int measured;
+  private int bytes;
+
+  StagedCluster(String stack, Snapshot snapshot, Decision.Context context) {
+    this.stack = stack;
+    this.staged = new StagedChanges(snapshot, context);
+  }
+
+  Snapshot snapshot() {
+    return staged.snapshot();
+  }
+
+  List<Change> changes() {
+    return staged.changes();
+  }
+
+  List<String> warnings() {
+    return List.copyOf(warnings);
+  }
+
+  @Override
+  public int featureLevel() {
+    return snapshot().featureLevel();
+  }
+
+  @Override
+  public List<Node> nodes() {
+    return snapshot().nodes().stream().toList();
+  }
+
+  @Override
+  public List<Service> services() {
+    return StackMembers.services(snapshot(), stack);
+  }
+
+  @Override
+  public Optional<Service> service(String name) {
+    return snapshot()
+        .serviceNamed(name)
+        .filter(service -> isMember(service.spec().getAnnotations()));
+  }
+
+  @Override
+  public boolean hasNetwork(String name) {
+    return Networks.named(name, snapshot())
+        .filter(network -> isMember(network.object().getSpec().getAnnotations()))
+        .isPresent();
+  }
+
+  private boolean isMember(Annotations annotations) {
+    return StackMembers.stackOf(annotations).equals(stack);
+  }
+
+  @Override
+  public Optional<String> networkId(String reference) {
+    return Networks.find(reference, snapshot()).map(Network::id);
+  }
+
+  @Override
+  public String networkName(String reference) {
+    return Networks.find(reference, snapshot()).map(Network::name).orElse(reference);
+  }
+
+  @Override
+  public Optional<String> dataId(DataKind kind, String name) {
+    Stream<? extends Payload<?>> all =
+        kind == DataKind.DATA_KIND_SECRET
+            ? snapshot().secrets().stream()
+            : snapshot().configs().stream();
+    return all.filter(each -> each.name().equals(name)).findAny().map(each -> each.id());
+  }
+
+  @Override
+  public List<RevisionSummary> history() {
+    ListRevisionsRequest request = ListRevisionsRequest.newBuilder().setStack(stack).build();
+    try {
+      return staged
+          .submit((draft, _) -> StackRevisionControl.list(draft, request))
+          .getRevisionsList();
+    } catch (RejectedException e) {
+      return List.of();
+    }
+  }
+
+  @Override
+  public Optional<ServiceProgress> progress(ServiceProgressRequest request) {
+    return ServiceConvergence.of(snapshot(), request, staged.now());
+  }
+
+  @Override
+  public void createNetwork(NetworkSpec spec) throws RejectedException {
+    String driver = spec.getDriverConfig().getName();
+    if (!driver.isEmpty() && !driver.equals(Node.OVERLAY)) {
+      throw new RejectedException(
+          Refuse.invalid(
+              ("driver %s makes a network that is local to one node: use the overlay driver, or"
+                      + " create the network with --scope swarm and declare it as external")
+                  .formatted(driver)));
+    }
+    var _ =
+        staged.submit(
+            NetworkControl.create(CreateNetworkRequest.newBuilder().setSpec(spec).build()));
+    warnings.addAll(NetworkWarnings.of(spec));
+  }
+
+  @Override
+  public ApplyDataResponse applyData(ApplyDataRequest request) throws RejectedException {
+    return staged.submit(DataVersionControl.apply(request));
+  }
+
+  @Override
+  public Service create(ServiceSpec spec) throws RejectedException {
+    return stored(
+        staged
+            .submit(ServiceControl.create(CreateServiceRequest.newBuilder().setSpec(spec).build()))
+            .getService());
+  }
+
+  @Override
+  public Service update(Service old, ServiceSpec spec) throws RejectedException {
+    UpdateServiceRequest request =
+        UpdateServiceRequest.newBuilder()
+            .setServiceId(old.id().value())
+            .setServiceVersion(ToWire.version(old.meta().version()))
+            .setSpec(spec)
+            .build();
+    return stored(staged.submit(ServiceControl.update(request)).getService());
+  }
+
+  private Service stored(docker.swarmkit.v1.Service service) {
+    Map<String, docker.swarmkit.v1.Network> networks = new HashMap<>();
+    References.networks(service.getSpec())
+        .forEach(
+            target ->
+                Networks.find(target, snapshot())
+                    .ifPresent(found -> networks.put(target, ToWire.network(found))));
+    warnings.addAll(
+        ServiceWarnings.of(
+            service,
+            networks,
+            this::nodes,
+            () ->
+                snapshot()
+                    .cluster()
+                    .flatMap(
+                        cluster ->
+                            RescheduleDelay.configured(
+                                cluster.object().getSpec().getAnnotations())),
+            name -> snapshot().serviceNamed(name).isPresent()));
+    return snapshot().services().find(new ServiceId(service.getId())).orElseThrow();
+  }
+
+  @Override
+  public void remove(Service service) throws RejectedException {
+    var _ =
+        staged.submit(
+            ServiceControl.remove(
+                RemoveServiceRequest.newBuilder().setServiceId(service.id().value()).build()));
+  }
+
+  @Override
+  public RecordRevisionResponse record(StackRevision.Cause cause) throws RejectedException {
+    return staged.submit(
+        StackRevisionControl.record(
+            RecordRevisionRequest.newBuilder().setStack(stack).setCause(cause).build()));
+  }
+
+  @Override
+  public RecordRevisionResponse finish(long revision, boolean succeeded) throws RejectedException {
+    return staged.submit(
+        StackRevisionControl.finish(
+            FinishRevisionRequest.newBuilder()
+                .setStack(stack)
+                .setNumber(revision)
+                .setSucceeded(succeeded)
+                .build()));
+  }
+
+  @Override
+  public RollBackStackResponse rollBack(long revision) throws RejectedException {
+    return staged.submit(
+        StackRevisionControl.rollBack(
+            RollBackStackRequest.newBuilder().setStack(stack).setNumber(revision).build()));
+  }
+
+  @Override
+  public void warn(String warning) {
+    warnings.add(warning);
+  }
+
+  @Override
+  public boolean isFull() {
+    bytes +=
+        EntryCodec.encode(featureLevel(), changes().subList(measured, changes().size())).bytes();
+    measured = changes().size();
+    return bytes > BATCH_BYTES;
+  }
+}

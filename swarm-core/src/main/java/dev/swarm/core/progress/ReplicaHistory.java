@@ -1,0 +1,100 @@
+package dev.swarm.core.progress;
+
+import dev.swarm.core.model.Service;
+import dev.swarm.core.model.Task;
+import dev.swarm.core.model.TaskState;
+import dev.swarm.core.spec.RestartPolicy;
+import dev.swarm.core.wire.ToWire;
+import dev.swarm.v1.ServiceProgress;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The tasks of one replica that have the service's current spec.
+ *
+ * @param task the task that stands for the replica
+ * @param lastFailure the newest failed task, if it has not been replaced by a running one
+ * @param failures how often the replica has failed since the awaited change
+ * @param ended whether the replica has exited and is not restarted
+ */
+record ReplicaHistory(
+    Task task, boolean running, Optional<Task> lastFailure, int failures, boolean ended) {
+  /**
+   * Summarizes a replica.
+   *
+   * @param tasks not empty, oldest first
+   * @param since the service's version before the awaited change
+   */
+  static ReplicaHistory of(ServiceObservation seen, List<Task> tasks, long since) {
+    Task task =
+        tasks.stream()
+            .filter(each -> !each.state().isTerminal())
+            .min(
+                Comparator.comparing(seen::isStranded)
+                    .thenComparing(Task::desired)
+                    .thenComparing(Task::state))
+            .orElseGet(tasks::getLast);
+    boolean ended = isFinal(seen.service(), task);
+    List<Task> failed =
+        ended || task.state() == TaskState.RUNNING || task.state() == TaskState.COMPLETE
+            ? List.of()
+            : tasks.stream()
+                .filter(each -> ServiceObservation.hasFailed(each) && isAfter(each, since))
+                .toList();
+    // The task history may be shorter than the series of failures.
+    int recorded =
+        !failed.isEmpty() && task.template().specVersion() > since ? task.attempt().failures() : 0;
+    return new ReplicaHistory(
+        task,
+        task.state() == TaskState.RUNNING && task.isRunnable() && !seen.isStranded(task),
+        failed.isEmpty() ? Optional.empty() : Optional.of(failed.getLast()),
+        Math.max(failed.size(), recorded),
+        ended);
+  }
+
+  static boolean isAfter(Task task, long since) {
+    return since == 0 || task.meta().version() > since;
+  }
+
+  /** The orchestrator marks an exited task for shutdown together with creating its replacement. */
+  private static boolean isFinal(Service service, Task last) {
+    boolean completed = last.state() == TaskState.COMPLETE;
+    RestartPolicy policy = service.template().policy().restart();
+    return (completed && service.mode().isJob())
+        || (ServiceObservation.hasExited(last)
+            && !last.isRunnable()
+            && (policy.maxAttempts() > 0
+                || !policy.shouldRestart(completed, List.of(), last.endedAt())));
+  }
+
+  boolean isCompleted() {
+    return ended && task.state() == TaskState.COMPLETE;
+  }
+
+  boolean hasFailedPermanently() {
+    return ended && !isCompleted();
+  }
+
+  boolean hasStarted() {
+    return running || isCompleted() || (task.state() == TaskState.STARTING && task.isRunnable());
+  }
+
+  /** A task that waits for its restart delay reports the delay. The failure says more. */
+  Task explanation() {
+    return task.status().err().isEmpty() || task.state().isBefore(TaskState.PENDING)
+        ? lastFailure.orElse(task)
+        : task;
+  }
+
+  ServiceProgress.Replica toWire(String label) {
+    Task explanation = explanation();
+    return ServiceProgress.Replica.newBuilder()
+        .setLabel(label)
+        .setState(ToWire.state(task.state()))
+        .setStopping(!task.isRunnable())
+        .setError(explanation.status().err())
+        .setFailures(explanation == task ? 0 : failures)
+        .build();
+  }
+}

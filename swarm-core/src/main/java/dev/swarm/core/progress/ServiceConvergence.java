@@ -1,0 +1,358 @@
+package dev.swarm.core.progress;
+
+import dev.swarm.core.model.Node;
+import dev.swarm.core.model.NodeId;
+import dev.swarm.core.model.Service;
+import dev.swarm.core.model.ServiceId;
+import dev.swarm.core.model.Slot;
+import dev.swarm.core.model.Task;
+import dev.swarm.core.model.TaskState;
+import dev.swarm.core.spec.Durations;
+import dev.swarm.core.spec.RestartPolicy;
+import dev.swarm.core.spec.ServiceMode;
+import dev.swarm.core.spec.UpdatePolicy;
+import dev.swarm.core.store.OrchestrationPause;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.v1.Progress;
+import dev.swarm.v1.ServiceProgress;
+import dev.swarm.v1.ServiceProgressRequest;
+import dev.swarm.v1.ServiceProgressRequest.Goal;
+import docker.swarmkit.v1.UpdateStatus;
+import docker.swarmkit.v1.UpdateStatus.UpdateState;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** Decides whether a service has reached a goal, can no longer reach it, or what it waits for. */
+public final class ServiceConvergence {
+  private static final int REPLICAS_LISTED_MAX = 20;
+  private static final int OBSTACLES_MAX = 10;
+  private static final int WARNINGS_MAX = 50;
+  private static final int CRASH_LOOP_FAILURES = 3;
+  private static final int SHORT_ID_LENGTH = 12;
+
+  private final ServiceObservation seen;
+  private final Service service;
+  private final ServiceProgressRequest request;
+  private final UpdateStatus update;
+  private final Instant now;
+  private final ServiceProgress.Builder out = ServiceProgress.newBuilder();
+  private final SortedMap<Slot, ReplicaHistory> replicas = new TreeMap<>();
+
+  ServiceConvergence(ServiceObservation seen, ServiceProgressRequest request, Instant now) {
+    this.seen = seen;
+    this.service = seen.service();
+    this.request = request;
+    this.update = service.updateStatus().orElse(UpdateStatus.getDefaultInstance());
+    this.now = now;
+  }
+
+  /** Returns the progress of the requested service; empty if the service does not exist. */
+  public static Optional<ServiceProgress> of(
+      Snapshot snapshot, ServiceProgressRequest request, Instant now) {
+    return snapshot
+        .services()
+        .find(new ServiceId(request.getServiceId()))
+        .map(service -> of(snapshot, service, request, now));
+  }
+
+  private static ServiceProgress of(
+      Snapshot snapshot, Service service, ServiceProgressRequest request, Instant now) {
+    List<Task> tasks =
+        snapshot.tasksOf(service.id()).slots().keys().stream()
+            .sorted()
+            .flatMap(slot -> snapshot.tasksIn(service.id(), slot).stream())
+            .toList();
+    var seen =
+        new ServiceObservation(
+            service, tasks, service.template()::isCurrent, snapshot.nodes()::find);
+    ServiceProgress progress = new ServiceConvergence(seen, request, now).progress();
+    return OrchestrationPause.of(snapshot)
+        .filter(_ -> progress.getProgress().getState() == Progress.State.WAITING)
+        .map(
+            pause ->
+                progress.toBuilder()
+                    .setBlocked(true)
+                    .setProgress(Progresses.waiting(pause.refusal("start tasks")))
+                    .build())
+        .orElse(progress);
+  }
+
+  /** Returns the progress of a service that was removed during a wait. */
+  public static ServiceProgress ofRemoved(String id, String name) {
+    return ServiceProgress.newBuilder()
+        .setServiceId(id)
+        .setName(name)
+        .setProgress(Progresses.failed("service " + name + " was removed"))
+        .build();
+  }
+
+  ServiceProgress progress() {
+    out.setServiceId(service.id().value()).setName(service.name()).setGoal(request.getGoal());
+    out.setJob(service.mode().isJob());
+    findReplicas();
+    describeReplicas();
+    seen.warnings().limit(WARNINGS_MAX).forEach(out::addWarnings);
+    newestSinceChange(this::failedWhileRunning)
+        .ifPresent(task -> out.setFailedTaskId(task.id().value()));
+    return out.setProgress(updateOutcome().or(this::failure).orElseGet(this::towardsGoal)).build();
+  }
+
+  private void findReplicas() {
+    Map<Slot, List<Task>> bySlot = new HashMap<>();
+    for (Task task : seen.tasks()) {
+      if (task.desired() != TaskState.REMOVE) {
+        bySlot.computeIfAbsent(task.slot(), _ -> new ArrayList<>()).add(task);
+      }
+    }
+    int nodes = 0;
+    for (Map.Entry<Slot, List<Task>> slot : bySlot.entrySet()) {
+      List<Task> current = slot.getValue().stream().filter(seen.isCurrent()).toList();
+      Optional<ReplicaHistory> replica =
+          current.isEmpty()
+              ? Optional.empty()
+              : Optional.of(ReplicaHistory.of(seen, current, request.getSince()));
+      if (!(slot.getKey() instanceof Slot.OnNode(NodeId node))
+          || needsTaskOn(node, slot.getValue(), replica)) {
+        replica.ifPresent(found -> replicas.put(slot.getKey(), found));
+        nodes++;
+      }
+    }
+    out.setTotal(
+        switch (service.mode()) {
+          case ServiceMode.Replicated(int count) -> count;
+          case ServiceMode.ReplicatedJob job -> job.completions();
+          case ServiceMode.Global _, ServiceMode.GlobalJob _ -> nodes;
+        });
+  }
+
+  /** A global task cannot move, and an update skips paused nodes, so no wait includes them. */
+  private boolean needsTaskOn(NodeId node, List<Task> tasks, Optional<ReplicaHistory> replica) {
+    if (replica.filter(ReplicaHistory::ended).isPresent()) {
+      return out.getJob() || seen.isAvailable(node);
+    }
+    boolean updatable =
+        service.isSystem() || seen.nodes().apply(node).filter(Node::isActive).isPresent();
+    return seen.isAvailable(node)
+        && tasks.stream()
+            .anyMatch(task -> task.isRunnable() && (updatable || seen.isCurrent().test(task)));
+  }
+
+  private void describeReplicas() {
+    List<ReplicaHistory> done = matching(this::isDone).toList();
+    out.setDone(done.size());
+    if (request.getListTasks()) {
+      done.forEach(replica -> out.addTaskIds(replica.task().id().value()));
+    }
+    if (service.mode() instanceof ServiceMode.ReplicatedJob job) {
+      out.setActive((int) matching(replica -> !replica.task().state().isTerminal()).count());
+      out.setActiveMax(Math.clamp(out.getTotal() - done.size(), 0, job.concurrent()));
+    }
+    if (out.getTotal() <= REPLICAS_LISTED_MAX) {
+      replicas.entrySet().stream()
+          .limit(out.getTotal())
+          .forEach(each -> out.addReplicas(each.getValue().toWire(label(each.getKey()))));
+    }
+    List<Task> obstacles =
+        matching(replica -> !isDone(replica) && !replica.isCompleted())
+            .map(ReplicaHistory::explanation)
+            .sorted(
+                Comparator.comparing((Task task) -> !ServiceObservation.hasFailed(task))
+                    .thenComparing(task -> task.status().err().isEmpty()))
+            .limit(OBSTACLES_MAX)
+            .toList();
+    obstacles.forEach(task -> out.addObstacles(seen.describe(task)));
+    out.setBlocked(
+        hasNoNode() || obstacles.stream().anyMatch(task -> !task.status().err().isEmpty()));
+    out.setCrashLoop(
+        matching(replica -> replica.failures() >= CRASH_LOOP_FAILURES).findAny().isPresent());
+    out.setExited(out.getTotal() > 0 && all(ReplicaHistory::ended));
+  }
+
+  private String label(Slot slot) {
+    return switch (slot) {
+      case Slot.Replica(int number) ->
+          (out.getJob() ? number : out.getReplicasCount() + 1) + "/" + out.getTotal();
+      case Slot.OnNode(NodeId node) ->
+          node.value().substring(0, Math.min(node.value().length(), SHORT_ID_LENGTH));
+    };
+  }
+
+  /** Returns the outcome of an update that was paused or is being rolled back. */
+  private Optional<Progress> updateOutcome() {
+    UpdateState state = update.getState();
+    boolean rollback =
+        state == UpdateState.ROLLBACK_STARTED
+            || state == UpdateState.ROLLBACK_PAUSED
+            || state == UpdateState.ROLLBACK_COMPLETED;
+    if (rollback) {
+      out.setRollback(update.getMessage());
+      out.setRollbackCause(request.getExpectsRollback() ? "" : rollbackCause());
+    }
+    if (state == UpdateState.PAUSED || state == UpdateState.ROLLBACK_PAUSED) {
+      return Optional.of(paused(rollback));
+    }
+    if (out.getRollbackCause().isEmpty()) {
+      return Optional.empty();
+    }
+    if (state == UpdateState.ROLLBACK_STARTED) {
+      return Optional.of(Progresses.waiting(out.getRollbackCause()));
+    }
+    out.setAdvice("The service has its previous specification. Fix the cause and update it again.");
+    return Optional.of(
+        Progresses.failed(
+            "the update of service %s was rolled back: %s"
+                .formatted(service.name(), out.getRollbackCause())));
+  }
+
+  private Progress paused(boolean rollback) {
+    out.setAdvice(
+        "Run 'swarm service ps --no-trunc %s' to list all tasks. Fix the service with 'swarm service update'%s."
+            .formatted(
+                service.name(),
+                rollback
+                    ? ""
+                    : ", or roll it back with 'swarm service rollback " + service.name() + "'"));
+    return Progresses.failed(
+        "service %s paused: %s%s"
+            .formatted(
+                rollback ? "rollback" : "update",
+                seen.taskNamedIn(update.getMessage()).orElse(update.getMessage()),
+                out.getRollbackCause().isEmpty()
+                    ? ""
+                    : "\nThe update was rolled back: " + out.getRollbackCause()));
+  }
+
+  /** Only the status of a running rollback names the task that caused it. */
+  private String rollbackCause() {
+    return seen.taskNamedIn(update.getMessage())
+        .filter(_ -> update.getState() == UpdateState.ROLLBACK_STARTED)
+        .or(
+            () ->
+                newestSinceChange(
+                        task -> ServiceObservation.hasExited(task) && !seen.isCurrent().test(task))
+                    .map(seen::describe))
+        .orElse(
+            "the cause is unknown because the task history has no failed task: either"
+                + " --task-history-limit removed the failed task, or another client requested the"
+                + " rollback");
+  }
+
+  private Optional<Progress> failure() {
+    List<ReplicaHistory> failed = matching(ReplicaHistory::hasFailedPermanently).toList();
+    if (!failed.isEmpty() && !service.isUpdating()) {
+      return Optional.of(
+          Progresses.failed(
+              "%d of %d %s failed, and the restart policy allows no further attempts: %s"
+                  .formatted(
+                      failed.size(),
+                      out.getTotal(),
+                      out.getTotal() == 1 ? "task" : "tasks",
+                      seen.describe(failed.getFirst().task()))));
+    }
+    if (request.getFailsOnCrashLoop() && out.getCrashLoop()) {
+      return Optional.of(
+          Progresses.failed(
+              "tasks of service %s are failing repeatedly: %s"
+                  .formatted(service.name(), obstacle())));
+    }
+    return Optional.empty();
+  }
+
+  private Progress towardsGoal() {
+    if (hasNoNode()) {
+      return Progresses.waiting("no node is eligible");
+    }
+    if (request.getGoal() == Goal.STARTED) {
+      return doneIf(all(ReplicaHistory::hasStarted));
+    }
+    if (out.getJob()) {
+      return doneIf(out.getDone() >= out.getTotal());
+    }
+    boolean settled = all(replica -> replica.running() || replica.isCompleted());
+    return switch (request.getGoal()) {
+      case COMPLETED ->
+          settled && !all(ReplicaHistory::isCompleted)
+              ? Progresses.waiting("its tasks are running, but have not exited")
+              : doneIf(settled);
+      case RUNNING ->
+          settled && !service.isUpdating() && out.getDone() < out.getTotal()
+              ? Progresses.failed(
+                  "%d of %d tasks have exited, and the restart policy does not restart them"
+                      .formatted(out.getTotal() - out.getDone(), out.getTotal()))
+              : doneIf(settled && !service.isUpdating());
+      // The orchestrator has monitored the tasks of a completed update.
+      case CONVERGED, STARTED, UNRECOGNIZED ->
+          update.getState() == UpdateState.COMPLETED
+              ? Progresses.done()
+              : settled ? monitor() : doneIf(false);
+    };
+  }
+
+  private Progress monitor() {
+    Duration period =
+        UpdatePolicy.parse(service.spec().hasUpdate(), service.spec().getUpdate()).monitor();
+    Instant stable =
+        matching(ReplicaHistory::running)
+            .map(replica -> replica.task().runningSince().plus(period))
+            .max(Comparator.naturalOrder())
+            .orElse(now);
+    if (!stable.isAfter(now)) {
+      return Progresses.done();
+    }
+    out.setStableIn(Durations.toWire(Duration.between(now, stable)));
+    return Progresses.waiting(
+        "its tasks are running, but the update's monitor period has not elapsed");
+  }
+
+  private Progress doneIf(boolean reached) {
+    return reached ? Progresses.done() : Progresses.waiting(obstacle());
+  }
+
+  private String obstacle() {
+    return out.getObstaclesCount() > 0
+        ? out.getObstacles(0)
+        : "no task has failed, but the update or job is still in progress";
+  }
+
+  private boolean hasNoNode() {
+    return service.mode().isGlobal() && out.getTotal() == 0;
+  }
+
+  private boolean isDone(ReplicaHistory replica) {
+    return out.getJob() ? replica.isCompleted() : replica.running();
+  }
+
+  /** Whether exactly the desired number of replicas meets the condition. */
+  private boolean all(Predicate<ReplicaHistory> condition) {
+    return matching(condition).count() == out.getTotal();
+  }
+
+  private Stream<ReplicaHistory> matching(Predicate<ReplicaHistory> condition) {
+    return replicas.values().stream().filter(condition);
+  }
+
+  /** A task that exits with code 0 also fails an update if it is meant to keep running. */
+  private boolean failedWhileRunning(Task task) {
+    return task.state() == TaskState.FAILED
+        || (task.state() == TaskState.COMPLETE
+            && !out.getJob()
+            && task.template().policy().restart().condition() == RestartPolicy.Condition.ANY);
+  }
+
+  private Optional<Task> newestSinceChange(Predicate<Task> condition) {
+    return seen.tasks().stream()
+        .filter(task -> ReplicaHistory.isAfter(task, request.getSince()))
+        .filter(condition)
+        .max(ServiceObservation.BY_AGE);
+  }
+}

@@ -1,0 +1,106 @@
+package dev.swarm.core.progress;
+
+import dev.swarm.core.model.Node;
+import dev.swarm.core.model.NodeId;
+import dev.swarm.core.model.Service;
+import dev.swarm.core.model.Slot;
+import dev.swarm.core.model.Task;
+import dev.swarm.core.model.TaskState;
+import dev.swarm.core.model.TaskStatus;
+import dev.swarm.core.text.Printable;
+import dev.swarm.core.text.StatusWarnings;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * A service and its tasks at one moment.
+ *
+ * @param tasks including the service's history
+ * @param isCurrent whether a task has the service's current spec and, for a job, its current run
+ */
+record ServiceObservation(
+    Service service,
+    List<Task> tasks,
+    Predicate<Task> isCurrent,
+    Function<NodeId, Optional<Node>> nodes) {
+  private static final Pattern NAMED_TASK = Pattern.compile("\\btask ([a-z0-9]+)$");
+  static final Comparator<Task> BY_AGE =
+      Comparator.comparing((Task task) -> task.meta().createdAt());
+
+  /** The orchestrator may not have reacted yet to a node that is down or was just drained. */
+  boolean isAvailable(NodeId id) {
+    return nodes
+        .apply(id)
+        .filter(node -> !node.isDown() && (!node.isDrained() || service.isSystem()))
+        .isPresent();
+  }
+
+  /** Whether the task runs, or is about to, on a node that it must leave. */
+  boolean isStranded(Task task) {
+    return task.occupiesNode() && !isAvailable(task.node());
+  }
+
+  static boolean hasFailed(Task task) {
+    return task.state() == TaskState.FAILED || task.state() == TaskState.REJECTED;
+  }
+
+  static boolean hasExited(Task task) {
+    return hasFailed(task) || task.state() == TaskState.COMPLETE;
+  }
+
+  /** Returns a text such as {@code task web.2 on node host1: task: non-zero exit (1)}. */
+  String describe(Task task) {
+    String slot =
+        task.slot() instanceof Slot.Replica(int number) && !service.mode().isJob()
+            ? "." + number
+            : "";
+    String node = task.node().isNone() ? "" : " on node " + nodeName(task.node());
+    return Printable.of("task " + service.name() + slot + node + ": " + condition(task));
+  }
+
+  String nodeName(NodeId id) {
+    return nodes.apply(id).map(Node::name).orElse(id.value());
+  }
+
+  private String condition(Task task) {
+    if (!task.status().err().isEmpty()) {
+      return task.status().err();
+    }
+    String state = task.state().name().toLowerCase(Locale.ROOT);
+    if (hasExited(task) && task.status().run() != TaskStatus.Run.NONE) {
+      return state + ", exit code " + task.status().run().exitCode();
+    }
+    return isStranded(task) ? state + ", but the node is down or drained" : state;
+  }
+
+  /** Describes the task whose ID ends the message of an update status, if it still exists. */
+  Optional<String> taskNamedIn(String message) {
+    Matcher named = NAMED_TASK.matcher(message);
+    String id = named.find() ? named.group(1) : "";
+    return tasks.stream()
+        .filter(task -> task.id().value().equals(id))
+        .findAny()
+        .map(this::describe);
+  }
+
+  /** Returns the warnings in the status messages of the tasks that should run. */
+  Stream<String> warnings() {
+    return tasks.stream()
+        .filter(task -> task.isRunnable() && isCurrent.test(task))
+        .flatMap(
+            task ->
+                StatusWarnings.in(task.status().message()).stream()
+                    .map(
+                        text ->
+                            "service %s on node %s: %s"
+                                .formatted(service.name(), nodeName(task.node()), text)))
+        .distinct();
+  }
+}

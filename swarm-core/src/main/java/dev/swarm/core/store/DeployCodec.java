@@ -1,0 +1,38 @@
+package dev.swarm.core.store;
+
+import dev.swarm.core.model.Deploy;
+import dev.swarm.core.model.DeployPart;
+import dev.swarm.core.wire.FromWire;
+import dev.swarm.core.wire.ToWire;
+import dev.swarm.log.v1.DeployPartRecord;
+import dev.swarm.log.v1.DeployRecord;
+
+/** Converts deploys and their parts to and from their Raft log records. */
+final class DeployCodec {
+  private DeployCodec() {}
+
+  static DeployRecord encode(Deploy deploy) {
+    return DeployRecord.newBuilder()
+        .setMeta(ToWire.meta(deploy.meta()))
+        .setDeployment(deploy.deployment())
+        .build();
+  }
+
+  static Deploy decode(DeployRecord record) {
+    return new Deploy(FromWire.meta(record.getMeta()), record.getDeployment());
+  }
+
+  static DeployPartRecord encode(DeployPart part) {
+    return DeployPartRecord.newBuilder()
+        .setId(part.id())
+        .setMeta(ToWire.meta(part.meta()))
+        .setStack(part.stack())
+        .setObject(part.object())
+        .build();
+  }
+
+  static DeployPart decode(DeployPartRecord record) {
+    return new DeployPart(
+        record.getId(), FromWire.meta(record.getMeta()), record.getStack(), record.getObject());
+  }
+}
