@@ -25,6 +25,7 @@ import docker.swarmkit.v1.SubscribeLogsRequest;
 import docker.swarmkit.v1.UpdateClusterRequest;
 import docker.swarmkit.v1.UpdateNodeRequest;
 import docker.swarmkit.v1.UpdateServiceRequest;
+import io.grpc.Status;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.URLEncoder;
@@ -485,6 +486,18 @@ class EngineApiServerTest {
     assertEquals("HTTP/1.1 200 OK", new String(head.array(), StandardCharsets.UTF_8));
     channel.close();
     assertTrue(leader.followerLeft.await(30, TimeUnit.SECONDS));
+  }
+
+  @Test
+  void logStreamThatIsCancelledBeforeItsEndReportsAnError() throws Exception {
+    assertEquals(201, client.post("/services/create", WEB).status());
+    leader.logsEnd = Status.CANCELLED.withDescription("the manager stopped");
+    try (SocketChannel channel = client.open()) {
+      ApiServerFixture.write(
+          channel, "GET /services/web/logs?stdout=1 HTTP/1.0\r\nHost: x\r\n\r\n");
+      String reply = FakeEngine.readAll(channel);
+      assertTrue(reply.endsWith("Error grabbing logs: the manager stopped\n"), reply);
+    }
   }
 
   @Test

@@ -175,6 +175,21 @@ class EventsEndpointTest {
   }
 
   @Test
+  void clientThatMissedEventsGetsAnIncompleteResponse() throws Exception {
+    try (SocketChannel client = apiServerFixture.send("GET /events HTTP/1.1\nHost: x");
+        FakeEngine.Call call = apiServerFixture.engine.next()) {
+      call.write("HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n");
+      assertTrue(FakeEngine.head(client).contains("chunked"));
+      // More than the queue and the socket can hold. The write ends once the daemon has read them.
+      String events = CONTAINER_AT_2.repeat(20_000);
+      call.write(Integer.toHexString(events.length()) + "\r\n" + events + "\r\n");
+      String received = FakeEngine.readAll(client);
+      assertTrue(received.length() > 4096 * CONTAINER_AT_2.length());
+      assertFalse(received.endsWith("0\r\n\r\n"), "the last chunk marks a complete response");
+    }
+  }
+
+  @Test
   void clientDisconnectClosesTheEngineEventStream() throws Exception {
     SocketChannel client = apiServerFixture.send("GET /events HTTP/1.0\nHost: x");
     try (FakeEngine.Call call = apiServerFixture.engine.next()) {

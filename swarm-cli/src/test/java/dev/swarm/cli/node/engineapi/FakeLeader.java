@@ -75,6 +75,7 @@ final class FakeLeader implements AutoCloseable {
   final BlockingQueue<Object> requests = new LinkedBlockingQueue<>();
   final BlockingQueue<StreamObserver<WatchMessage>> watchers = new LinkedBlockingQueue<>();
   final CountDownLatch followerLeft = new CountDownLatch(1);
+  volatile Status logsEnd = Status.OK;
   final FakeVolumes volumes = new FakeVolumes(requests);
   volatile List<String> quarantined = List.of();
   volatile Cluster cluster = Cluster.newBuilder().setId("c1").build();
@@ -313,7 +314,9 @@ final class FakeLeader implements AutoCloseable {
               .addMessages(line(LogStream.LOG_STREAM_STDOUT, "hello\n"))
               .addMessages(line(LogStream.LOG_STREAM_STDERR, "oops\n"))
               .build());
-      if (!request.getOptions().getFollow()) {
+      if (!logsEnd.isOk()) {
+        to.onError(logsEnd.asRuntimeException());
+      } else if (!request.getOptions().getFollow()) {
         to.onCompleted();
       }
     }

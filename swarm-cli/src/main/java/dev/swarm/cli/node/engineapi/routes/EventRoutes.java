@@ -168,7 +168,8 @@ final class EventRoutes {
     Context.CancellationListener stopping = _ -> feed.end();
     serving.addListener(stopping, Runnable::run);
     Scheduler.Task timer = endAtUntil(eventQuery, client.getComponents().getScheduler(), feed);
-    try (OutputStream out = eventQuery.exchange().stream("application/json")) {
+    try {
+      OutputStream out = eventQuery.exchange().stream("application/json");
       live.ifPresent(
           reply -> client.getComponents().getExecutor().execute(() -> copy(reply, feed)));
       watch.start();
@@ -178,6 +179,8 @@ final class EventRoutes {
       for (byte[] line = feed.next(); line.length > 0; line = feed.next()) {
         out.write(line);
       }
+      // Not closed after a failure, because the client would take that for a complete response.
+      out.close();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new InterruptedIOException("the daemon is stopping");

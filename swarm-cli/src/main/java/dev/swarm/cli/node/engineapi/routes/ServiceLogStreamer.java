@@ -7,7 +7,6 @@ import docker.swarmkit.v1.LogsGrpc.LogsBlockingStub;
 import docker.swarmkit.v1.SubscribeLogsMessage;
 import docker.swarmkit.v1.SubscribeLogsRequest;
 import io.grpc.Context;
-import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -52,7 +51,8 @@ record ServiceLogStreamer(LogsBlockingStub logs, SubscribeLogsRequest request, C
         }
       }
     } catch (StatusRuntimeException e) {
-      if (e.getStatus().getCode() != Status.Code.CANCELLED) {
+      // A followed stream has no other end than this daemon's or the client's.
+      if (!(request.getOptions().getFollow() && Context.current().isCancelled())) {
         // The HTTP status was already sent, so report the error in the stream.
         out.write(frames.error(GrpcToHttpErrorMapper.rejection(e).message()));
       }
