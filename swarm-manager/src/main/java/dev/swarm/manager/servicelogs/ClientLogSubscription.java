@@ -27,14 +27,17 @@ import java.util.stream.Stream;
  * Confined to the log broker's event loop.
  */
 final class ClientLogSubscription {
-  /** Agents are paused while this many bytes are buffered. */
+  /**
+   * Agents are paused while this many bytes are buffered. The buffer can exceed it by one message
+   * per node, because an agent is paused after its message has arrived.
+   */
   static final int BUFFERED_BYTES_HIGH = 256 << 10;
 
   /**
-   * Buffer size at which the client's stream is closed. It is reached if an agent ignores
-   * backpressure, or if many agents each send a large message before they are paused.
+   * The buffered bytes of one node at which the client's stream is closed. Only an agent that
+   * ignores backpressure sends more.
    */
-  static final int BUFFERED_BYTES_MAX = 4 << 20;
+  static final int NODE_BYTES_MAX = 4 << 20;
 
   private static final int REASONS_MAX = 20;
   private static final String INCOMPLETE =
@@ -49,11 +52,13 @@ final class ClientLogSubscription {
   private final Set<String> tasks;
   private final TreeSet<TaskId> unscheduled = new TreeSet<>();
   private final Set<String> problems = new LinkedHashSet<>();
-  private final Deque<SubscribeLogsMessage> queue = new ArrayDeque<>();
+  private final Deque<Queued> queue = new ArrayDeque<>();
   private final List<Publication> paused = new ArrayList<>();
   private long queuedBytes;
   private Optional<String> ending = Optional.empty();
   private boolean closed;
+
+  private record Queued(NodeLogRequest from, SubscribeLogsMessage message) {}
 
   ClientLogSubscription(
       LogSelector selector, LogSubscriptionOptions options, ServiceLogReader reader) {
@@ -89,7 +94,7 @@ final class ClientLogSubscription {
         .forEach(task -> place(task).ifPresent(nodes::add));
     selector.getServiceIdsList().stream()
         .flatMap(id -> tasksOf(snapshot, new ServiceId(id)))
-        .filter(task -> isFollowing() || !task.state().isBefore(TaskState.RUNNING))
+        .filter(task -> isFollowing() || !task.state().isBefore(TaskState.STARTING))
         .forEach(task -> place(task).ifPresent(nodes::add));
     return nodes;
   }
@@ -127,14 +132,14 @@ final class ClientLogSubscription {
     }
   }
 
-  /** Returns false if the buffer limit would be exceeded. An empty buffer accepts any message. */
-  boolean offer(SubscribeLogsMessage message) {
-    int bytes = message.getSerializedSize();
-    if (!queue.isEmpty() && queuedBytes + bytes > BUFFERED_BYTES_MAX) {
+  /** Buffers a message, unless its node has reached {@link #NODE_BYTES_MAX}. */
+  boolean offer(NodeLogRequest from, SubscribeLogsMessage message) {
+    if (from.queuedBytes >= NODE_BYTES_MAX) {
       return false;
     }
-    queue.add(message);
-    queuedBytes += bytes;
+    queue.add(new Queued(from, message));
+    queuedBytes += message.getSerializedSize();
+    from.queuedBytes += message.getSerializedSize();
     drain();
     return true;
   }
@@ -150,12 +155,14 @@ final class ClientLogSubscription {
 
   void drain() {
     while (!closed && reader.ready()) {
-      SubscribeLogsMessage message = queue.poll();
-      if (message == null) {
+      Queued next = queue.poll();
+      if (next == null) {
         break;
       }
-      queuedBytes -= message.getSerializedSize();
-      reader.next(message);
+      int bytes = next.message().getSerializedSize();
+      queuedBytes -= bytes;
+      next.from().queuedBytes -= bytes;
+      reader.next(next.message());
     }
     if (queue.isEmpty() && isOver() && !closed) {
       closed = true;

@@ -24,6 +24,9 @@ final class NodeLogRequest {
   State state = State.AWAY;
   String id = "";
 
+  /** The size of the node's messages that the client has not received yet. */
+  long queuedBytes;
+
   /** The timestamp of the node's newest log line, or {@link Instant#MIN}. */
   Instant newest = Instant.MIN;
 

@@ -128,11 +128,13 @@ public final class Publication implements AgentLink.LogPublication {
     ClientLogSubscription clientLogSubscription = mine.subscription;
     if (message.getMessagesCount() > 0
         && !clientLogSubscription.offer(
+            mine,
             SubscribeLogsMessage.newBuilder().addAllMessages(message.getMessagesList()).build())) {
       registry.close(clientLogSubscription);
       clientLogSubscription.abort(
-          "the log stream was closed because the client reads too slowly: resume with --since "
-              + mine.newest);
+          "the log stream was closed because the client reads too slowly and node "
+              + node
+              + " did not pause: request the logs again");
       return refuse(OVER);
     }
     if (clientLogSubscription.isFull()) {

@@ -282,7 +282,45 @@ class LogBrokerTest {
   }
 
   @Test
-  void bufferOverflowClosesClientStream() {
+  void slowClientPausesManyAgentsThatSendConcurrently() {
+    List<FakeAgent> agents = new ArrayList<>();
+    for (int i = 0; i < 20; i++) {
+      cluster.node("m" + i, Node.State.READY);
+      cluster.task("t" + i, "web", i + 1, "m" + i, TaskState.RUNNING);
+      agents.add(agent("m" + i));
+    }
+    LogSubscription subscription = subscribe(WEB, FOLLOW);
+    List<Publication> uploads = agents.stream().map(agent -> publish(agent)).toList();
+    String text = "x".repeat(512 << 10);
+    for (int round = 1; round <= 10; round++) {
+      reader.ready = false;
+      for (int i = 0; i < agents.size(); i++) {
+        assertTrue(uploads.get(i).ready());
+        uploads.get(i).send(agents.get(i).line(text));
+      }
+      loop.run();
+      assertEquals(Optional.empty(), reader.end);
+      assertTrue(uploads.stream().noneMatch(Publication::ready));
+      reader.lines.clear();
+      reader.ready = true;
+      subscription.resume();
+      loop.run();
+      assertEquals(agents.size(), reader.lines.size());
+    }
+  }
+
+  @Test
+  void nodeWhoseOnlyTaskIsStartingIsAskedForLogs() {
+    cluster.task("t1", "web", 1, "n1", TaskState.STARTING);
+    cluster.task("t2", "web", 2, "n2", TaskState.PREPARING);
+    FakeAgent n1 = agent("n1");
+    FakeAgent n2 = agent("n2");
+    subscribe(WEB, ALL);
+    assertEquals(List.of(1, 0), List.of(n1.asked.size(), n2.asked.size()));
+  }
+
+  @Test
+  void agentThatIgnoresBackpressureClosesClientStream() {
     cluster.task("t1", "web", 1, "n1", TaskState.RUNNING);
     FakeAgent n1 = agent("n1");
     subscribe(WEB, FOLLOW);
