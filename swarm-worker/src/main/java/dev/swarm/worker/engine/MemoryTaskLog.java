@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Flow;
 
-/** Buffers one task's most recent log lines in memory. A slow reader misses evicted lines. */
+/**
+ * Buffers one task's most recent log lines in memory. A slow reader gets a notice in place of
+ * evicted lines.
+ */
 final class MemoryTaskLog {
   static final int LINES_MAX = 1000;
   private static final int LINE_CHARS_MAX = 16_384;
@@ -58,6 +61,14 @@ final class MemoryTaskLog {
     reader.deliver();
   }
 
+  private long oldest() {
+    return count - lines.size();
+  }
+
+  private LogMessage line(long number) {
+    return lines.get((int) (number % LINES_MAX));
+  }
+
   private final class Reader implements Flow.Subscription {
     private final LogOptions options;
     private final Flow.Subscriber<LogMessage> subscriber;
@@ -70,7 +81,7 @@ final class MemoryTaskLog {
       this.options = options;
       this.subscriber = subscriber;
       this.limit = options.follow() ? Long.MAX_VALUE : count;
-      this.next = options.tail() < 0 ? 0 : count - options.tail();
+      this.next = Math.max(oldest(), options.tail() < 0 ? 0 : count - options.tail());
     }
 
     @Override
@@ -91,9 +102,8 @@ final class MemoryTaskLog {
         return; // called from onNext; the loop below sees the new demand
       }
       delivering = true;
-      next = Math.max(next, count - lines.size());
       while (next < Math.min(count, limit) && demand > 0 && readers.contains(this)) {
-        LogMessage line = lines.get((int) (next++ % LINES_MAX));
+        LogMessage line = take();
         Instant time = Durations.toJava(line.getTimestamp());
         if (options.stdout() && options.since().filter(time::isBefore).isEmpty()) {
           demand--;
@@ -104,6 +114,14 @@ final class MemoryTaskLog {
       if ((next >= limit || (ended && next >= count)) && readers.remove(this)) {
         subscriber.onComplete();
       }
+    }
+
+    private LogMessage take() {
+      if (next >= oldest()) {
+        return line(next++);
+      }
+      next = oldest();
+      return LogGap.notice(LogGap.OVERTAKEN, line(next).getTimestamp(), options);
     }
   }
 }

@@ -9,11 +9,13 @@ import com.google.protobuf.Any;
 import com.google.protobuf.Empty;
 import com.google.protobuf.Message;
 import com.google.protobuf.StringValue;
+import dev.swarm.core.sim.VirtualTime;
 import docker.swarmkit.v1.ContainerSpec;
 import docker.swarmkit.v1.LogMessage;
 import docker.swarmkit.v1.Task;
 import docker.swarmkit.v1.TaskSpec;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -21,6 +23,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Flow;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class SimpleEngineTest {
@@ -122,6 +125,21 @@ class SimpleEngineTest {
   }
 
   @Test
+  void slowReaderLearnsThatLinesWereDropped() {
+    MemoryTaskLog log = new MemoryTaskLog(new VirtualTime());
+    Lines lines = new Lines(0);
+    log.subscribe(options(true, -1), lines);
+    for (int i = 0; i < MemoryTaskLog.LINES_MAX + 5; i++) {
+      log.append("line " + i);
+    }
+    Objects.requireNonNull(lines.subscription).request(2);
+    assertEquals(
+        List.of(
+            "(some output is missing: the task wrote faster than its log was read)\n", "line 5\n"),
+        lines.received);
+  }
+
+  @Test
   void logFollowerReceivesNewLinesUntilTheTaskEnds() {
     CountDownLatch subscribed = new CountDownLatch(1);
     SimpleEngine.Body body =
@@ -143,6 +161,7 @@ class SimpleEngineTest {
   private static final class Lines implements Flow.Subscriber<LogMessage> {
     final List<String> received = new CopyOnWriteArrayList<>();
     volatile boolean completed;
+    Flow.@Nullable Subscription subscription;
     private final long demand;
 
     Lines(long demand) {
@@ -151,6 +170,7 @@ class SimpleEngineTest {
 
     @Override
     public void onSubscribe(Flow.Subscription subscription) {
+      this.subscription = subscription;
       subscription.request(demand);
     }
 

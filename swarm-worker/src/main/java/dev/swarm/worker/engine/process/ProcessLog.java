@@ -1,17 +1,21 @@
 package dev.swarm.worker.engine.process;
 
+import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.Set;
 import java.util.function.Supplier;
 
@@ -32,6 +36,12 @@ final class ProcessLog {
   private final Supplier<Instant> now;
   private final LineSplitter out;
   private final LineSplitter err;
+
+  /** The number of the newest file. Guarded by this. */
+  private long generation = 1;
+
+  /** An open log file, which stays readable after it was rotated or deleted. */
+  record Generation(long number, InputStream in) {}
 
   ProcessLog(TaskDirectory task, long bytesMax, Supplier<Instant> now) {
     this.directory = task.path();
@@ -67,12 +77,25 @@ final class ProcessLog {
     err.finish();
   }
 
+  /** Opens the files that are newer than file {@code number}, oldest first. */
+  synchronized void openAfter(long number, Collection<Generation> opened) throws IOException {
+    for (long next = Math.max(number + 1, generation - 1); next <= generation; next++) {
+      try {
+        InputStream in = Files.newInputStream(next == generation ? newest() : older());
+        opened.add(new Generation(next, new BufferedInputStream(in)));
+      } catch (NoSuchFileException e) {
+        // The log is empty, or has not been rotated yet.
+      }
+    }
+  }
+
   private void append(byte[] lines) throws IOException {
     if (lines.length == 0) {
       return;
     }
     if (Files.exists(newest()) && Files.size(newest()) + lines.length > generationBytesMax) {
       Files.move(newest(), older(), StandardCopyOption.REPLACE_EXISTING);
+      generation++;
     }
     try (FileChannel log =
         FileChannel.open(

@@ -2,27 +2,21 @@ package dev.swarm.worker.engine.process;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Timestamp;
+import dev.swarm.worker.engine.LogGap;
 import dev.swarm.worker.engine.LogOptions;
 import dev.swarm.worker.engine.Permits;
 import docker.swarmkit.v1.LogMessage;
 import docker.swarmkit.v1.LogStream;
-import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
-import java.nio.file.Path;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.ArrayDeque;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Flow;
 import java.util.function.BooleanSupplier;
-import org.jspecify.annotations.Nullable;
 
 /** Streams a process task's log file to a subscriber, blocking the calling thread. */
 final class ProcessLogReader {
@@ -34,6 +28,14 @@ final class ProcessLogReader {
   private final Flow.Subscriber<LogMessage> subscriber;
   private final Permits permits = new Permits(() -> {});
   private final ArrayDeque<LogMessage> tail = new ArrayDeque<>();
+
+  /** The open files, oldest first. The last one may still grow. */
+  private final ArrayDeque<ProcessLog.Generation> files = new ArrayDeque<>();
+
+  /** The beginning of a line that was only partly written at the last read. */
+  private final ByteArrayOutputStream line = new ByteArrayOutputStream();
+
+  private Timestamp newest = Timestamp.getDefaultInstance();
 
   ProcessLogReader(ProcessLog log, LogOptions options, Flow.Subscriber<LogMessage> subscriber) {
     this.log = log;
@@ -47,71 +49,57 @@ final class ProcessLogReader {
 
   /** Streams the log. {@code complete} reports whether the task has ended and its log is final. */
   void read(BooleanSupplier complete) throws IOException, InterruptedException {
-    boolean tailing = options.tail() >= 0;
-    readOlder(tailing);
-    InputStream in = open();
-    @Nullable Object key = key();
     try {
-      drain(in, tailing);
+      drain(options.tail() >= 0);
       for (LogMessage message : tail) {
         deliver(message);
       }
       while (options.follow() && !permits.isCancelled()) {
         boolean last = complete.getAsBoolean();
-        drain(in, false);
-        // The log was rotated: finish the old file, then open the new one.
-        if (!Objects.equals(key, key())) {
-          drain(in, false);
-          in.close();
-          in = open();
-          key = key();
-        } else if (last) {
+        drain(false);
+        if (last) {
           break;
-        } else {
-          Thread.sleep(FOLLOW_MILLIS);
         }
+        Thread.sleep(FOLLOW_MILLIS);
       }
     } finally {
-      in.close();
+      for (ProcessLog.Generation file : files) {
+        file.in().close();
+      }
     }
     if (!permits.isCancelled()) {
       subscriber.onComplete();
     }
   }
 
-  private void readOlder(boolean tailing) throws IOException, InterruptedException {
-    try (InputStream in = new BufferedInputStream(Files.newInputStream(log.older()))) {
-      drain(in, tailing);
-    } catch (NoSuchFileException e) {
-      // The log has not been rotated yet.
+  /** Reads to the end of the files that exist now, and keeps the newest one open. */
+  private void drain(boolean tailing) throws IOException, InterruptedException {
+    log.openAfter(files.isEmpty() ? -1 : files.getLast().number(), files);
+    while (files.size() > 1) {
+      readLines(files.getFirst().in(), tailing);
+      ProcessLog.Generation rotated = files.removeFirst();
+      rotated.in().close();
+      line.reset();
+      if (files.getFirst().number() > rotated.number() + 1) {
+        deliver(LogGap.notice(LogGap.OVERTAKEN, newest, options));
+      }
+    }
+    if (!files.isEmpty()) {
+      readLines(files.getFirst().in(), tailing);
     }
   }
 
-  private InputStream open() throws IOException {
-    Path file = log.newest();
-    return Files.exists(file)
-        ? new BufferedInputStream(Files.newInputStream(file))
-        : InputStream.nullInputStream();
-  }
-
-  private @Nullable Object key() throws IOException {
-    try {
-      return Files.readAttributes(log.newest(), BasicFileAttributes.class).fileKey();
-    } catch (NoSuchFileException e) {
-      return null;
-    }
-  }
-
-  /** Delivers the log's lines up to the end of the file. Drops a partly written last line. */
-  private void drain(InputStream in, boolean tailing) throws IOException, InterruptedException {
-    ByteArrayOutputStream line = new ByteArrayOutputStream();
+  private void readLines(InputStream in, boolean tailing) throws IOException, InterruptedException {
     for (int next = in.read(); next >= 0 && !permits.isCancelled(); next = in.read()) {
       line.write(next);
       if (next == '\n') {
         Optional<LogMessage> message = parse(line.toByteArray());
         line.reset();
-        if (message.isPresent() && wanted(message.get())) {
-          take(message.get(), tailing);
+        if (message.isPresent()) {
+          newest = message.get().getTimestamp();
+          if (wanted(message.get())) {
+            take(message.get(), tailing);
+          }
         }
       }
     }
@@ -129,7 +117,8 @@ final class ProcessLogReader {
   }
 
   private void deliver(LogMessage message) throws InterruptedException {
-    if (permits.take()) {
+    // A cancellation releases only one permit.
+    if (!permits.isCancelled() && permits.take()) {
       subscriber.onNext(message);
     }
   }
