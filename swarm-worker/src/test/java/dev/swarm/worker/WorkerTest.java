@@ -30,6 +30,8 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class WorkerTest {
   private final VirtualTime loop = new VirtualTime();
@@ -501,6 +503,78 @@ final class WorkerTest {
     manager.send(SubscriptionMessage.newBuilder().setId("sub").setClose(true).build());
     loop.passMillis(100);
     assertTrue(manager.published.getLast().getClose());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void logsIncludeTaskThatAwaitsItsFirstHealthCheck(boolean follow) {
+    engine.healthMillis = 60_000;
+    manager.assign(task("t1", TaskState.RUNNING));
+    loop.passMillis(1000);
+    manager.send(subscription(follow).build());
+    loop.passMillis(1000);
+    assertEquals(TaskState.STARTING, last("t1").getState());
+    assertEquals(3, lines());
+    loop.passMillis(60_000);
+    assertEquals(TaskState.RUNNING, last("t1").getState());
+    assertEquals(3, lines());
+  }
+
+  @Test
+  void logFollowerReceivesAllLinesOfLaterTaskBeforeItIsHealthy() {
+    engine.healthMillis = 60_000;
+    SubscriptionMessage.Builder onlyNewLines = subscription(true);
+    onlyNewLines.getOptionsBuilder().setTail(-1);
+    manager.send(onlyNewLines.build());
+    manager.assign(task("t1", TaskState.RUNNING));
+    loop.passMillis(1000);
+    assertEquals(TaskState.STARTING, last("t1").getState());
+    assertEquals(3, lines());
+  }
+
+  @Test
+  void logsIncludeTaskThatFailedBeforeItWasRunning() {
+    engine.startFails = "unhealthy container";
+    manager.assign(task("t1", TaskState.RUNNING));
+    loop.passMillis(1000);
+    manager.send(subscription(false).build());
+    loop.passMillis(1000);
+    assertEquals(TaskState.FAILED, last("t1").getState());
+    assertEquals(3, lines());
+  }
+
+  @Test
+  void logThatEndsWithAnErrorSaysSo() {
+    engine.logFails = "the engine stopped";
+    manager.assign(task("t1", TaskState.RUNNING));
+    loop.passMillis(1000);
+    manager.send(subscription(false).build());
+    loop.passMillis(1000);
+    assertEquals(4, lines());
+    assertEquals("(some output is missing: the engine stopped)\n", lastLine());
+  }
+
+  @Test
+  void logRequestBeyondTheNodesLimitSaysSo() {
+    manager.assign(task("t1", TaskState.RUNNING));
+    loop.passMillis(1000);
+    engine.lines = 0;
+    for (int i = 0; i < 65; i++) {
+      manager.send(subscription(true).setId("sub" + i).build());
+    }
+    loop.passMillis(1000);
+    assertEquals(1, lines());
+    assertTrue(lastLine().contains("limit of 64 concurrent log streams"), lastLine());
+    assertTrue(manager.published.getLast().getClose());
+  }
+
+  private String lastLine() {
+    return manager.published.stream()
+        .flatMap(message -> message.getMessagesList().stream())
+        .toList()
+        .getLast()
+        .getData()
+        .toStringUtf8();
   }
 
   @Test

@@ -1,6 +1,7 @@
 package dev.swarm.core.orchestrator;
 
 import dev.swarm.core.model.Cause;
+import dev.swarm.core.model.HealthCheckError;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Slot;
@@ -113,8 +114,7 @@ sealed interface TaskReplacementVerdict {
   }
 
   private static Cause failure(Task task) {
-    // Both Docker Engine and native nodes use this text.
-    if (task.status().err().contains("unhealthy container")) {
+    if (HealthCheckError.isIn(task.status().err())) {
       return Cause.Plain.UNHEALTHY;
     }
     int code = task.status().run().exitCode();

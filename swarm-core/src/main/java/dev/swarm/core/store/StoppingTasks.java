@@ -1,5 +1,6 @@
 package dev.swarm.core.store;
 
+import dev.swarm.core.model.HealthCheckError;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
@@ -46,6 +47,7 @@ public final class StoppingTasks {
     return !task.isRunnable()
         && task.state() == TaskState.FAILED
         && task.status().err().contains(STOP_FAILED)
+        && !HealthCheckError.quotesCheck(task.status().err())
         && next.template().specVersion() <= task.meta().version();
   }
 

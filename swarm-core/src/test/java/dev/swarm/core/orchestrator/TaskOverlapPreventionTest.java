@@ -165,6 +165,22 @@ class TaskOverlapPreventionTest {
     assertEquals(TaskState.RUNNING, clusterFixture.only(clusterFixture.tasks(id)).state());
   }
 
+  @Test
+  void healthCheckOutputIsNotMistakenForAFailedStop() {
+    ServiceId id = clusterFixture.running(WEB);
+    Task old = clusterFixture.only(clusterFixture.liveTasks(id));
+    String error =
+        "dockerexec: unhealthy container: the last health check failed: cannot stop container";
+    clusterFixture.apply(
+        Change.AdvanceTask.report(
+            old.id(),
+            TaskStatus.of(TaskState.FAILED, clusterFixture.now(), "started").withErr(error)));
+    clusterFixture.run();
+    clusterFixture.advanceTime(Duration.ofHours(1));
+    clusterFixture.run();
+    assertEquals(TaskState.RUNNING, clusterFixture.only(clusterFixture.liveTasks(id)).state());
+  }
+
   @ParameterizedTest
   @CsvSource({"10,60", "90,120"})
   void sharedStorageReplacementWaitsForStopGraceOfDrainedTask(int grace, int seconds) {

@@ -82,6 +82,15 @@ public interface Engine extends AutoCloseable {
   }
 
   /**
+   * Completes when {@link #logs} can stream the log of a task that is being started, such as a
+   * container that awaits its first health check. The default never completes, so the worker reads
+   * the log only after {@link #start} has ended.
+   */
+  default CompletionStage<Void> logAvailable(Task task) {
+    return new CompletableFuture<>();
+  }
+
+  /**
    * Starts a command in a running task, for {@code swarm exec}. The command must get the task's
    * user, limits and namespaces. An engine that cannot provide them must fail, as by default.
    */

@@ -95,6 +95,11 @@ public final class Engines implements Engine {
   }
 
   @Override
+  public CompletionStage<Void> logAvailable(Task task) {
+    return on(task, engine -> engine.logAvailable(task));
+  }
+
+  @Override
   public void logs(Task task, LogOptions options, Flow.Subscriber<LogMessage> subscriber) {
     for (Engine engine : engines) {
       if (engine.runs(task.getSpec())) {

@@ -98,6 +98,11 @@ public final class GuardedEngine implements Engine {
   }
 
   @Override
+  public CompletionStage<Void> logAvailable(Task task) {
+    return begin("open the task's log", () -> engine.logAvailable(task));
+  }
+
+  @Override
   public void logs(Task task, LogOptions options, Flow.Subscriber<LogMessage> subscriber) {
     TerminateOnceSubscriber once = new TerminateOnceSubscriber(subscriber);
     once.limit =

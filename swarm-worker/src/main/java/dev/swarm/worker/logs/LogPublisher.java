@@ -79,10 +79,13 @@ public final class LogPublisher {
             loop,
             () -> subscriptions.remove(message.getId()));
     if (subscriptions.size() >= SUBSCRIPTIONS_MAX) {
-      LOG.warn(
-          "rejected a request for service logs: this node has reached its limit of {} concurrent"
-              + " log streams",
-          SUBSCRIPTIONS_MAX);
+      String why =
+          "the node has reached its limit of " + SUBSCRIPTIONS_MAX + " concurrent log streams";
+      LOG.warn("rejected a request for service logs: {}", why);
+      tasks.get().stream()
+          .filter(task -> selects(message.getSelector(), task))
+          .findFirst()
+          .ifPresent(task -> subscription.explain(task, why));
       subscription.finish();
       return;
     }
@@ -103,9 +106,12 @@ public final class LogPublisher {
   }
 
   private void offer(LogSubscriptionStream subscription, Task task, TaskState observed) {
-    boolean hasLog =
-        observed.getNumber() >= TaskState.RUNNING_VALUE && observed != TaskState.REJECTED;
-    if (hasLog && selects(subscription.selector(), task)) {
+    if (!selects(subscription.selector(), task)) {
+      return;
+    }
+    if (observed == TaskState.STARTING) {
+      subscription.addStarting(task);
+    } else if (observed.getNumber() >= TaskState.RUNNING_VALUE && observed != TaskState.REJECTED) {
       subscription.add(task);
     }
   }

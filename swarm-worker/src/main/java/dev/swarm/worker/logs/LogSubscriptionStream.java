@@ -4,7 +4,9 @@ import com.google.protobuf.Timestamp;
 import dev.swarm.core.port.AgentLink.LogPublication;
 import dev.swarm.core.port.Cancellable;
 import dev.swarm.core.port.EventLoop;
+import dev.swarm.core.port.Reason;
 import dev.swarm.worker.engine.Engine;
+import dev.swarm.worker.engine.LogGap;
 import dev.swarm.worker.engine.LogOptions;
 import docker.swarmkit.v1.LogContext;
 import docker.swarmkit.v1.LogMessage;
@@ -18,10 +20,14 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
+import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,7 +37,10 @@ import org.jspecify.annotations.Nullable;
 final class LogSubscriptionStream {
   static final int WINDOW = 64;
   private static final int BATCH_MESSAGES_MAX = 64;
-  private static final int BATCH_BYTES_MAX = 512 << 10;
+
+  /** The leader buffers one batch from each node while a client is slow. */
+  private static final int BATCH_BYTES_MAX = 64 << 10;
+
   private static final Duration NOT_READY_RETRY = Duration.ofMillis(20);
 
   private final SubscriptionMessage message;
@@ -41,6 +50,12 @@ final class LogSubscriptionStream {
   private final Runnable done;
   private final LinkedHashMap<String, Source> sources = new LinkedHashMap<>();
   private final ArrayDeque<Line> queue = new ArrayDeque<>();
+
+  /**
+   * The tasks that had no log yet when they were first offered, so that all their lines are new.
+   */
+  private final Set<String> awaited = new HashSet<>();
+
   private boolean offered;
   private boolean over;
   private boolean flushing;
@@ -75,7 +90,28 @@ final class LogSubscriptionStream {
     }
     Source source = new Source(task);
     sources.put(task.getId(), source);
-    engine.logs(task, options(message.getOptions()), source);
+    LogSubscriptionOptions wanted = message.getOptions();
+    boolean allNew = awaited.remove(task.getId());
+    engine.logs(task, options(allNew ? wanted.toBuilder().clearTail().build() : wanted), source);
+  }
+
+  /** Adds a starting task if its log is available or, with {@code --follow}, as soon as it is. */
+  void addStarting(Task task) {
+    CompletableFuture<Void> available = engine.logAvailable(task).toCompletableFuture();
+    if (available.state() == Future.State.SUCCESS) {
+      add(task);
+    } else if (follows() && awaited.add(task.getId())) {
+      var _ = available.thenRun(() -> loop.execute(() -> add(task)));
+    }
+  }
+
+  /** Tells the client why this node sends no log for {@code task}. */
+  void explain(Task task, String why) {
+    publication.send(
+        PublishLogsMessage.newBuilder()
+            .setSubscriptionId(message.getId())
+            .addMessages(new Source(task).notice(why))
+            .build());
   }
 
   /**
@@ -173,8 +209,10 @@ final class LogSubscriptionStream {
     private final LogContext context;
     private Flow.@Nullable Subscription upstream;
     private boolean ended;
+    private volatile Timestamp newest;
 
     Source(Task task) {
+      newest = task.getMeta().getCreatedAt();
       context =
           LogContext.newBuilder()
               .setServiceId(task.getServiceId())
@@ -198,6 +236,7 @@ final class LogSubscriptionStream {
 
     @Override
     public void onNext(LogMessage line) {
+      newest = line.getTimestamp();
       LogMessage full = line.toBuilder().setContext(context).build();
       loop.execute(
           () -> {
@@ -210,7 +249,14 @@ final class LogSubscriptionStream {
 
     @Override
     public void onError(Throwable error) {
+      onNext(notice(Reason.of(error)));
       onComplete();
+    }
+
+    LogMessage notice(String why) {
+      return LogGap.notice(why, newest, options(message.getOptions())).toBuilder()
+          .setContext(context)
+          .build();
     }
 
     @Override

@@ -136,6 +136,11 @@ public final class NetworkedEngine implements Engine {
   }
 
   @Override
+  public CompletionStage<Void> logAvailable(Task task) {
+    return engine.logAvailable(task);
+  }
+
+  @Override
   public void logs(Task task, LogOptions options, Flow.Subscriber<LogMessage> subscriber) {
     engine.logs(task, options, subscriber);
   }

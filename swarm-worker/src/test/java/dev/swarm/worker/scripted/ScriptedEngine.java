@@ -32,6 +32,7 @@ public final class ScriptedEngine implements Engine {
   public static final class FakeContainer {
     public boolean running;
     public int exitCode;
+    public final CompletableFuture<Void> started = new CompletableFuture<>();
     public final CompletableFuture<Void> ended = new CompletableFuture<>();
   }
 
@@ -61,6 +62,12 @@ public final class ScriptedEngine implements Engine {
   public int calls;
 
   public int lines = 3;
+
+  /** The error with which a log ends after its lines; empty for a normal end. */
+  public String logFails = "";
+
+  /** The time from a container's start to its first passed health check. */
+  public long healthMillis;
 
   public ScriptedEngine(VirtualTime loop) {
     this.loop = loop;
@@ -116,21 +123,34 @@ public final class ScriptedEngine implements Engine {
     calls++;
     int asked = stopsOf(task.getId());
     return after(
-        50,
-        () -> {
-          refuseIfStopped(task, asked);
-          if (!startFails.isEmpty()) {
-            throw new EngineException(startFails);
-          }
-          FakeContainer fakeContainer = box(task);
-          if (!fakeContainer.running && !fakeContainer.ended.isDone()) {
-            fakeContainer.running = true;
-            starts++;
-            mostAtOnce =
-                Math.max(mostAtOnce, boxes.values().stream().filter(one -> one.running).count());
-          }
-          return unit(task, fakeContainer);
-        });
+            50,
+            () -> {
+              refuseIfStopped(task, asked);
+              if (!startFails.isEmpty()) {
+                throw new EngineException(startFails);
+              }
+              FakeContainer fakeContainer = box(task);
+              if (!fakeContainer.running && !fakeContainer.ended.isDone()) {
+                fakeContainer.running = true;
+                starts++;
+                fakeContainer.started.complete(null);
+                mostAtOnce =
+                    Math.max(
+                        mostAtOnce, boxes.values().stream().filter(one -> one.running).count());
+              }
+              return unit(task, fakeContainer);
+            })
+        .thenCompose(
+            unit ->
+                healthMillis == 0
+                    ? CompletableFuture.completedFuture(unit)
+                    : after(healthMillis, () -> unit));
+  }
+
+  @Override
+  public CompletionStage<Void> logAvailable(Task task) {
+    FakeContainer container = boxes.get(task.getId());
+    return container == null ? new CompletableFuture<>() : container.started;
   }
 
   @Override
@@ -182,7 +202,7 @@ public final class ScriptedEngine implements Engine {
   public void logs(Task task, LogOptions options, Flow.Subscriber<LogMessage> subscriber) {
     subscriber.onSubscribe(
         new Flow.Subscription() {
-          private int sent;
+          private int sent = options.tail() < 0 ? 0 : (int) Math.max(0, lines - options.tail());
 
           @Override
           public void request(long n) {
@@ -193,7 +213,11 @@ public final class ScriptedEngine implements Engine {
             }
             if (sent == lines && !options.follow()) {
               sent++;
-              subscriber.onComplete();
+              if (logFails.isEmpty()) {
+                subscriber.onComplete();
+              } else {
+                subscriber.onError(new EngineException(logFails));
+              }
             }
           }
 

@@ -38,6 +38,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Flow;
@@ -198,15 +199,39 @@ final class DockerEngineIT {
                 .setStopGracePeriod(Duration.newBuilder().setNanos(1)));
     get(engine.prepare(task, AssignmentSet.EMPTY));
     get(engine.start(task));
+    // The check fails only after the test has read the log and created the file.
+    HealthConfig.Builder failing =
+        check.toBuilder()
+            .setTimeout(Duration.newBuilder().setSeconds(60))
+            .setTest(1, "until test -e /tmp/fail; do sleep 0.1; done; echo no database; exit 3");
     Task sick =
         withContainer(
             task.toBuilder().setId("t6").build(),
             task.getSpec().getContainer().toBuilder()
-                .setHealthcheck(check.toBuilder().setTest(1, "false")));
-    get(engine.prepare(sick, AssignmentSet.EMPTY));
-    ExecutionException unhealthy =
-        assertThrows(ExecutionException.class, () -> get(engine.start(sick)));
-    assertTrue(String.valueOf(unhealthy.getMessage()).contains("dockerexec: unhealthy container"));
+                .setCommand(2, "echo starting; sleep 1000")
+                .setHealthcheck(failing));
+    String container = get(engine.prepare(sick, AssignmentSet.EMPTY)).container().getContainerId();
+    CompletableFuture<Unit> healthy = engine.start(sick).toCompletableFuture();
+    get(engine.logAvailable(sick));
+    assertEquals("starting\n", firstLine(sick, true));
+    assertFalse(healthy.isDone());
+    host.engine().docker("exec", container, "touch", "/tmp/fail").ok();
+    String error =
+        String.valueOf(assertThrows(ExecutionException.class, () -> get(healthy)).getMessage());
+    assertTrue(
+        error.endsWith(
+            "dockerexec: unhealthy container: the last health check exited with code 3: no"
+                + " database"),
+        error);
+    assertEquals("starting\n", firstLine(sick, false));
+  }
+
+  private String firstLine(Task task, boolean follow) throws InterruptedException {
+    BlockingQueue<LogMessage> log = new LinkedBlockingQueue<>();
+    engine.logs(
+        task, new LogOptions(true, true, follow, -1, Optional.empty()), new LogCollector(log));
+    LogMessage line = log.poll(30, TimeUnit.SECONDS);
+    return line == null ? "" : line.getData().toStringUtf8();
   }
 
   @Test

@@ -57,7 +57,6 @@ public final class DockerEngine implements Engine {
   public static final String PREFER_OFFLINE_IMAGE = "DOCKER_SERVICE_PREFER_OFFLINE_IMAGE";
 
   private static final Logger LOG = LoggerFactory.getLogger(DockerEngine.class);
-  private static final String UNHEALTHY = "dockerexec: unhealthy container";
   private static final long DESCRIBE_SECONDS_MAX = 8;
 
   private final EngineApi api;
@@ -85,6 +84,8 @@ public final class DockerEngine implements Engine {
   private static final class TaskHandle {
     private final ReentrantLock lock = new ReentrantLock();
     private final CompletableFuture<Void> cancelled = new CompletableFuture<>();
+    // The engine ends a followed log immediately if the container has not been started yet.
+    private final CompletableFuture<Void> started = new CompletableFuture<>();
     // Set if this daemon run created the container, which saves a lookup.
     private volatile String containerId = "";
     private volatile boolean fresh;
@@ -366,6 +367,7 @@ public final class DockerEngine implements Engine {
           throw new EngineException(e.text(), containers.inspect(id).unit(task).container());
         }
       }
+      taskHandle.started.complete(null);
       return id;
     } finally {
       taskHandle.lock.unlock();
@@ -374,7 +376,8 @@ public final class DockerEngine implements Engine {
 
   private Unit started(Task task, InspectedContainer inspectedContainer, List<String> warnings) {
     if (inspectedContainer.isUnhealthy()) {
-      Exit exit = Exit.of(containers.end(task, inspectedContainer), UNHEALTHY);
+      Exit exit =
+          Exit.of(containers.end(task, inspectedContainer), inspectedContainer.healthError());
       throw new EngineException(exit.failure(), exit.unit().container());
     }
     Unit unit = inspectedContainer.unit(task);
@@ -403,7 +406,7 @@ public final class DockerEngine implements Engine {
   private Exit ended(Task task, InspectedContainer inspectedContainer) {
     Exit exit =
         inspectedContainer.isRunning()
-            ? Exit.of(containers.end(task, inspectedContainer), UNHEALTHY)
+            ? Exit.of(containers.end(task, inspectedContainer), inspectedContainer.healthError())
             : inspectedContainer.exit(task);
     // Clean up in the background: clients are routed to the task until its exit is reported. If the
     // cleanup fails, the task's removal repeats it.
@@ -456,14 +459,24 @@ public final class DockerEngine implements Engine {
   }
 
   @Override
+  public CompletionStage<Void> logAvailable(Task task) {
+    return handles
+        .computeIfAbsent(task.getId(), id -> new TaskHandle())
+        .started
+        .minimalCompletionStage();
+  }
+
+  @Override
   public void logs(Task task, LogOptions options, Flow.Subscriber<LogMessage> subscriber) {
     LogReader reader = new LogReader(api, subscriber);
     subscriber.onSubscribe(reader.subscription());
     executor.execute(
         () -> {
           try {
-            reader.read(containers.inspect(need(task)), options);
-          } catch (ApiException | EngineException e) {
+            Optional<InspectedContainer> container =
+                find(task.getId()).flatMap(containers::inspectIfExists);
+            container.ifPresentOrElse(found -> reader.read(found, options), subscriber::onComplete);
+          } catch (ApiException e) {
             subscriber.onError(e);
           }
         });

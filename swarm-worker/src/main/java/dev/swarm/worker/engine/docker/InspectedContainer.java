@@ -1,6 +1,9 @@
 package dev.swarm.worker.engine.docker;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.swarm.core.model.HealthCheckError;
+import dev.swarm.core.text.Printable;
+import dev.swarm.core.wire.Excerpt;
 import dev.swarm.worker.engine.Exit;
 import dev.swarm.worker.engine.Unit;
 import docker.swarmkit.v1.ContainerStatus;
@@ -9,6 +12,8 @@ import java.util.List;
 
 /** The parsed result of inspecting a container. */
 record InspectedContainer(JsonNode inspected) {
+  private static final int HEALTH_RETRIES_DEFAULT = 3;
+  private static final int HEALTH_OUTPUT_BYTES_MAX = 300;
   private static final List<String> LOG_ATTRIBUTES =
       List.of("labels", "labels-regex", "env", "env-regex", "tag");
 
@@ -33,8 +38,24 @@ record InspectedContainer(JsonNode inspected) {
     return state().path("Health").isObject();
   }
 
+  /** Whether the health check failed. The engine also calls every exited container unhealthy. */
   boolean isUnhealthy() {
-    return health().equals("unhealthy");
+    int retries = inspected.at("/Config/Healthcheck/Retries").asInt();
+    int failures = state().at("/Health/FailingStreak").asInt();
+    return health().equals("unhealthy")
+        && (isRunning() || failures >= (retries > 0 ? retries : HEALTH_RETRIES_DEFAULT));
+  }
+
+  /** Returns the error of an unhealthy container, with its last check's output on one line. */
+  String healthError() {
+    JsonNode checks = state().at("/Health/Log");
+    if (checks.isEmpty()) {
+      return HealthCheckError.PLAIN;
+    }
+    JsonNode last = checks.path(checks.size() - 1);
+    String output = last.path("Output").asText("").strip().replaceAll("\\s+", " ");
+    return HealthCheckError.of(
+        last.path("ExitCode").asInt(), Excerpt.of(Printable.of(output), HEALTH_OUTPUT_BYTES_MAX));
   }
 
   /** Returns false while the container's health status is "starting". */

@@ -76,6 +76,17 @@ final class TaskContainerClient {
     return new InspectedContainer(api.get("/containers/" + containerId + "/json"));
   }
 
+  Optional<InspectedContainer> inspectIfExists(String containerId) {
+    try {
+      return Optional.of(inspect(containerId));
+    } catch (ApiException e) {
+      if (e.status() == 404) {
+        return Optional.empty();
+      }
+      throw e;
+    }
+  }
+
   Optional<String> find(String taskId) {
     JsonNode first = list(OF_TASK + taskId).path(0).path("Id");
     return first.isTextual() ? Optional.of(first.asText()) : Optional.empty();

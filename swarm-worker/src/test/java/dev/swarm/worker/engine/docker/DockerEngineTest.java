@@ -6,12 +6,16 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.sim.VirtualTime;
+import dev.swarm.core.text.Printable;
 import dev.swarm.worker.assignment.AssignmentSet;
 import dev.swarm.worker.engine.EngineException;
 import dev.swarm.worker.engine.EngineOffer;
 import dev.swarm.worker.engine.Exit;
+import dev.swarm.worker.engine.Unit;
 import dev.swarm.worker.engine.docker.FakeDocker.Reply;
 import dev.swarm.worker.engine.docker.FakeDocker.Request;
 import dev.swarm.worker.secret.SecretFiles;
@@ -26,6 +30,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -41,6 +46,7 @@ class DockerEngineTest {
   private FakeDocker docker;
   private DockerEngine engine;
   private volatile String state = "created";
+  private volatile String health = "";
 
   @BeforeEach
   void start() throws IOException {
@@ -79,8 +85,8 @@ class DockerEngineTest {
     if (request.is("GET", "/containers/c1/json")) {
       return Optional.of(
           Reply.ok(
-              "{\"Id\":\"c1\",\"State\":{\"Status\":\"%s\",\"Running\":%b,\"ExitCode\":7}}"
-                  .formatted(state, state.equals("running"))));
+              "{\"Id\":\"c1\",\"State\":{\"Status\":\"%s\",\"Running\":%b,\"ExitCode\":7%s}}"
+                  .formatted(state, state.equals("running"), health)));
     }
     return Optional.of(Reply.ok("[]"));
   }
@@ -307,5 +313,71 @@ class DockerEngineTest {
             .orElseThrow()
             .target();
     assertTrue(events.contains("com.docker.swarm.task%3D%22"), events);
+  }
+
+  /** Adds a health check's state to the container, as Docker Engine 20.10 and 29 report it. */
+  private void health(String status, int failures, int exitCode, String output) {
+    ObjectNode reported =
+        EngineApi.JSON.createObjectNode().put("Status", status).put("FailingStreak", failures);
+    ArrayNode log = reported.putArray("Log");
+    for (int i = 1; i <= failures; i++) {
+      log.addObject().put("ExitCode", exitCode).put("Output", i == failures ? output : "earlier");
+    }
+    health = ",\"Health\":" + reported;
+  }
+
+  @Test
+  void logIsAvailableOnceTheContainerRunsAndBeforeItIsHealthy() throws Exception {
+    done(engine.prepare(task(), AssignmentSet.EMPTY));
+    CompletableFuture<Void> log = engine.logAvailable(task()).toCompletableFuture();
+    assertFalse(log.isDone(), "the engine does not follow the log of a created container");
+    health("starting", 0, 0, "");
+    CompletableFuture<Unit> healthy = engine.start(task()).toCompletableFuture();
+    log.get(60, TimeUnit.SECONDS);
+    assertEquals("running", state);
+    assertFalse(healthy.isDone());
+  }
+
+  @Test
+  void containerThatNeverBecomesHealthyReportsItsLastCheck() {
+    done(engine.prepare(task(), AssignmentSet.EMPTY));
+    health("unhealthy", 3, 1, "wget: can't connect\r\n\tConnection refused\n");
+    assertEquals(
+        "task: non-zero exit (7): dockerexec: unhealthy container: the last health check exited"
+            + " with code 1: wget: can't connect Connection refused",
+        failure(engine.start(task())).getMessage());
+  }
+
+  @Test
+  void containerThatBecomesUnhealthyReportsItsLastCheck() {
+    health("unhealthy", 3, -1, "Health check exceeded timeout (2s)");
+    assertEquals(
+        "task: non-zero exit (7): dockerexec: unhealthy container: the last health check failed:"
+            + " Health check exceeded timeout (2s)",
+        failureOfRunningContainer());
+    health("unhealthy", 3, 2, "");
+    assertTrue(failureOfRunningContainer().endsWith("exited with code 2 and no output"));
+  }
+
+  @Test
+  void healthCheckOutputIsShortAndPrintable() {
+    health("unhealthy", 3, 1, "first" + "\033[2J\n".repeat(800) + "last");
+    String error = failureOfRunningContainer();
+    assertTrue(error.contains(": first") && error.endsWith("last") && error.length() < 500, error);
+    assertEquals(Printable.of(error), error);
+  }
+
+  private String failureOfRunningContainer() {
+    state = "running";
+    return done(engine.await(task())).failure();
+  }
+
+  @Test
+  void containerThatExitsBeforeItsHealthCheckFailsIsNotCalledUnhealthy() {
+    state = "exited";
+    health("unhealthy", 0, 0, "");
+    assertEquals("task: non-zero exit (7)", failure(engine.start(task())).getMessage());
+    health("unhealthy", 3, 1, "no");
+    assertTrue(String.valueOf(failure(engine.start(task())).getMessage()).endsWith("code 1: no"));
   }
 }
