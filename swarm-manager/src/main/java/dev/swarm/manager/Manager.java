@@ -62,6 +62,7 @@ import dev.swarm.manager.health.Checkup;
 import dev.swarm.manager.health.ClusterCheckupService;
 import dev.swarm.manager.health.ManagerCheckupService;
 import dev.swarm.manager.health.OwnCheckup;
+import dev.swarm.manager.image.ImagesService;
 import dev.swarm.manager.loop.ControlLoop;
 import dev.swarm.manager.loop.Faults;
 import dev.swarm.manager.maintenance.LeaderMaintenanceFacts;
@@ -397,6 +398,8 @@ public final class Manager implements AutoCloseable {
             .except(VolumesGrpc.getAttachVolumeMethod(), NODE),
         GrpcService.of(
             new StatsService(control, dispatcher.requests(), clock, blocking), MANAGER, OF_PEOPLE),
+        GrpcService.of(
+            new ImagesService(dispatcher.requests(), control::snapshot), MANAGER, OF_PEOPLE),
         GrpcService.of(
             new MaintenanceService(
                 control,

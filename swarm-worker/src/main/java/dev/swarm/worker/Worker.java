@@ -35,6 +35,7 @@ import dev.swarm.worker.session.Agent;
 import dev.swarm.worker.session.AgentListener;
 import dev.swarm.worker.session.CarefulListener;
 import dev.swarm.worker.session.Generation;
+import dev.swarm.worker.session.ImageHandlers;
 import dev.swarm.worker.session.LinkFactory;
 import dev.swarm.worker.session.Managers;
 import dev.swarm.worker.session.RequestHandlers;
@@ -192,6 +193,7 @@ public final class Worker implements AutoCloseable {
     requests.register(
         UsageSampling.METHOD,
         new UsageSampler(need(b.engine, "engine"), loop, tasks::tasks)::sample);
+    ImageHandlers.register(requests, need(b.engine, "engine"));
     ExecHandler execs =
         new ExecHandler(b.exec, need(b.engine, "engine"), tasks::tasks, Thread::startVirtualThread);
     requests.registerWithLink(ExecProtocol.INVITE, execs::accept);

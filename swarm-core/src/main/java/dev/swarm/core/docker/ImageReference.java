@@ -87,6 +87,11 @@ public record ImageReference(
         && hex.chars().allMatch(c -> "0123456789abcdef".indexOf(c) >= 0);
   }
 
+  /** Whether {@code text} names an image by a tag, which can name another image later. */
+  public static boolean isTagOnly(String text) {
+    return !text.isEmpty() && !isId(text) && parse(text).digest().isEmpty();
+  }
+
   public boolean isOnHub() {
     return registry.isEmpty() || registry.equals("docker.io") || registry.equals("index.docker.io");
   }

@@ -115,6 +115,14 @@ public interface Engine extends AutoCloseable {
     return Optional.empty();
   }
 
+  /**
+   * Returns the engine's container images, with which a deploy pins digests and finds outdated
+   * tasks. By default it has none.
+   */
+  default Optional<ImageStore> images() {
+    return Optional.empty();
+  }
+
   /** Lists the IDs of this node's tasks that exist in the engine. Must complete within 30 s. */
   CompletionStage<List<String>> list();
 

@@ -131,6 +131,11 @@ public final class Engines implements Engine {
   }
 
   @Override
+  public Optional<ImageStore> images() {
+    return engines.stream().flatMap(engine -> engine.images().stream()).findFirst();
+  }
+
+  @Override
   public Optional<VolumeStore> volumes() {
     return engines.stream().flatMap(engine -> engine.volumes().stream()).findFirst();
   }

@@ -79,6 +79,11 @@ public abstract class ForwardingEngine implements Engine {
   }
 
   @Override
+  public Optional<ImageStore> images() {
+    return engine.images();
+  }
+
+  @Override
   public Optional<VolumeStore> volumes() {
     return engine.volumes();
   }

@@ -10,6 +10,7 @@ import dev.swarm.worker.engine.Engine;
 import dev.swarm.worker.engine.EngineException;
 import dev.swarm.worker.engine.EngineOffer;
 import dev.swarm.worker.engine.Exit;
+import dev.swarm.worker.engine.ImageStore;
 import dev.swarm.worker.engine.LogOptions;
 import dev.swarm.worker.engine.Machine;
 import dev.swarm.worker.engine.TaskCommand;
@@ -485,6 +486,11 @@ public final class DockerEngine implements Engine {
   @Override
   public CompletionStage<Map<String, UsageReading>> usage(List<Task> tasks) {
     return usageReader.read(tasks);
+  }
+
+  @Override
+  public Optional<ImageStore> images() {
+    return Optional.of(new DockerImageStore(api, containers, engineCallRunner));
   }
 
   @Override

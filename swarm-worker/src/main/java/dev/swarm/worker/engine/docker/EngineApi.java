@@ -81,6 +81,10 @@ public final class EngineApi implements AutoCloseable {
     return call(request("GET", path).build());
   }
 
+  JsonNode get(String path, Map<String, String> headers) {
+    return call(request("GET", path).putAllHeaders(headers).build());
+  }
+
   /** Sends a GET, and returns empty if the engine answers with an error. */
   Optional<JsonNode> find(String path) {
     try {

@@ -1,0 +1,18 @@
+package dev.swarm.core.wire;
+
+import dev.swarm.v1.ImageLookup;
+import dev.swarm.v1.InspectImagesRequest;
+import dev.swarm.v1.InspectImagesResponse;
+import dev.swarm.v1.ResolveImageRequest;
+
+/** The requests with which the leader asks an agent about container images. */
+public final class ImageRequests {
+  public static final AgentMethod<ResolveImageRequest, ImageLookup> RESOLVE =
+      new AgentMethod<>("resolve-image", ResolveImageRequest.parser(), ImageLookup.parser());
+
+  public static final AgentMethod<InspectImagesRequest, InspectImagesResponse> INSPECT =
+      new AgentMethod<>(
+          "inspect-images", InspectImagesRequest.parser(), InspectImagesResponse.parser());
+
+  private ImageRequests() {}
+}

@@ -1,0 +1,83 @@
+package dev.swarm.manager.image;
+
+import dev.swarm.core.docker.ImageReference;
+import dev.swarm.core.model.Node;
+import dev.swarm.core.model.NodeId;
+import dev.swarm.core.port.Reason;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.text.Printable;
+import dev.swarm.core.wire.Excerpt;
+import dev.swarm.core.wire.ImageRequests;
+import dev.swarm.manager.api.Replies;
+import dev.swarm.manager.dispatcher.AgentRequestException;
+import dev.swarm.manager.dispatcher.AgentRequests;
+import dev.swarm.manager.tls.Caller;
+import dev.swarm.v1.ImageLookup;
+import dev.swarm.v1.ImagesGrpc;
+import dev.swarm.v1.ResolveImageRequest;
+import io.grpc.stub.StreamObserver;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+
+/**
+ * Looks up an image's digest for a client. Only the agent of the caller's own node is asked,
+ * because the request carries registry credentials.
+ */
+public final class ImagesService extends ImagesGrpc.ImagesImplBase {
+  private static final Duration TIMEOUT = Duration.ofSeconds(8);
+  private static final int ERROR_BYTES_MAX = 500;
+
+  private final AgentRequests agents;
+  private final Supplier<Snapshot> state;
+
+  public ImagesService(AgentRequests agents, Supplier<Snapshot> state) {
+    this.agents = agents;
+    this.state = state;
+  }
+
+  @Override
+  public void resolveImage(ResolveImageRequest request, StreamObserver<ImageLookup> observer) {
+    Replies.answer(resolve(Caller.currentNode(), request), observer);
+  }
+
+  private CompletionStage<ImageLookup> resolve(NodeId caller, ResolveImageRequest request) {
+    if (!ImageReference.isTagOnly(request.getImage())) {
+      return CompletableFuture.completedFuture(ImageLookup.getDefaultInstance());
+    }
+    return agents
+        .ask(caller, ImageRequests.RESOLVE, request, TIMEOUT)
+        .thenApply(found -> found.getError().isEmpty() ? found : failed(found.getError()))
+        .exceptionally(failure -> unanswered(caller, failure));
+  }
+
+  private ImageLookup unanswered(NodeId caller, Throwable failure) {
+    if (!(failure.getCause() instanceof AgentRequestException known)) {
+      return failed(Reason.of(failure));
+    }
+    return switch (known.kind()) {
+      case TIMEOUT -> failed("no answer within " + TIMEOUT.toSeconds() + " s");
+      case FAILED -> failed(Reason.of(known));
+      // An agent that is reconnecting must not leave the image without a digest unnoticed.
+      case NOT_CONNECTED, OLDER_VERSION, DOCKER_ENGINE ->
+          state.get().nodes().find(caller).filter(ImagesService::runsContainers).isPresent()
+              ? failed(Reason.of(known))
+              : ImageLookup.getDefaultInstance();
+    };
+  }
+
+  private static boolean runsContainers(Node node) {
+    return node.description().getEngine().getPluginsList().stream()
+        .anyMatch(
+            plugin ->
+                plugin.getType().equals(Node.RUNTIME_PLUGIN)
+                    && plugin.getName().equals("container"));
+  }
+
+  private static ImageLookup failed(String why) {
+    return ImageLookup.newBuilder()
+        .setError(Excerpt.of(Printable.of(why), ERROR_BYTES_MAX))
+        .build();
+  }
+}

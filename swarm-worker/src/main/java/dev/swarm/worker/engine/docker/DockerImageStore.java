@@ -1,0 +1,140 @@
+package dev.swarm.worker.engine.docker;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.swarm.core.docker.ImageReference;
+import dev.swarm.core.wire.AgentMethod;
+import dev.swarm.core.wire.Excerpt;
+import dev.swarm.host.registry.Credentials;
+import dev.swarm.v1.ImageLookup;
+import dev.swarm.v1.InspectImagesRequest;
+import dev.swarm.v1.InspectImagesResponse;
+import dev.swarm.v1.LocalImage;
+import dev.swarm.v1.ResolveImageRequest;
+import dev.swarm.worker.engine.ImageStore;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Reads facts about images from Docker Engine. */
+record DockerImageStore(EngineApi api, TaskContainerClient containers, EngineCallRunner calls)
+    implements ImageStore {
+  private static final Pattern BASE64 = Pattern.compile("[\\w+/=-]*");
+
+  @Override
+  public CompletionStage<ImageLookup> resolve(ResolveImageRequest request) {
+    return calls.run(() -> lookUp(request.getImage(), request.getRegistryAuth()));
+  }
+
+  private ImageLookup lookUp(String image, String auth) {
+    // Both values become part of an HTTP request.
+    Optional<String> flaw = ImageReference.flaw(image);
+    if (flaw.isPresent() || !BASE64.matcher(auth).matches()) {
+      return failed(flaw.orElse("the registry credentials are not in Base64"));
+    }
+    try {
+      return lookup(
+          api.get(
+              "/distribution/" + inPath(ImageReference.normalized(image)) + "/json",
+              auth.isEmpty() ? Map.of() : Map.of(Credentials.HEADER, auth)));
+    } catch (ApiException e) {
+      // A node whose engine is not running counts as a node without an engine.
+      return e.isUnanswered() ? ImageLookup.getDefaultInstance() : failed(e.text());
+    }
+  }
+
+  private static ImageLookup failed(String why) {
+    return ImageLookup.newBuilder().setError(Excerpt.of(why, AgentMethod.ERROR_BYTES_MAX)).build();
+  }
+
+  private static ImageLookup lookup(JsonNode found) {
+    String digest = found.at("/Descriptor/digest").asText("");
+    if (digest.isEmpty()) {
+      return ImageLookup.getDefaultInstance();
+    }
+    ImageLookup.Builder lookup = ImageLookup.newBuilder().setDigest(digest);
+    for (JsonNode platform : found.path("Platforms")) {
+      String architecture = platform.path("architecture").asText();
+      // Placement cannot distinguish ARM variants, so leave the architecture unconstrained.
+      lookup
+          .addPlatformsBuilder()
+          .setArchitecture(architecture.equals("arm") ? "" : architecture)
+          .setOs(platform.path("os").asText());
+    }
+    return lookup.build();
+  }
+
+  @Override
+  public CompletionStage<InspectImagesResponse> inspect(InspectImagesRequest request) {
+    return calls.run(() -> local(request));
+  }
+
+  private InspectImagesResponse local(InspectImagesRequest request) {
+    InspectImagesResponse.Builder response = InspectImagesResponse.newBuilder();
+    Map<String, LocalImage> byId = new HashMap<>();
+    for (String tag : request.getTagsList()) {
+      find(tag)
+          .ifPresent(
+              image -> {
+                response.putTags(tag, image);
+                byId.put(image.getId(), image);
+              });
+    }
+    Set<String> tasks = Set.copyOf(request.getTaskIdsList());
+    if (tasks.isEmpty()) {
+      return response.build();
+    }
+    for (JsonNode container : containers.ofAllTasks()) {
+      String task =
+          container.path("Labels").path(ContainerCreateRequest.LABEL + "task.id").asText();
+      String id = imageId(container.path("ImageID"));
+      if (tasks.contains(task) && !id.isEmpty()) {
+        // The containerd image store can delete an image that a container still uses.
+        response.putTasks(
+            task,
+            byId.computeIfAbsent(
+                id, _ -> find(id).orElseGet(() -> LocalImage.newBuilder().setId(id).build())));
+      }
+    }
+    return response.build();
+  }
+
+  private Optional<LocalImage> find(String reference) {
+    return api.find("/images/" + inPath(reference) + "/json").map(DockerImageStore::image);
+  }
+
+  private static LocalImage image(JsonNode inspected) {
+    return LocalImage.newBuilder()
+        .setId(imageId(inspected.path("Id")))
+        .setPlatform(
+            Stream.of("Os", "Architecture", "Variant")
+                .map(field -> inspected.path(field).asText(""))
+                .filter(part -> !part.isEmpty())
+                .collect(Collectors.joining("/")))
+        .setCreatedMillis(millis(inspected.path("Created").asText()))
+        .build();
+  }
+
+  /** Podman omits the prefix in some responses. */
+  private static String imageId(JsonNode id) {
+    return id.asText("").replace("sha256:", "");
+  }
+
+  private static long millis(String time) {
+    try {
+      return Math.max(0, Instant.parse(time).toEpochMilli());
+    } catch (DateTimeParseException e) {
+      return 0;
+    }
+  }
+
+  private static String inPath(String reference) {
+    return EngineApi.escape(reference).replace("%2F", "/").replace("%3A", ":");
+  }
+}
