@@ -95,6 +95,11 @@ public final class Engines implements Engine {
   }
 
   @Override
+  public CompletionStage<Void> logAvailable(Task task) {
+    return on(task, engine -> engine.logAvailable(task));
+  }
+
+  @Override
   public void logs(Task task, LogOptions options, Flow.Subscriber<LogMessage> subscriber) {
     for (Engine engine : engines) {
       if (engine.runs(task.getSpec())) {
@@ -123,6 +128,11 @@ public final class Engines implements Engine {
               parts.forEach(readings::putAll);
               return readings;
             });
+  }
+
+  @Override
+  public Optional<ImageStore> images() {
+    return engines.stream().flatMap(engine -> engine.images().stream()).findFirst();
   }
 
   @Override
