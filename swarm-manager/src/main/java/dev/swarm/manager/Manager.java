@@ -28,6 +28,7 @@ import dev.swarm.host.SystemClock;
 import dev.swarm.host.ThreadEventLoop;
 import dev.swarm.manager.api.ControlService;
 import dev.swarm.manager.api.ControlSettings;
+import dev.swarm.manager.api.DeploysService;
 import dev.swarm.manager.api.DrainService;
 import dev.swarm.manager.api.HealthService;
 import dev.swarm.manager.api.Replies;
@@ -63,6 +64,7 @@ import dev.swarm.manager.health.ClusterCheckupService;
 import dev.swarm.manager.health.ManagerCheckupService;
 import dev.swarm.manager.health.OwnCheckup;
 import dev.swarm.manager.image.ImagesService;
+import dev.swarm.manager.image.OutdatedImages;
 import dev.swarm.manager.loop.ControlLoop;
 import dev.swarm.manager.loop.Faults;
 import dev.swarm.manager.maintenance.LeaderMaintenanceFacts;
@@ -414,6 +416,16 @@ public final class Manager implements AutoCloseable {
         GrpcService.of(new InvitationsService(control, secrets, clock), MANAGER, OF_NODES),
         GrpcService.of(new RevisionsService(control, blocking), MANAGER, OF_PEOPLE),
         GrpcService.of(whatIf, MANAGER, OF_PEOPLE),
+        GrpcService.of(
+            new DeploysService(
+                control,
+                whatIf,
+                new OutdatedImages(dispatcher.requests(), blocking),
+                clock,
+                ids,
+                blocking),
+            MANAGER,
+            OF_PEOPLE),
         GrpcService.of(
             new DrainService(control, whatIf, volumeMoves::withProgress, clock, portCalls),
             MANAGER,

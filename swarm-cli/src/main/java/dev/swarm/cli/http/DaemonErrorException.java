@@ -35,6 +35,16 @@ public final class DaemonErrorException extends IOException {
     return String.valueOf(getMessage()).contains("update out of sequence");
   }
 
+  /**
+   * Whether the route is unavailable: on Docker Engine, on an older daemon or leader, or below its
+   * feature level. A route's own 404 counts too.
+   */
+  public boolean isUnsupported() {
+    return notFound()
+        || status == 501
+        || (status == 403 && String.valueOf(getMessage()).contains("unknown gRPC method"));
+  }
+
   public boolean notFound() {
     return status == 404;
   }

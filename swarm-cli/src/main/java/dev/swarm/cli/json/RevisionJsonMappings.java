@@ -1,8 +1,5 @@
 package dev.swarm.cli.json;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.v1.ApplyDataResponse;
 import dev.swarm.v1.DataKind;
 import dev.swarm.v1.FinishRevisionRequest;
@@ -15,8 +12,9 @@ import dev.swarm.v1.RollBackStackResponse;
 import dev.swarm.v1.RotateDataRequest;
 import dev.swarm.v1.RotateDataResponse;
 import dev.swarm.v1.ServiceOutcome;
-import java.util.List;
-import java.util.Locale;
+import docker.swarmkit.v1.Annotations;
+import docker.swarmkit.v1.Service;
+import docker.swarmkit.v1.ServiceSpec;
 
 /** JSON mappings for stack revisions and for the versions of secrets and configs. */
 public final class RevisionJsonMappings {
@@ -43,87 +41,87 @@ public final class RevisionJsonMappings {
           .field("RerunJobs", "rerun_jobs")
           .build();
 
+  private static final ProtobufJsonMapping PRUNED =
+      ProtobufJsonMapping.of(PrunedVersion.getDefaultInstance())
+          .always("Kind", "kind", EnumJsonConverter.without("data_kind_", DataKind.getDescriptor()))
+          .always("Name", "name")
+          .build();
+
+  private static final ProtobufJsonMapping NAMED_SPEC =
+      ProtobufJsonMapping.of(ServiceSpec.getDefaultInstance())
+          .inline(
+              "annotations",
+              ProtobufJsonMapping.of(Annotations.getDefaultInstance())
+                  .always("Name", "name")
+                  .build())
+          .build();
+
+  private static final ProtobufJsonMapping OUTCOME =
+      ProtobufJsonMapping.of(ServiceOutcome.getDefaultInstance())
+          .inline(
+              "service",
+              ProtobufJsonMapping.of(Service.getDefaultInstance())
+                  .always("ID", "id")
+                  .inline("spec", NAMED_SPEC)
+                  .build())
+          .always("Action", "action")
+          .field("Before", "before", ServiceJsonMappings.SERVICE)
+          .build();
+
+  public static final ProtobufJsonMapping APPLIED =
+      ProtobufJsonMapping.of(ApplyDataResponse.getDefaultInstance())
+          .always("ID", "id")
+          .always("DataVersion", "version")
+          .always("Action", "action")
+          .always("Warnings", "warnings")
+          .always("Pruned", "pruned", PRUNED)
+          .build();
+
+  public static final ProtobufJsonMapping ROTATED =
+      ProtobufJsonMapping.of(RotateDataResponse.getDefaultInstance())
+          .always("ID", "id")
+          .always("DataVersion", "version")
+          .always("Created", "created")
+          .always("Services", "services", OUTCOME)
+          .always("Warnings", "warnings")
+          .always("Pruned", "pruned", PRUNED)
+          .build();
+
+  public static final ProtobufJsonMapping RECORDED =
+      ProtobufJsonMapping.of(RecordRevisionResponse.getDefaultInstance())
+          .always("Revision", "number")
+          .always("Pruned", "pruned", PRUNED)
+          .build();
+
+  public static final ProtobufJsonMapping ROLLED_BACK =
+      ProtobufJsonMapping.of(RollBackStackResponse.getDefaultInstance())
+          .always("Revision", "recorded")
+          .always("RestoredRevision", "restored")
+          .always("Services", "services", OUTCOME)
+          .always("Warnings", "warnings")
+          .always("Pruned", "pruned", PRUNED)
+          .build();
+
+  public static final ProtobufJsonMapping SUMMARY =
+      ProtobufJsonMapping.of(RevisionSummary.getDefaultInstance())
+          .always("Revision", "number")
+          .always("CreatedAt", "created_at")
+          .always("Cause", "cause")
+          .field("RestoredRevision", "restored")
+          .always("Status", "status")
+          .always("Current", "current")
+          .always("Description", "description")
+          .always("Changes", "changes")
+          .always(
+              "Services",
+              "services",
+              ProtobufJsonMapping.of(RevisionSummary.Service.getDefaultInstance())
+                  .always("Name", "name")
+                  .always("Image", "image")
+                  .always("Secrets", "secrets")
+                  .always("Configs", "configs")
+                  .build())
+          .build();
+
   private RevisionJsonMappings() {}
-
-  public static ObjectNode write(ApplyDataResponse applied) {
-    ObjectNode out = object().put("ID", applied.getId()).put("DataVersion", applied.getVersion());
-    out.put("Action", word(applied.getAction()));
-    strings(out, "Warnings", applied.getWarningsList());
-    return pruned(out, applied.getPrunedList());
-  }
-
-  public static ObjectNode write(RotateDataResponse rotated) {
-    ObjectNode out = object().put("ID", rotated.getId()).put("DataVersion", rotated.getVersion());
-    out.put("Created", rotated.getCreated());
-    services(out, rotated.getServicesList());
-    strings(out, "Warnings", rotated.getWarningsList());
-    return pruned(out, rotated.getPrunedList());
-  }
-
-  public static ObjectNode write(RecordRevisionResponse recorded) {
-    return pruned(object().put("Revision", recorded.getNumber()), recorded.getPrunedList());
-  }
-
-  public static ObjectNode write(RollBackStackResponse rollback) {
-    ObjectNode out = object().put("Revision", rollback.getRecorded());
-    out.put("RestoredRevision", rollback.getRestored());
-    services(out, rollback.getServicesList());
-    strings(out, "Warnings", rollback.getWarningsList());
-    return pruned(out, rollback.getPrunedList());
-  }
-
-  public static ObjectNode write(RevisionSummary revision) {
-    ObjectNode out = object().put("Revision", revision.getNumber());
-    out.put("CreatedAt", ApiTimeFormatter.rfc3339(revision.getCreatedAt()));
-    out.put("Cause", word(revision.getCause()));
-    if (revision.getRestored() != 0) {
-      out.put("RestoredRevision", revision.getRestored());
-    }
-    out.put("Status", word(revision.getStatus())).put("Current", revision.getCurrent());
-    out.put("Description", revision.getDescription());
-    strings(out, "Changes", revision.getChangesList());
-    ArrayNode services = out.putArray("Services");
-    for (RevisionSummary.Service service : revision.getServicesList()) {
-      ObjectNode each = services.addObject();
-      each.put("Name", service.getName()).put("Image", service.getImage());
-      strings(each, "Secrets", service.getSecretsList());
-      strings(each, "Configs", service.getConfigsList());
-    }
-    return out;
-  }
-
-  private static void services(ObjectNode out, List<ServiceOutcome> outcomes) {
-    ArrayNode services = out.putArray("Services");
-    for (ServiceOutcome outcome : outcomes) {
-      ObjectNode each = services.addObject().put("ID", outcome.getService().getId());
-      each.put("Name", outcome.getService().getSpec().getAnnotations().getName());
-      each.put("Action", word(outcome.getAction()));
-      if (outcome.hasBefore()) {
-        each.set("Before", ServiceJsonMappings.SERVICE.write(outcome.getBefore()));
-      }
-    }
-  }
-
-  private static ObjectNode pruned(ObjectNode out, List<PrunedVersion> versions) {
-    ArrayNode pruned = out.putArray("Pruned");
-    for (PrunedVersion version : versions) {
-      pruned
-          .addObject()
-          .put("Kind", version.getKind() == DataKind.DATA_KIND_SECRET ? "secret" : "config")
-          .put("Name", version.getName());
-    }
-    return out;
-  }
-
-  private static void strings(ObjectNode out, String field, List<String> values) {
-    values.forEach(out.putArray(field)::add);
-  }
-
-  private static String word(Enum<?> value) {
-    return value.name().toLowerCase(Locale.ROOT).replace('_', '-');
-  }
-
-  private static ObjectNode object() {
-    return JsonNodeFactory.instance.objectNode();
-  }
 }

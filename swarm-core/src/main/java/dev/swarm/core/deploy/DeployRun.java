@@ -77,11 +77,10 @@ public final class DeployRun {
 
   /** Returns a deploy that only waits for a stack's rollback, and records its outcome. */
   public static Deployment awaiting(
-      String stack, RollBackStackResponse rollback, Duration timeout, Instant now) {
+      String stack, RollBackStackResponse rollback, Duration timeout) {
     return Deployment.newBuilder()
         .setStack(stack)
         .setTimeout(Durations.toWire(timeout))
-        .setTimedFrom(Durations.toWire(now))
         .addAllDone(DeploySteps.ofRollback(rollback))
         .addAllWarnings(rollback.getWarningsList())
         .setRevision(rollback.getRecorded())

@@ -8,6 +8,7 @@ import dev.swarm.v1.DeployStep.Kind;
 import dev.swarm.v1.Prediction;
 import dev.swarm.v1.StackPlan;
 import dev.swarm.v1.StackService;
+import dev.swarm.v1.TaskChange;
 import docker.swarmkit.v1.ContainerSpec;
 import docker.swarmkit.v1.ServiceSpec;
 import docker.swarmkit.v1.TaskSpec;
@@ -68,6 +69,26 @@ public final class StackPlans {
         .clearWarnings()
         .addAllWarnings(warnings)
         .build();
+  }
+
+  /** Estimates what happens to a service's running tasks, without a simulation. */
+  public static Optional<TaskChange.Kind> effectOnTasks(StackPlan.Service service) {
+    if (service.getAction() != Action.UPDATED) {
+      return service.getAction() == Action.REMOVED
+          ? Optional.of(TaskChange.Kind.STOP)
+          : Optional.empty();
+    }
+    ServiceSpec before = service.getBefore();
+    ServiceSpec tasksOnly =
+        before.toBuilder()
+            .setEndpoint(service.getAfter().getEndpoint())
+            .setTask(
+                service.getAfter().getTask().toBuilder()
+                    .setPlacement(before.getTask().getPlacement()))
+            .build();
+    return new SpecMeaning(name -> name).isSame(before, tasksOnly)
+        ? Optional.empty()
+        : Optional.of(TaskChange.Kind.RESTART);
   }
 
   StackPlan describe(List<DeployOrder.Stage> stages, StackPlan.Builder plan) {

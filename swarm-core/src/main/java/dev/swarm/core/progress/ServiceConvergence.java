@@ -96,9 +96,16 @@ public final class ServiceConvergence {
         .build();
   }
 
+  public static boolean isRollback(UpdateStatus update) {
+    return switch (update.getState()) {
+      case ROLLBACK_STARTED, ROLLBACK_PAUSED, ROLLBACK_COMPLETED -> true;
+      case UNKNOWN, UPDATING, PAUSED, COMPLETED, UNRECOGNIZED -> false;
+    };
+  }
+
   ServiceProgress progress() {
     out.setServiceId(service.id().value()).setName(service.name()).setGoal(request.getGoal());
-    out.setJob(service.mode().isJob());
+    out.setJob(service.mode().isJob()).setGlobal(service.mode().isGlobal());
     findReplicas();
     describeReplicas();
     seen.warnings().limit(WARNINGS_MAX).forEach(out::addWarnings);
@@ -190,10 +197,7 @@ public final class ServiceConvergence {
   /** Returns the outcome of an update that was paused or is being rolled back. */
   private Optional<Progress> updateOutcome() {
     UpdateState state = update.getState();
-    boolean rollback =
-        state == UpdateState.ROLLBACK_STARTED
-            || state == UpdateState.ROLLBACK_PAUSED
-            || state == UpdateState.ROLLBACK_COMPLETED;
+    boolean rollback = isRollback(update);
     if (rollback) {
       out.setRollback(update.getMessage());
       out.setRollbackCause(request.getExpectsRollback() ? "" : rollbackCause());

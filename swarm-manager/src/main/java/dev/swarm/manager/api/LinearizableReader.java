@@ -6,6 +6,7 @@ import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.store.Snapshot;
 import io.grpc.stub.StreamObserver;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
@@ -37,6 +38,23 @@ record LinearizableReader(Requests requests, Executor answers) {
    * Reads the cluster state linearizably. If the read has to wait, the stage completes on the
    * {@code answers} executor.
    */
+  /** A query that throws its rejection. */
+  interface Query<R> {
+    R apply(Snapshot snapshot) throws Rejection.RejectedException;
+  }
+
+  <R> CompletionStage<R> read(Query<R> query) {
+    return read()
+        .thenApply(
+            now -> {
+              try {
+                return query.apply(now);
+              } catch (Rejection.RejectedException e) {
+                throw new CompletionException(e);
+              }
+            });
+  }
+
   private CompletionStage<Snapshot> read() {
     CompletableFuture<Snapshot> read = requests.read().toCompletableFuture();
     return read.isDone() ? read : read.thenApplyAsync(now -> now, answers);

@@ -3,6 +3,7 @@ package dev.swarm.manager.api;
 import dev.swarm.core.control.NameRules;
 import dev.swarm.core.control.revision.DataVersionControl;
 import dev.swarm.core.control.revision.StackRevisionControl;
+import dev.swarm.core.deploy.DeployControl;
 import dev.swarm.core.plan.Requests;
 import dev.swarm.manager.tls.Caller;
 import dev.swarm.v1.ApplyDataRequest;
@@ -61,7 +62,7 @@ public final class RevisionsService extends RevisionsGrpc.RevisionsImplBase {
   }
 
   /** The response shows whether a value equals the secret's, so guessing must leave a trace. */
-  private static void logComparison(String purpose, String name) {
+  static void logComparison(String purpose, String name) {
     if (NameRules.fileName("secret", name).isEmpty()) {
       LOG.info(
           "node {} submitted a value for secret {} ({})",
@@ -92,12 +93,18 @@ public final class RevisionsService extends RevisionsGrpc.RevisionsImplBase {
   @Override
   public void removeRevisions(
       RemoveRevisionsRequest request, StreamObserver<RemoveRevisionsResponse> observer) {
-    Replies.submit(requests, StackRevisionControl.remove(request), observer);
+    Replies.submit(
+        requests,
+        DeployControl.forgetting(request.getStack(), StackRevisionControl.remove(request)),
+        observer);
   }
 
   @Override
   public void rollBackStack(
       RollBackStackRequest request, StreamObserver<RollBackStackResponse> observer) {
-    Replies.submit(requests, StackRevisionControl.rollBack(request), observer);
+    Replies.submit(
+        requests,
+        DeployControl.superseding(request.getStack(), StackRevisionControl.rollBack(request)),
+        observer);
   }
 }

@@ -1,6 +1,7 @@
 package dev.swarm.manager.api;
 
 import dev.swarm.core.model.NodeId;
+import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.plan.Requests;
@@ -13,15 +14,18 @@ import dev.swarm.v1.WhatIfRequest;
 import docker.swarmkit.v1.ManagerStatus;
 import docker.swarmkit.v1.RaftMemberStatus.Reachability;
 import io.grpc.Context;
-import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -65,45 +69,42 @@ public final class WhatIfService extends WhatIfGrpc.WhatIfImplBase {
 
   @Override
   public void predict(WhatIfRequest request, StreamObserver<Prediction> observer) {
+    Replies.answer(
+        simulate(
+            (snapshot, timedOut) ->
+                WhatIf.predict(snapshot, request, voters(snapshot), clock.now(), timedOut)),
+        observer);
+  }
+
+  /** A simulation on a snapshot, which ends early once {@code timedOut} is true. */
+  interface Simulation<R> {
+    R run(Snapshot snapshot, BooleanSupplier timedOut) throws RejectedException;
+  }
+
+  /** Queues a simulation for the current gRPC call. */
+  <R> CompletionStage<R> simulate(Simulation<R> simulation) {
     if (!admitted.tryAcquire()) {
-      observer.onError(Replies.status(BUSY).asRuntimeException());
-      return;
+      return CompletableFuture.failedStage(new RejectedException(BUSY));
     }
     Context call = Context.current();
-    var _ =
-        requests
-            .read()
-            .thenAcceptAsync(snapshot -> answer(snapshot, request, call, observer), executor)
-            .whenComplete(
-                (_, failure) -> {
-                  admitted.release();
-                  if (failure != null) {
-                    observer.onError(Replies.status(failure).asRuntimeException());
-                  }
-                });
+    return requests
+        .read()
+        .thenApplyAsync(
+            snapshot -> {
+              try {
+                return runAlone(simulation, snapshot, call);
+              } catch (RejectedException e) {
+                throw new CompletionException(e);
+              } catch (RuntimeException e) {
+                LOG.error("internal error in a what-if simulation", e);
+                throw new Decision.FaultException(e);
+              }
+            },
+            executor)
+        .whenComplete((_, _) -> admitted.release());
   }
 
-  private void answer(
-      Snapshot snapshot, WhatIfRequest request, Context call, StreamObserver<Prediction> observer) {
-    Prediction prediction;
-    try {
-      prediction = simulate(snapshot, request, call);
-    } catch (RejectedException e) {
-      observer.onError(Replies.status(e.rejection()).asRuntimeException());
-      return;
-    } catch (RuntimeException e) {
-      LOG.error("internal error in a what-if simulation", e);
-      observer.onError(
-          Status.INTERNAL
-              .withDescription("internal error in the simulation: see the leader's daemon log")
-              .asRuntimeException());
-      return;
-    }
-    observer.onNext(prediction);
-    observer.onCompleted();
-  }
-
-  private Prediction simulate(Snapshot snapshot, WhatIfRequest request, Context call)
+  private <R> R runAlone(Simulation<R> simulation, Snapshot snapshot, Context call)
       throws RejectedException {
     try {
       if (!running.tryAcquire(QUEUE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
@@ -115,12 +116,8 @@ public final class WhatIfService extends WhatIfGrpc.WhatIfImplBase {
     }
     try {
       long started = clock.nanoTime();
-      return WhatIf.predict(
-          snapshot,
-          request,
-          voters(snapshot),
-          clock.now(),
-          () -> call.isCancelled() || clock.nanoTime() - started > TIME_LIMIT.toNanos());
+      return simulation.run(
+          snapshot, () -> call.isCancelled() || clock.nanoTime() - started > TIME_LIMIT.toNanos());
     } finally {
       running.release();
     }

@@ -1,8 +1,12 @@
 package dev.swarm.node.client;
 
+import dev.swarm.v1.Progress;
+import dev.swarm.worker.api.SwarmException;
 import dev.swarm.worker.api.UnavailableException;
 import io.grpc.Deadline;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -10,6 +14,39 @@ import java.util.function.Function;
 /** Polls a condition until it holds or a timeout expires. */
 final class ConditionPoller {
   private ConditionPoller() {}
+
+  /**
+   * Polls an operation until it is done, and returns its last status.
+   *
+   * @param goal completes the message "timed out waiting for ..."
+   * @param failure creates the exception for an operation that has failed
+   */
+  static <S> S await(
+      RetryingManagerConnection connection,
+      Duration timeout,
+      String goal,
+      Function<RetryingManagerConnection, S> read,
+      Function<S, Progress> progressOf,
+      Function<String, SwarmException> failure) {
+    List<S> done = new ArrayList<>();
+    until(
+        connection,
+        timeout,
+        goal,
+        poll -> {
+          S status = read.apply(poll);
+          Progress progress = progressOf.apply(status);
+          return switch (progress.getState()) {
+            case WAITING -> Optional.of(progress.getMessage());
+            case FAILED, UNRECOGNIZED -> throw failure.apply(progress.getMessage());
+            case DONE -> {
+              done.add(status);
+              yield Optional.empty();
+            }
+          };
+        });
+    return done.getFirst();
+  }
 
   /**
    * Polls until {@code obstacle} returns empty.

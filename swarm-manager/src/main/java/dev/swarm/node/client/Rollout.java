@@ -1,13 +1,21 @@
 package dev.swarm.node.client;
 
 import dev.swarm.core.PublicApi;
+import dev.swarm.core.progress.PolledService;
+import dev.swarm.core.progress.ServiceConvergence;
 import dev.swarm.core.spec.ServiceMode;
+import dev.swarm.v1.ServiceProgress;
+import dev.swarm.v1.ServiceProgressRequest;
 import docker.swarmkit.v1.Service;
 import docker.swarmkit.v1.Task;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A handle for waiting until a created or updated service's tasks run or complete. Waiting
@@ -41,8 +49,8 @@ public final class Rollout {
    * @return the running tasks
    * @throws WaitTimeoutException if the timeout expires; the message gives the state and the last
    *     error of each task that is not running
-   * @throws RolloutFailedException if the update is paused or rolled back, or a task fails and the
-   *     restart policy is {@code NONE}
+   * @throws RolloutFailedException if the update is paused or rolled back, or a task exits and the
+   *     restart policy does not replace it
    * @throws NotFoundException if the service is removed
    * @throws IllegalStateException if the service is a job
    */
@@ -59,7 +67,7 @@ public final class Rollout {
    * @return the completed tasks
    * @throws WaitTimeoutException if the timeout expires; the message gives the state and the last
    *     error of each task that has not completed
-   * @throws RolloutFailedException if a task fails and the restart policy is {@code NONE}
+   * @throws RolloutFailedException if a task fails and the restart policy does not replace it
    * @throws NotFoundException if the service is removed
    * @throws IllegalStateException if the service is not a job
    */
@@ -71,25 +79,74 @@ public final class Rollout {
   }
 
   private List<Task> await(Duration timeout, String verb) {
-    List<Task> converged = new ArrayList<>();
-    ConditionPoller.until(
-        retryingManagerConnection,
-        timeout,
-        "service " + name() + " to " + verb,
-        poll -> {
-          ServiceProgress progress = ServiceProgress.read(poll, id());
-          Optional<String> failure = progress.failure(service.getSpec());
-          if (failure.isPresent()) {
-            throw new RolloutFailedException(
-                "the rollout of service %s failed: %s".formatted(name(), failure.get()), null);
-          }
-          Optional<String> obstacle = progress.obstacle();
-          if (obstacle.isEmpty()) {
-            converged.addAll(progress.convergedTasks());
-          }
-          return obstacle;
-        });
-    return List.copyOf(converged);
+    ServiceProgressRequest request =
+        ServiceProgressRequest.newBuilder()
+            .setServiceId(id())
+            .setGoal(ServiceProgressRequest.Goal.RUNNING)
+            .setExpectsRollback(ServiceConvergence.isRollback(service.getUpdateStatus()))
+            .setListTasks(true)
+            .build();
+    PolledService polled = new PolledService();
+    AtomicReference<ServiceProgress> last =
+        new AtomicReference<>(ServiceProgress.getDefaultInstance());
+    try {
+      ConditionPoller.until(
+          retryingManagerConnection,
+          timeout,
+          "service " + name() + " to " + verb,
+          poll ->
+              obstacle(
+                  last.updateAndGet(
+                      _ ->
+                          new DeployCalls(poll)
+                              .progress(request)
+                              .orElseGet(() -> compute(poll, polled, request)))));
+    } catch (WaitTimeoutException e) {
+      throw last.get().getRollbackCause().isEmpty()
+          ? e
+          : failed("the update is being rolled back: " + last.get().getRollbackCause());
+    }
+    Set<String> done = Set.copyOf(last.get().getTaskIdsList());
+    return new Tasks(retryingManagerConnection)
+        .matching(filters -> filters.addServiceIds(id())).stream()
+            .filter(task -> done.contains(task.getId()))
+            .toList();
+  }
+
+  private Optional<String> obstacle(ServiceProgress seen) {
+    String message = seen.getProgress().getMessage();
+    return switch (seen.getProgress().getState()) {
+      case DONE -> Optional.empty();
+      case FAILED, UNRECOGNIZED -> throw failed(message);
+      case WAITING ->
+          Optional.of(
+              "%d of %d tasks %s: %s"
+                  .formatted(
+                      seen.getDone(),
+                      seen.getTotal(),
+                      seen.getJob() ? "completed" : "are running",
+                      Stream.concat(Stream.of(message), seen.getObstaclesList().stream())
+                          .distinct()
+                          .collect(Collectors.joining("\n  "))));
+    };
+  }
+
+  private RolloutFailedException failed(String why) {
+    return new RolloutFailedException(
+        "the rollout of service %s failed: %s".formatted(name(), why), null);
+  }
+
+  /** For a leader of an older version, as during an upgrade. */
+  private ServiceProgress compute(
+      RetryingManagerConnection poll, PolledService polled, ServiceProgressRequest request) {
+    Tasks tasks = new Tasks(poll);
+    var responses =
+        new PolledService.Poll(
+            tasks.matching(filters -> filters.addServiceIds(id())),
+            tasks.matching(filters -> filters.addServiceIds(id()).setUpToDate(true)),
+            new Nodes(poll).list(),
+            new Services(poll).byId(id()));
+    return polled.progress(request, responses, Instant.EPOCH); // this goal does not depend on time
   }
 
   private String name() {

@@ -78,4 +78,9 @@ public final class Specs {
   static Annotations named(String name) {
     return Annotations.newBuilder().setName(name).build();
   }
+
+  /** Starts an empty stack, for {@link Stacks#deploy}. */
+  public static StackBuilder stack() {
+    return new StackBuilder();
+  }
 }

@@ -1,6 +1,9 @@
 package dev.swarm.node.client;
 
 import dev.swarm.core.PublicApi;
+import dev.swarm.core.deploy.StackSource;
+import dev.swarm.v1.DeployRequest;
+import dev.swarm.v1.DeployResponse;
 import dev.swarm.v1.FinishRevisionRequest;
 import dev.swarm.v1.ListRevisionsRequest;
 import dev.swarm.v1.ListRevisionsResponse;
@@ -9,16 +12,19 @@ import dev.swarm.v1.RemoveRevisionsRequest;
 import dev.swarm.v1.RevisionSummary;
 import dev.swarm.v1.RollBackStackRequest;
 import dev.swarm.v1.RollBackStackResponse;
+import dev.swarm.v1.StackPlan;
 import dev.swarm.v1.StackRevision;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.UUID;
 
 /**
- * The operations on stack revisions. A stack consists of the services whose label {@code
+ * The operations on stacks and their revisions. A stack consists of the services whose label {@code
  * com.docker.stack.namespace} has its name.
  */
 @PublicApi
 public final class Stacks {
+  private final RetryingManagerConnection connection;
   private final RevisionCalls calls;
 
   /**
@@ -39,7 +45,70 @@ public final class Stacks {
   }
 
   Stacks(RetryingManagerConnection connection) {
+    this.connection = connection;
     this.calls = new RevisionCalls(connection);
+  }
+
+  /** Deploys a stack with the default options. */
+  public StackDeploy deploy(String stack, StackSource source) {
+    return deploy(stack, source, DeployOptions.defaults());
+  }
+
+  /**
+   * Creates or updates a stack, and supersedes a deploy of it that is still running. Returns once
+   * the managers have accepted the whole stack. A rejected deploy changes nothing.
+   *
+   * @param source a {@code ComposeFile}, or a stack from {@link Specs#stack}
+   * @throws InvalidRequestException if an object is invalid, or the swarm is below feature level 7
+   * @throws AlreadyExistsException if a name or a published port is in use outside the stack
+   */
+  public StackDeploy deploy(String stack, StackSource source, DeployOptions options) {
+    DeployResponse response = deploy(options.requestFor(stack, source, connection)).response();
+    return new StackDeploy(
+        connection,
+        DeployResponse.newBuilder().addAllWarnings(source.warnings()).mergeFrom(response).build());
+  }
+
+  /** Deploys a complete request, without looking up images. */
+  public StackDeploy deploy(DeployRequest request) {
+    // With an ID, a retry after a lost response cannot run a job twice or undo a newer deploy.
+    String id = request.getId().isEmpty() ? UUID.randomUUID().toString() : request.getId();
+    return new StackDeploy(
+        connection, new DeployCalls(connection).deploy(request.toBuilder().setId(id).build()));
+  }
+
+  /** Returns what a deploy with the default options would do, and changes nothing. */
+  public StackPlan plan(String stack, StackSource source) {
+    return plan(stack, source, DeployOptions.defaults());
+  }
+
+  /**
+   * Returns what a deploy would do, and changes nothing. The objects that the managers would reject
+   * are the errors of the plan's prediction.
+   */
+  public StackPlan plan(String stack, StackSource source, DeployOptions options) {
+    return StackPlan.newBuilder()
+        .addAllWarnings(source.warnings())
+        .mergeFrom(plan(options.requestFor(stack, source, connection)))
+        .build();
+  }
+
+  /** Plans a complete request, without looking up images. */
+  public StackPlan plan(DeployRequest request) {
+    return new DeployCalls(connection).plan(request);
+  }
+
+  /**
+   * Returns a handle for the stack's newest deploy, which may have ended.
+   *
+   * @throws NotFoundException if the stack has no deploy
+   */
+  public StackDeploy latestDeploy(String stack) {
+    return new StackDeploy(
+        connection,
+        DeployResponse.newBuilder()
+            .setStatus(new DeployCalls(connection).status(stack, ""))
+            .build());
   }
 
   /** Returns the stack's revisions, oldest first. */
@@ -119,7 +188,7 @@ public final class Stacks {
         response.getWarningsList());
   }
 
-  /** Removes all revisions of a stack. Its services are not affected. */
+  /** Removes all revisions of a stack, and ends its deploy. Its services are not affected. */
   public void removeHistory(String stack) {
     var request = RemoveRevisionsRequest.newBuilder().setStack(stack).build();
     var _ = calls.call(stub -> stub.removeRevisions(request));

@@ -59,6 +59,7 @@ import dev.swarm.cli.client.command.stack.StackPsCommand;
 import dev.swarm.cli.client.command.stack.StackRmCommand;
 import dev.swarm.cli.client.command.stack.StackRollbackCommand;
 import dev.swarm.cli.client.command.stack.StackServicesCommand;
+import dev.swarm.cli.client.command.stack.StackStatusCommand;
 import dev.swarm.cli.client.command.system.DoctorCommand;
 import dev.swarm.cli.client.command.system.HealthCommand;
 import dev.swarm.cli.client.command.system.InfoCommand;
@@ -154,6 +155,7 @@ final class CommandCatalog {
           "volume rm",
           "stack deploy",
           "stack plan",
+          "stack status",
           "stack ls",
           "stack ps",
           "stack services",
@@ -281,6 +283,7 @@ final class CommandCatalog {
           case "volume rm", "volume remove" -> VolumeRmCommand.command();
           case "stack deploy", "stack up" -> StackDeployCommand.command();
           case "stack plan" -> StackPlanCommand.command();
+          case "stack status" -> StackStatusCommand.command();
           case "stack ls", "stack list" -> StackLsCommand.command();
           case "stack ps" -> StackPsCommand.command();
           case "stack services" -> StackServicesCommand.command();

@@ -1,6 +1,5 @@
 package dev.swarm.cli.client.command;
 
-import dev.swarm.cli.client.command.compose.ComposeError;
 import dev.swarm.cli.client.command.flag.CommandLineParser;
 import dev.swarm.cli.client.command.flag.UsageError;
 import dev.swarm.cli.client.command.framework.Command;
@@ -9,6 +8,7 @@ import dev.swarm.cli.client.command.system.VersionCommand;
 import dev.swarm.cli.http.ApiClient;
 import dev.swarm.cli.http.Endpoint;
 import dev.swarm.cli.terminal.Flag;
+import dev.swarm.compose.ComposeError;
 import dev.swarm.core.template.TemplateError;
 import dev.swarm.core.text.Printable;
 import dev.swarm.host.TextFileReader;

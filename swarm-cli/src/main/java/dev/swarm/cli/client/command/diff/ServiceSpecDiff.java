@@ -7,11 +7,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.UnaryOperator;
 
 /** The fields in which two service specs differ in meaning, sorted by path. */
 public record ServiceSpecDiff(List<FieldChange> fields) {
-  private static final String PLACEMENT = "TaskTemplate.Placement.";
 
   /**
    * One changed field. A side without a value is a missing node.
@@ -24,13 +22,11 @@ public record ServiceSpecDiff(List<FieldChange> fields) {
    * Compares two specs in the Engine API's JSON form.
    *
    * @param before a missing node for a new service
-   * @param networkNames maps the target of a network attachment to the network's name
    */
-  public static ServiceSpecDiff between(
-      JsonNode before, JsonNode after, UnaryOperator<String> networkNames) {
+  public static ServiceSpecDiff between(JsonNode before, JsonNode after) {
     Map<String, JsonNode> old =
-        before.isMissingNode() ? Map.of() : ServiceSpecFlattener.flatten(before, networkNames);
-    Map<String, JsonNode> next = ServiceSpecFlattener.flatten(after, networkNames);
+        before.isMissingNode() ? Map.of() : ServiceSpecFlattener.flatten(before);
+    Map<String, JsonNode> next = ServiceSpecFlattener.flatten(after);
     Set<String> paths = new TreeSet<>(old.keySet());
     paths.addAll(next.keySet());
     List<FieldChange> fields = new ArrayList<>();
@@ -42,20 +38,5 @@ public record ServiceSpecDiff(List<FieldChange> fields) {
       }
     }
     return new ServiceSpecDiff(List.copyOf(fields));
-  }
-
-  public boolean isEmpty() {
-    return fields.isEmpty();
-  }
-
-  /** Returns whether the task template changes in more than its placement. */
-  public boolean changesTasks() {
-    return fields.stream()
-        .map(FieldChange::path)
-        .anyMatch(path -> path.startsWith("TaskTemplate.") && !path.startsWith(PLACEMENT));
-  }
-
-  public boolean changesEndpoint() {
-    return fields.stream().anyMatch(field -> field.path().startsWith("EndpointSpec."));
   }
 }

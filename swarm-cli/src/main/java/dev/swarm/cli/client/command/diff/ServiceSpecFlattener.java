@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.TextNode;
-import dev.swarm.cli.client.command.spec.PublishedPortParser;
 import dev.swarm.cli.http.Json;
 import dev.swarm.core.docker.ImageReference;
 import dev.swarm.core.spec.HostAddresses;
@@ -54,20 +53,13 @@ final class ServiceSpecFlattener {
           ".Propagation", "rprivate",
           ".Consistency", "default");
 
-  private final UnaryOperator<String> networkNames;
   private final SortedMap<String, JsonNode> fields = new TreeMap<>();
 
-  private ServiceSpecFlattener(UnaryOperator<String> networkNames) {
-    this.networkNames = networkNames;
-  }
+  private ServiceSpecFlattener() {}
 
-  /**
-   * Returns the spec's fields that differ from their defaults.
-   *
-   * @param networkNames maps the target of a network attachment to the network's name
-   */
-  static SortedMap<String, JsonNode> flatten(JsonNode spec, UnaryOperator<String> networkNames) {
-    ServiceSpecFlattener flattener = new ServiceSpecFlattener(networkNames);
+  /** Returns the spec's fields that differ from their defaults. */
+  static SortedMap<String, JsonNode> flatten(JsonNode spec) {
+    ServiceSpecFlattener flattener = new ServiceSpecFlattener();
     flattener.mode(spec.path("Mode"));
     for (Map.Entry<String, JsonNode> field : spec.properties()) {
       // Old API versions repeat the task template's networks at the top level.
@@ -165,13 +157,13 @@ final class ServiceSpecFlattener {
   }
 
   private void network(String path, JsonNode attachment) {
-    String name = networkNames.apply(attachment.path("Target").asText());
+    String name = attachment.path("Target").asText();
     fields.put(keyed(path, name), TextNode.valueOf("attached"));
     members(keyed(path, name), attachment, "Target");
   }
 
   private static String port(JsonNode port) {
-    String address = port.path(PublishedPortParser.HOST_IP).asText();
+    String address = port.path("HostIP").asText();
     long published = port.path("PublishedPort").asLong();
     long target = port.path("TargetPort").asLong();
     return (HostAddresses.isAll(address) ? "" : address + ":")

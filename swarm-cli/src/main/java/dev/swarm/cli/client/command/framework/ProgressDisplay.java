@@ -1,6 +1,5 @@
 package dev.swarm.cli.client.command.framework;
 
-import dev.swarm.cli.client.render.ServiceConvergenceProgress.Line;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -18,6 +17,17 @@ public final class ProgressDisplay {
     TERMINAL,
     PLAIN,
     SILENT
+  }
+
+  /**
+   * One progress line, {@code id: text}, with a progress bar if {@code barTotal} is not 0.
+   *
+   * @param id the line's label; a line replaces an earlier line with the same label
+   */
+  public record Line(String id, String text, int bar, int barTotal) {
+    public static Line plain(String id, String text) {
+      return new Line(id, text, 0, 0);
+    }
   }
 
   private static final int BAR_WIDTH = 50;
@@ -39,6 +49,13 @@ public final class ProgressDisplay {
 
   public ProgressDisplay(PrintStream out, OutputMode outputMode) {
     this(out, outputMode, new DisplayedLines(), "");
+  }
+
+  /** Returns a display on the command's standard output. */
+  public static ProgressDisplay of(CommandContext context, boolean quiet) {
+    OutputMode visible =
+        context.clientEnvironment().terminal() ? OutputMode.TERMINAL : OutputMode.PLAIN;
+    return new ProgressDisplay(context.out(), quiet ? OutputMode.SILENT : visible);
   }
 
   private ProgressDisplay(

@@ -5,16 +5,20 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
-import dev.swarm.cli.client.command.service.ConvergenceWaiter;
-import dev.swarm.cli.client.command.service.ConvergenceWaiter.WatchedService;
-import dev.swarm.cli.client.command.service.RevisionReplies;
+import dev.swarm.cli.client.command.service.DeployStepPrinter;
+import dev.swarm.cli.client.command.service.ServiceWaiter;
 import dev.swarm.cli.http.DaemonErrorException;
 import dev.swarm.cli.http.Json;
 import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.json.RevisionJsonMappings;
 import dev.swarm.cli.terminal.Flag;
+import dev.swarm.core.deploy.DeploySteps;
+import dev.swarm.v1.DeployStep;
+import dev.swarm.v1.RotateDataResponse;
 import java.io.IOException;
 import java.util.Base64;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Implements {@code swarm secret rotate} and {@code swarm config rotate}. */
 public final class SecretOrConfigRotateCommand {
@@ -55,22 +59,33 @@ public final class SecretOrConfigRotateCommand {
               .post(
                   RequestTarget.of(kind.noun() + "s", old.path("ID").asText(), "rotate"), request);
     } catch (DaemonErrorException e) {
-      throw RevisionReplies.isUnsupported(e)
+      throw e.isUnsupported()
           ? new IOException(
               "cannot rotate %s: the daemon or the leader does not support rotation (%s)"
                   .formatted(what, e.getMessage()),
               e)
           : e;
     }
-    String version = reply.path("DataVersion").asText();
+    RotateDataResponse rotated =
+        RevisionJsonMappings.ROTATED.readResponse(RotateDataResponse.class, reply);
     commandContext.line(
-        reply.path("Created").asBoolean()
-            ? "Creating version " + version + " of " + what
-            : "Version " + version + " of " + what + " already has this data");
-    RevisionReplies.print(commandContext, reply);
-    List<WatchedService> services = RevisionReplies.watched(reply);
-    return parsedFlags.on("detach") || services.isEmpty()
+        rotated.getCreated()
+            ? "Creating version " + rotated.getVersion() + " of " + what
+            : "Version " + rotated.getVersion() + " of " + what + " already has this data");
+    List<DeployStep> updates = DeploySteps.ofServices(rotated.getServicesList());
+    Stream.concat(updates.stream(), DeploySteps.ofPruned(rotated.getPrunedList()).stream())
+        .forEach(step -> DeployStepPrinter.print(commandContext, "", step));
+    rotated.getWarningsList().forEach(commandContext::warn);
+    return parsedFlags.on("detach")
         ? 0
-        : ConvergenceWaiter.await(commandContext, services, parsedFlags.on("quiet"));
+        : ServiceWaiter.await(
+            commandContext,
+            updates.stream()
+                .map(
+                    step ->
+                        ServiceWaiter.Watched.changed(
+                            step.getId(), step.getName(), step.getSince()))
+                .toList(),
+            parsedFlags.on("quiet"));
   }
 }

@@ -1,24 +1,20 @@
 package dev.swarm.cli.client.command.service;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.cli.client.command.framework.CommandContext;
-import dev.swarm.cli.client.command.service.ConvergenceWaiter.WatchedService;
 import dev.swarm.cli.client.render.TextWidthCalculator;
-import dev.swarm.cli.http.DaemonErrorException;
-import dev.swarm.cli.http.Json;
 import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.json.TaskJsonMappings;
 import dev.swarm.core.docker.LogFrame;
 import dev.swarm.core.text.Printable;
+import docker.swarmkit.v1.Task;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** Prints the last log lines of a service's newest failed task, which usually show the cause. */
+/** Prints the last log lines of a failed task, which usually show the cause. */
 final class FailedTaskLogPrinter {
   private static final int LINES_MAX = 10;
   private static final int LINE_WIDTH_MAX = 500;
@@ -28,24 +24,21 @@ final class FailedTaskLogPrinter {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   private final CommandContext commandContext;
-  private final WatchedService service;
-  private String printedTask = "";
+  private final String service;
 
-  FailedTaskLogPrinter(CommandContext commandContext, WatchedService service) {
+  FailedTaskLogPrinter(CommandContext commandContext, String service) {
     this.commandContext = commandContext;
     this.service = service;
   }
 
-  /** Prints nothing if no task ran and failed since the update, or if the task logged nothing. */
-  void print() throws IOException {
-    Optional<JsonNode> failed = newestFailedTask();
-    String id = failed.map(task -> task.path("ID").asText()).orElse(printedTask);
-    if (id.equals(printedTask)) {
-      return;
-    }
-    printedTask = id;
+  /** Prints nothing if the task logged nothing. */
+  void print(String id) {
     try {
-      print(id, lastLines(failed.orElseThrow()));
+      print(
+          id,
+          lastLines(
+              TaskJsonMappings.TASK.readResponse(
+                  Task.class, commandContext.api().get(RequestTarget.of("tasks", id)))));
     } catch (IOException e) {
       commandContext.warn(
           Printable.of("Cannot read the logs of failed task " + id + ": " + e.getMessage()));
@@ -55,7 +48,7 @@ final class FailedTaskLogPrinter {
   private void print(String task, List<String> lines) {
     if (!lines.isEmpty()) {
       commandContext.warn(
-          Printable.of("Last log lines of task " + task + " of service " + service.name() + ":"));
+          Printable.of("Last log lines of task " + task + " of service " + service + ":"));
     }
     for (String line : lines) {
       commandContext.warn(
@@ -63,39 +56,15 @@ final class FailedTaskLogPrinter {
     }
   }
 
-  private Optional<JsonNode> newestFailedTask() throws IOException {
-    ObjectNode filters = Json.object();
-    CommandContext.filter(filters, "service", service.id());
-    long since = service.beforeUpdate().map(UpdateFailureExplainer::version).orElse(-1L);
-    try {
-      return commandContext
-          .api()
-          .get(CommandContext.filtered(RequestTarget.of("tasks"), filters))
-          .valueStream()
-          .filter(task -> UpdateFailureExplainer.version(task) > since && hasFailed(task))
-          .max(Comparator.comparing(task -> task.path("CreatedAt").asText()));
-    } catch (DaemonErrorException e) {
-      return Optional.empty();
-    }
-  }
-
-  /** A task that exits with code 0 also fails an update if it is meant to keep running. */
-  private static boolean hasFailed(JsonNode task) {
-    String state = task.at("/Status/State").asText();
-    String restart = task.at("/Spec/RestartPolicy/Condition").asText("any");
-    return state.equals("failed")
-        || (state.equals("complete") && restart.equals("any") && !task.has("JobIteration"));
-  }
-
-  private List<String> lastLines(JsonNode task) throws IOException {
+  private List<String> lastLines(Task task) throws IOException {
     RequestTarget target =
-        RequestTarget.of("tasks", task.path("ID").asText(), "logs")
+        RequestTarget.of("tasks", task.getId(), "logs")
             .with("stdout", "1")
             .with("stderr", "1")
             .with("tail", Integer.toString(LINES_MAX));
     StringBuilder text = new StringBuilder();
     try (InputStream stream = commandContext.api().stream(target, TIMEOUT)) {
-      if (task.at("/Spec/ContainerSpec/TTY").asBoolean()) {
+      if (task.getSpec().getContainer().getTty()) {
         text.append(new String(stream.readNBytes(BYTES_MAX), StandardCharsets.UTF_8));
       } else {
         for (Optional<LogFrame> frame = LogFrame.read(stream, BYTES_MAX);

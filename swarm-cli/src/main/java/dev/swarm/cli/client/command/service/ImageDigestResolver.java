@@ -9,6 +9,7 @@ import dev.swarm.cli.client.command.spec.JsonFieldEditor;
 import dev.swarm.cli.http.DaemonErrorException;
 import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.core.docker.ImageReference;
+import dev.swarm.v1.ImageLookup;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
@@ -61,6 +62,33 @@ public final class ImageDigestResolver {
           .set("Platforms", platforms(found.path("Platforms")));
     }
     return Optional.empty();
+  }
+
+  /** Asks the registry about an image, through the daemon's engine. */
+  public static ImageLookup lookUp(CommandContext commandContext, String image, boolean withAuth)
+      throws IOException {
+    ImageLookup.Builder lookup = ImageLookup.newBuilder();
+    try {
+      JsonNode found =
+          commandContext
+              .api()
+              .get(
+                  RequestTarget.of("distribution", image, "json"),
+                  credentials(commandContext, image, withAuth));
+      lookup.setDigest(found.path("Descriptor").path("digest").asText());
+      for (JsonNode each : found.path("Platforms")) {
+        String architecture = each.path("architecture").asText();
+        // Placement cannot distinguish ARM variants, so leave the architecture unconstrained.
+        lookup
+            .addPlatformsBuilder()
+            .setArchitecture(architecture.equals("arm") ? "" : architecture)
+            .setOs(each.path("os").asText());
+      }
+    } catch (DaemonErrorException e) {
+      // A manager without a container engine cannot query registries, which needs no warning.
+      lookup.setError(e.status() == UNAVAILABLE ? "" : String.valueOf(e.getMessage()));
+    }
+    return lookup.build();
   }
 
   private static Map<String, String> credentials(

@@ -56,9 +56,9 @@ public final class ServiceCreateCommand {
     String name = parsedFlags.has("name") ? parsedFlags.text("name") : id;
     return parsedFlags.on("detach")
         ? 0
-        : ConvergenceWaiter.await(
+        : ServiceWaiter.await(
             commandContext,
-            new ConvergenceWaiter.WatchedService(id, name),
+            List.of(ServiceWaiter.Watched.changed(id, name, 0)),
             parsedFlags.on("quiet"));
   }
 }

@@ -47,6 +47,6 @@ public final class ServiceRollbackCommand {
     return ServiceUpdateCommand.wait(
         commandContext,
         parsedFlags,
-        new ConvergenceWaiter.WatchedService(service.path("ID").asText(), reference));
+        ServiceWaiter.Watched.rolledBack(service.path("ID").asText(), reference));
   }
 }

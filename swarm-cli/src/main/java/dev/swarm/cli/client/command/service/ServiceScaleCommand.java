@@ -42,12 +42,12 @@ public final class ServiceScaleCommand {
       }
     }
     int code = 0;
-    List<ConvergenceWaiter.WatchedService> scaled = new ArrayList<>();
+    List<ServiceWaiter.Watched> scaled = new ArrayList<>();
     for (String operand : operands) {
       TextSplitter.Pair pair = TextSplitter.pair(operand);
       try {
         String id = scale(commandContext, pair.key(), pair.value());
-        scaled.add(new ConvergenceWaiter.WatchedService(id, pair.key()));
+        scaled.add(ServiceWaiter.Watched.changed(id, pair.key(), 0));
       } catch (DaemonErrorException e) {
         code = failed(commandContext, pair.key(), "Error response from daemon: " + e.getMessage());
       } catch (IOException | IllegalArgumentException e) {
@@ -56,7 +56,7 @@ public final class ServiceScaleCommand {
     }
     return parsedFlags.on("detach")
         ? code
-        : Math.max(code, ConvergenceWaiter.await(commandContext, scaled, false));
+        : Math.max(code, ServiceWaiter.await(commandContext, scaled, false));
   }
 
   private static int failed(CommandContext commandContext, String service, String why) {

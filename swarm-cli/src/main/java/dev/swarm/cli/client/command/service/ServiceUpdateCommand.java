@@ -72,7 +72,10 @@ public final class ServiceUpdateCommand {
     return wait(
         commandContext,
         parsedFlags,
-        ConvergenceWaiter.WatchedService.updated(updateResult.object(), reference));
+        ServiceWaiter.Watched.changed(
+            updateResult.object().path("ID").asText(),
+            reference,
+            updateResult.object().at("/Version/Index").asLong()));
   }
 
   private static JsonNode send(
@@ -99,12 +102,10 @@ public final class ServiceUpdateCommand {
   }
 
   static int wait(
-      CommandContext commandContext,
-      ParsedFlags parsedFlags,
-      ConvergenceWaiter.WatchedService watchedService)
+      CommandContext commandContext, ParsedFlags parsedFlags, ServiceWaiter.Watched service)
       throws IOException {
     return parsedFlags.on("detach")
         ? 0
-        : ConvergenceWaiter.await(commandContext, watchedService, parsedFlags.on("quiet"));
+        : ServiceWaiter.await(commandContext, List.of(service), parsedFlags.on("quiet"));
   }
 }

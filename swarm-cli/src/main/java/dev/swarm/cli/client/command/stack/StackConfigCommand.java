@@ -1,11 +1,11 @@
 package dev.swarm.cli.client.command.stack;
 
-import dev.swarm.cli.client.command.compose.ComposeProject;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.flag.UsageError;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.terminal.Flag;
+import dev.swarm.compose.ComposeProject;
 import dev.swarm.core.text.TextSplitter;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -4,25 +4,21 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
-import dev.swarm.core.text.Printable;
+import dev.swarm.cli.json.DeployJsonMappings;
+import dev.swarm.core.deploy.DryRun;
+import dev.swarm.core.plan.Rejection.RejectedException;
+import dev.swarm.v1.DeployRequest;
+import dev.swarm.v1.DeployResponse;
 import java.io.IOException;
+import java.time.Instant;
+import java.util.HashSet;
 import java.util.List;
-import java.util.OptionalLong;
+import java.util.Optional;
+import java.util.Set;
 
 /** Implements {@code swarm stack deploy}. */
 public final class StackDeployCommand {
-  private final CommandContext commandContext;
-  private final ParsedFlags parsedFlags;
-  private final StackDeployRequest request;
-  private final StackRevisionClient revisions;
-
-  private StackDeployCommand(
-      CommandContext commandContext, ParsedFlags parsedFlags, StackDeployRequest request) {
-    this.commandContext = commandContext;
-    this.parsedFlags = parsedFlags;
-    this.request = request;
-    this.revisions = new StackRevisionClient(commandContext, request.stack());
-  }
+  private StackDeployCommand() {}
 
   public static Command command() {
     return Command.of(
@@ -35,85 +31,25 @@ public final class StackDeployCommand {
         StackDeployCommand::run);
   }
 
-  private static int run(
-      CommandContext commandContext, ParsedFlags parsedFlags, List<String> operands)
+  private static int run(CommandContext context, ParsedFlags flags, List<String> operands)
       throws IOException {
-    StackWaiter waiter = StackWaiter.of(commandContext, parsedFlags);
-    StackDeployRequest request =
-        StackDeployRequest.read(commandContext, parsedFlags, operands.getFirst());
-    return new StackDeployCommand(commandContext, parsedFlags, request).deploy(waiter);
-  }
-
-  private int deploy(StackWaiter waiter) throws IOException {
-    StackPlan plan = new StackPlanner(commandContext, request).plan();
-    OptionalLong baseline = revisions.recordBaseline();
-    boolean rollsBack = parsedFlags.on("rollback-on-failure");
-    if (rollsBack && !revisions.available()) {
-      throw new IOException(
-          ("cannot deploy stack %s with --rollback-on-failure: the managers keep no revisions of"
-                  + " it; upgrade all managers, or deploy without the flag")
-              .formatted(request.stack().name()));
+    DeployRequest request = StackDeployRequest.read(context, flags, operands.getFirst());
+    String stack = request.getStack();
+    Optional<JsonNode> reply = new StackRequests(context, stack).postIfSupported("deploy", request);
+    DeployWatcher watcher = new DeployWatcher(context, flags);
+    if (reply.isPresent()) {
+      DeployResponse response =
+          DeployJsonMappings.RESPONSE.readResponse(DeployResponse.class, reply.get());
+      response.getWarningsList().forEach(context::warn);
+      return watcher.follow(response.getStatus());
     }
-    StackDeployer deployer = new StackDeployer(commandContext, plan, waiter, request.withAuth());
-    List<JsonNode> removedLast = rollsBack ? PruneOrder.removedLast(plan) : List.of();
-    List<String> failures = submit(deployer, removedLast);
-    OptionalLong revision = removedLast.isEmpty() ? revisions.recordDeploy() : OptionalLong.empty();
-    if (failures.isEmpty() && parsedFlags.on("detach")) {
-      return 0;
-    }
-    if (failures.isEmpty()) {
-      failures = deployer.await();
-    }
-    if (!removedLast.isEmpty()) {
-      if (failures.isEmpty()) {
-        StackRmCommand.removeAll(commandContext, "services", removedLast);
-      }
-      revision = revisions.recordDeploy();
-    }
-    // A failed deploy that changed nothing must not mark the running revision as failed.
-    if (failures.isEmpty() || !revision.equals(baseline)) {
-      revisions.finish(revision, failures.isEmpty());
-    }
-    if (failures.isEmpty()) {
-      return 0;
-    }
-    if (rollsBack) {
-      rollBack(
-          baseline, revision, Printable.of(failures.getFirst().lines().findFirst().orElse("")));
-    }
-    return 1;
-  }
-
-  /** A rejected request leaves the stack half deployed, so it counts as a failed deploy. */
-  private List<String> submit(StackDeployer deployer, List<JsonNode> kept) {
     try {
-      return deployer.submit(kept);
-    } catch (IOException e) {
-      CommandContext.report(commandContext.err(), e);
-      return List.of(String.valueOf(e.getMessage()));
+      Set<String> warned = new HashSet<>();
+      DryRun steps = DryRun.of(request, new RemoteStackPreview(context, stack, warned));
+      return watcher.run(
+          steps.start(Instant.EPOCH), new RemoteStackCluster(context, stack, warned), steps::part);
+    } catch (RejectedException e) {
+      throw new IOException(e.getMessage(), e);
     }
-  }
-
-  private void rollBack(OptionalLong baseline, OptionalLong failed, String cause)
-      throws IOException {
-    String stack = request.stack().name();
-    if (baseline.isEmpty()) {
-      commandContext.warn(
-          ("Stack %s is new, so there is no revision to roll back to. Fix it and deploy again, or"
-                  + " remove it with 'swarm stack rm %s'.")
-              .formatted(stack, stack));
-      return;
-    }
-    StackRevisionClient.Rollback rollback = revisions.rollBack(baseline, false);
-    // A new waiter gives the rollback the full timeout.
-    boolean converged = StackWaiter.of(commandContext, parsedFlags).await(rollback.services()) == 0;
-    // If only jobs changed, the rollback restores nothing and the failed revision stays current.
-    if (!rollback.recorded().equals(failed)) {
-      revisions.finish(rollback.recorded(), converged);
-    }
-    commandContext.warn(
-        "Stack %s was rolled back to revision %d%s. The deploy failed: %s"
-            .formatted(
-                stack, rollback.restored(), converged ? "" : ", but has not converged", cause));
   }
 }

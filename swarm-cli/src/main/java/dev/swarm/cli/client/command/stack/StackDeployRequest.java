@@ -1,35 +1,41 @@
 package dev.swarm.cli.client.command.stack;
 
-import dev.swarm.cli.client.command.compose.ComposeProject;
-import dev.swarm.cli.client.command.compose.ServiceDependencies;
-import dev.swarm.cli.client.command.compose.ServiceDependencies.Stage;
-import dev.swarm.cli.client.command.compose.StackServiceSpecBuilder;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
+import dev.swarm.cli.client.command.flag.UsageError;
 import dev.swarm.cli.client.command.framework.CommandContext;
+import dev.swarm.cli.client.command.service.ImageDigestResolver;
+import dev.swarm.cli.client.command.service.RegistryAuthHeaderBuilder;
 import dev.swarm.cli.terminal.Flag;
-import dev.swarm.core.deploy.StackNamespace;
+import dev.swarm.compose.ComposeProject;
+import dev.swarm.core.deploy.ImageLookups;
+import dev.swarm.core.deploy.ResolveImage;
+import dev.swarm.core.spec.Durations;
+import dev.swarm.core.text.DurationParser;
+import dev.swarm.host.registry.Credentials;
+import dev.swarm.v1.DeployRequest;
+import dev.swarm.v1.StackSpec;
 import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 
-/**
- * The validated command line of {@code stack deploy} or {@code stack plan}.
- *
- * @param stages the services in deploy order; a single stage without {@code --ordered}
- * @param resolveImage {@code always}, {@code changed} or {@code never}
- * @param withAuth whether to send registry credentials
- */
-record StackDeployRequest(
-    StackNamespace stack,
-    ComposeProject project,
-    List<Stage> stages,
-    String resolveImage,
-    boolean withAuth,
-    boolean prune) {
+/** Reads the command line of {@code stack deploy} or {@code stack plan} into a request. */
+final class StackDeployRequest {
+  private StackDeployRequest() {}
+
+  static List<Flag> waitFlags() {
+    return List.of(
+        Flag.toggle("detach", "Do not wait for the stack's services to converge").withLetter('d'),
+        Flag.toggle("quiet", "Wait without showing progress").withLetter('q'),
+        Flag.value(
+            "timeout", "duration", "Fail if the services have not converged after this time"));
+  }
 
   static List<Flag> flags() {
-    List<Flag> flags = new ArrayList<>(StackWaiter.flags());
+    List<Flag> flags = new ArrayList<>(waitFlags());
     flags.addAll(
         List.of(
             StackConfigCommand.filesFlag(),
@@ -47,21 +53,63 @@ record StackDeployRequest(
     return flags;
   }
 
-  /** Reads and validates the Compose files without contacting the daemon. */
-  static StackDeployRequest read(
-      CommandContext commandContext, ParsedFlags parsedFlags, String stackName) throws IOException {
-    StackNamespace stack = StackResourceFetcher.named(stackName);
-    ComposeProject project = StackConfigCommand.load(commandContext, parsedFlags, true);
-    project.warnings().forEach(commandContext.err()::print);
-    new StackServiceSpecBuilder(project, stack).check();
-    return new StackDeployRequest(
-        stack,
-        project,
-        parsedFlags.on("ordered")
-            ? ServiceDependencies.stages(project)
-            : List.of(new Stage(Map.of(), project.serviceNames())),
-        parsedFlags.has("resolve-image") ? parsedFlags.text("resolve-image") : "always",
-        parsedFlags.on("with-registry-auth"),
-        parsedFlags.on("prune"));
+  /** Validates the wait flags, and returns the timeout; zero for none. */
+  static Duration timeout(ParsedFlags flags) {
+    Duration timeout =
+        Duration.ofNanos(flags.value("timeout", DurationParser::parseNanos).orElse(0L));
+    // An ordered deploy waits for dependencies even with --detach.
+    if (flags.on("detach")
+        && !timeout.isZero()
+        && !(flags.isDeclared("ordered") && flags.on("ordered"))) {
+      throw UsageError.conflict("--timeout conflicts with --detach");
+    }
+    return timeout;
+  }
+
+  /** Validates the Compose files before it contacts the daemon to look up the images. */
+  static DeployRequest read(CommandContext context, ParsedFlags flags, String name)
+      throws IOException {
+    if (flags.on("detach") && flags.on("rollback-on-failure")) {
+      throw UsageError.conflict("--rollback-on-failure conflicts with --detach");
+    }
+    Duration timeout = timeout(flags);
+    String stack = StackResourceFetcher.named(name).name();
+    ComposeProject project = StackConfigCommand.load(context, flags, true);
+    project.warnings().forEach(context.err()::print);
+    ResolveImage when =
+        flags.has("resolve-image")
+            ? ResolveImage.valueOf(flags.text("resolve-image").toUpperCase(Locale.ROOT))
+            : ResolveImage.ALWAYS;
+    StackSpec spec =
+        lookups(context, flags.on("with-registry-auth"))
+            .addTo(
+                project.file().toSpec(stack, flags.on("ordered")),
+                when,
+                () ->
+                    RemoteStackCluster.of(context, stack).services().stream()
+                        .map(service -> service.spec())
+                        .toList());
+    Instant now = context.clientEnvironment().clock().instant();
+    return DeployRequest.newBuilder()
+        .setStack(stack)
+        .setId(now.getEpochSecond() + "-" + now.getNano() + "-" + ProcessHandle.current().pid())
+        .setSpec(spec)
+        .setPrune(flags.on("prune"))
+        .setRollbackOnFailure(flags.on("rollback-on-failure"))
+        .setTimeout(Durations.toWire(timeout))
+        .build();
+  }
+
+  private static ImageLookups lookups(CommandContext context, boolean withAuth) {
+    Map<String, String> environment = context.clientEnvironment().environment();
+    return new ImageLookups(
+        image ->
+            StackRequests.unchecked(() -> ImageDigestResolver.lookUp(context, image, withAuth)),
+        image ->
+            withAuth
+                ? StackRequests.unchecked(
+                        () -> RegistryAuthHeaderBuilder.header(image, environment))
+                    .getOrDefault(Credentials.HEADER, "")
+                : "");
   }
 }

@@ -33,7 +33,14 @@ public final class StackHistoryCommand {
     StackNamespace stack = StackResourceFetcher.named(operands.getFirst());
     OptionalLong wanted = StackRollbackCommand.revision(operands);
     String format = parsedFlags.text("format");
-    JsonNode revisions = new StackRevisionClient(commandContext, stack).history();
+    JsonNode revisions =
+        StackRequests.ifFound(
+                () ->
+                    commandContext
+                        .api()
+                        .get(new StackRequests(commandContext, stack.name()).revisions()))
+            .orElseThrow(
+                () -> new IOException("this swarm keeps no stack revisions: upgrade all managers"));
     if (revisions.isEmpty()) {
       throw new IOException(
           "stack " + stack.name() + " has no revisions: 'swarm stack deploy' records them");

@@ -7,10 +7,14 @@ import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.render.InspectOutputFormatter;
 import dev.swarm.cli.client.render.StackPlanFormatter;
 import dev.swarm.cli.http.Json;
+import dev.swarm.cli.json.DeployJsonMappings;
 import dev.swarm.cli.terminal.Flag;
+import dev.swarm.v1.DeployRequest;
+import dev.swarm.v1.StackPlan;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** Implements {@code swarm stack plan}, which previews {@code stack deploy}. */
 public final class StackPlanCommand {
@@ -34,15 +38,16 @@ public final class StackPlanCommand {
   private static int run(
       CommandContext commandContext, ParsedFlags parsedFlags, List<String> operands)
       throws IOException {
-    // The wait flags have no effect here, but deploy would reject invalid ones.
-    var _ = StackWaiter.of(commandContext, parsedFlags);
-    StackDeployRequest request =
+    DeployRequest request =
         StackDeployRequest.read(commandContext, parsedFlags, operands.getFirst());
-    StackPlan plan = new StackPlanner(commandContext, request).plan();
-    plan.payloads().forEach(payload -> payload.warnings().forEach(commandContext::warn));
-    JsonNode prediction = new StackImpactPredictor(commandContext, plan).predict();
-    commandContext.warn(prediction);
-    JsonNode report = new StackPlanReportBuilder(commandContext, plan).build(prediction);
+    Optional<JsonNode> reply =
+        new StackRequests(commandContext, request.getStack()).postIfSupported("plan", request);
+    StackPlan plan =
+        reply.isPresent()
+            ? DeployJsonMappings.PLAN.readResponse(StackPlan.class, reply.get())
+            : RemoteStackPlanner.plan(commandContext, request);
+    plan.getWarningsList().forEach(commandContext::warn);
+    JsonNode report = new StackPlanReportBuilder(commandContext, request.getSpec(), plan).build();
     String format = parsedFlags.text("format");
     if (format.isEmpty()) {
       commandContext.print(StackPlanFormatter.render(report));
@@ -51,9 +56,9 @@ public final class StackPlanCommand {
     } else {
       commandContext.print(InspectOutputFormatter.render(List.of(report), format));
     }
-    if (!report.path("Errors").isEmpty()) {
+    if (plan.getPrediction().getErrorsCount() > 0) {
       return 1;
     }
-    return report.path("Changed").asBoolean() ? EXIT_CHANGES : 0;
+    return plan.getChanged() ? EXIT_CHANGES : 0;
   }
 }

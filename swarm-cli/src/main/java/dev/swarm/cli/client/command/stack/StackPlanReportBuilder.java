@@ -2,27 +2,33 @@ package dev.swarm.cli.client.command.stack;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.cli.client.command.diff.LineDiff;
 import dev.swarm.cli.client.command.diff.SensitiveTextDetector;
+import dev.swarm.cli.client.command.diff.ServiceSpecDiff;
 import dev.swarm.cli.client.command.diff.ServiceSpecDiff.FieldChange;
 import dev.swarm.cli.client.command.framework.CommandContext;
-import dev.swarm.cli.client.command.secret.SecretOrConfigApplier.Action;
 import dev.swarm.cli.client.command.secret.SecretOrConfigKind;
 import dev.swarm.cli.http.Json;
+import dev.swarm.cli.json.SecretAndConfigJsonMappings;
+import dev.swarm.cli.json.ServiceJsonMappings;
+import dev.swarm.cli.json.WhatIfJsonMappings;
+import dev.swarm.compose.ServiceDependencies;
 import dev.swarm.core.deploy.StackNamespace;
+import dev.swarm.core.spec.ServiceMode;
+import dev.swarm.v1.DeployStep;
+import dev.swarm.v1.StackPlan;
+import dev.swarm.v1.StackSpec;
+import docker.swarmkit.v1.Config;
+import docker.swarmkit.v1.ConfigSpec;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.util.Base64;
 import java.util.List;
-import java.util.Set;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Builds the JSON report of {@code stack plan}, without the values of secrets. */
 final class StackPlanReportBuilder {
-  private static final String UNCHANGED = "unchanged";
   private static final String IMAGE = "TaskTemplate.ContainerSpec.Image";
 
   /** The fields that hold free text, which may be a credential. */
@@ -30,92 +36,84 @@ final class StackPlanReportBuilder {
       Pattern.compile("(Env|Labels|Options|Opts)\\[|\\.(Args|Command|Test)$");
 
   private final CommandContext commandContext;
+  private final StackSpec stack;
   private final StackPlan plan;
   private final SensitiveTextDetector detector;
 
-  StackPlanReportBuilder(CommandContext commandContext, StackPlan plan) {
+  StackPlanReportBuilder(CommandContext commandContext, StackSpec stack, StackPlan plan) {
     this.commandContext = commandContext;
+    this.stack = stack;
     this.plan = plan;
     this.detector =
         new SensitiveTextDetector(
-            payloads(SecretOrConfigKind.SECRET).stream().map(each -> text(each.spec())).toList());
+            stack.getSecretsList().stream()
+                .map(secret -> secret.getData().toStringUtf8())
+                .toList());
   }
 
-  /** Combines the plan with the manager's prediction for it. */
-  ObjectNode build(JsonNode prediction) throws IOException {
-    ObjectNode report = Json.object().put("Stack", plan.stack().name());
-    report.put("Changed", false);
-    if (prediction.path("Incomplete").asBoolean()) {
-      report.putNull("Fits").put("UnknownReason", prediction.path("IncompleteReason").asText());
+  ObjectNode build() throws IOException {
+    ObjectNode report =
+        Json.object().put("Stack", plan.getStack()).put("Changed", plan.getChanged());
+    if (plan.getPrediction().getIncomplete()) {
+      report.putNull("Fits").put("UnknownReason", plan.getPrediction().getIncompleteReason());
     } else {
-      report.put("Fits", prediction.path("Fits").asBoolean());
+      report.put("Fits", plan.getPrediction().getFits());
     }
-    ArrayNode networks = report.putArray("Networks");
-    plan.networks().forEach(network -> entry(networks, network.path("Name").asText(), "create"));
-    addPayloads(report.putArray("Secrets"), SecretOrConfigKind.SECRET);
-    addPayloads(report.putArray("Configs"), SecretOrConfigKind.CONFIG);
-    addServices(report.putArray("Services"));
-    prediction.path("Changes").forEach(report.putArray("Tasks")::add);
-    prediction
-        .path("Pending")
-        .valueStream()
-        .filter(task -> !task.path("AlreadyPending").asBoolean())
-        .forEach(report.putArray("Pending")::add);
-    prediction.path("VolumesLeft").forEach(report.putArray("VolumesLeft")::add);
-    prediction.path("Errors").forEach(report.putArray("Errors")::add);
-    return report.put("Changed", hasChanges(report));
-  }
-
-  /** Every deploy runs the jobs again, so their tasks alone are no change. */
-  private boolean hasChanges(JsonNode report) {
-    Set<String> jobs =
-        plan.services().stream()
-            .filter(StackPlan.Service::isJob)
-            .map(StackPlan.Service::name)
-            .collect(Collectors.toSet());
-    return Stream.of("Networks", "Secrets", "Configs", "Services")
-            .flatMap(section -> report.path(section).valueStream())
-            .anyMatch(object -> !object.path("Action").asText().equals(UNCHANGED))
-        || report
-            .path("Tasks")
-            .valueStream()
-            .anyMatch(task -> !jobs.contains(task.path("Service").asText()));
-  }
-
-  private List<StackPlan.Payload> payloads(SecretOrConfigKind kind) {
-    return plan.payloads().stream().filter(payload -> payload.kind() == kind).toList();
+    addObjects(report.putArray("Networks"), DeployStep.Kind.NETWORK);
+    addObjects(report.putArray("Secrets"), DeployStep.Kind.SECRET);
+    addObjects(report.putArray("Configs"), DeployStep.Kind.CONFIG);
+    ArrayNode services = report.putArray("Services");
+    plan.getServicesList()
+        .forEach(
+            service ->
+                addService(entry(services, service.getName(), service.getAction()), service));
+    JsonNode prediction = WhatIfJsonMappings.PREDICTION.write(plan.getPrediction());
+    report.set("Tasks", prediction.path("Changes"));
+    List.of("Pending", "VolumesLeft", "Errors")
+        .forEach(section -> report.set(section, prediction.path(section)));
+    return report;
   }
 
   /** The old value of a secret is unknown, so any removed text could contain it. */
   private boolean replacesSecret() {
-    return payloads(SecretOrConfigKind.SECRET).stream()
-        .anyMatch(secret -> secret.action() == Action.NEW_VERSION);
+    return plan.getObjectsList().stream()
+        .anyMatch(
+            object ->
+                object.getKind() == DeployStep.Kind.SECRET
+                    && object.getAction() == DeployStep.Action.NEW_VERSION);
   }
 
-  private static ObjectNode entry(ArrayNode section, String name, String action) {
-    return section.addObject().put("Name", name).put("Action", action);
+  private static ObjectNode entry(ArrayNode section, String name, DeployStep.Action action) {
+    String word =
+        switch (action) {
+          case CREATED -> "create";
+          case UPDATED -> "update";
+          case REMOVED -> "remove";
+          case NEW_VERSION -> "new-version";
+          case LABELS_UPDATED -> "update-labels";
+          case UNCHANGED, UNRECOGNIZED -> "unchanged";
+        };
+    return section.addObject().put("Name", name).put("Action", word);
   }
 
-  private void addPayloads(ArrayNode section, SecretOrConfigKind kind) throws IOException {
-    for (StackPlan.Payload payload : payloads(kind)) {
-      String action =
-          switch (payload.action()) {
-            case CREATED -> "create";
-            case NEW_VERSION -> "new-version";
-            case LABELS_UPDATED -> "update-labels";
-            case UNCHANGED -> UNCHANGED;
-          };
-      ObjectNode entry = entry(section, payload.name(), action);
-      if (kind == SecretOrConfigKind.CONFIG && payload.action() == Action.NEW_VERSION) {
-        JsonNode stored = commandContext.api().get(kind.one(payload.name())).path("Spec");
-        addLines(entry.putArray("Lines"), text(stored), text(payload.spec()));
+  private void addObjects(ArrayNode section, DeployStep.Kind kind) throws IOException {
+    for (DeployStep object :
+        plan.getObjectsList().stream().filter(each -> each.getKind() == kind).toList()) {
+      ObjectNode entry = entry(section, object.getName(), object.getAction());
+      if (kind == DeployStep.Kind.CONFIG && object.getAction() == DeployStep.Action.NEW_VERSION) {
+        JsonNode stored = commandContext.api().get(SecretOrConfigKind.CONFIG.one(object.getName()));
+        ConfigSpec before =
+            SecretAndConfigJsonMappings.CONFIG.readResponse(Config.class, stored).getSpec();
+        stack.getConfigsList().stream()
+            .filter(after -> after.getAnnotations().getName().equals(object.getName()))
+            .forEach(
+                after ->
+                    addLines(
+                        entry.putArray("Lines"),
+                        before.getData().toStringUtf8(),
+                        after.getData().toStringUtf8()));
       }
     }
-  }
-
-  private static String text(JsonNode spec) {
-    return new String(
-        Base64.getDecoder().decode(spec.path("Data").asText("")), StandardCharsets.UTF_8);
   }
 
   private void addLines(ArrayNode lines, String before, String after) {
@@ -137,22 +135,27 @@ final class StackPlanReportBuilder {
     }
   }
 
-  private void addServices(ArrayNode section) {
-    plan.pruned().forEach(service -> entry(section, StackRmCommand.name(service), "remove"));
-    for (StackPlan.Stage stage : plan.stages()) {
-      for (StackPlan.Service service : stage.services()) {
-        String action =
-            service.current().isEmpty()
-                ? "create"
-                : service.diff().isEmpty() ? UNCHANGED : "update";
-        ObjectNode entry = entry(section, service.name(), action).put("RunsJob", service.isJob());
-        ObjectNode after = entry.putObject("After");
-        stage.after().forEach((name, condition) -> after.put(name, condition.keyword()));
-        ArrayNode fields = entry.putArray("Fields");
-        List<FieldChange> changes = service.diff().fields();
-        changes.stream().filter(each -> isShown(each, changes)).forEach(f -> addField(fields, f));
-      }
+  private void addService(ObjectNode entry, StackPlan.Service service) {
+    if (!service.hasAfter()) {
+      return;
     }
+    ObjectNode after =
+        entry.put("RunsJob", ServiceMode.parse(service.getAfter()).isJob()).putObject("After");
+    service
+        .getWaitsForList()
+        .forEach(
+            each -> after.put(each.getService(), ServiceDependencies.condition(each.getGoal())));
+    ArrayNode fields = entry.putArray("Fields");
+    List<FieldChange> changes =
+        ServiceSpecDiff.between(
+                service.hasBefore()
+                    ? ServiceJsonMappings.SERVICE_SPEC.write(service.getBefore())
+                    : MissingNode.getInstance(),
+                ServiceJsonMappings.SERVICE_SPEC.write(service.getAfter()))
+            .fields();
+    changes.stream()
+        .filter(each -> isShown(each, changes))
+        .forEach(field -> addField(fields, field));
   }
 
   /** Omits the fields that only repeat the stack's name or another changed field. */

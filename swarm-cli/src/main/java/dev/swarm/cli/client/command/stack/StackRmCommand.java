@@ -62,6 +62,15 @@ public final class StackRmCommand {
       CommandContext commandContext, StackNamespace stackNamespace, boolean wait)
       throws IOException {
     StackResourceFetcher selection = new StackResourceFetcher(commandContext, stackNamespace);
+    // This also ends a running deploy, which could otherwise create objects after the listing.
+    var _ =
+        StackRequests.ifFound(
+            () -> {
+              commandContext
+                  .api()
+                  .delete(new StackRequests(commandContext, stackNamespace.name()).revisions());
+              return true;
+            });
     Map<String, List<JsonNode>> found = new LinkedHashMap<>();
     for (String kind : KINDS) {
       List<JsonNode> objects = new ArrayList<>();
@@ -69,7 +78,7 @@ public final class StackRmCommand {
       objects.sort(Comparator.comparing(StackRmCommand::name));
       found.put(kind, objects);
     }
-    new StackRevisionClient(commandContext, stackNamespace).removeHistory();
+
     if (found.values().stream().allMatch(List::isEmpty)) {
       commandContext.err().print("Nothing found in stack: " + stackNamespace.name() + "\n");
       return 0;
@@ -100,8 +109,8 @@ public final class StackRmCommand {
    *
    * @param kind the collection's name in API paths
    */
-  static boolean removeAll(CommandContext commandContext, String kind, List<JsonNode> objects)
-      throws IOException {
+  private static boolean removeAll(
+      CommandContext commandContext, String kind, List<JsonNode> objects) throws IOException {
     String noun = kind.substring(0, kind.length() - 1);
     boolean all = true;
     for (JsonNode object : objects) {

@@ -5,10 +5,14 @@ import dev.swarm.cli.client.command.flag.UsageError;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.terminal.Flag;
+import dev.swarm.core.deploy.DeployRun;
 import dev.swarm.core.deploy.StackNamespace;
+import dev.swarm.v1.RollBackStackResponse;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 
 /** Implements {@code swarm stack rollback}. */
@@ -16,7 +20,7 @@ public final class StackRollbackCommand {
   private StackRollbackCommand() {}
 
   public static Command command() {
-    List<Flag> flags = new ArrayList<>(StackWaiter.flags());
+    List<Flag> flags = new ArrayList<>(StackDeployRequest.waitFlags());
     flags.add(Flag.toggle("rerun-jobs", "Also restore jobs, which runs them again"));
     return Command.of(
         "stack rollback",
@@ -33,16 +37,15 @@ public final class StackRollbackCommand {
       throws IOException {
     StackNamespace stack = StackResourceFetcher.named(operands.getFirst());
     OptionalLong revision = revision(operands);
-    StackWaiter waiter = StackWaiter.of(commandContext, parsedFlags);
-    StackRevisionClient revisions = new StackRevisionClient(commandContext, stack);
-    StackRevisionClient.Rollback rollback =
-        revisions.rollBack(revision, parsedFlags.on("rerun-jobs"));
-    if (parsedFlags.on("detach")) {
-      return 0;
-    }
-    int code = waiter.await(rollback.services());
-    revisions.finish(rollback.recorded(), code == 0);
-    return code;
+    Duration timeout = StackDeployRequest.timeout(parsedFlags);
+    RollBackStackResponse rollback =
+        new StackRequests(commandContext, stack.name())
+            .rollBack(revision.orElse(0), parsedFlags.on("rerun-jobs"));
+    return new DeployWatcher(commandContext, parsedFlags)
+        .run(
+            DeployRun.awaiting(stack.name(), rollback, timeout),
+            RemoteStackCluster.of(commandContext, stack.name()),
+            _ -> Optional.empty());
   }
 
   /** Parses the optional second operand. */

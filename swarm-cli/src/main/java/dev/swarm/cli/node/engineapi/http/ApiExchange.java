@@ -164,6 +164,13 @@ public final class ApiExchange {
     return JsonValueWithPath.body(HttpBodyCodec.read(request, body), apiMinor);
   }
 
+  /** Like {@link #body()}, for a route whose requests may exceed the usual size limit. */
+  public JsonValueWithPath largeBody(long bytesMax) throws IOException {
+    try (InputStream in = bodyStream(bytesMax)) {
+      return JsonValueWithPath.body(HttpBodyCodec.read(request, in.readAllBytes()), apiMinor);
+    }
+  }
+
   /**
    * Returns a non-JSON body as a stream, which the caller must close.
    *

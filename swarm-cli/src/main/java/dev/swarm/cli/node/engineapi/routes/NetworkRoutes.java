@@ -28,6 +28,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /**
  * Lists, inspects, creates and removes swarm networks under {@code /networks}. Requests for local
@@ -289,6 +291,18 @@ final class NetworkRoutes {
     }
     if (used) {
       throw ApiErrorException.conflict("network with name " + name + " already exists");
+    }
+  }
+
+  /** Fails with 409 if the container engine has a local network with one of these names. */
+  void requireNoLocal(List<NetworkSpec> specs) {
+    Set<String> names =
+        specs.stream()
+            .map(spec -> spec.getAnnotations().getName())
+            .collect(Collectors.toCollection(TreeSet::new));
+    if (!names.isEmpty() && engine.isPresent()) {
+      all().forEach(network -> names.remove(network.getSpec().getAnnotations().getName()));
+      names.forEach(name -> requireUnused(name, true));
     }
   }
 

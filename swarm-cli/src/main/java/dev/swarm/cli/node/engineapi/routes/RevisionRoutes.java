@@ -40,7 +40,7 @@ final class RevisionRoutes {
 
   private void apply(ApiExchange exchange, ApplyDataRequest.Builder request) throws IOException {
     request.setDryRun(exchange.strictFlag("dryRun"));
-    exchange.reply(200, RevisionJsonMappings.write(revisions().applyData(request.build())));
+    exchange.reply(200, RevisionJsonMappings.APPLIED.write(revisions().applyData(request.build())));
   }
 
   void rotateSecret(ApiExchange exchange) throws IOException {
@@ -59,13 +59,13 @@ final class RevisionRoutes {
             .setKind(kind)
             .setName(VersionNames.original(found.getName()))
             .build();
-    exchange.reply(200, RevisionJsonMappings.write(revisions().rotateData(request)));
+    exchange.reply(200, RevisionJsonMappings.ROTATED.write(revisions().rotateData(request)));
   }
 
   void list(ApiExchange exchange) throws IOException {
     var request = ListRevisionsRequest.newBuilder().setStack(stack(exchange)).build();
     exchange.replyList(
-        revisions().listRevisions(request).getRevisionsList(), RevisionJsonMappings::write);
+        revisions().listRevisions(request).getRevisionsList(), RevisionJsonMappings.SUMMARY::write);
   }
 
   void record(ApiExchange exchange) throws IOException {
@@ -74,7 +74,7 @@ final class RevisionRoutes {
         exchange.body(RevisionJsonMappings.RECORD, RecordRevisionRequest.class).toBuilder()
             .setStack(stack)
             .build();
-    exchange.reply(200, RevisionJsonMappings.write(revisions().recordRevision(request)));
+    exchange.reply(200, RevisionJsonMappings.RECORDED.write(revisions().recordRevision(request)));
   }
 
   void finish(ApiExchange exchange) throws IOException {
@@ -83,7 +83,7 @@ final class RevisionRoutes {
         exchange.body(RevisionJsonMappings.FINISH, FinishRevisionRequest.class).toBuilder()
             .setStack(stack)
             .build();
-    exchange.reply(200, RevisionJsonMappings.write(revisions().finishRevision(request)));
+    exchange.reply(200, RevisionJsonMappings.RECORDED.write(revisions().finishRevision(request)));
   }
 
   void remove(ApiExchange exchange) throws IOException {
@@ -98,10 +98,10 @@ final class RevisionRoutes {
         exchange.body(RevisionJsonMappings.ROLLBACK, RollBackStackRequest.class).toBuilder()
             .setStack(stack)
             .build();
-    exchange.reply(200, RevisionJsonMappings.write(revisions().rollBackStack(request)));
+    exchange.reply(200, RevisionJsonMappings.ROLLED_BACK.write(revisions().rollBackStack(request)));
   }
 
-  private static String stack(ApiExchange exchange) {
+  static String stack(ApiExchange exchange) {
     String name = exchange.variable("id");
     if (name.isBlank()) {
       throw ApiErrorException.missingName("stack");

@@ -53,6 +53,7 @@ public final class RouteTable {
     var configs = new SecretOrConfigRoutes<>(new ConfigOperations(client));
     RevisionRoutes revisions = new RevisionRoutes(client);
     NetworkRoutes networks = new NetworkRoutes(client, node, advertisedApiVersions.engine());
+    DeployRoutes deploys = new DeployRoutes(client, networks);
     NetworkPruneRoute pruning =
         new NetworkPruneRoute(client, node, advertisedApiVersions.engine(), clock);
     ContainerRoutes containers = new ContainerRoutes(node, advertisedApiVersions.engine());
@@ -140,6 +141,10 @@ public final class RouteTable {
         Route.extension("POST", "/secrets/{id}/rotate", revisions::rotateSecret),
         Route.extension("POST", "/configs/apply", revisions::applyConfig),
         Route.extension("POST", "/configs/{id}/rotate", revisions::rotateConfig),
+        Route.extension("POST", "/stacks/{id}/deploy", deploys::deploy),
+        Route.extension("GET", "/stacks/{id}/deploy", deploys::status),
+        Route.extension("POST", "/stacks/{id}/plan", deploys::plan),
+        Route.extension("GET", "/services/{id}/progress", deploys::serviceProgress),
         Route.extension("GET", "/stacks/{id}/revisions", revisions::list),
         Route.extension("POST", "/stacks/{id}/revisions", revisions::record),
         Route.extension("POST", "/stacks/{id}/revisions/finish", revisions::finish),

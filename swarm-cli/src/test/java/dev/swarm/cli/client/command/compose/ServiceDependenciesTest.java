@@ -5,8 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.swarm.cli.client.command.compose.ServiceDependencies.Condition;
-import dev.swarm.cli.client.command.compose.ServiceDependencies.Stage;
+import dev.swarm.compose.ComposeError;
+import dev.swarm.compose.ComposeProject;
+import dev.swarm.compose.ServiceDependencies;
+import dev.swarm.compose.ServiceDependencies.Condition;
+import dev.swarm.compose.ServiceDependencies.Stage;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.List;

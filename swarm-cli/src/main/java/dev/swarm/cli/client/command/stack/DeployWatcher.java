@@ -1,0 +1,157 @@
+package dev.swarm.cli.client.command.stack;
+
+import dev.swarm.cli.client.command.flag.ParsedFlags;
+import dev.swarm.cli.client.command.framework.CommandContext;
+import dev.swarm.cli.client.command.framework.DaemonPoller;
+import dev.swarm.cli.client.command.framework.InterruptHook;
+import dev.swarm.cli.client.command.service.DeployStepPrinter;
+import dev.swarm.cli.client.command.service.ServiceProgressPrinter;
+import dev.swarm.compose.ServiceDependencies;
+import dev.swarm.core.deploy.DeployRun;
+import dev.swarm.core.deploy.StackCluster;
+import dev.swarm.core.spec.Durations;
+import dev.swarm.core.text.Printable;
+import dev.swarm.v1.DeployStatus;
+import dev.swarm.v1.DeployStep;
+import dev.swarm.v1.Deployment;
+import dev.swarm.v1.Progress;
+import dev.swarm.v1.StackSpec;
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+
+/** Prints what a deploy does and waits for, until it has ended. */
+final class DeployWatcher {
+  /** Returns a deploy's status after the previous one. */
+  private interface Source {
+    DeployStatus after(DeployStatus previous) throws IOException;
+  }
+
+  private static final int INTERRUPTED = 130;
+
+  private final CommandContext context;
+  private final DaemonPoller poller;
+  private final ServiceProgressPrinter printer;
+  private final boolean detach;
+  private final Set<String> announced = new HashSet<>();
+  private int steps;
+  private int warnings;
+
+  /** With {@code --detach}, a wait ends once all services have been submitted. */
+  DeployWatcher(CommandContext context, ParsedFlags flags) {
+    this.context = context;
+    this.poller = new DaemonPoller(context, "the deploy");
+    this.printer = new ServiceProgressPrinter(context, flags.on("quiet"), true);
+    this.detach = flags.on("detach");
+  }
+
+  /** Follows a deploy that the managers run, and returns the command's exit code. */
+  int follow(DeployStatus first) throws IOException {
+    Deployment deploy = first.getDeployment();
+    StackRequests requests = new StackRequests(context, deploy.getStack());
+    // The response to a deploy request lacks the services' progress.
+    DeployStatus status =
+        detach && first.getSubmitted() ? first : requests.status(poller, deploy.getId());
+    String message =
+        "\nThe managers continue the deploy; run 'swarm stack status %s' to follow it.\n"
+            .formatted(deploy.getStack());
+    // If more than the outcome is outstanding, Ctrl-C must not count as success.
+    int code = first.getSubmitted() && !deploy.getRollbackOnFailure() ? 0 : INTERRUPTED;
+    try (InterruptHook _ = InterruptHook.install(context.out(), () -> message, code)) {
+      showSteps(deploy);
+      return watch(status, _ -> requests.status(poller, deploy.getId()));
+    }
+  }
+
+  /** Runs a deploy from this client, and returns the command's exit code. */
+  int run(Deployment deploy, StackCluster cluster, Function<String, Optional<StackSpec>> parts)
+      throws IOException {
+    Source next =
+        previous ->
+            DeployRun.advance(previous.getDeployment(), cluster, parts, poller.now()).status();
+    return watch(
+        next.after(
+            DeployStatus.newBuilder()
+                .setDeployment(deploy.toBuilder().setTimedFrom(Durations.toWire(poller.now())))
+                .build()),
+        next);
+  }
+
+  private int watch(DeployStatus first, Source source) throws IOException {
+    for (DeployStatus status = first; ; status = source.after(status)) {
+      Deployment deploy = status.getDeployment();
+      if (detach && status.getSubmitted()) {
+        showSteps(deploy);
+        deploy.getWarningsList().forEach(context::warn);
+        return 0;
+      }
+      show(status);
+      if (status.getProgress().getState() != Progress.State.WAITING) {
+        return status.getProgress().getState() == Progress.State.DONE ? 0 : 1;
+      }
+      poller.pause();
+    }
+  }
+
+  private void show(DeployStatus status) {
+    Deployment deploy = status.getDeployment();
+    // The steps after the last wait, such as a late removal, follow the services' last progress.
+    int waited =
+        deploy.getDoneList().stream()
+            .map(DeployStep::getKind)
+            .toList()
+            .lastIndexOf(DeployStep.Kind.CONVERGE);
+    deploy.getFailuresList().stream()
+        .filter(_ -> deploy.getState() != Deployment.State.FAILED)
+        .forEach(printer::showFailure);
+    showSteps(
+        waited < 0
+            ? deploy
+            : deploy.toBuilder()
+                .clearDone()
+                .addAllDone(deploy.getDoneList().subList(0, waited))
+                .build());
+    deploy.getPendingList().stream()
+        .takeWhile(step -> step.getKind() == DeployStep.Kind.WAIT)
+        .forEach(this::announce);
+    boolean alone =
+        deploy.getDoneList().stream()
+                .filter(step -> step.getKind() == DeployStep.Kind.SERVICE)
+                .map(DeployStep::getName)
+                .distinct()
+                .count()
+            == 1;
+    status.getServicesList().forEach(service -> printer.show(service, alone));
+    showSteps(deploy);
+    deploy.getFailuresList().forEach(printer::showFailure);
+    deploy.getWarningsList().stream().skip(warnings).map(Printable::lines).forEach(context::warn);
+    warnings = deploy.getWarningsCount();
+    if (deploy.getState() == Deployment.State.SUPERSEDED) {
+      context.warn(status.getProgress().getMessage());
+    }
+  }
+
+  private void showSteps(Deployment deploy) {
+    for (DeployStep step : deploy.getDoneList().stream().skip(steps).toList()) {
+      if (step.getKind() == DeployStep.Kind.WAIT) {
+        announce(step);
+      }
+      DeployStepPrinter.print(context, deploy.getStack(), step);
+      steps++;
+    }
+  }
+
+  private void announce(DeployStep wait) {
+    String line =
+        "Waiting for "
+            + wait.getName()
+            + " ("
+            + ServiceDependencies.condition(wait.getGoal())
+            + ")";
+    if (announced.add(line)) {
+      context.line(line);
+    }
+  }
+}

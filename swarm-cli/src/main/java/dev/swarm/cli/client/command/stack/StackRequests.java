@@ -1,0 +1,124 @@
+package dev.swarm.cli.client.command.stack;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.swarm.cli.client.command.framework.CommandContext;
+import dev.swarm.cli.client.command.framework.DaemonPoller;
+import dev.swarm.cli.client.command.framework.DaemonPoller.Requests;
+import dev.swarm.cli.http.DaemonErrorException;
+import dev.swarm.cli.http.DaemonUnreachableException;
+import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.json.DeployJsonMappings;
+import dev.swarm.cli.json.RevisionJsonMappings;
+import dev.swarm.core.deploy.DeployRequests;
+import dev.swarm.core.plan.Rejection;
+import dev.swarm.core.plan.Rejection.RejectedException;
+import dev.swarm.core.port.Reason;
+import dev.swarm.v1.DeployRequest;
+import dev.swarm.v1.DeployStatus;
+import dev.swarm.v1.RollBackStackRequest;
+import dev.swarm.v1.RollBackStackResponse;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Optional;
+
+/** Sends a stack's requests to the daemon, and converts its errors for the code in swarm-core. */
+record StackRequests(CommandContext context, String stack) {
+  /** Returns empty if the managers cannot run the request themselves. */
+  Optional<JsonNode> postIfSupported(String operation, DeployRequest request) throws IOException {
+    if (!DeployRequests.fits(request)) {
+      return Optional.empty();
+    }
+    Requests<JsonNode> post =
+        () ->
+            context
+                .api()
+                .post(
+                    RequestTarget.of("stacks", stack, operation),
+                    DeployJsonMappings.REQUEST.write(request));
+    try {
+      return Optional.of(repeatIfLost(post));
+    } catch (DaemonErrorException e) {
+      if (!e.isUnsupported()) {
+        throw e;
+      }
+      if (!context.info().path("Swarm").path("ControlAvailable").asBoolean()) {
+        throw new IOException(
+            "this node is not a swarm manager. Use \"swarm init\" or \"swarm join\" to connect this"
+                + " node to swarm and try again",
+            e);
+      }
+      return Optional.empty();
+    }
+  }
+
+  /** The request's ID makes it safe to send again if the daemon stopped before it responded. */
+  private JsonNode repeatIfLost(Requests<JsonNode> post) throws IOException {
+    try {
+      return post.send();
+    } catch (DaemonErrorException | DaemonUnreachableException e) {
+      throw e;
+    } catch (IOException e) {
+      return new DaemonPoller(context, "the daemon").retry(post);
+    }
+  }
+
+  DeployStatus status(DaemonPoller poller, String id) throws IOException {
+    return DeployJsonMappings.STATUS.readResponse(
+        DeployStatus.class, poller.get(RequestTarget.of("stacks", stack, "deploy").with("id", id)));
+  }
+
+  RollBackStackResponse rollBack(long revision, boolean rerunJobs) throws IOException {
+    var request =
+        RollBackStackRequest.newBuilder().setNumber(revision).setRerunJobs(rerunJobs).build();
+    JsonNode reply =
+        context
+            .api()
+            .post(
+                RequestTarget.of("stacks", stack, "rollback"),
+                RevisionJsonMappings.ROLLBACK.write(request));
+    return RevisionJsonMappings.ROLLED_BACK.readResponse(RollBackStackResponse.class, reply);
+  }
+
+  RequestTarget revisions() {
+    return RequestTarget.of("stacks", stack, "revisions");
+  }
+
+  /** Returns empty if the route or the object does not exist. */
+  static <T> Optional<T> ifFound(Requests<T> requests) throws IOException {
+    try {
+      return Optional.of(requests.send());
+    } catch (DaemonErrorException e) {
+      if (e.isUnsupported()) {
+        return Optional.empty();
+      }
+      throw e;
+    }
+  }
+
+  static <T> T unchecked(Requests<T> requests) {
+    try {
+      return requests.send();
+    } catch (IOException e) {
+      throw new UncheckedIOException(
+          (e instanceof DaemonErrorException ? "Error response from daemon: " : "") + Reason.of(e),
+          e);
+    }
+  }
+
+  static <T> T orRejected(Requests<T> requests) throws RejectedException {
+    try {
+      return requests.send();
+    } catch (DaemonErrorException e) {
+      throw new RejectedException(
+          e.isVersionConflict()
+              ? new Rejection(
+                  Rejection.Kind.STALE,
+                  "another client changed the same object at the same time; deploy again")
+              : new Rejection(
+                  e.isUnsupported() ? Rejection.Kind.UNIMPLEMENTED : Rejection.Kind.INVALID,
+                  "Error response from daemon: " + e.getMessage()));
+    } catch (IOException e) {
+      throw new RejectedException(new Rejection(Rejection.Kind.UNAVAILABLE, Reason.of(e)));
+    }
+  }
+}

@@ -1,0 +1,58 @@
+package dev.swarm.cli.client.command.stack;
+
+import dev.swarm.cli.client.command.flag.ParsedFlags;
+import dev.swarm.cli.client.command.framework.Command;
+import dev.swarm.cli.client.command.framework.CommandContext;
+import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.json.DeployJsonMappings;
+import dev.swarm.cli.terminal.Flag;
+import dev.swarm.core.text.Printable;
+import dev.swarm.v1.DeployStatus;
+import dev.swarm.v1.Progress;
+import java.io.IOException;
+import java.util.List;
+import java.util.Locale;
+
+/** Implements {@code swarm stack status}, which attaches to a stack's newest deploy. */
+public final class StackStatusCommand {
+  private StackStatusCommand() {}
+
+  public static Command command() {
+    return Command.of(
+        "stack status",
+        "STACK",
+        1,
+        1,
+        "Follow a stack's newest deploy, and exit with 1 if it fails",
+        List.of(
+            Flag.toggle("detach", "Print the deploy's state without waiting").withLetter('d'),
+            Flag.toggle("quiet", "Wait without showing progress").withLetter('q')),
+        StackStatusCommand::run);
+  }
+
+  private static int run(CommandContext context, ParsedFlags flags, List<String> operands)
+      throws IOException {
+    String stack = StackResourceFetcher.named(operands.getFirst()).name();
+    DeployStatus status =
+        DeployJsonMappings.STATUS.readResponse(
+            DeployStatus.class, context.api().get(RequestTarget.of("stacks", stack, "deploy")));
+    Progress progress = status.getProgress();
+    if (flags.on("detach")) {
+      String state =
+          status.getDeployment().getState().name().toLowerCase(Locale.ROOT).replace('_', ' ');
+      context.line(
+          Printable.lines(
+              "Deploy of stack "
+                  + stack
+                  + ": "
+                  + state
+                  + (progress.getMessage().isEmpty() ? "" : "\n" + progress.getMessage())));
+      return progress.getState() == Progress.State.FAILED ? 1 : 0;
+    }
+    int code = new DeployWatcher(context, flags).follow(status);
+    if (code == 0) {
+      context.line("Deploy of stack " + stack + ": succeeded");
+    }
+    return code;
+  }
+}

@@ -1,0 +1,88 @@
+package dev.swarm.cli.node.engineapi.routes;
+
+import dev.swarm.cli.json.DeployJsonMappings;
+import dev.swarm.cli.node.engineapi.http.ApiErrorException;
+import dev.swarm.cli.node.engineapi.http.ApiExchange;
+import dev.swarm.core.deploy.DeployRequests;
+import dev.swarm.node.client.Stacks;
+import dev.swarm.node.client.SwarmClient;
+import dev.swarm.v1.DeployRequest;
+import dev.swarm.v1.DeploysGrpc;
+import dev.swarm.v1.GetDeployRequest;
+import dev.swarm.v1.ServiceProgressRequest;
+import java.io.IOException;
+import java.util.Locale;
+
+/** Routes that deploy a stack, plan a deploy, and report the progress of deploys and services. */
+final class DeployRoutes {
+  /** JSON has the data of secrets and configs in Base64. */
+  private static final int BODY_BYTES_MAX = 2 * DeployRequests.BYTES_MAX;
+
+  private final LeaderGrpcClient swarm;
+  private final NetworkRoutes networks;
+
+  DeployRoutes(LeaderGrpcClient swarm, NetworkRoutes networks) {
+    this.swarm = swarm;
+    this.networks = networks;
+  }
+
+  void deploy(ApiExchange exchange) throws IOException {
+    Stacks stacks = stacks();
+    DeployRequest request = request(exchange);
+    networks.requireNoLocal(request.getSpec().getNetworksList());
+    exchange.reply(200, DeployJsonMappings.RESPONSE.write(stacks.deploy(request).response()));
+  }
+
+  void plan(ApiExchange exchange) throws IOException {
+    exchange.reply(200, DeployJsonMappings.PLAN.write(stacks().plan(request(exchange))));
+  }
+
+  void status(ApiExchange exchange) throws IOException {
+    GetDeployRequest request =
+        GetDeployRequest.newBuilder()
+            .setStack(RevisionRoutes.stack(exchange))
+            .setId(exchange.parameter("id").orElse(""))
+            .build();
+    exchange.reply(
+        200,
+        DeployJsonMappings.STATUS.write(
+            swarm.stub(DeploysGrpc::newBlockingStub).getDeploy(request)));
+  }
+
+  void serviceProgress(ApiExchange exchange) throws IOException {
+    ServiceProgressRequest.Builder request =
+        ServiceProgressRequest.newBuilder()
+            .setExpectsRollback(exchange.strictFlag("rollback"))
+            .setFailsOnCrashLoop(exchange.strictFlag("crashLoop"));
+    try {
+      exchange.parameter("since").map(Long::parseUnsignedLong).ifPresent(request::setSince);
+      exchange
+          .parameter("goal")
+          .map(goal -> ServiceProgressRequest.Goal.valueOf(goal.toUpperCase(Locale.ROOT)))
+          .ifPresent(request::setGoal);
+    } catch (IllegalArgumentException e) {
+      throw ApiErrorException.badRequest(
+          "since must be a version of the service, and goal must be converged, started, running or"
+              + " completed");
+    }
+    request.setServiceId(swarm.service(exchange.variable("id"), false).getId());
+    exchange.reply(
+        200,
+        DeployJsonMappings.SERVICE_PROGRESS.write(
+            swarm.stub(DeploysGrpc::newBlockingStub).getServiceProgress(request.build())));
+  }
+
+  /** The Java client streams a large request, and repeats it after a leader change. */
+  private Stacks stacks() {
+    var _ = swarm.channel(); // fails immediately unless this node is a manager
+    return SwarmClient.of(swarm::channel).stacks();
+  }
+
+  private static DeployRequest request(ApiExchange exchange) throws IOException {
+    return DeployJsonMappings.REQUEST
+        .readAs(DeployRequest.class, exchange.largeBody(BODY_BYTES_MAX))
+        .toBuilder()
+        .setStack(RevisionRoutes.stack(exchange))
+        .build();
+  }
+}

@@ -1,0 +1,86 @@
+package dev.swarm.compose;
+
+import dev.swarm.core.PublicApi;
+import dev.swarm.core.deploy.StackNamespace;
+import dev.swarm.core.deploy.StackSource;
+import dev.swarm.core.port.Reason;
+import dev.swarm.v1.StackSpec;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * One or more Compose files, merged and validated as {@code swarm stack deploy} does. Relative
+ * paths in them are resolved against the directory of the first file. All methods throw {@link
+ * ComposeError} if a file is invalid.
+ *
+ * {@snippet :
+ * swarm.stacks().deploy("shop", ComposeFile.read(Path.of("shop.yml"))).await(ofMinutes(5));
+ * }
+ */
+@PublicApi
+public final class ComposeFile implements StackSource {
+  private final ComposeProject project;
+
+  ComposeFile(ComposeProject project) {
+    this.project = project;
+  }
+
+  /** Reads a file, and substitutes this process's environment variables. */
+  public static ComposeFile read(Path file) throws IOException {
+    return read(List.of(file), System.getenv());
+  }
+
+  /**
+   * Reads files, of which later ones override earlier ones.
+   *
+   * @param variables the values for variables such as {@code $NAME}, instead of the environment
+   * @throws IllegalArgumentException if there is no file
+   */
+  public static ComposeFile read(List<Path> files, Map<String, String> variables)
+      throws IOException {
+    if (files.isEmpty()) {
+      throw new IllegalArgumentException("specify at least one Compose file");
+    }
+    List<String> names = files.stream().map(file -> file.toAbsolutePath().toString()).toList();
+    return ComposeProject.load(names, InputStream.nullInputStream(), variables, true).file();
+  }
+
+  /**
+   * Reads one file from a stream, such as a resource. Paths are relative to the working directory.
+   */
+  public static ComposeFile read(InputStream in, Map<String, String> variables) throws IOException {
+    return ComposeProject.load(List.of(ComposeProject.STDIN), in, variables, true).file();
+  }
+
+  /**
+   * {@inheritDoc} Reads the files of its secrets and configs.
+   *
+   * @param ordered whether {@code depends_on} applies
+   * @throws IllegalArgumentException if the stack's name is invalid
+   */
+  @Override
+  public StackSpec toSpec(String stack, boolean ordered) {
+    StackNamespace namespace = StackNamespace.named(stack);
+    StackSpec.Builder spec = StackSpec.newBuilder();
+    ComposeServiceConverter services = new ComposeServiceConverter(project, namespace);
+    project.serviceNames().forEach(name -> spec.addServicesBuilder().setSpec(services.spec(name)));
+    if (ordered) {
+      new ServiceDependencies(project, namespace).addTo(spec);
+    }
+    try {
+      new ComposeObjectConverter(project, namespace).addObjects(spec);
+    } catch (IOException e) {
+      throw new UncheckedIOException(Reason.of(e), e);
+    }
+    return spec.build();
+  }
+
+  @Override
+  public List<String> warnings() {
+    return project.warnings().stream().map(String::strip).toList();
+  }
+}

@@ -1,0 +1,85 @@
+package dev.swarm.compose;
+
+import dev.swarm.compose.YamlValue.Mapping;
+import dev.swarm.compose.YamlValue.Scalar;
+import dev.swarm.compose.YamlValue.Sequence;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Merges an override Compose file into a base file. Mappings are merged by key and scalars are
+ * replaced. Most lists are concatenated, but an entry such as a volume replaces one with the same
+ * target.
+ */
+final class ComposeFileMerger {
+  /**
+   * For each Compose list, the field by which entries of the base and override files are matched.
+   */
+  private static final Map<String, String> KEYED =
+      Map.of("ports", "published", "volumes", "target", "secrets", "source", "configs", "source");
+
+  /** The Compose lists that an override file replaces instead of extending. */
+  private static final Set<String> WHOLE =
+      Set.of("command", "entrypoint", "test", "aliases", "env_file");
+
+  private ComposeFileMerger() {}
+
+  static Mapping merge(Mapping base, Mapping over) {
+    Map<String, YamlValue> entries = new LinkedHashMap<>(base.entries());
+    Map<String, SourcePosition> keys = new LinkedHashMap<>(base.keys());
+    over.entries()
+        .forEach(
+            (key, yamlValue) -> {
+              YamlValue old = entries.get(key);
+              entries.put(key, old == null ? yamlValue : merge(key, old, yamlValue));
+            });
+    keys.putAll(over.keys());
+    return new Mapping(base.place(), entries, keys);
+  }
+
+  private static YamlValue merge(String key, YamlValue base, YamlValue over) {
+    if (base instanceof Mapping old && over instanceof Mapping next) {
+      return key.equals("logging") && hasOtherDriver(old, next) ? next : merge(old, next);
+    }
+    if (base instanceof Sequence old && over instanceof Sequence next) {
+      if (WHOLE.contains(key)) {
+        return next.items().isEmpty() ? old : next;
+      }
+      return new Sequence(next.place(), items(KEYED.getOrDefault(key, ""), old, next));
+    }
+    return YamlValue.isNull(over) && !YamlValue.isNull(base) && !(base instanceof Scalar)
+        ? base
+        : over;
+  }
+
+  /**
+   * Returns whether two {@code logging:} sections name different drivers, so that their options
+   * must not be merged.
+   */
+  private static boolean hasOtherDriver(Mapping base, Mapping over) {
+    String old = base.text("driver").orElse("");
+    String next = over.text("driver").orElse("");
+    return !old.isEmpty() && !next.isEmpty() && !old.equals(next);
+  }
+
+  private static List<YamlValue> items(String keyField, Sequence base, Sequence over) {
+    List<YamlValue> items = new ArrayList<>();
+    for (YamlValue item : base.items()) {
+      String key = key(keyField, item);
+      boolean replaced =
+          !key.isEmpty() && over.items().stream().anyMatch(o -> key(keyField, o).equals(key));
+      if (!replaced) {
+        items.add(item);
+      }
+    }
+    items.addAll(over.items());
+    return items;
+  }
+
+  private static String key(String field, YamlValue item) {
+    return item instanceof Mapping mapping ? mapping.text(field).orElse("") : "";
+  }
+}

@@ -1,0 +1,77 @@
+package dev.swarm.compose;
+
+import dev.swarm.compose.YamlValue.Mapping;
+import dev.swarm.compose.YamlValue.Scalar;
+import dev.swarm.compose.YamlValue.Sequence;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.UnaryOperator;
+
+/**
+ * Converts the relative paths in a Compose file to absolute paths.
+ *
+ * @param folder the base directory for relative paths
+ * @param variables the client's environment, whose {@code HOME} replaces {@code ~}
+ */
+record ComposePathResolver(Path folder, Map<String, String> variables) {
+  /** Returns the service with absolute source paths in its bind mounts. */
+  Mapping binds(Mapping service) {
+    if (!(service.entries().get("volumes") instanceof Sequence volumes)) {
+      return service;
+    }
+    var items = volumes.items().stream().<YamlValue>map(item -> bind((Mapping) item)).toList();
+    return service.with("volumes", new Sequence(volumes.place(), items));
+  }
+
+  private Mapping bind(Mapping volume) {
+    boolean isBind = volume.text("type").orElse("").equals("bind");
+    return isBind
+        ? volume
+            .scalar("source")
+            .map(source -> volume.with("source", Scalar.text(source.place(), path(source))))
+            .orElse(volume)
+        : volume;
+  }
+
+  /**
+   * Expands {@code ~} and resolves a relative path. Absolute Unix and Windows paths are unchanged.
+   */
+  private String path(Scalar scalar) {
+    String source = scalar.text();
+    if (source.startsWith("~")) {
+      String home = variables.get("HOME");
+      if (home == null) {
+        throw scalar.place().error("cannot expand '~', because the environment lacks HOME");
+      }
+      return home + source.substring(1);
+    }
+    boolean absolute = source.isEmpty() || source.matches("/.*|[a-zA-Z]:[\\\\/].*|\\\\\\\\.*");
+    return absolute ? source : folder.resolve(source).normalize().toString();
+  }
+
+  /**
+   * Returns a copy of a Compose secret or config definition with its {@code file} path made
+   * absolute.
+   */
+  Mapping file(Mapping object) {
+    return object
+        .scalar("file")
+        .map(
+            file ->
+                object.with(
+                    "file",
+                    Scalar.text(file.place(), folder.resolve(file.text()).normalize().toString())))
+        .orElse(object);
+  }
+
+  static Mapping each(Mapping file, String section, UnaryOperator<Mapping> change) {
+    if (!(file.entries().get(section) instanceof Mapping all)) {
+      return file;
+    }
+    Map<String, YamlValue> changed = new LinkedHashMap<>();
+    all.entries()
+        .forEach((name, yamlValue) -> changed.put(name, change.apply((Mapping) yamlValue)));
+    return file.with(section, new Mapping(all.place(), changed, all.keys()));
+  }
+}

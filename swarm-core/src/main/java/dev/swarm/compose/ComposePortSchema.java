@@ -1,0 +1,105 @@
+package dev.swarm.compose;
+
+import dev.swarm.compose.YamlValue.Mapping;
+import dev.swarm.compose.YamlValue.Scalar;
+import dev.swarm.compose.YamlValue.Sequence;
+import dev.swarm.core.spec.PortSyntax;
+import docker.swarmkit.v1.PortConfig;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+
+/** Validates a Compose service's {@code ports} and converts them to the long syntax. */
+final class ComposePortSchema {
+  static final ComposeSchema PORTS = ComposePortSchema::read;
+
+  private static final int PORT_MAX = 65535;
+
+  private static final YamlMappingSchema LONG =
+      new YamlMappingSchema()
+          .field("target", ComposePortSchema::number)
+          .field("published", ComposePortSchema::number)
+          .field("protocol", ComposeValueSchemas.oneOf("tcp", "udp", "sctp"))
+          .field("mode", ComposeValueSchemas.oneOf("ingress", "host"))
+          .field("host_ip", ComposeValueSchemas.TEXT)
+          .ignored("name", "app_protocol");
+
+  private ComposePortSchema() {}
+
+  private static YamlValue read(YamlValue yamlValue, ComposeWarnings composeWarnings) {
+    if (!(yamlValue instanceof Sequence list)) {
+      throw yamlValue.place().error("must be a list, not " + yamlValue.typeName());
+    }
+    List<YamlValue> ports = new ArrayList<>();
+    for (YamlValue item : list.items()) {
+      if (item instanceof Mapping) {
+        ports.add(longSyntax(item, composeWarnings));
+      } else {
+        ports.addAll(shortSyntax((Scalar) ComposeValueSchemas.TEXT.read(item, composeWarnings)));
+      }
+    }
+    return new Sequence(list.place(), ports);
+  }
+
+  private static Mapping longSyntax(YamlValue item, ComposeWarnings composeWarnings) {
+    Mapping port = LONG.read(item, composeWarnings);
+    if (port.get("target").isEmpty()) {
+      throw port.place().error("\"target:\" is missing: specify the container port");
+    }
+    port.scalar("target").ifPresent(target -> range(target, 1));
+    port.scalar("published").ifPresent(published -> range(published, 0));
+    try {
+      return on(port.without("host_ip"), PortSyntax.address(port.text("host_ip").orElse("")));
+    } catch (IllegalArgumentException e) {
+      throw port.place().error("\"host_ip:\": " + e.getMessage());
+    }
+  }
+
+  private static Mapping on(Mapping port, String address) {
+    return address.isEmpty() ? port : port.with("host_ip", Scalar.text(port.place(), address));
+  }
+
+  private static YamlValue number(YamlValue yamlValue, ComposeWarnings composeWarnings) {
+    boolean digits = yamlValue instanceof Scalar scalar && scalar.text().matches("\\d{1,5}");
+    return digits
+        ? Scalar.integer(yamlValue.place(), Long.parseLong(((Scalar) yamlValue).text()))
+        : ComposeValueSchemas.INTEGER.read(yamlValue, composeWarnings);
+  }
+
+  private static void range(Scalar port, int least) {
+    long number = Long.parseLong(port.text());
+    if (number < least || number > PORT_MAX) {
+      throw port.place().error(number + " must be between " + least + " and " + PORT_MAX);
+    }
+  }
+
+  /** Parses the short syntax, {@code [address:][published:]target[/protocol]}, including ranges. */
+  private static List<Mapping> shortSyntax(Scalar scalar) {
+    String text = scalar.text();
+    List<Mapping> all = new ArrayList<>();
+    try {
+      SourcePosition sourcePosition = scalar.place();
+      for (PortConfig port : PortSyntax.parse(text)) {
+        Mapping mapping =
+            Mapping.empty(sourcePosition)
+                .with(
+                    "mode",
+                    Scalar.text(
+                        sourcePosition, port.getPublishMode().name().toLowerCase(Locale.ROOT)))
+                .with(
+                    "protocol",
+                    Scalar.text(sourcePosition, port.getProtocol().name().toLowerCase(Locale.ROOT)))
+                .with("target", Scalar.integer(sourcePosition, port.getTargetPort()));
+        mapping = on(mapping, port.getHostIp());
+        long number = port.getPublishedPort();
+        all.add(
+            number == 0
+                ? mapping
+                : mapping.with("published", Scalar.integer(sourcePosition, number)));
+      }
+    } catch (IllegalArgumentException e) {
+      throw scalar.place().error("\"" + text + "\": " + e.getMessage());
+    }
+    return all;
+  }
+}

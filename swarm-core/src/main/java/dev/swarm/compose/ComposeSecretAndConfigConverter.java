@@ -1,0 +1,97 @@
+package dev.swarm.compose;
+
+import dev.swarm.compose.YamlValue.Mapping;
+import dev.swarm.compose.YamlValue.Scalar;
+import dev.swarm.core.deploy.StackNamespace;
+import docker.swarmkit.v1.ConfigReference;
+import docker.swarmkit.v1.ContainerSpec;
+import docker.swarmkit.v1.FileTarget;
+import docker.swarmkit.v1.Privileges;
+import docker.swarmkit.v1.RuntimeTarget;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/** Converts a Compose service's secrets, configs and credential spec to references without IDs. */
+record ComposeSecretAndConfigConverter(ComposeProject project, StackNamespace stack) {
+  private static final int DEFAULT_MODE = 0444;
+
+  private record Reference(String name, FileTarget file) {}
+
+  /** Sorts the references, because a different order would replace every task. */
+  void addReferences(Mapping service, ContainerSpec.Builder container) {
+    references(service, "secret").stream()
+        .sorted(Comparator.comparing(Reference::name))
+        .forEach(
+            each -> container.addSecretsBuilder().setSecretName(each.name()).setFile(each.file()));
+    List<ConfigReference.Builder> configs = new ArrayList<>();
+    references(service, "config")
+        .forEach(
+            each ->
+                configs.add(
+                    ConfigReference.newBuilder().setConfigName(each.name()).setFile(each.file())));
+    Mapping credentials = service.child("credential_spec");
+    if (credentials.entries().size() > 1) {
+      throw credentials
+          .place()
+          .error("invalid credential spec: only one of config, file and registry can be given");
+    }
+    Privileges.Builder privileges = container.getPrivilegesBuilder();
+    credentials.text("file").ifPresent(file -> privileges.getCredentialSpecBuilder().setFile(file));
+    credentials
+        .text("registry")
+        .ifPresent(key -> privileges.getCredentialSpecBuilder().setRegistry(key));
+    credentials
+        .scalar("config")
+        .map(config -> name(config, "config"))
+        .ifPresent(
+            name -> {
+              privileges.getCredentialSpecBuilder().setConfig(name);
+              configs.add(
+                  ConfigReference.newBuilder()
+                      .setConfigName(name)
+                      .setRuntime(RuntimeTarget.getDefaultInstance()));
+            });
+    configs.sort(Comparator.comparing(ConfigReference.Builder::getConfigName));
+    configs.forEach(container::addConfigs);
+  }
+
+  private List<Reference> references(Mapping service, String noun) {
+    List<Reference> references = new ArrayList<>();
+    Set<String> targets = new HashSet<>();
+    for (YamlValue item : service.items(noun + "s")) {
+      Mapping given = (Mapping) item;
+      Scalar source = given.scalar("source").orElseThrow();
+      String name = name(source, noun);
+      FileTarget file =
+          FileTarget.newBuilder()
+              .setName(given.text("target").orElse(source.text()))
+              .setUid(given.text("uid").orElse("0"))
+              .setGid(given.text("gid").orElse("0"))
+              .setMode(ComposeValues.fileMode(given).orElse(DEFAULT_MODE))
+              .build();
+      if (!targets.add(file.getName())) {
+        throw given
+            .place()
+            .error(
+                "two %ss have the same target file: %s needs another target".formatted(noun, name));
+      }
+      references.add(new Reference(name, file));
+    }
+    return references;
+  }
+
+  private String name(Scalar source, String noun) {
+    Mapping all = project.tree().child(noun + "s");
+    if (!all.entries().containsKey(source.text())) {
+      throw source
+          .place()
+          .error(
+              "undefined %1$s \"%2$s\"; declare it under \"%1$ss:\""
+                  .formatted(noun, source.text()));
+    }
+    return ComposeValues.name(stack, source.text(), all.child(source.text()));
+  }
+}

@@ -1,0 +1,228 @@
+package dev.swarm.compose;
+
+import dev.swarm.compose.YamlValue.Mapping;
+import dev.swarm.compose.YamlValue.Scalar;
+import dev.swarm.compose.YamlValue.ScalarType;
+import dev.swarm.compose.YamlValue.Sequence;
+import dev.swarm.core.text.DurationParser;
+import dev.swarm.core.text.InvalidValueException;
+import dev.swarm.core.text.NumberParser;
+import dev.swarm.core.text.TextSplitter;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/**
+ * Provides validators for the common value types in Compose files, such as strings, durations,
+ * sizes and lists.
+ */
+final class ComposeValueSchemas {
+  /** A string. A number is converted to a string. */
+  static final ComposeSchema TEXT = (yamlValue, composeWarnings) -> text(yamlValue);
+
+  static final ComposeSchema BOOLEAN = (yamlValue, composeWarnings) -> bool(yamlValue);
+  static final ComposeSchema INTEGER = (yamlValue, composeWarnings) -> integer(yamlValue);
+
+  static final ComposeSchema RATIO = checked(NumberParser::ratio);
+
+  /** A duration such as {@code 1m30s}. */
+  static final ComposeSchema DURATION = checked(ComposeValueSchemas::duration);
+
+  /** A size such as {@code 64M}, or a number of bytes. */
+  static final ComposeSchema BYTES = checked(NumberParser::bytes);
+
+  static final ComposeSchema CPUS = checked(NumberParser::nanoCpus);
+
+  static final ComposeSchema TEXTS = list(TEXT);
+  static final ComposeSchema TEXT_OR_TEXTS = oneOr(TEXTS);
+
+  /** A list, or one string of shell words. */
+  static final ComposeSchema COMMAND = ComposeValueSchemas::command;
+
+  /** A mapping, or a list of {@code key=value}. A missing value becomes an empty string. */
+  static final ComposeSchema LABELS = pairs(false);
+
+  /** A mapping, or a list of {@code key=value}. A missing value stays null. */
+  static final ComposeSchema VARIABLES = pairs(true);
+
+  static final ComposeSchema OPTIONS = map(ComposeValueSchemas::option);
+
+  private ComposeValueSchemas() {}
+
+  private static Scalar text(YamlValue yamlValue) {
+    if (yamlValue instanceof Scalar scalar
+        && scalar.kind() != ScalarType.BOOLEAN
+        && scalar.kind() != ScalarType.NULL) {
+      return new Scalar(scalar.place(), ScalarType.TEXT, scalar.text(), scalar.substituted());
+    }
+    boolean bool = yamlValue instanceof Scalar scalar && scalar.kind() == ScalarType.BOOLEAN;
+    throw yamlValue
+        .place()
+        .error(
+            "must be a string, not " + yamlValue.typeName() + (bool ? "; put it in quotes" : ""));
+  }
+
+  private static YamlValue option(YamlValue yamlValue, ComposeWarnings composeWarnings) {
+    return YamlValue.isNull(yamlValue) ? Scalar.text(yamlValue.place(), "") : word(yamlValue);
+  }
+
+  private static Scalar word(YamlValue yamlValue) {
+    return yamlValue instanceof Scalar scalar && scalar.kind() == ScalarType.BOOLEAN
+        ? Scalar.text(scalar.place(), scalar.text())
+        : text(yamlValue);
+  }
+
+  private static Scalar bool(YamlValue yamlValue) {
+    if (yamlValue instanceof Scalar scalar) {
+      if (scalar.kind() == ScalarType.BOOLEAN) {
+        return scalar;
+      }
+      String word = scalar.text().toLowerCase(Locale.ROOT);
+      if (scalar.kind() == ScalarType.TEXT) {
+        return switch (word) {
+          case "y", "yes", "true", "on" ->
+              new Scalar(scalar.place(), ScalarType.BOOLEAN, "true", false);
+          case "n", "no", "false", "off" ->
+              new Scalar(scalar.place(), ScalarType.BOOLEAN, "false", false);
+          default -> throw scalar.place().error("\"" + scalar.text() + "\" must be true or false");
+        };
+      }
+    }
+    throw yamlValue.place().error("must be true or false, not " + yamlValue.typeName());
+  }
+
+  /** Reads an integer. Quoted digits are accepted, and are octal if they start with 0. */
+  private static Scalar integer(YamlValue yamlValue) {
+    if (yamlValue instanceof Scalar scalar) {
+      if (scalar.kind() == ScalarType.INTEGER && scalar.text().matches("-?\\d{1,18}")) {
+        return new Scalar(scalar.place(), ScalarType.INTEGER, scalar.text(), false);
+      }
+      if (scalar.kind() == ScalarType.TEXT && scalar.text().matches("-?\\d{1,18}")) {
+        return Scalar.integer(scalar.place(), number(scalar));
+      }
+      if (scalar.kind() == ScalarType.TEXT) {
+        throw scalar.place().error("\"" + scalar.text() + "\" must be a whole number");
+      }
+    }
+    throw yamlValue.place().error("must be a whole number, not " + yamlValue.typeName());
+  }
+
+  private static long number(Scalar scalar) {
+    try {
+      return NumberParser.signed(scalar.text());
+    } catch (IllegalArgumentException e) {
+      throw scalar.place().error("\"" + scalar.text() + "\" must be a whole number");
+    }
+  }
+
+  private static void duration(String text) {
+    DurationParser.parseNanos(text);
+  }
+
+  /**
+   * Returns a schema that accepts a string unless {@code reader} throws {@link
+   * IllegalArgumentException} for it.
+   */
+  static ComposeSchema checked(Consumer<String> reader) {
+    return (yamlValue, composeWarnings) -> {
+      Scalar scalar = text(yamlValue);
+      try {
+        reader.accept(scalar.text());
+      } catch (InvalidValueException e) {
+        throw scalar.place().error("must be " + e.getMessage());
+      } catch (IllegalArgumentException e) {
+        throw scalar.place().error(String.valueOf(e.getMessage()));
+      }
+      return scalar;
+    };
+  }
+
+  static ComposeSchema oneOf(String... words) {
+    List<String> all = List.of(words);
+    return (yamlValue, composeWarnings) -> {
+      Scalar scalar = text(yamlValue);
+      if (!all.contains(scalar.text())) {
+        throw scalar
+            .place()
+            .error("\"" + scalar.text() + "\" must be one of " + String.join(", ", all));
+      }
+      return scalar;
+    };
+  }
+
+  static ComposeSchema list(ComposeSchema item) {
+    return (yamlValue, composeWarnings) -> {
+      if (!(yamlValue instanceof Sequence sequence)) {
+        throw yamlValue.place().error("must be a list, not " + yamlValue.typeName());
+      }
+      List<YamlValue> items = new ArrayList<>();
+      sequence.items().forEach(each -> items.add(item.read(each, composeWarnings)));
+      return new Sequence(sequence.place(), items);
+    };
+  }
+
+  /** Wraps a list schema so that a single scalar counts as a list of one. */
+  static ComposeSchema oneOr(ComposeSchema list) {
+    return (yamlValue, composeWarnings) ->
+        list.read(
+            yamlValue instanceof Scalar
+                ? new Sequence(yamlValue.place(), List.of(yamlValue))
+                : yamlValue,
+            composeWarnings);
+  }
+
+  static ComposeSchema map(ComposeSchema entry) {
+    return (yamlValue, composeWarnings) -> {
+      if (YamlValue.isNull(yamlValue)) {
+        return Mapping.empty(yamlValue.place());
+      }
+      if (!(yamlValue instanceof Mapping mapping)) {
+        throw yamlValue.place().error("must be a mapping, not " + yamlValue.typeName());
+      }
+      Map<String, YamlValue> entries = new LinkedHashMap<>();
+      mapping.entries().forEach((key, each) -> entries.put(key, entry.read(each, composeWarnings)));
+      return new Mapping(mapping.place(), entries, mapping.keys());
+    };
+  }
+
+  private static YamlValue command(YamlValue yamlValue, ComposeWarnings composeWarnings) {
+    if (!(yamlValue instanceof Scalar)) {
+      return TEXTS.read(yamlValue, composeWarnings);
+    }
+    Scalar line = text(yamlValue);
+    try {
+      List<YamlValue> words = new ArrayList<>();
+      TextSplitter.shell(line.text()).forEach(word -> words.add(Scalar.text(line.place(), word)));
+      return new Sequence(line.place(), words);
+    } catch (IllegalArgumentException e) {
+      throw line.place().error(String.valueOf(e.getMessage()));
+    }
+  }
+
+  private static ComposeSchema pairs(boolean allowNone) {
+    ComposeSchema entry =
+        (yamlValue, composeWarnings) ->
+            !YamlValue.isNull(yamlValue)
+                ? word(yamlValue)
+                : allowNone ? (Scalar) yamlValue : Scalar.text(yamlValue.place(), "");
+    ComposeSchema mapping = map(entry);
+    return (yamlValue, composeWarnings) ->
+        mapping.read(
+            yamlValue instanceof Sequence list ? asMapping(list) : yamlValue, composeWarnings);
+  }
+
+  private static Mapping asMapping(Sequence list) {
+    Map<String, YamlValue> entries = new LinkedHashMap<>();
+    Map<String, SourcePosition> keys = new LinkedHashMap<>();
+    for (YamlValue item : list.items()) {
+      TextSplitter.Pair pair = TextSplitter.pair(text(item).text());
+      ScalarType scalarType = pair.hasValue() ? ScalarType.TEXT : ScalarType.NULL;
+      entries.put(pair.key(), new Scalar(item.place(), scalarType, pair.value(), false));
+      keys.put(pair.key(), item.place());
+    }
+    return new Mapping(list.place(), entries, keys);
+  }
+}

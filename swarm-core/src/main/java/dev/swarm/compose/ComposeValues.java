@@ -1,0 +1,98 @@
+package dev.swarm.compose;
+
+import com.google.protobuf.Duration;
+import dev.swarm.compose.YamlValue.Mapping;
+import dev.swarm.compose.YamlValue.Scalar;
+import dev.swarm.core.deploy.StackNamespace;
+import dev.swarm.core.spec.Durations;
+import dev.swarm.core.text.DurationParser;
+import docker.swarmkit.v1.Driver;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Reads validated Compose values as the types of protobuf fields. */
+final class ComposeValues {
+  private static final long UINT32_MAX = 0xFFFF_FFFFL;
+
+  private ComposeValues() {}
+
+  static Optional<Duration> duration(Mapping from, String key) {
+    return from.text(key)
+        .map(text -> Durations.toWire(java.time.Duration.ofNanos(DurationParser.parseNanos(text))));
+  }
+
+  /** For fields in which zero means unset, as the Engine API stores them. */
+  static Optional<Duration> nonZeroDuration(Mapping from, String key) {
+    return duration(from, key).filter(duration -> !duration.equals(Duration.getDefaultInstance()));
+  }
+
+  static Optional<Long> natural(Mapping from, String key) {
+    return from.scalar(key).map(number -> atMost(Long.MAX_VALUE, number));
+  }
+
+  static Optional<Integer> count(Mapping from, String key) {
+    return from.scalar(key).map(number -> (int) atMost(Integer.MAX_VALUE, number));
+  }
+
+  static Optional<Integer> fileMode(Mapping from) {
+    return from.scalar("mode").map(number -> (int) atMost(UINT32_MAX, number));
+  }
+
+  private static long atMost(long max, Scalar scalar) {
+    long number = Long.parseLong(scalar.text());
+    if (number < 0 || number > max) {
+      throw scalar.place().error(number + (number < 0 ? " cannot be negative" : " is too large"));
+    }
+    return number;
+  }
+
+  /** Reads an enum value, such as {@code ON_FAILURE} from {@code on-failure}. */
+  static <E extends Enum<E>> Optional<E> choice(Mapping from, String key, Class<E> type) {
+    List<E> values =
+        Stream.of(type.getEnumConstants())
+            .filter(value -> !value.name().equals("UNRECOGNIZED"))
+            .toList();
+    return from.scalar(key)
+        .filter(given -> !given.text().isEmpty())
+        .map(
+            given ->
+                values.stream()
+                    .filter(value -> word(value).equalsIgnoreCase(given.text()))
+                    .findAny()
+                    .orElseThrow(
+                        () ->
+                            given
+                                .place()
+                                .error(
+                                    "\"%s\" must be one of %s"
+                                        .formatted(
+                                            given.text(),
+                                            values.stream()
+                                                .map(ComposeValues::word)
+                                                .collect(Collectors.joining(", "))))));
+  }
+
+  private static String word(Enum<?> value) {
+    return value.name().toLowerCase(Locale.ROOT).replace("isolation_", "").replace('_', '-');
+  }
+
+  /**
+   * Returns the name in the swarm of a declared network, volume, secret or config: its {@code
+   * name:} if set, else {@code inner}, with the stack's prefix unless the object is external.
+   */
+  static String name(StackNamespace stack, String inner, Mapping declared) {
+    return declared
+        .text("name")
+        .orElseGet(() -> declared.on("external") ? inner : stack.scope(inner));
+  }
+
+  /** Reads {@code driver} and an object's driver options. */
+  static Driver.Builder driver(Mapping from, String optionsKey, String otherwise) {
+    return Driver.newBuilder()
+        .setName(from.text("driver").filter(name -> !name.isEmpty()).orElse(otherwise))
+        .putAllOptions(from.map(optionsKey));
+  }
+}

@@ -1,0 +1,118 @@
+package dev.swarm.compose;
+
+import dev.swarm.compose.YamlValue.Mapping;
+import dev.swarm.compose.YamlValue.Scalar;
+import dev.swarm.compose.YamlValue.Sequence;
+import dev.swarm.core.deploy.DeployOrder;
+import dev.swarm.core.deploy.StackNamespace;
+import dev.swarm.v1.ServiceProgressRequest.Goal;
+import dev.swarm.v1.StackService;
+import dev.swarm.v1.StackSpec;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+/**
+ * Reads the {@code depends_on} of a Compose project's services. The schema does not validate that
+ * key, because only an ordered deploy reads it.
+ */
+public final class ServiceDependencies {
+  /** A task with a health check counts as running only once it is healthy. */
+  private static final Map<Goal, String> CONDITIONS =
+      Map.of(
+          Goal.STARTED,
+          "service_started",
+          Goal.CONVERGED,
+          "service_healthy",
+          Goal.COMPLETED,
+          "service_completed_successfully");
+
+  private static final ComposeSchema LONG_SYNTAX =
+      new YamlMappingSchema()
+          .field("condition", ComposeValueSchemas.TEXT)
+          .field("required", ComposeValueSchemas.BOOLEAN)
+          .field("restart", ComposeValueSchemas.BOOLEAN);
+
+  private final Mapping services;
+  private final StackNamespace stack;
+
+  /** The position of each dependency, by the full names of the two services. */
+  private final Map<List<String>, SourcePosition> positions = new HashMap<>();
+
+  ServiceDependencies(ComposeProject project, StackNamespace stack) {
+    this.services = project.services();
+    this.stack = stack;
+  }
+
+  /** Returns the {@code depends_on} condition that stands for a goal. */
+  public static String condition(Goal goal) {
+    return CONDITIONS.getOrDefault(goal, goal.name().toLowerCase(Locale.ROOT));
+  }
+
+  /**
+   * Adds the dependencies to the stack's services.
+   *
+   * @throws ComposeError for a cycle, an undefined service or a condition that cannot be met
+   */
+  void addTo(StackSpec.Builder spec) {
+    spec.getServicesBuilderList().forEach(this::read);
+    try {
+      var _ = DeployOrder.stages(stack, spec.getServicesList());
+    } catch (DeployOrder.InvalidDependency e) {
+      throw positions
+          .getOrDefault(List.of(e.service(), e.dependency()), services.place())
+          .error(String.valueOf(e.getMessage()));
+    }
+  }
+
+  private void read(StackService.Builder into) {
+    Mapping service = services.child(stack.descope(into.getSpec().getAnnotations().getName()));
+    switch (service.get("depends_on").orElse(Mapping.empty(service.place()))) {
+      case Sequence names -> {
+        for (YamlValue item : names.items()) {
+          if (!(item instanceof Scalar name)) {
+            throw item.place().error("must be a service name, not " + item.typeName());
+          }
+          add(into, name.text(), Goal.STARTED, name.place());
+        }
+      }
+      case Mapping entries ->
+          entries
+              .entries()
+              .forEach(
+                  (name, value) -> {
+                    Mapping options = (Mapping) LONG_SYNTAX.read(value, new ComposeWarnings());
+                    boolean required = options.get("required").isEmpty() || options.on("required");
+                    if (required || services.entries().containsKey(name)) {
+                      Goal goal =
+                          options
+                              .scalar("condition")
+                              .map(ServiceDependencies::goal)
+                              .orElse(Goal.STARTED);
+                      add(into, name, goal, entries.keys().getOrDefault(name, value.place()));
+                    }
+                  });
+      case Scalar other ->
+          throw other.place().error("must be a list or a mapping, not " + other.typeName());
+    }
+  }
+
+  private static Goal goal(Scalar given) {
+    return CONDITIONS.keySet().stream()
+        .filter(goal -> condition(goal).equals(given.text()))
+        .findAny()
+        .orElseThrow(
+            () ->
+                given
+                    .place()
+                    .error(
+                        "must be service_started, service_healthy or"
+                            + " service_completed_successfully"));
+  }
+
+  private void add(StackService.Builder into, String name, Goal goal, SourcePosition position) {
+    into.addAfterBuilder().setService(stack.scope(name)).setGoal(goal);
+    positions.put(List.of(into.getSpec().getAnnotations().getName(), stack.scope(name)), position);
+  }
+}

@@ -1,0 +1,26 @@
+package dev.swarm.compose;
+
+/**
+ * The position of a value in a Compose file.
+ *
+ * @param file the file name as the user gave it
+ * @param line counted from 1
+ * @param column counted from 1
+ * @param path the path within the document, such as {@code services.web.ports[0]}; empty for the
+ *     root
+ */
+public record SourcePosition(String file, int line, int column, String path) {
+  ComposeError error(String message) {
+    return new ComposeError(describe(message));
+  }
+
+  String describe(String message) {
+    String where = file + ":" + line + ":" + column + ": ";
+    return where + (path.isEmpty() ? "" : path + ": ") + message;
+  }
+
+  /** Returns a copy whose YAML path ends in the key {@code name}. */
+  SourcePosition member(String name) {
+    return new SourcePosition(file, line, column, path.isEmpty() ? name : path + "." + name);
+  }
+}

@@ -1,0 +1,171 @@
+package dev.swarm.compose;
+
+import dev.swarm.compose.YamlValue.Mapping;
+import dev.swarm.compose.YamlValue.Scalar;
+import dev.swarm.compose.YamlValue.ScalarType;
+import dev.swarm.compose.YamlValue.Sequence;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Substitutes environment variables in a Compose file. Supports {@code $NAME}, {@code ${NAME}}, the
+ * escape {@code $$} and the shell operators {@code :-}, {@code :?} and {@code :+}, with or without
+ * the colon. Default values are expanded too, unless they contain an invalid {@code $}.
+ */
+final class VariableInterpolator {
+  private static final Pattern NAME = Pattern.compile("[_a-zA-Z][_a-zA-Z0-9]*");
+  private static final Pattern OPERATOR = Pattern.compile(":?[-?+]");
+  private static final int DEPTH_MAX = 16;
+
+  private final Map<String, String> variables;
+
+  VariableInterpolator(Map<String, String> variables) {
+    this.variables = variables;
+  }
+
+  YamlValue apply(YamlValue yamlValue) {
+    return switch (yamlValue) {
+      case Scalar scalar -> scalar(scalar);
+      case Sequence sequence ->
+          new Sequence(sequence.place(), sequence.items().stream().map(this::apply).toList());
+      case Mapping mapping -> mapping(mapping);
+    };
+  }
+
+  Mapping mapping(Mapping mapping) {
+    Map<String, YamlValue> entries = new LinkedHashMap<>();
+    mapping.entries().forEach((key, yamlValue) -> entries.put(key, apply(yamlValue)));
+    return new Mapping(mapping.place(), entries, mapping.keys());
+  }
+
+  private Scalar scalar(Scalar scalar) {
+    if (scalar.kind() != ScalarType.TEXT || scalar.text().indexOf('$') < 0) {
+      return scalar;
+    }
+    String text = substitute(scalar.text(), scalar.place(), 0);
+    return new Scalar(scalar.place(), ScalarType.TEXT, text, true);
+  }
+
+  private String substitute(String text, SourcePosition sourcePosition, int depth) {
+    if (depth > DEPTH_MAX) {
+      throw sourcePosition.error("${...} variable substitutions are nested too deeply");
+    }
+    StringBuilder out = new StringBuilder();
+    int at = 0;
+    while (at < text.length()) {
+      char c = text.charAt(at);
+      if (c != '$') {
+        out.append(c);
+        at++;
+      } else if (text.startsWith("$$", at)) {
+        out.append('$');
+        at += 2;
+      } else if (text.startsWith("${", at)) {
+        int end = closing(text, at, sourcePosition);
+        out.append(braced(text.substring(at + 2, end), text, sourcePosition, depth));
+        at = end + 1;
+      } else {
+        Matcher name = NAME.matcher(text).region(at + 1, text.length());
+        if (!name.lookingAt()) {
+          throw invalid(text, sourcePosition);
+        }
+        out.append(variables.getOrDefault(name.group(), ""));
+        at = name.end();
+      }
+    }
+    return out.toString();
+  }
+
+  /** Returns whether every {@code $} in {@code text} starts a variable or a {@code $$} escape. */
+  private static boolean isTemplate(String text) {
+    for (int at = text.indexOf('$'); at >= 0; at = text.indexOf('$', at)) {
+      Matcher name = NAME.matcher(text).region(at + 1, text.length());
+      if (text.startsWith("$$", at)) {
+        at += 2;
+      } else if (text.startsWith("${", at)) {
+        int end = end(text, at);
+        if (end < 0) {
+          return false;
+        }
+        at = end + 1;
+      } else if (name.lookingAt()) {
+        at = name.end();
+      } else {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private static int closing(String text, int from, SourcePosition sourcePosition) {
+    int end = end(text, from);
+    if (end < 0) {
+      throw invalid(text, sourcePosition);
+    }
+    return end;
+  }
+
+  /** Returns the index of the brace that closes the variable at {@code from}, or -1. */
+  private static int end(String text, int from) {
+    int open = 0;
+    for (int at = from + 1; at < text.length(); at++) {
+      if (text.charAt(at) == '{' && text.charAt(at - 1) == '$') {
+        open++;
+      } else if (text.charAt(at) == '}' && --open == 0) {
+        return at;
+      }
+    }
+    return -1;
+  }
+
+  private String braced(String inner, String whole, SourcePosition sourcePosition, int depth) {
+    Matcher name = NAME.matcher(inner);
+    if (!name.lookingAt()) {
+      throw invalid(whole, sourcePosition);
+    }
+    String value = variables.get(name.group());
+    if (name.end() == inner.length()) {
+      return value == null ? "" : value;
+    }
+    Matcher operator = OPERATOR.matcher(inner).region(name.end(), inner.length());
+    if (!operator.lookingAt()) {
+      throw invalid(whole, sourcePosition);
+    }
+    String rest = inner.substring(operator.end());
+    // A default such as a password hash contains dollar signs that must not be read as variables.
+    String word = isTemplate(rest) ? substitute(rest, sourcePosition, depth + 1) : rest;
+    return choose(name.group(), value, operator.group(), word, sourcePosition);
+  }
+
+  private static String choose(
+      String name,
+      @Nullable String value,
+      String operator,
+      String word,
+      SourcePosition sourcePosition) {
+    boolean there = value != null && !(operator.startsWith(":") && value.isEmpty());
+    return switch (operator.charAt(operator.length() - 1)) {
+      case '-' -> there && value != null ? value : word;
+      case '+' -> there ? word : "";
+      default -> {
+        if (!there || value == null) {
+          throw sourcePosition.error(
+              "required variable "
+                  + name
+                  + " is missing a value"
+                  + (word.isEmpty() ? "" : ": " + word)
+                  + "; set it in the environment of this command");
+        }
+        yield value;
+      }
+    };
+  }
+
+  private static ComposeError invalid(String text, SourcePosition sourcePosition) {
+    return sourcePosition.error(
+        "invalid interpolation format: \"" + text + "\"; write $$ for a dollar sign");
+  }
+}

@@ -1,0 +1,136 @@
+package dev.swarm.compose;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** A YAML scalar, list or mapping in a Compose file, with its position. Immutable. */
+sealed interface YamlValue {
+  SourcePosition place();
+
+  String typeName();
+
+  enum ScalarType {
+    TEXT("a string"),
+    INTEGER("a number"),
+    DECIMAL("a number"),
+    BOOLEAN("a boolean"),
+    NULL("null");
+
+    private final String noun;
+
+    ScalarType(String noun) {
+      this.noun = noun;
+    }
+  }
+
+  /**
+   * A YAML string, number, boolean or null.
+   *
+   * @param substituted whether the text came from variable interpolation, which yields a string
+   */
+  record Scalar(SourcePosition place, ScalarType kind, String text, boolean substituted)
+      implements YamlValue {
+    static Scalar text(SourcePosition sourcePosition, String text) {
+      return new Scalar(sourcePosition, ScalarType.TEXT, text, false);
+    }
+
+    static Scalar integer(SourcePosition sourcePosition, long number) {
+      return new Scalar(sourcePosition, ScalarType.INTEGER, Long.toString(number), false);
+    }
+
+    boolean isNull() {
+      return kind == ScalarType.NULL;
+    }
+
+    @Override
+    public String typeName() {
+      return kind.noun;
+    }
+  }
+
+  record Sequence(SourcePosition place, List<YamlValue> items) implements YamlValue {
+    @Override
+    public String typeName() {
+      return "a list";
+    }
+  }
+
+  /**
+   * A YAML mapping, in file order.
+   *
+   * @param keys the position of each key
+   */
+  record Mapping(
+      SourcePosition place, Map<String, YamlValue> entries, Map<String, SourcePosition> keys)
+      implements YamlValue {
+    static Mapping empty(SourcePosition sourcePosition) {
+      return new Mapping(sourcePosition, Map.of(), Map.of());
+    }
+
+    Optional<YamlValue> get(String key) {
+      return Optional.ofNullable(entries.get(key)).filter(yamlValue -> !isNull(yamlValue));
+    }
+
+    /** Returns the mapping at {@code key}, or an empty mapping if it is missing. */
+    Mapping child(String key) {
+      return get(key).map(Mapping.class::cast).orElse(empty(place.member(key)));
+    }
+
+    /** Returns the list items at {@code key}, or an empty list if it is missing. */
+    List<YamlValue> items(String key) {
+      return get(key).map(Sequence.class::cast).map(Sequence::items).orElse(List.of());
+    }
+
+    Optional<Scalar> scalar(String key) {
+      return get(key).map(Scalar.class::cast);
+    }
+
+    Optional<String> text(String key) {
+      return scalar(key).map(Scalar::text);
+    }
+
+    boolean on(String key) {
+      return text(key).map("true"::equals).orElse(false);
+    }
+
+    Optional<Long> number(String key) {
+      return text(key).map(Long::valueOf);
+    }
+
+    List<String> texts(String key) {
+      return items(key).stream().map(item -> ((Scalar) item).text()).toList();
+    }
+
+    /** Returns the mapping at {@code key} as a string map, with "" for null. */
+    Map<String, String> map(String key) {
+      Map<String, String> map = new LinkedHashMap<>();
+      child(key).entries().forEach((name, yamlValue) -> map.put(name, ((Scalar) yamlValue).text()));
+      return map;
+    }
+
+    Mapping with(String key, YamlValue yamlValue) {
+      Map<String, YamlValue> changed = new LinkedHashMap<>(entries);
+      Map<String, SourcePosition> places = new LinkedHashMap<>(keys);
+      changed.put(key, yamlValue);
+      places.putIfAbsent(key, yamlValue.place());
+      return new Mapping(place, changed, places);
+    }
+
+    Mapping without(String key) {
+      Map<String, YamlValue> changed = new LinkedHashMap<>(entries);
+      changed.remove(key);
+      return new Mapping(place, changed, keys);
+    }
+
+    @Override
+    public String typeName() {
+      return "a mapping";
+    }
+  }
+
+  static boolean isNull(YamlValue yamlValue) {
+    return yamlValue instanceof Scalar scalar && scalar.isNull();
+  }
+}

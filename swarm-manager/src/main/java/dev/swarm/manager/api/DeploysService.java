@@ -1,0 +1,198 @@
+package dev.swarm.manager.api;
+
+import dev.swarm.core.control.Refuse;
+import dev.swarm.core.deploy.DeployControl;
+import dev.swarm.core.deploy.DeployRequests;
+import dev.swarm.core.plan.Rejection.RejectedException;
+import dev.swarm.core.plan.Requests;
+import dev.swarm.core.port.Clock;
+import dev.swarm.core.port.IdSource;
+import dev.swarm.core.progress.ServiceConvergence;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.whatif.WhatIf;
+import dev.swarm.manager.image.OutdatedImages;
+import dev.swarm.v1.DeployRequest;
+import dev.swarm.v1.DeployResponse;
+import dev.swarm.v1.DeployStatus;
+import dev.swarm.v1.DeploysGrpc;
+import dev.swarm.v1.GetDeployRequest;
+import dev.swarm.v1.ServiceProgress;
+import dev.swarm.v1.ServiceProgressRequest;
+import dev.swarm.v1.StackPlan;
+import io.grpc.stub.StreamObserver;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+
+/** Implements the Deploys gRPC service: deploys, their plans, and the progress of services. */
+public final class DeploysService extends DeploysGrpc.DeploysImplBase {
+  private final Requests requests;
+  private final LinearizableReader reader;
+  private final WhatIfService whatIf;
+  private final OutdatedImages images;
+  private final Clock clock;
+  private final IdSource ids;
+  private final Executor executor;
+
+  /**
+   * Creates the service.
+   *
+   * @param executor runs dry runs and builds responses, off the control loop
+   */
+  public DeploysService(
+      Requests requests,
+      WhatIfService whatIf,
+      OutdatedImages images,
+      Clock clock,
+      IdSource ids,
+      Executor executor) {
+    this.requests = requests;
+    this.reader = new LinearizableReader(requests, executor);
+    this.whatIf = whatIf;
+    this.images = images;
+    this.clock = clock;
+    this.ids = ids;
+    this.executor = executor;
+  }
+
+  @Override
+  public StreamObserver<DeployRequest> deploy(StreamObserver<DeployResponse> observer) {
+    return new Receiver<>(
+        "deploy",
+        observer,
+        request ->
+            deploy(
+                request.getId().isEmpty()
+                    ? request.toBuilder().setId(ids.next()).build()
+                    : request));
+  }
+
+  private CompletionStage<DeployResponse> deploy(DeployRequest request) {
+    return upload(request)
+        .thenCompose(_ -> requests.submit(DeployControl.start(request)))
+        .thenComposeAsync(
+            started ->
+                images
+                    .warnings(requests.snapshot(), started.kept())
+                    .thenApply(
+                        warnings ->
+                            started.response().toBuilder().addAllWarnings(warnings).build()),
+            executor);
+  }
+
+  private CompletionStage<Boolean> upload(DeployRequest request) {
+    CompletionStage<Boolean> nothing = CompletableFuture.completedStage(true);
+    if (!DeployControl.isLarge(request)) {
+      return nothing;
+    }
+    return reader
+        .read(snapshot -> DeployControl.uploads(snapshot, request, now(snapshot)))
+        .thenCompose(
+            uploads ->
+                uploads.stream()
+                    .map(requests::submit)
+                    .reduce(nothing, (all, next) -> all.thenCompose(_ -> next)));
+  }
+
+  @Override
+  public StreamObserver<DeployRequest> planDeploy(StreamObserver<StackPlan> observer) {
+    return new Receiver<>(
+        "dry run",
+        observer,
+        request ->
+            whatIf
+                .simulate(
+                    (snapshot, timedOut) -> {
+                      DeployControl.Preview preview =
+                          DeployControl.preview(snapshot, request, now(snapshot));
+                      CompletionStage<List<String>> outdated =
+                          images.warnings(snapshot, preview.run().keptServices());
+                      StackPlan plan = WhatIf.deploy(snapshot, preview, now(snapshot), timedOut);
+                      return outdated.thenApply(
+                          warnings -> plan.toBuilder().addAllWarnings(warnings).build());
+                    })
+                .thenCompose(plan -> plan));
+  }
+
+  @Override
+  public void getDeploy(GetDeployRequest request, StreamObserver<DeployStatus> observer) {
+    Replies.answer(
+        reader.read(snapshot -> DeployControl.status(snapshot, request, now(snapshot))), observer);
+  }
+
+  @Override
+  public void getServiceProgress(
+      ServiceProgressRequest request, StreamObserver<ServiceProgress> observer) {
+    Replies.answer(
+        reader.read(
+            snapshot ->
+                ServiceConvergence.of(snapshot, request, now(snapshot))
+                    .orElseThrow(
+                        () ->
+                            new RejectedException(
+                                Refuse.notFound("service", request.getServiceId())))),
+        observer);
+  }
+
+  /** The times in the state never move backwards, even if this manager's clock is behind. */
+  private Instant now(Snapshot snapshot) {
+    Instant now = clock.now();
+    return now.isBefore(snapshot.at()) ? snapshot.at() : now;
+  }
+
+  /** Merges the messages of a call into one request of limited size. */
+  private static final class Receiver<R> implements StreamObserver<DeployRequest> {
+    private final String purpose;
+    private final StreamObserver<R> observer;
+    private final Function<DeployRequest, CompletionStage<R>> handler;
+    private final DeployRequest.Builder request = DeployRequest.newBuilder();
+    private long bytes;
+
+    Receiver(
+        String purpose,
+        StreamObserver<R> observer,
+        Function<DeployRequest, CompletionStage<R>> handler) {
+      this.purpose = purpose;
+      this.observer = observer;
+      this.handler = handler;
+    }
+
+    @Override
+    public void onNext(DeployRequest part) {
+      bytes += part.getSerializedSize();
+      if (isTooLarge()) {
+        request.clear();
+      } else {
+        request.mergeFrom(part);
+      }
+    }
+
+    /** Allows for the framing of the parts. The exact limit is checked later. */
+    private boolean isTooLarge() {
+      return bytes > DeployRequests.BYTES_MAX + (1 << 20);
+    }
+
+    @Override
+    public void onError(Throwable cancelled) {
+      request.clear();
+    }
+
+    @Override
+    public void onCompleted() {
+      if (isTooLarge()) {
+        observer.onError(Replies.status(DeployRequests.tooLarge()).asRuntimeException());
+        return;
+      }
+      DeployRequest whole = request.build();
+      whole
+          .getSpec()
+          .getSecretsList()
+          .forEach(
+              secret -> RevisionsService.logComparison(purpose, secret.getAnnotations().getName()));
+      Replies.answer(handler.apply(whole), observer);
+    }
+  }
+}

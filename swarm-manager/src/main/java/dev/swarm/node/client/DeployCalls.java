@@ -1,0 +1,87 @@
+package dev.swarm.node.client;
+
+import dev.swarm.core.deploy.StackParts;
+import dev.swarm.v1.DeployRequest;
+import dev.swarm.v1.DeployResponse;
+import dev.swarm.v1.DeployStatus;
+import dev.swarm.v1.DeploysGrpc;
+import dev.swarm.v1.GetDeployRequest;
+import dev.swarm.v1.ServiceProgress;
+import dev.swarm.v1.ServiceProgressRequest;
+import dev.swarm.v1.StackPlan;
+import dev.swarm.worker.api.InvalidRequestException;
+import dev.swarm.worker.api.PermissionDeniedException;
+import io.grpc.MethodDescriptor;
+import io.grpc.StatusException;
+import io.grpc.stub.BlockingClientCall;
+import io.grpc.stub.ClientCalls;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+
+/** Sends requests to the Deploys gRPC service, with the connection's retries and deadlines. */
+record DeployCalls(RetryingManagerConnection connection) {
+  /** A larger request is sent as one message for each object. */
+  private static final int PART_BYTES = 512 << 10;
+
+  DeployResponse deploy(DeployRequest request) {
+    return stream(DeploysGrpc.getDeployMethod(), request);
+  }
+
+  StackPlan plan(DeployRequest request) {
+    return stream(DeploysGrpc.getPlanDeployMethod(), request);
+  }
+
+  DeployStatus status(String stack, String id) {
+    GetDeployRequest request = GetDeployRequest.newBuilder().setStack(stack).setId(id).build();
+    return connection.callService(DeploysGrpc::newBlockingStub, stub -> stub.getDeploy(request));
+  }
+
+  /** Returns empty if the leader is too old to report progress. */
+  Optional<ServiceProgress> progress(ServiceProgressRequest request) {
+    try {
+      return Optional.of(
+          connection.callService(
+              DeploysGrpc::newBlockingStub, stub -> stub.getServiceProgress(request)));
+    } catch (InvalidRequestException | PermissionDeniedException e) {
+      return Optional.empty();
+    }
+  }
+
+  private <R> R stream(MethodDescriptor<DeployRequest, R> method, DeployRequest request) {
+    List<DeployRequest> parts = split(request);
+    return connection.callService(
+        DeploysGrpc::newBlockingV2Stub,
+        stub -> {
+          BlockingClientCall<DeployRequest, R> call =
+              ClientCalls.blockingClientStreamingCall(
+                  stub.getChannel(), method, stub.getCallOptions());
+          try {
+            for (DeployRequest part : parts) {
+              var _ = call.write(part); // if the call has ended, the read reports why
+            }
+            call.halfClose();
+            R response = call.read();
+            var _ = call.hasNext(); // receives the call's status
+            return Objects.requireNonNull(response);
+          } catch (StatusException e) {
+            throw e.getStatus().asRuntimeException();
+          } catch (InterruptedException e) {
+            call.cancel("interrupted", e);
+            throw RetryingManagerConnection.interrupted(e);
+          }
+        });
+  }
+
+  private static List<DeployRequest> split(DeployRequest request) {
+    if (request.getSerializedSize() <= PART_BYTES) {
+      return List.of(request);
+    }
+    List<DeployRequest> parts = new ArrayList<>(List.of(request.toBuilder().clearSpec().build()));
+    StackParts.of(request.getSpec())
+        .values()
+        .forEach(object -> parts.add(DeployRequest.newBuilder().setSpec(object).build()));
+    return parts;
+  }
+}

@@ -1,0 +1,122 @@
+package dev.swarm.node.client;
+
+import dev.swarm.core.PublicApi;
+import dev.swarm.core.deploy.ImageLookups;
+import dev.swarm.core.deploy.ResolveImage;
+import dev.swarm.core.deploy.StackNamespace;
+import dev.swarm.core.deploy.StackSource;
+import dev.swarm.core.docker.ImageReference;
+import dev.swarm.core.spec.Durations;
+import dev.swarm.host.registry.Credentials;
+import dev.swarm.v1.DeployRequest;
+import dev.swarm.v1.ImageLookup;
+import dev.swarm.v1.ImagesGrpc;
+import dev.swarm.v1.ResolveImageRequest;
+import dev.swarm.v1.StackSpec;
+import docker.swarmkit.v1.Service;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * The options of a deploy or its plan, like the flags of {@code swarm stack deploy}. Immutable:
+ * each method returns a changed copy.
+ */
+@PublicApi
+public final class DeployOptions {
+  private final DeployRequest request;
+  private final boolean ordered;
+  private final ResolveImage resolveImage;
+  private final Map<String, String> credentials;
+
+  private DeployOptions(
+      DeployRequest request,
+      boolean ordered,
+      ResolveImage resolveImage,
+      Map<String, String> credentials) {
+    this.request = request;
+    this.ordered = ordered;
+    this.resolveImage = resolveImage;
+    this.credentials = credentials;
+  }
+
+  /** Returns options that pin every image to its digest, and set no timeout. */
+  public static DeployOptions defaults() {
+    return new DeployOptions(
+        DeployRequest.getDefaultInstance(), false, ResolveImage.ALWAYS, Map.of());
+  }
+
+  /** Removes the services of the stack that its source no longer has. */
+  public DeployOptions prune() {
+    return with(request.toBuilder().setPrune(true));
+  }
+
+  /** Restores the whole stack if a service fails or the timeout expires. */
+  public DeployOptions rollbackOnFailure() {
+    return with(request.toBuilder().setRollbackOnFailure(true));
+  }
+
+  /** Makes the managers fail the deploy if it has not converged after this time. */
+  public DeployOptions timeout(Duration timeout) {
+    return with(request.toBuilder().setTimeout(Durations.toWire(timeout)));
+  }
+
+  /** Deploys each service of a Compose file after those in its {@code depends_on}. */
+  public DeployOptions ordered() {
+    return new DeployOptions(request, true, resolveImage, credentials);
+  }
+
+  /** Sets when to ask the registry for the digests of images. */
+  public DeployOptions resolveImage(ResolveImage when) {
+    return new DeployOptions(request, ordered, when, credentials);
+  }
+
+  /**
+   * Uses credentials for the lookup of a registry's images, and stores them for the nodes.
+   *
+   * @param registry the host and port as in the image names; {@code docker.io} for Docker Hub
+   */
+  public DeployOptions registryAuth(String registry, String username, String password) {
+    Map<String, String> all = new HashMap<>(credentials);
+    all.put(
+        registryOf(registry + "/image"),
+        new Credentials(registry, username, password, "", "").encoded());
+    return new DeployOptions(request, ordered, resolveImage, all);
+  }
+
+  private DeployOptions with(DeployRequest.Builder changed) {
+    return new DeployOptions(changed.build(), ordered, resolveImage, credentials);
+  }
+
+  private static String registryOf(String image) {
+    return ImageReference.parse(image).familiar().registry();
+  }
+
+  private String credentialsFor(String image) {
+    return credentials.getOrDefault(registryOf(image), "");
+  }
+
+  DeployRequest requestFor(String stack, StackSource source, RetryingManagerConnection connection) {
+    ImageLookups lookups =
+        new ImageLookups(image -> lookUp(image, connection), this::credentialsFor);
+    StackSpec spec =
+        lookups.addTo(
+            source.toSpec(stack, ordered),
+            resolveImage,
+            () ->
+                new Services(connection)
+                    .list(Map.of(StackNamespace.LABEL, stack)).stream()
+                        .map(Service::getSpec)
+                        .toList());
+    return request.toBuilder().setStack(stack).setSpec(spec).build();
+  }
+
+  private ImageLookup lookUp(String image, RetryingManagerConnection connection) {
+    ResolveImageRequest lookup =
+        ResolveImageRequest.newBuilder()
+            .setImage(image)
+            .setRegistryAuth(credentialsFor(image))
+            .build();
+    return connection.callService(ImagesGrpc::newBlockingStub, stub -> stub.resolveImage(lookup));
+  }
+}
