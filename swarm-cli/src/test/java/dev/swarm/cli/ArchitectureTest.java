@@ -49,7 +49,23 @@ class ArchitectureTest {
   private static final Map<String, Set<String>> CORE =
       Map.ofEntries(
           Map.entry("constraint", Set.of()),
-          Map.entry("spec", Set.of("constraint", "net")),
+          Map.entry("spec", Set.of("constraint", "net", "text")),
+          Map.entry("progress", Set.of("model", "spec", "store", "text", "wire")),
+          Map.entry(
+              "deploy",
+              Set.of(
+                  "codec",
+                  "constraint",
+                  "control",
+                  "docker",
+                  "model",
+                  "plan",
+                  "port",
+                  "progress",
+                  "spec",
+                  "store",
+                  "text",
+                  "wire")),
           Map.entry("model", Set.of("constraint", "spec")),
           Map.entry("port", Set.of()),
           Map.entry("sim", Set.of("port")),
@@ -110,6 +126,7 @@ class ArchitectureTest {
               Set.of(
                   "allocator",
                   "codec",
+                  "deploy",
                   "model",
                   "move",
                   "orchestrator",
@@ -136,6 +153,7 @@ class ArchitectureTest {
               "whatif",
               Set.of(
                   "control",
+                  "deploy",
                   "loop",
                   "model",
                   "orchestrator",
@@ -252,6 +270,7 @@ class ArchitectureTest {
           "dev.swarm.cli.client.command.framework.InterruptHook", // a shutdown hook
           "dev.swarm.cli.client.command.framework.LocalTerminal", // a shutdown hook
           "dev.swarm.cli.client.command.exec.ExecStreams", // blocks on standard input
+          "dev.swarm.node.client.Stacks", // the IDs of requests
           // composition roots
           "dev.swarm.manager.Manager",
           "dev.swarm.worker.Worker",
@@ -512,6 +531,7 @@ class ArchitectureTest {
                 .or(
                     resideInAnyPackage(
                         "java..",
+                        "javax.security.auth.x500",
                         "org.jspecify..",
                         "com.fasterxml.jackson..",
                         "org.snakeyaml.engine..",
@@ -521,13 +541,18 @@ class ArchitectureTest {
                         "dev.swarm.compose",
                         "dev.swarm.core.backup",
                         "dev.swarm.core.constraint",
+                        "dev.swarm.core.deploy",
                         "dev.swarm.core.docker",
                         "dev.swarm.core.doctor",
+                        "dev.swarm.core.model",
                         "dev.swarm.core.net",
+                        "dev.swarm.core.plan",
                         "dev.swarm.core.port",
+                        "dev.swarm.core.progress",
                         "dev.swarm.core.spec",
                         "dev.swarm.core.template",
                         "dev.swarm.core.text",
+                        "dev.swarm.core.wire",
                         "dev.swarm.host.exec",
                         "dev.swarm.host.net",
                         "dev.swarm.host.registry",

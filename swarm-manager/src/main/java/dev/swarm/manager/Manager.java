@@ -420,7 +420,7 @@ public final class Manager implements AutoCloseable {
             new DeploysService(
                 control,
                 whatIf,
-                new OutdatedImages(dispatcher.requests(), blocking),
+                new OutdatedImages(dispatcher.requests(), blocking)::warnings,
                 clock,
                 ids,
                 blocking),

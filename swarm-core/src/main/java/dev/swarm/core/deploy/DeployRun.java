@@ -104,7 +104,8 @@ public final class DeployRun {
     try {
       runner.run(next);
       deploy.removePending(0);
-      return true;
+      // No task has reacted yet, so the last wait starts with the next run.
+      return deploy.getPendingCount() == 0 || deploy.getPending(0).getKind() != Kind.CONVERGE;
     } catch (RejectedException e) {
       fail(
           List.of(

@@ -3,6 +3,7 @@ package dev.swarm.manager.api;
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.deploy.DeployControl;
 import dev.swarm.core.deploy.DeployRequests;
+import dev.swarm.core.model.Service;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.plan.Requests;
 import dev.swarm.core.port.Clock;
@@ -10,7 +11,6 @@ import dev.swarm.core.port.IdSource;
 import dev.swarm.core.progress.ServiceConvergence;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.whatif.WhatIf;
-import dev.swarm.manager.image.OutdatedImages;
 import dev.swarm.v1.DeployRequest;
 import dev.swarm.v1.DeployResponse;
 import dev.swarm.v1.DeployStatus;
@@ -29,10 +29,15 @@ import java.util.function.Function;
 
 /** Implements the Deploys gRPC service: deploys, their plans, and the progress of services. */
 public final class DeploysService extends DeploysGrpc.DeploysImplBase {
+  /** Returns a warning for each service whose tasks run an older image than its tag names. */
+  public interface ImageCheck {
+    CompletionStage<List<String>> warnings(Snapshot snapshot, List<Service> services);
+  }
+
   private final Requests requests;
   private final LinearizableReader reader;
   private final WhatIfService whatIf;
-  private final OutdatedImages images;
+  private final ImageCheck images;
   private final Clock clock;
   private final IdSource ids;
   private final Executor executor;
@@ -45,7 +50,7 @@ public final class DeploysService extends DeploysGrpc.DeploysImplBase {
   public DeploysService(
       Requests requests,
       WhatIfService whatIf,
-      OutdatedImages images,
+      ImageCheck images,
       Clock clock,
       IdSource ids,
       Executor executor) {

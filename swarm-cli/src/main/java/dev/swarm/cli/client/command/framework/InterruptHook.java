@@ -16,17 +16,17 @@ public final class InterruptHook implements AutoCloseable {
 
   /** Installs a hook that prints {@code message} on Ctrl-C and exits with code 0. */
   public static InterruptHook install(PrintStream out, Supplier<String> message) {
-    return install(out, message, 0);
+    return install(out, message, () -> 0);
   }
 
   /** Installs a hook that prints {@code message} on Ctrl-C and exits with {@code code}. */
-  public static InterruptHook install(PrintStream out, Supplier<String> message, int code) {
+  public static InterruptHook install(PrintStream out, Supplier<String> message, IntSupplier code) {
     Thread hook =
         new Thread(
             () -> {
               out.print(message.get());
               out.flush();
-              Runtime.getRuntime().halt(code);
+              Runtime.getRuntime().halt(code.getAsInt());
             });
     Runtime.getRuntime().addShutdownHook(hook);
     return new InterruptHook(hook);

@@ -38,6 +38,7 @@ final class DeployWatcher {
   private final Set<String> announced = new HashSet<>();
   private int steps;
   private int warnings;
+  private volatile boolean submitted; // the interrupt hook reads it
 
   /** With {@code --detach}, a wait ends once all services have been submitted. */
   DeployWatcher(CommandContext context, ParsedFlags flags) {
@@ -58,7 +59,8 @@ final class DeployWatcher {
         "\nThe managers continue the deploy; run 'swarm stack status %s' to follow it.\n"
             .formatted(deploy.getStack());
     // If more than the outcome is outstanding, Ctrl-C must not count as success.
-    int code = first.getSubmitted() && !deploy.getRollbackOnFailure() ? 0 : INTERRUPTED;
+    IntSupplier code = () -> submitted && !deploy.getRollbackOnFailure() ? 0 : INTERRUPTED;
+    submitted = first.getSubmitted();
     try (InterruptHook _ = InterruptHook.install(context.out(), () -> message, code)) {
       showSteps(deploy);
       return watch(status, _ -> requests.status(poller, deploy.getId()));
@@ -82,7 +84,8 @@ final class DeployWatcher {
   private int watch(DeployStatus first, Source source) throws IOException {
     for (DeployStatus status = first; ; status = source.after(status)) {
       Deployment deploy = status.getDeployment();
-      if (detach && status.getSubmitted()) {
+      submitted = status.getSubmitted();
+      if (detach && submitted) {
         showSteps(deploy);
         deploy.getWarningsList().forEach(context::warn);
         return 0;

@@ -42,6 +42,7 @@ import docker.swarmkit.v1.NetworkSpec;
 import docker.swarmkit.v1.ServiceSpec;
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -59,6 +60,9 @@ class RemoteStackCluster implements StackCluster {
   private final ObjectNameCache names;
   private final ServiceProgressReader progress;
   private final Set<String> warned;
+
+  /** The IDs of the networks that have been created or looked up, by name. */
+  final Map<String, String> networkIds = new HashMap<>();
 
   /**
    * Creates a cluster that prints its warnings.
@@ -118,16 +122,21 @@ class RemoteStackCluster implements StackCluster {
 
   @Override
   public boolean hasNetwork(String name) {
-    return unchecked(() -> fetcher.all("networks"))
-        .valueStream()
-        .map(StackRmCommand::name)
-        .anyMatch(name::equals);
+    for (JsonNode network : unchecked(() -> fetcher.all("networks"))) {
+      if (StackRmCommand.name(network).equals(name)) {
+        networkIds.put(name, network.path("Id").asText());
+        return true;
+      }
+    }
+    return false;
   }
 
   @Override
   public Optional<String> networkId(String reference) {
-    return unchecked(
-        () -> ifFound(() -> new ApiObjectIdResolver(context.api()).networkId(reference)));
+    ApiObjectIdResolver ids = new ApiObjectIdResolver(context.api());
+    return Optional.ofNullable(
+        networkIds.computeIfAbsent(
+            reference, _ -> unchecked(() -> ifFound(() -> ids.networkId(reference))).orElse(null)));
   }
 
   @Override
@@ -162,11 +171,12 @@ class RemoteStackCluster implements StackCluster {
 
   @Override
   public void createNetwork(NetworkSpec spec) throws RejectedException {
-    var _ =
+    JsonNode created =
         post(
             RequestTarget.of("networks", "create"),
             NetworkJsonMappings.CREATE.write(spec).put("CheckDuplicate", true),
             Map.of());
+    networkIds.put(spec.getAnnotations().getName(), created.path("Id").asText());
   }
 
   @Override

@@ -20,7 +20,6 @@ import docker.swarmkit.v1.Endpoint;
 import docker.swarmkit.v1.NetworkSpec;
 import docker.swarmkit.v1.ServiceSpec;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -31,7 +30,7 @@ import java.util.TreeMap;
 final class RemoteStackPreview extends RemoteStackCluster {
   private final Map<String, Service> services = new TreeMap<>();
   private final Map<String, String> dataIds = new HashMap<>();
-  private final Set<String> networks = new HashSet<>();
+
   private final WhatIfRequest.Builder changes = WhatIfRequest.newBuilder();
 
   RemoteStackPreview(CommandContext context, String stack, Set<String> warned) {
@@ -55,18 +54,13 @@ final class RemoteStackPreview extends RemoteStackCluster {
   }
 
   @Override
-  public Optional<String> networkId(String reference) {
-    return networks.contains(reference) ? Optional.of(reference) : super.networkId(reference);
-  }
-
-  @Override
   public Optional<String> dataId(DataKind kind, String name) {
     return Optional.ofNullable(dataIds.get(kind + name)).or(() -> super.dataId(kind, name));
   }
 
   @Override
   public void createNetwork(NetworkSpec spec) {
-    networks.add(spec.getAnnotations().getName());
+    networkIds.put(spec.getAnnotations().getName(), spec.getAnnotations().getName());
     changes.addNetworks(spec);
   }
 

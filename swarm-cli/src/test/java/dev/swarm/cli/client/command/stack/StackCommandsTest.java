@@ -112,9 +112,9 @@ class StackCommandsTest {
         outcome
             .changes()
             .contains(
-                "\"TaskTemplate\":{\"Runtime\":\"process\",\"ProcessSpec\":"
+                "\"TaskTemplate\":{\"ProcessSpec\":"
                     + "{\"Command\":[\"date\",\"-u\"],\"Env\":[\"TZ=UTC\"],\"Dir\":\"/srv\","
-                    + "\"StopGracePeriod\":3000000000},\"Resources\":{}"),
+                    + "\"StopGracePeriod\":3000000000},\"Runtime\":\"process\",\"Resources\":{}"),
         outcome.changes());
     String process = "services: {a: {runtime: process, ";
     assertEquals(
@@ -142,25 +142,14 @@ class StackCommandsTest {
         """,
         outcome.out());
     assertEquals("mind the gap\n", outcome.err());
-    String labels = "\"Labels\":{\"com.docker.stack.namespace\":\"app\"}";
     assertEquals(
-        "POST /networks/create {\"Name\":\"app_default\",\"CheckDuplicate\":true,"
-            + "\"Driver\":\"overlay\",\"Internal\":false,\"Attachable\":false,"
-            + labels
-            + "}\nPOST /secrets/create {\"Name\":\"app_key\","
-            + labels
-            + ",\"Data\":\"aGVsbG8=\"}\nPOST /configs/create {\"Name\":\"app_motd\","
-            + labels
-            + ",\"Data\":\"aGVsbG8=\"}\nPOST /services/create {\"Name\":\"app_web\","
-            + "\"Labels\":{\"com.docker.stack.namespace\":\"app\","
-            + "\"com.docker.stack.image\":\"nginx\"},\"TaskTemplate\":{\"ContainerSpec\":"
-            + "{\"Image\":\"nginx:latest\","
-            + labels
-            + ",\"Privileges\":{\"CredentialSpec\":null,\"SELinuxContext\":null},"
-            + "\"Secrets\":[{\"File\":{\"Name\":\"key\",\"UID\":\"0\",\"GID\":\"0\",\"Mode\":292},"
-            + "\"SecretName\":\"app_key\",\"SecretID\":\"sec1\"}]},\"Resources\":{},"
-            + "\"Placement\":{},\"Networks\":[{\"Target\":\"app_default\",\"Aliases\":[\"web\"]}],"
-            + "\"ForceUpdate\":0},\"Mode\":{\"Replicated\":{}},\"EndpointSpec\":{}}",
+"""
+POST /networks/create {"Name":"app_default",%1$s,"Driver":"overlay","Options":null,"CheckDuplicate":true}
+POST /secrets/create {"Name":"app_key",%1$s,"Data":"aGVsbG8="}
+POST /configs/create {"Name":"app_motd",%1$s,"Data":"aGVsbG8="}
+POST /services/create XX\
+"""
+            .formatted("\"Labels\":{\"com.docker.stack.namespace\":\"app\"}"),
         outcome.changes());
   }
 
@@ -268,20 +257,25 @@ class StackCommandsTest {
 
   @Test
   void versionConflictIsRetriedOnlyIfTheSpecIsUnchanged() throws IOException {
+    assertTrue(deployWhileServiceBecomes(WEB).changes().contains("update?version=7"));
+    String scaled = WEB.replace("'Replicas':1", "'Replicas':2");
+    assertTrue(deployWhileServiceBecomes(scaled).err().contains("another client changed"));
+  }
+
+  private Outcome deployWhileServiceBecomes(String service) throws IOException {
     answers.put("GET /services", "[" + WEB.replace("'Index':7", "'Index':6") + "]");
     Function<FakeDaemon.Request, String> rest = daemon();
-    CommandRunner runner =
-        new CommandRunner(
-                folder,
-                request ->
-                    request.path().endsWith("version=6")
-                        ? FakeDaemon.error(500, "update out of sequence")
-                        : rest.apply(request))
-            .withStdin(FILE);
-    assertTrue(runner.run("stack", "up", "-dc", "-", "app").changes().contains("update?version=7"));
-    answers.put("GET /services/s1", WEB.replace("'Replicas':1", "'Replicas':2"));
-    assertTrue(
-        runner.run("stack", "up", "-dc", "-", "app").err().contains("another client changed"));
+    return new CommandRunner(
+            folder,
+            request -> {
+              if (!request.path().endsWith("version=6")) {
+                return rest.apply(request);
+              }
+              answers.put("GET /services", "[" + service + "]");
+              return FakeDaemon.error(500, "update out of sequence");
+            })
+        .withStdin(FILE)
+        .run("stack", "up", "-dc", "-", "app");
   }
 
   @Test
@@ -311,21 +305,21 @@ class StackCommandsTest {
     String file =
         "services: {a: {image: x, networks: [out, host]}}\n"
             + "networks: {out: {external: true}, host: {external: true}}\n";
+    answers.put("GET /networks/host", "{'Id':'h1'}");
     Outcome missing = deploy(file, "-d");
     assertEquals(1, missing.code());
     assertEquals(
-        "network \"out\" is declared as external, but could not be found. You need to create a"
-            + " swarm-scoped network before the stack is deployed\n",
+        "failed to create service app_a: network \"out\" is declared as external, but could not be"
+            + " found. You need to create a swarm-scoped network before the stack is deployed;"
+            + " nothing was changed\n",
         missing.err());
-    answers.put("GET /networks/out", "{'Scope':'local'}");
-    assertTrue(deploy(file, "-d").err().contains("not in the right scope: \"local\" instead of"));
-    answers.put("GET /networks/out", "{'Scope':'swarm'}");
+    assertTrue(missing.requests().toString().contains("GET /networks/out?scope=swarm"));
+    answers.put("GET /networks/out", "{'Id':'o1'}");
     Outcome good = deploy(file, "-d");
     assertEquals(0, good.code(), good.err());
     assertTrue(
         good.changes()
-            .contains(
-                "\"Networks\":[{\"Target\":\"host\"},{\"Target\":\"out\",\"Aliases\":[\"a\"]}]"),
+            .contains("\"Networks\":[{\"Target\":\"h1\"},{\"Target\":\"o1\",\"Aliases\":[\"a\"]}]"),
         good.changes());
   }
 

@@ -12,9 +12,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class ServiceSpecDiffTest {
   private static List<String> paths(String before, String after) throws IOException {
-    return ServiceSpecDiff.between(json(before), json(after), id -> id.equals("n1") ? "net" : id)
-        .fields()
-        .stream()
+    return ServiceSpecDiff.between(json(before), json(after)).fields().stream()
         .map(ServiceSpecDiff.FieldChange::path)
         .toList();
   }
@@ -24,13 +22,13 @@ class ServiceSpecDiffTest {
   }
 
   @Test
-  void defaultsAndNetworkIdsFromTheDaemonAreNoChange() throws IOException {
+  void defaultsFromTheDaemonAreNoChange() throws IOException {
     String stored =
         """
         {'Mode':{'Replicated':{'Replicas':1}},'EndpointSpec':{'Mode':'vip'},
          'UpdateConfig':{'Parallelism':1,'FailureAction':'pause','Order':'stop-first','MaxFailureRatio':0.10000000149},
          'TaskTemplate':{'Runtime':'container','ForceUpdate':0,'Resources':{'MemorySwappiness':null},
-           'RestartPolicy':{'Condition':'any','MaxAttempts':0},'Networks':[{'Target':'n1'}],
+           'RestartPolicy':{'Condition':'any','MaxAttempts':0},'Networks':[{'Target':'net'}],
            'ContainerSpec':{'Image':'docker.io/library/a:latest','Isolation':'default','DNSConfig':{},
              'Privileges':{'CredentialSpec':null,'NoNewPrivileges':false}}}}
         """;

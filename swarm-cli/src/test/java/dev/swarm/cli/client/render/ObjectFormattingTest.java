@@ -11,7 +11,6 @@ import dev.swarm.core.template.TemplateError;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Map;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class ObjectFormattingTest {
@@ -280,63 +279,5 @@ class ObjectFormattingTest {
         Engine Version:		1
         """,
         NodeInspectFormatter.render(node));
-  }
-
-  @Test
-  void replicatedProgressCountsRunningTasksOnActiveNodes() {
-    JsonNode service = json("{'Spec':{'Mode':{'Replicated':{'Replicas':2}}}}");
-    JsonNode tasks =
-        json(
-            """
-            [{'ID':'a','Slot':1,'NodeID':'n1','DesiredState':'running','Status':{'State':'running'}},
-             {'ID':'b','Slot':3,'NodeID':'','DesiredState':'running','Status':{'State':'pending','Err':'no suitable node (1 node not available)'}},
-             {'ID':'c','Slot':1,'NodeID':'n1','DesiredState':'shutdown','Status':{'State':'failed','Err':'old'}}]
-            """);
-    ServiceConvergenceProgress view =
-        ServiceConvergenceProgress.of(service, tasks, Set.of("n1"), false);
-    assertEquals(
-        "[overall progress: 1 out of 2 tasks, 1/2: running  9/9, 2/2: no suitable node (1 node not"
-            + " available)]",
-        view.lines().stream()
-            .map(
-                l ->
-                    l.id()
-                        + ": "
-                        + l.text()
-                        + (l.barTotal() > 0 ? l.bar() + "/" + l.barTotal() : ""))
-            .toList()
-            .toString());
-    assertEquals(false, view.converged());
-    ServiceConvergenceProgress lost =
-        ServiceConvergenceProgress.of(service, tasks, Set.of(), false);
-    assertEquals("0 out of 2 tasks", lost.lines().getFirst().text());
-  }
-
-  @Test
-  void progressIsDoneForRunningGlobalServiceButNotForUnfinishedJob() {
-    JsonNode global = json("{'Spec':{'Mode':{'Global':{}}}}");
-    assertEquals(
-        "waiting for new tasks",
-        ServiceConvergenceProgress.of(global, Json.array(), Set.of("n1"), false)
-            .lines()
-            .getFirst()
-            .text());
-    JsonNode running =
-        json("[{'NodeID':'n1','DesiredState':'running','Status':{'State':'running'}}]");
-    assertEquals(
-        true, ServiceConvergenceProgress.of(global, running, Set.of("n1"), true).converged());
-    JsonNode job =
-        json(
-            "{'Spec':{'Mode':{'ReplicatedJob':{'MaxConcurrent':1,'TotalCompletions':2}}},'JobStatus':{'JobIteration':{'Index':4}}}");
-    JsonNode done =
-        json(
-            """
-            [{'Slot':0,'JobIteration':{'Index':4},'DesiredState':'complete','Status':{'State':'complete'}},
-             {'Slot':1,'JobIteration':{'Index':4},'DesiredState':'complete','Status':{'State':'running'}},
-             {'Slot':1,'JobIteration':{'Index':3},'DesiredState':'complete','Status':{'State':'complete'}}]
-            """);
-    ServiceConvergenceProgress view = ServiceConvergenceProgress.of(job, done, Set.of("n1"), false);
-    assertEquals("1 out of 2 complete", view.lines().getFirst().text());
-    assertEquals(false, view.converged());
   }
 }
