@@ -367,6 +367,13 @@ final class Assemble {
       client(home, socket, "service", "ps", "training");
       client(home, socket, "service", "scale", "-d", "training=0");
       client(home, socket, "service", "rm", "training");
+      Path stack = folder.resolve("stack.yml");
+      Files.writeString(
+          stack,
+          "services: {a: {runtime: process, command: date, scale: 0}, b: {image: b, scale: 0}}");
+      client(home, socket, "stack", "deploy", "--resolve-image=never", "-c", "" + stack, "app");
+      client(home, socket, "stack", "deploy", "--resolve-image=never", "-c", "" + stack, "app");
+      client(home, socket, "stack", "rm", "app");
       calls(home, socket);
       trainManagers(home, folder, socket, address);
     } catch (IOException e) {
@@ -588,6 +595,16 @@ final class Assemble {
     answers.put("/services/s1", service);
     answers.put("/services/web", service);
     answers.put("/services/s1/update", "{}");
+    String progress = "{'Name':'web','Progress':{'State':'done'},'Replicas':[{'State':'running'}]}";
+    String deploy =
+        "{'Deployment':{'Stack':'app','State':'succeeded','Done':[{'Kind':'service','Action':'created'}]},"
+            + "'Progress':{'State':'done'},'Services':["
+            + progress
+            + "]}";
+    answers.put("/services/s1/progress", progress);
+    // One response serves both POST and GET.
+    answers.put("/stacks/app/deploy", "{'Status':" + deploy + "," + deploy.substring(1));
+    answers.put("/stacks/app/plan", "{'Services':[{'Name':'app_web','Action':'created'}]}");
     answers.put("/tasks", "[" + task + "," + task + "]");
     answers.put("/tasks/t1", task);
     // Engine routes: a node that cannot list its leftovers takes a minute to leave.

@@ -1,5 +1,7 @@
 package dev.swarm.cli;
 
+import java.io.ByteArrayInputStream;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /**
@@ -43,10 +45,27 @@ final class Training {
           List.of("service", "scale", "-d", "web=2"),
           List.of("service", "rm", "none"),
           List.of("task", "ls"),
+          List.of("stack", "plan", "-c", "-", "app"),
+          List.of("stack", "deploy", "-c", "-", "app"),
           List.of("version"),
           List.of("--help"),
           List.of("service", "create", "--help"),
           List.of("leave", "--force"));
+
+  private static final String STACK =
+"""
+services:
+  web:
+    image: nginx
+    ports: ["80:80"]
+    environment: {A: "${B:-b}"}
+    volumes: ["data:/data"]
+    secrets: [key]
+    healthcheck: {test: "true", interval: 1s}
+    deploy: {replicas: 1, update_config: {delay: 1s}, resources: {limits: {memory: 64m}}}
+volumes: {data: {}}
+secrets: {key: {content: k}}
+""";
 
   private Training() {}
 
@@ -58,6 +77,7 @@ final class Training {
       for (int i = 0; i < command.size(); i++) {
         words[i + 2] = command.get(i);
       }
+      System.setIn(new ByteArrayInputStream(STACK.getBytes(StandardCharsets.UTF_8)));
       Main.run(words);
     }
   }

@@ -93,7 +93,7 @@ class DocsTest {
     String directory = path.replaceFirst("/[^/]*$", "").replaceFirst(".*/java/", "");
     PACKAGES.add(directory.replace('/', '.'));
     Source source = new Source(directory.replace('/', '.'), Files.readString(file));
-    if (path.contains("/main/") && path.contains("/engineapi/")) {
+    if (path.contains("/main/") && path.matches(".*/(engineapi|cli/json)/.*")) {
       all(JSON_FIELD, source.text()).forEach(field -> API_FIELDS.add(field.group(1)));
     }
     for (MatchResult found : all(DECLARED, source.text())) {

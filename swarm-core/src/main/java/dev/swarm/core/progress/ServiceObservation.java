@@ -9,6 +9,7 @@ import dev.swarm.core.model.TaskState;
 import dev.swarm.core.model.TaskStatus;
 import dev.swarm.core.text.Printable;
 import dev.swarm.core.text.StatusWarnings;
+import docker.swarmkit.v1.NodeDescription;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -38,8 +39,13 @@ record ServiceObservation(
   boolean isAvailable(NodeId id) {
     return nodes
         .apply(id)
-        .filter(node -> !node.isDown() && (!node.isDrained() || service.isSystem()))
+        .filter(node -> node.isReady() || (!node.isDown() && hasRegistered(node)))
+        .filter(node -> !node.isDrained() || service.isSystem())
         .isPresent();
+  }
+
+  private static boolean hasRegistered(Node node) {
+    return !node.description().equals(NodeDescription.getDefaultInstance());
   }
 
   /** Whether the task runs, or is about to, on a node that it must leave. */

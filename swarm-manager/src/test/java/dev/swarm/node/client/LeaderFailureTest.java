@@ -3,6 +3,7 @@ package dev.swarm.node.client;
 import static dev.swarm.node.client.InMemorySwarm.TIMEOUT;
 import static dev.swarm.node.client.Specs.container;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.node.SwarmNode;
@@ -10,6 +11,7 @@ import dev.swarm.testing.FreePorts;
 import docker.swarmkit.v1.Config;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -34,8 +36,8 @@ class LeaderFailureTest {
     return node;
   }
 
-  @Test
-  void writesDuringALeaderChangeTakeEffectOnce() throws IOException {
+  /** Starts three managers, and returns the leader, which is not the last of them. */
+  private SwarmNode startThree() throws IOException {
     String address = FreePorts.address();
     SwarmNode first = start(address);
     first.init(address);
@@ -45,7 +47,47 @@ class LeaderFailureTest {
       node.join(setup.joinTokens().manager(), address);
       setup.nodes().awaitReady(node.id(), TIMEOUT);
     }
-    SwarmNode leader = first.manager().orElseThrow().leads() ? first : managers.get(1);
+    return first.manager().orElseThrow().leads() ? first : managers.get(1);
+  }
+
+  @Test
+  void newLeaderFinishesADeployLargerThanARaftEntryAndRollsItBack() throws IOException {
+    SwarmNode leader = startThree();
+    SwarmClient client = managers.getLast().client().withTimeout(TIMEOUT);
+    client
+        .stacks()
+        .deploy("shop", Specs.stack().service(container("web", "web:1").replicas(0)))
+        .await(TIMEOUT);
+    // These nodes have no engine, so the first service never starts.
+    StackBuilder broken =
+        Specs.stack().service(container("db", "db")).service(container("web", "web:2").replicas(0));
+    for (int i = 0; i < 12; i++) {
+      broken.config("config" + i, new byte[900 << 10]);
+    }
+    StackDeploy deploy =
+        client
+            .stacks()
+            .deploy(
+                "shop",
+                broken,
+                DeployOptions.defaults().rollbackOnFailure().timeout(Duration.ofSeconds(3)));
+
+    leader.close();
+
+    String message =
+        assertThrows(RolloutFailedException.class, () -> deploy.await(TIMEOUT)).getMessage();
+    assertTrue(String.valueOf(message).contains("was rolled back to revision 1"), message);
+    assertEquals(12, client.configs().list().size());
+    assertEquals(
+        List.of("web:1"),
+        client.services().list().stream()
+            .map(service -> service.getSpec().getTask().getContainer().getImage())
+            .toList());
+  }
+
+  @Test
+  void writesDuringALeaderChangeTakeEffectOnce() throws IOException {
+    SwarmNode leader = startThree();
     SwarmClient client = managers.getLast().client().withTimeout(TIMEOUT);
     client.services().create(container("counter", "nginx").replicas(0));
 

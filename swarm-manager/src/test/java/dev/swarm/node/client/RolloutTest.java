@@ -110,7 +110,7 @@ class RolloutTest {
     Rollout web =
         client.services().create(container("web", "nginx").constraint("node.labels.disk==ssd"));
 
-    String message = explanation(web, "web.1: pending: no suitable node");
+    String message = explanation(web, "task web.1: no suitable node");
 
     assertTrue(
         message.startsWith(
@@ -131,9 +131,7 @@ class RolloutTest {
                       e instanceof Event.Updated<Task> u
                           && TaskErrorFormatter.hasFailed(u.after())));
 
-      explanation(
-          web,
-          "web.1: failed on node " + first + ": java.lang.IllegalStateException: out of cheese");
+      explanation(web, "task web.1 on node first: java.lang.IllegalStateException: out of cheese");
     }
   }
 
@@ -151,7 +149,8 @@ class RolloutTest {
           String.valueOf(
               assertThrows(RolloutFailedException.class, () -> broken.awaitRunning(TIMEOUT))
                   .getMessage());
-      assertTrue(message.contains("due to failure or early termination of task"), message);
+      assertTrue(
+          message.contains(".1 on node first: java.lang.IllegalStateException: out of"), message);
     }
   }
 

@@ -36,7 +36,7 @@ final class ExampleProject {
   private static final List<Artifact> ARTIFACTS =
       List.of(
           new Artifact("swarm-proto", "proto", Task.class, "docker|dev/swarm/(v1|log)"),
-          new Artifact("swarm-core", "swarm-core", NodeId.class, "dev/swarm/(core|host)"),
+          new Artifact("swarm-core", "swarm-core", NodeId.class, "dev/swarm/(compose|core|host)"),
           new Artifact("swarm-worker", "swarm-worker", Worker.class, "dev/swarm/worker"),
           new Artifact(
               "swarm-manager",

@@ -29,6 +29,17 @@ final class ExampleProjectIT {
 
     twoNodesDrainTheWorker(project, directory.resolve("two-nodes"));
     workerNeedsOnlyTheWorkerModule(project, directory);
+    composeFileIsDeployed(project, directory.resolve("stack"));
+  }
+
+  private static void composeFileIsDeployed(ExampleProject project, Path data) throws IOException {
+    String file = "../examples/embedding/cluster/shop.yml";
+    List<String> command =
+        project.command(
+            "cluster", "DeployStack", data.toString(), "127.0.0.1:" + FreePorts.port(), file);
+    assertEquals(
+        List.of("plans shop_db", "plans shop_web", "shop_db runs 1", "shop_web runs 2"),
+        ExternalCommands.run(command, Map.of(), LIMIT).ok().lines().toList());
   }
 
   private static void twoNodesDrainTheWorker(ExampleProject project, Path data) throws IOException {

@@ -81,6 +81,7 @@ class ApiAuthorizationTest {
           POST /swarm/rebalance
           POST /services/{id}/restart
           GET /services/{id}/moves
+          GET /services/{id}/progress
           GET /tasks
           GET /tasks/{id}
           GET /tasks/{id}/logs
@@ -103,6 +104,9 @@ class ApiAuthorizationTest {
           POST /stacks/{id}/revisions/finish
           DELETE /stacks/{id}/revisions
           POST /stacks/{id}/rollback
+          POST /stacks/{id}/deploy
+          GET /stacks/{id}/deploy
+          POST /stacks/{id}/plan
           """);
 
   /** Local operations, which any authenticated client may call on any node. */

@@ -1,6 +1,7 @@
 package dev.swarm.cli.client.command.framework;
 
 import java.io.PrintStream;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
 /**

@@ -111,8 +111,8 @@ class ConvergenceTest {
                     task("t1", 1, "complete", "shutdown", ""),
                     task("t2", 2, "failed", "shutdown", "task: non-zero exit (1)"))));
     assertEquals(
-        "1 of 2 tasks failed, and the restart policy allows no further attempts: task: non-zero"
-            + " exit (1)\n",
+        "1 of 2 tasks failed, and the restart policy allows no further attempts: task x.2 on node"
+            + " n1: task: non-zero exit (1)\n",
         outcome.err());
     assertEquals(1, outcome.code());
   }

@@ -325,4 +325,68 @@ class StackDeployTest {
   private static String image(String service) throws IOException {
     return cluster.get("services", service).at("/Spec/TaskTemplate/ContainerSpec/Image").asText();
   }
+
+  @Test
+  void rejectedDeployChangesNothing() throws IOException {
+    String file =
+        FAST
+            + "services:\n"
+            + "  a: {image: 'a:1', deploy: *fast}\n"
+            + "  b: {image: b, deploy: {<<: *fast}}\n";
+    cluster.deploy("atomic", file);
+    JsonNode before = cluster.get("services", "atomic_a");
+
+    Outcome outcome =
+        cluster.stack(
+            "deploy",
+            "atomic",
+            file.replace("a:1", "a:2").replace("{<<: *fast}", "{<<: *fast, mode: global}"));
+
+    assertEquals(1, outcome.code());
+    assertTrue(
+        outcome.err().matches("(?s).*service atomic_b.*mode.*nothing was changed\n"),
+        outcome.err());
+    assertEquals(before, cluster.get("services", "atomic_a"));
+  }
+
+  @Test
+  void portMovesToANewService() throws IOException {
+    String file = FAST + "services:\n  old: {image: a, deploy: {<<: *fast, replicas: 0}%s}\n";
+    cluster.deploy("port", file.formatted(", ports: ['8080:80']"));
+    cluster.deploy(
+        "port", file.formatted("") + "  new: {image: a, scale: 0, ports: ['8080:80']}\n");
+    assertEquals(
+        8080, cluster.get("services", "port_new").at("/Endpoint/Ports/0/PublishedPort").asInt());
+  }
+
+  @Test
+  void statusAttachesToADetachedDeployAndReportsItsOutcome() {
+    String file =
+        "services: {a: {image: %s, deploy: {restart_policy: {condition: none}, update_config:"
+            + " {monitor: %s}}}}";
+    assertEquals(
+        0, cluster.run(file.formatted("a", "1ms"), "stack", "deploy", "-dc", "-", "good").code());
+    assertEquals(
+        0, cluster.run(file.formatted("crash", "1h"), "stack", "deploy", "-dc", "-", "bad").code());
+
+    Outcome good = cluster.run("", "stack", "status", "good");
+    Outcome bad = cluster.run("", "stack", "status", "bad");
+
+    assertTrue(good.out().endsWith("Service good_a converged\n"), good::toString);
+    assertEquals(0, good.code());
+    assertTrue(bad.err().contains("exit 3"), bad::toString);
+    assertEquals(1, bad.code());
+    assertEquals(1, cluster.run("", "stack", "status", "absent").code());
+  }
+
+  @Test
+  void earlierRollbackOfAServiceDoesNotFailADeployThatChangesNothing() {
+    String file =
+        FAST
+            + "services: {a: {image: %s, deploy: {<<: *fast, update_config: {monitor: 1s,"
+            + " failure_action: rollback}}}}";
+    cluster.deploy("again", file.formatted("a"));
+    assertEquals(1, cluster.stack("deploy", "again", file.formatted("crash")).code());
+    cluster.deploy("again", file.formatted("a"));
+  }
 }

@@ -1,0 +1,109 @@
+package dev.swarm.node.client;
+
+import static dev.swarm.node.client.InMemorySwarm.TIMEOUT;
+import static dev.swarm.node.client.Specs.container;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.swarm.core.spec.Durations;
+import dev.swarm.v1.Deployment;
+import dev.swarm.v1.ServiceProgressRequest.Goal;
+import docker.swarmkit.v1.Service;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class StacksTest {
+  private static final DeployOptions OPTIONS = DeployOptions.defaults();
+  private final InMemorySwarm swarm = new InMemorySwarm();
+  private final SwarmClient client = swarm.client;
+  private final Stacks stacks = client.stacks();
+
+  @AfterEach
+  void close() {
+    swarm.close();
+    assertTrue(swarm.faults.injectedAll());
+  }
+
+  private static ServiceBuilder service(String name, String image) {
+    return container(name, image)
+        .spec(spec -> spec.getUpdateBuilder().setMonitor(Durations.toWire(Duration.ofMillis(1))));
+  }
+
+  private List<String> services() {
+    return client.services().list().stream()
+        .map(service -> service.getSpec().getAnnotations().getName())
+        .sorted()
+        .toList();
+  }
+
+  @Test
+  void stackBuiltInCodeIsPlannedAndDeployedInOrder() {
+    swarm.addWorker("worker");
+    StackBuilder shop =
+        Specs.stack()
+            .secret("key", new byte[] {1})
+            .service(service("web", "web").secret("key"))
+            .service(service("db", "db"))
+            .dependsOn("web", "db", Goal.CONVERGED);
+
+    assertEquals(2, stacks.plan("shop", shop).getServicesCount());
+    assertEquals(List.of(), services());
+    stacks.deploy("shop", shop).await(TIMEOUT);
+
+    Service web = client.services().get("web");
+    assertTrue(
+        web.getMeta().getVersion().getIndex()
+            > client
+                .services()
+                .rollout("db")
+                .awaitRunning(TIMEOUT)
+                .getFirst()
+                .getMeta()
+                .getVersion()
+                .getIndex());
+    assertEquals(
+        Deployment.State.SUCCEEDED,
+        stacks.latestDeploy("shop").status().getDeployment().getState());
+  }
+
+  @Test
+  void timeoutOfAWaitSaysWhatTheDeployWaitsFor() {
+    StackDeploy deploy = stacks.deploy("shop", Specs.stack().service(service("web", "web")));
+    String message =
+        assertThrows(WaitTimeoutException.class, () -> deploy.await(Duration.ofMillis(1)))
+            .getMessage();
+    assertTrue(String.valueOf(message).contains("service web: "), message);
+  }
+
+  @Test
+  void supersededDeployFailsItsWaitAndDoesNotRollBack() {
+    swarm.addWorker("worker");
+    stacks.deploy("shop", Specs.stack().service(service("web", "web:1"))).await(TIMEOUT);
+    ServiceBuilder stuck = service("stuck", "web").constraint("node.id==none");
+    StackDeploy first =
+        stacks.deploy(
+            "shop",
+            Specs.stack().service(stuck),
+            OPTIONS.rollbackOnFailure().timeout(Duration.ofHours(1)));
+
+    stacks.deploy("shop", Specs.stack().service(service("new", "web"))).await(TIMEOUT);
+
+    String message =
+        assertThrows(RolloutFailedException.class, () -> first.await(TIMEOUT)).getMessage();
+    assertTrue(String.valueOf(message).contains("superseded"), message);
+    assertEquals(List.of("new", "stuck", "web"), services());
+  }
+
+  @Test
+  void retryAfterALostResponseDoesNotUndoANewerDeploy() {
+    swarm.faults.loseResponse(
+        "Deploy",
+        () -> swarm.other.stacks().deploy("shop", Specs.stack().service(service("web", "web:2"))));
+    stacks.deploy("shop", Specs.stack().service(service("web", "web:1")));
+    assertEquals(
+        "web:2", client.services().get("web").getSpec().getTask().getContainer().getImage());
+  }
+}
