@@ -34,10 +34,6 @@ record LinearizableReader(Requests requests, Executor answers) {
     Replies.answer(read().thenApply(list), observer);
   }
 
-  /**
-   * Reads the cluster state linearizably. If the read has to wait, the stage completes on the
-   * {@code answers} executor.
-   */
   /** A query that throws its rejection. */
   interface Query<R> {
     R apply(Snapshot snapshot) throws Rejection.RejectedException;
@@ -55,6 +51,10 @@ record LinearizableReader(Requests requests, Executor answers) {
             });
   }
 
+  /**
+   * Reads the cluster state linearizably. If the read has to wait, the stage completes on the
+   * {@code answers} executor.
+   */
   private CompletionStage<Snapshot> read() {
     CompletableFuture<Snapshot> read = requests.read().toCompletableFuture();
     return read.isDone() ? read : read.thenApplyAsync(now -> now, answers);

@@ -12,6 +12,7 @@ import dev.swarm.host.ThreadEventLoop;
 import dev.swarm.manager.RandomIds;
 import dev.swarm.manager.api.ControlService;
 import dev.swarm.manager.api.ControlSettings;
+import dev.swarm.manager.api.DeploysService;
 import dev.swarm.manager.api.DrainService;
 import dev.swarm.manager.api.Replies;
 import dev.swarm.manager.api.RevisionsService;
@@ -103,6 +104,14 @@ final class InProcessLeader implements AutoCloseable {
             .addService(watch)
             .addService(new TaskMovesService(control, clock, Runnable::run))
             .addService(new RevisionsService(control, Runnable::run))
+            .addService(
+                new DeploysService(
+                    control,
+                    whatIf,
+                    (_, _) -> CompletableFuture.completedStage(List.of()),
+                    clock,
+                    new RandomIds(new SecureRandom()),
+                    Runnable::run))
             .addService(whatIf)
             .addService(new DrainService(control, whatIf, move -> move, clock, Runnable::run))
             .addService(

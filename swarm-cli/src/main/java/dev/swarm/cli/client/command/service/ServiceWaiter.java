@@ -45,7 +45,7 @@ public final class ServiceWaiter {
     int code = 0;
     try (InterruptHook _ = InterruptHook.install(context.out(), () -> interruptMessage(open))) {
       while (!open.isEmpty()) {
-        for (Watched service : open) {
+        for (Watched service : List.copyOf(open)) {
           ServiceProgress progress =
               reader
                   .read(service.request())

@@ -372,7 +372,7 @@ class StackDeployTest {
     Outcome good = cluster.run("", "stack", "status", "good");
     Outcome bad = cluster.run("", "stack", "status", "bad");
 
-    assertTrue(good.out().endsWith("Service good_a converged\n"), good::toString);
+    assertTrue(good.out().endsWith("converged\nDeploy of stack good: succeeded\n"), good::toString);
     assertEquals(0, good.code());
     assertTrue(bad.err().contains("exit 3"), bad::toString);
     assertEquals(1, bad.code());
