@@ -142,7 +142,7 @@ class BadRequestsTest {
       DELETE /stacks/{id}/revisions | /v1.9/stacks/app/revisions | | 400 | client version 1.9 is too old
       POST /stacks/{id}/rollback | /stacks/app/rollback | {"Revision":-1} | 400 | Revision
       POST /stacks/{id}/deploy | /stacks/app/deploy | {"Timeout":"soon"} | 400 | Timeout
-      POST /stacks/{id}/deploy | /stacks/app/deploy | {"Spec":{"Services":[{"Spec":{"Name":"a","TaskTemplate":{}}}]}} | 400 | service a
+      POST /stacks/{id}/deploy | /stacks/app/deploy | {"Spec":{"Services":[{"Spec":{"Name":"a","TaskTemplate":{"ContainerSpec":{}}}}]}} | 400 | service a
       POST /stacks/{id}/plan | /stacks/app/plan | {"Spec":[]} | 400 | Spec
       GET /stacks/{id}/deploy | /stacks/app/deploy | | 404 | stack app
       GET /services/{id}/progress | /services/taken/progress?goal=soon | | 400 | goal must be

@@ -144,10 +144,10 @@ class StackCommandsTest {
     assertEquals("mind the gap\n", outcome.err());
     assertEquals(
 """
-POST /networks/create {"Name":"app_default",%1$s,"Driver":"overlay","Options":null,"CheckDuplicate":true}
-POST /secrets/create {"Name":"app_key",%1$s,"Data":"aGVsbG8="}
-POST /configs/create {"Name":"app_motd",%1$s,"Data":"aGVsbG8="}
-POST /services/create {"Name":"app_web","Labels":{"com.docker.stack.image":"nginx",\
+        POST /networks/create {"Name":"app_default",%1$s,"Driver":"overlay","Options":null,"CheckDuplicate":true}
+        POST /secrets/create {"Name":"app_key",%1$s,"Data":"aGVsbG8="}
+        POST /configs/create {"Name":"app_motd",%1$s,"Data":"aGVsbG8="}
+        POST /services/create {"Name":"app_web","Labels":{"com.docker.stack.image":"nginx",\
         "com.docker.stack.namespace":"app"},"TaskTemplate":{"ContainerSpec":{"Image":"nginx:latest",\
         %1$s,"Privileges":{"CredentialSpec":null,"SELinuxContext":null,"NoNewPrivileges":false},\
         "Secrets":[{"File":{"Name":"key","UID":"0","GID":"0","Mode":292},"SecretID":"sec1",\
