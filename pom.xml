@@ -356,6 +356,8 @@
                 <!-- Loaded by name. -->
                 <ignored>software.amazon.cryptools:AmazonCorrettoCryptoProvider</ignored>
                 <ignored>io.netty:netty-tcnative-boringssl-static</ignored>
+                <!-- Optional in swarm-core, and supplied by swarm-manager. -->
+                <ignored>org.snakeyaml:snakeyaml-engine</ignored>
               </ignoredUnusedDeclaredDependencies>
               <ignoredNonTestScopedDependencies>
                 <!-- The scope of a test would take them from whatever needs them at run time. -->

@@ -143,7 +143,7 @@ class StackCommandsTest {
         outcome.out());
     assertEquals("mind the gap\n", outcome.err());
     assertEquals(
-"""
+        """
         POST /networks/create {"Name":"app_default",%1$s,"Driver":"overlay","Options":null,"CheckDuplicate":true}
         POST /secrets/create {"Name":"app_key",%1$s,"Data":"aGVsbG8="}
         POST /configs/create {"Name":"app_motd",%1$s,"Data":"aGVsbG8="}
@@ -154,7 +154,7 @@ class StackCommandsTest {
         "SecretName":"app_key"}],"Isolation":"default"},"Runtime":"container","Resources":{},\
         "Placement":{},"Networks":[{"Target":"n1","Aliases":["web"]}],"ForceUpdate":0},\
         "Mode":{"Replicated":{"Replicas":1}},"EndpointSpec":{"Mode":"vip"}}\
-"""
+        """
             .formatted("\"Labels\":{\"com.docker.stack.namespace\":\"app\"}"),
         outcome.changes());
   }
