@@ -34,7 +34,7 @@ public final class NodeJsonMappings {
                   .build())
           .build();
 
-  private static final ProtobufJsonMapping TLS_INFO =
+  public static final ProtobufJsonMapping TLS_INFO =
       ProtobufJsonMapping.of(NodeTLSInfo.getDefaultInstance())
           .field("TrustRoot", "trust_root", ScalarJsonConverter.TEXT)
           .field("CertIssuerSubject", "cert_issuer_subject")

@@ -1,9 +1,12 @@
 package dev.swarm.core.progress;
 
 import dev.swarm.v1.Progress;
+import java.util.List;
 
 /** Creates {@link Progress} values. */
 public final class Progresses {
+  private static final int LISTED_MAX = 10;
+
   private Progresses() {}
 
   public static Progress done() {
@@ -12,6 +15,15 @@ public final class Progresses {
 
   public static Progress waiting(String forWhat) {
     return of(Progress.State.WAITING, forWhat);
+  }
+
+  /** Lists the first 10 obstacles, and counts the rest. */
+  public static Progress waitingForAll(List<String> obstacles) {
+    int rest = obstacles.size() - LISTED_MAX;
+    return waiting(
+        rest > 0
+            ? String.join("; ", obstacles.subList(0, LISTED_MAX)) + "; and " + rest + " more"
+            : String.join("; ", obstacles));
   }
 
   public static Progress failed(String why) {

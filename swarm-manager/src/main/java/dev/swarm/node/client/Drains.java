@@ -1,17 +1,14 @@
 package dev.swarm.node.client;
 
 import dev.swarm.core.PublicApi;
+import dev.swarm.core.progress.DrainProgress;
 import dev.swarm.v1.DrainNodeRequest;
 import dev.swarm.v1.DrainStatus;
 import dev.swarm.v1.DrainsGrpc;
 import dev.swarm.v1.GetDrainStatusRequest;
-import dev.swarm.v1.VolumeMove;
 import dev.swarm.worker.api.InvalidRequestException;
 import dev.swarm.worker.api.SwarmException;
 import java.time.Duration;
-import java.util.Optional;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.stream.Collectors;
 
 /**
  * Drains nodes gracefully, like {@code swarm node drain}. {@link Nodes#setAvailability} ends a
@@ -58,36 +55,18 @@ public final class Drains {
    * stopped as {@code forced}.
    *
    * @throws WaitTimeoutException if the timeout expires; the message says what the drain waits for
-   * @throws SwarmException if volumes could not be moved, once all other moves have ended
+   * @throws SwarmException if the node is not, or no longer, draining, or if volumes could not be
+   *     moved, once all other moves have ended
    */
   public DrainStatus await(String nameOrId, Duration timeout) {
     String id = idOf(nameOrId);
-    AtomicReference<DrainStatus> last = new AtomicReference<>(DrainStatus.getDefaultInstance());
-    ConditionPoller.until(
+    return ConditionPoller.await(
         connection,
         timeout,
         "node " + nameOrId + " to drain",
-        poll -> obstacle(last.updateAndGet(_ -> status(poll, id))));
-    return last.get();
-  }
-
-  private static Optional<String> obstacle(DrainStatus status) {
-    if (!status.getDraining()) {
-      return Optional.of("the node's availability is not drain");
-    }
-    if (status.getVolumeErrorsCount() > 0
-        && status.getVolumeMovesList().stream().allMatch(VolumeMove::getEnded)) {
-      throw new SwarmException(
-          "cannot move the volumes of node %s: %s"
-              .formatted(status.getHostname(), String.join("; ", status.getVolumeErrorsList())));
-    }
-    return status.getComplete()
-        ? Optional.empty()
-        : Optional.of(
-            status.getTasksList().stream()
-                .filter(task -> !task.getDone())
-                .map(task -> task.getName() + " is " + task.getMessage())
-                .collect(Collectors.joining("; ")));
+        poll -> status(poll, id),
+        DrainProgress::of,
+        SwarmException::new);
   }
 
   private String idOf(String nameOrId) {

@@ -1,24 +1,20 @@
 package dev.swarm.node.client;
 
 import dev.swarm.core.PublicApi;
+import dev.swarm.core.progress.PolledMoves;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.v1.ListMovesRequest;
 import dev.swarm.v1.ListMovesResponse;
 import dev.swarm.v1.MovePlan;
 import dev.swarm.v1.RebalanceRequest;
 import dev.swarm.v1.RestartServiceRequest;
-import dev.swarm.v1.TaskMove;
 import dev.swarm.v1.TaskMovesGrpc;
 import dev.swarm.v1.TaskMovesGrpc.TaskMovesBlockingStub;
 import docker.swarmkit.v1.Task;
 import docker.swarmkit.v1.TaskState;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -100,59 +96,37 @@ public final class Moves {
    * @throws WaitTimeoutException if the timeout expires; the moves continue
    */
   public void await(MovePlan plan, Duration timeout) {
-    Set<String> services =
-        plan.getMovesList().stream()
-            .map(TaskMove::getServiceId)
-            .collect(Collectors.toCollection(TreeSet::new));
-    Set<String> open = new TreeSet<>(services);
-    List<String> problems = new ArrayList<>();
-    ConditionPoller.until(
-        connection,
-        timeout,
-        "tasks to be replaced",
-        poll -> {
-          for (String service : List.copyOf(open)) {
-            var request =
-                ListMovesRequest.newBuilder()
-                    .setServiceId(service)
-                    .setSinceMillis(plan.getStartedAtMillis());
-            ListMovesResponse progress = progress(poll, request.build());
-            if (progress.getRemaining() > 0) {
-              TaskMove first = progress.getActive(0);
-              return Optional.of(first.getName() + ": " + first.getStatus());
-            }
-            // The failures also cover replicas that this plan did not move.
-            progress.getFailuresList().stream()
-                .filter(
-                    failure ->
-                        plan.getMovesList().stream()
-                            .anyMatch(move -> failure.startsWith(move.getName() + " ")))
-                .forEach(problems::add);
-            open.remove(service);
-          }
-          return Optional.empty();
-        });
-    Set<String> running =
-        services.stream()
-            .flatMap(service -> tasksOf(service).stream())
-            .filter(task -> task.getDesiredState() == TaskState.RUNNING)
-            .map(Task::getId)
-            .collect(Collectors.toSet());
-    plan.getMovesList().stream()
-        .filter(move -> running.contains(move.getTaskId()))
-        .forEach(move -> problems.add(move.getName() + " was not replaced"));
-    if (!problems.isEmpty()) {
-      throw new RolloutFailedException(String.join("\n", problems), null);
-    }
+    PolledMoves moves = new PolledMoves(plan);
+    var request = ListMovesRequest.newBuilder().setSinceMillis(plan.getStartedAtMillis());
+    var _ =
+        ConditionPoller.await(
+            connection,
+            timeout,
+            "tasks to be replaced",
+            poll -> {
+              moves
+                  .unfinished()
+                  .forEach(id -> new Moves(poll).update(moves, request.setServiceId(id).build()));
+              return moves;
+            },
+            PolledMoves::progress,
+            problems -> new RolloutFailedException(problems, null));
   }
 
-  private static ListMovesResponse progress(
-      RetryingManagerConnection connection, ListMovesRequest request) {
+  private void update(PolledMoves moves, ListMovesRequest request) {
+    String service = request.getServiceId();
     try {
-      return call(connection, stub -> stub.listMoves(request));
+      ListMovesResponse listed = call(connection, stub -> stub.listMoves(request));
+      List<Task> tasks = listed.getRemaining() > 0 ? List.of() : tasksOf(service);
+      moves.update(
+          service,
+          listed,
+          tasks.stream()
+              .filter(task -> task.getDesiredState() == TaskState.RUNNING)
+              .map(Task::getId)
+              .collect(Collectors.toSet()));
     } catch (NotFoundException e) {
-      return ListMovesResponse
-          .getDefaultInstance(); // the service was removed, together with its moves
+      moves.removed(service);
     }
   }
 

@@ -1,17 +1,19 @@
 package dev.swarm.node.client;
 
 import dev.swarm.core.PublicApi;
+import dev.swarm.core.progress.NodeProgress;
+import dev.swarm.core.progress.Progresses;
 import dev.swarm.core.spec.SystemService;
+import dev.swarm.v1.Progress;
 import dev.swarm.worker.api.ConflictException;
 import dev.swarm.worker.api.InvalidRequestException;
+import dev.swarm.worker.api.SwarmException;
 import docker.swarmkit.v1.ControlGrpc.ControlBlockingStub;
 import docker.swarmkit.v1.GetNodeRequest;
 import docker.swarmkit.v1.ListNodesRequest;
 import docker.swarmkit.v1.Node;
 import docker.swarmkit.v1.NodeRole;
 import docker.swarmkit.v1.NodeSpec;
-import docker.swarmkit.v1.NodeStatus;
-import docker.swarmkit.v1.RaftMemberStatus;
 import docker.swarmkit.v1.RemoveNodeRequest;
 import docker.swarmkit.v1.Service;
 import docker.swarmkit.v1.Task;
@@ -21,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
@@ -139,76 +142,63 @@ public final class Nodes extends SwarmObjects<Node> {
    * Waits until a node exists, is ready, and has its desired role. A manager must also be a
    * reachable Raft member.
    *
+   * @throws NotFoundException if the node is given by its ID and is removed during the wait
    * @throws WaitTimeoutException if the timeout expires; the message gives the node's state
    */
   public Node awaitReady(String nameOrId, Duration timeout) {
-    ConditionPoller.until(
-        connection,
-        timeout,
-        "node " + nameOrId + " to become ready",
-        poll ->
-            new Nodes(poll)
-                .find(nameOrId)
-                .map(Nodes::whyNotReady)
-                .orElse(Optional.of("the swarm has no such node")));
-    return get(nameOrId);
+    // Another node can join under a removed node's name, but never with its ID.
+    AtomicBoolean isId = new AtomicBoolean();
+    return ConditionPoller.await(
+            connection,
+            timeout,
+            "node " + nameOrId + " to become ready",
+            poll -> {
+              Optional<Node> node =
+                  isId.get()
+                      ? Optional.of(new Nodes(poll).byId(nameOrId))
+                      : new Nodes(poll).find(nameOrId);
+              node.ifPresent(found -> isId.set(found.getId().equals(nameOrId)));
+              return node;
+            },
+            node ->
+                node.map(NodeProgress::ready)
+                    .orElse(Progresses.waiting("the swarm has no such node")),
+            SwarmException::new)
+        .orElseThrow();
   }
 
   /**
    * Waits until all service tasks on a node have stopped, except those of system services. To wait
    * for their replacements, use {@link Services#rollout}.
    *
+   * @throws SwarmException if the node's drain is cancelled
    * @throws WaitTimeoutException if the timeout expires; the message lists the remaining tasks
    */
   public void awaitDrained(String nameOrId, Duration timeout) {
-    String id = get(nameOrId).getId();
-    ConditionPoller.until(
-        connection,
-        timeout,
-        "node " + nameOrId + " to drain",
-        poll -> {
-          Set<String> system =
-              new Services(poll)
-                  .list(Map.of(SystemService.LABEL, "true")).stream()
-                      .filter(service -> SystemService.isSet(service.getSpec()))
-                      .map(Service::getId)
-                      .collect(Collectors.toSet());
-          List<Task> left =
-              new Tasks(poll)
-                  .matching(filters -> filters.addNodeIds(id)).stream()
-                      .filter(
-                          task ->
-                              !task.getServiceId().isEmpty() && !TaskErrorFormatter.hasEnded(task))
-                      .filter(task -> !system.contains(task.getServiceId()))
-                      .toList();
-          if (left.isEmpty()) {
-            return Optional.empty();
-          }
-          Node node = new Nodes(poll).byId(id);
-          return Optional.of(
-              "the node's availability is %s, its state is %s, and it still has these tasks:%s"
-                  .formatted(
-                      TaskErrorFormatter.lowerCase(node.getSpec().getAvailability()),
-                      TaskErrorFormatter.lowerCase(node.getStatus().getState()),
-                      TaskErrorFormatter.lines(left)));
-        });
+    Node before = get(nameOrId);
+    var _ =
+        ConditionPoller.await(
+            connection,
+            timeout,
+            "node " + nameOrId + " to drain",
+            poll -> new Nodes(poll).emptied(before),
+            progress -> progress,
+            SwarmException::new);
   }
 
-  private static Optional<String> whyNotReady(Node node) {
-    NodeStatus status = node.getStatus();
-    if (status.getState() != NodeStatus.State.READY) {
-      return Optional.of(
-          "the node's state is "
-              + TaskErrorFormatter.lowerCase(status.getState())
-              + (status.getMessage().isEmpty() ? "" : " (" + status.getMessage() + ")"));
-    }
-    if (node.getRole() != node.getSpec().getDesiredRole()) {
-      return Optional.of("the node is still a " + TaskErrorFormatter.lowerCase(node.getRole()));
-    }
-    boolean reachable =
-        node.getManagerStatus().getReachability() == RaftMemberStatus.Reachability.REACHABLE;
-    return node.getRole() == NodeRole.MANAGER && !reachable
-        ? Optional.of("the node is not yet a reachable member of the managers' Raft group")
-        : Optional.empty();
+  private Progress emptied(Node before) {
+    Set<String> system =
+        new Services(connection)
+            .list(Map.of(SystemService.LABEL, "true")).stream()
+                .filter(service -> SystemService.isSet(service.getSpec()))
+                .map(Service::getId)
+                .collect(Collectors.toSet());
+    List<Task> tasks =
+        new Tasks(connection)
+            .matching(filters -> filters.addNodeIds(before.getId())).stream()
+                .filter(
+                    task -> !task.getServiceId().isEmpty() && !system.contains(task.getServiceId()))
+                .toList();
+    return NodeProgress.emptied(before, byId(before.getId()), tasks);
   }
 }

@@ -1,6 +1,7 @@
 package dev.swarm.node.client;
 
 import dev.swarm.core.PublicApi;
+import dev.swarm.core.progress.MoveProgress;
 import dev.swarm.manager.volume.ArchiveCall;
 import dev.swarm.v1.ExportVolumeRequest;
 import dev.swarm.v1.ImportVolumeRequest;
@@ -22,7 +23,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -164,28 +164,22 @@ public final class Volumes {
     VolumeReference source = onNode(move.getSourceNodeId()).reference(move.getName());
     String goal = "volume " + move.getName() + " to move to " + move.getDestinationNodeName();
     AtomicReference<VolumeMove> last = new AtomicReference<>(VolumeMove.getDefaultInstance());
-    ConditionPoller.until(
+    return ConditionPoller.await(
         connection,
         timeout,
         goal,
         poll -> {
           VolumeMove now = call(poll, stub -> stub.getVolumeMove(source));
-          if (!now.getId().equals(move.getId())) {
-            throw new ConflictException(
-                "cannot wait for " + goal + ": the move has ended and another has started");
-          }
-          if (!now.equals(last.getAndSet(now))) {
+          if (!now.equals(last.getAndSet(now)) && now.getId().equals(move.getId())) {
             progress.accept(now);
           }
-          return now.getEnded() ? Optional.empty() : Optional.of(now.getMessage());
-        });
-    VolumeMove end = last.get();
-    if (end.getState() != VolumeMove.State.DONE) {
-      throw new SwarmException(
-          "cannot move volume %s to %s: %s"
-              .formatted(end.getName(), end.getDestinationNodeName(), end.getMessage()));
-    }
-    return end;
+          return now;
+        },
+        now -> MoveProgress.of(move, now),
+        why ->
+            last.get().getId().equals(move.getId())
+                ? new SwarmException(why)
+                : new ConflictException(why));
   }
 
   /**

@@ -1,6 +1,8 @@
 package dev.swarm.cli.client.model;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.swarm.cli.json.VolumeJsonMappings;
+import dev.swarm.v1.VolumeMove;
 import java.util.List;
 import java.util.Optional;
 
@@ -41,7 +43,8 @@ public record VolumeCopy(
         json.path("InUse").asBoolean(),
         json.optional("SizeBytes").map(JsonNode::asLong),
         json.optional("DataLeftOn").map(JsonNode::asText),
-        json.optional("Move").map(VolumeMove::parse),
+        json.optional("Move")
+            .map(move -> VolumeJsonMappings.MOVE.readResponse(VolumeMove.class, move)),
         json);
   }
 }

@@ -2,7 +2,8 @@ package dev.swarm.cli.client.render;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.client.model.VolumeCopy;
-import dev.swarm.cli.client.model.VolumeMove;
+import dev.swarm.core.progress.MoveProgress;
+import dev.swarm.v1.VolumeMove;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -44,8 +45,13 @@ public final class VolumeFormatter {
    * @param exact false rounds down to 10%, for output that prints every change on a new line
    */
   public static String sent(VolumeMove move, boolean exact) {
-    int percent = exact ? move.percentSent() : move.percentSent() / 10 * 10;
-    return percent + "% of " + HumanReadableUnitFormatter.bytes(move.totalBytes());
+    int percent = exact ? percentSent(move) : percentSent(move) / 10 * 10;
+    return percent + "% of " + HumanReadableUnitFormatter.bytes(move.getTotalBytes());
+  }
+
+  /** Returns at most 100, although a volume that changes during the copy sends more than once. */
+  public static int percentSent(VolumeMove move) {
+    return (int) Math.min(100, 100.0 * move.getSentBytes() / Math.max(1, move.getTotalBytes()));
   }
 
   private static JsonNode row(VolumeCopy copy) {
@@ -65,13 +71,13 @@ public final class VolumeFormatter {
   private static String note(VolumeCopy copy) {
     return Stream.concat(
             copy.dataLeftOn().map(node -> "started without the data on " + node).stream(),
-            copy.move().filter(VolumeMove::isRunning).map(VolumeFormatter::moving).stream())
+            copy.move().filter(MoveProgress::isRunning).map(VolumeFormatter::moving).stream())
         .collect(Collectors.joining("; "));
   }
 
   private static String moving(VolumeMove move) {
     return "moving to "
-        + move.destination()
-        + (move.totalBytes() == 0 ? "" : " (" + sent(move, true) + ")");
+        + move.getDestinationNodeName()
+        + (move.getTotalBytes() == 0 ? "" : " (" + sent(move, true) + ")");
   }
 }

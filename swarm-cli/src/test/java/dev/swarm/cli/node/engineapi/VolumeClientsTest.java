@@ -355,7 +355,7 @@ class VolumeClientsTest {
 
     leader.answers.add(move(State.FAILED, 0, "no space"));
     assertEquals(
-        "cannot move volume pg to b: no space",
+        "cannot move volume pg from a to b: no space",
         assertThrows(SwarmException.class, () -> volumes.awaitMove(done, TIMEOUT, _ -> {}))
             .getMessage());
     leader.answers.add(done.toBuilder().setId("m2").build());

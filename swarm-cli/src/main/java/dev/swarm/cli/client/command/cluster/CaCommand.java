@@ -6,20 +6,24 @@ import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.flag.UsageError;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
+import dev.swarm.cli.client.command.framework.DaemonPoller;
 import dev.swarm.cli.client.command.framework.InterruptHook;
 import dev.swarm.cli.client.command.framework.ProgressDisplay;
 import dev.swarm.cli.client.command.framework.ProgressDisplay.Line;
 import dev.swarm.cli.client.command.spec.JsonFieldEditor;
 import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.json.NodeJsonMappings;
 import dev.swarm.cli.terminal.Flag;
+import dev.swarm.core.progress.RootRotationProgress;
+import dev.swarm.v1.Progress;
+import docker.swarmkit.v1.Node;
+import docker.swarmkit.v1.NodeTLSInfo;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
 /** Implements {@code swarm ca}, which shows or rotates the root CA certificate. */
 public final class CaCommand {
-  private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
   private static final List<String> ROTATING =
       List.of("ca-cert", "ca-key", "cert-expiry", "external-ca");
 
@@ -93,63 +97,40 @@ public final class CaCommand {
     }
   }
 
-  private static int await(CommandContext commandContext, boolean quiet) throws IOException {
-    ProgressDisplay.OutputMode outputMode =
-        quiet
-            ? ProgressDisplay.OutputMode.SILENT
-            : commandContext.clientEnvironment().terminal()
-                ? ProgressDisplay.OutputMode.TERMINAL
-                : ProgressDisplay.OutputMode.PLAIN;
-    ProgressDisplay progressDisplay = new ProgressDisplay(commandContext.out(), outputMode);
+  private static int await(CommandContext context, boolean quiet) throws IOException {
+    ProgressDisplay display = ProgressDisplay.of(context, quiet);
+    DaemonPoller poller = new DaemonPoller(context, "the rotation");
     try (InterruptHook _ =
         InterruptHook.install(
-            commandContext.out(), () -> "\nThe rotation continues in the background.\n")) {
-      while (true) {
-        JsonNode swarm = commandContext.swarm();
-        if (pollRotation(commandContext, progressDisplay, swarm)) {
-          if (!quiet) {
-            showRoot(commandContext, swarm);
-          }
-          return 0;
-        }
-        commandContext.clientEnvironment().sleeper().sleep(POLL_INTERVAL);
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      return 1;
+            context.out(), () -> "\nThe rotation continues in the background.\n")) {
+      var _ =
+          poller.await(() -> pollRotation(context, display), now -> poller.explain(display, now));
     }
+    if (!quiet) {
+      showRoot(context, poller.retry(context::swarm));
+    }
+    return 0;
   }
 
-  private static boolean pollRotation(
-      CommandContext commandContext, ProgressDisplay progressDisplay, JsonNode swarm)
+  private static Progress pollRotation(CommandContext context, ProgressDisplay display)
       throws IOException {
-    JsonNode wanted = swarm.path("TLSInfo");
-    JsonNode nodes = commandContext.api().get(RequestTarget.of("nodes"));
-    int certificates = 0;
-    int roots = 0;
-    for (JsonNode node : nodes) {
-      JsonNode tls = node.path("Description").path("TLSInfo");
-      boolean sameIssuer =
-          tls.path("CertIssuerPublicKey").equals(wanted.path("CertIssuerPublicKey"))
-              && tls.path("CertIssuerSubject").equals(wanted.path("CertIssuerSubject"));
-      certificates += sameIssuer ? 1 : 0;
-      roots += tls.path("TrustRoot").equals(wanted.path("TrustRoot")) ? 1 : 0;
-    }
-    int total = nodes.size();
-    boolean issued = certificates == total && !swarm.path("RootRotationInProgress").asBoolean();
-    progressDisplay.show(
+    JsonNode swarm = context.swarm();
+    RootRotationProgress rotation =
+        new RootRotationProgress(
+            NodeJsonMappings.TLS_INFO.readResponse(NodeTLSInfo.class, swarm.path("TLSInfo")),
+            swarm.path("RootRotationInProgress").asBoolean(),
+            NodeJsonMappings.NODE.readResponses(
+                Node.class, context.api().get(RequestTarget.of("nodes"))));
+    int total = rotation.nodes().size();
+    display.show(
         List.of(
-            new Line(
-                "rotated TLS certificates",
-                certificates + "/" + total + " nodes",
-                certificates,
-                total),
-            new Line(
-                "rotated CA certificates",
-                (issued ? roots : 0) + "/" + total + " nodes",
-                issued ? roots : 0,
-                total)));
-    return issued && roots == total;
+            line("rotated TLS certificates", total - rotation.withOldCertificate().size(), total),
+            line("rotated CA certificates", total - rotation.withOldRoot().size(), total)));
+    return rotation.progress();
+  }
+
+  private static Line line(String label, int done, int total) {
+    return new Line(label, done + "/" + total + " nodes", done, total);
   }
 
   private static void showRoot(CommandContext commandContext, JsonNode swarm) throws IOException {

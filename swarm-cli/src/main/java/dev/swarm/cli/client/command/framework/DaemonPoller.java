@@ -4,10 +4,14 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.http.DaemonErrorException;
 import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.terminal.Sleeper;
+import dev.swarm.core.text.Printable;
+import dev.swarm.v1.Progress;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * Polls the progress of an operation that the managers run. The operation continues during an
@@ -16,6 +20,7 @@ import java.time.Instant;
 public final class DaemonPoller {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
   private static final Duration OUTAGE_MAX = Duration.ofMinutes(1);
+  private static final Duration EXPLAIN_AFTER = Duration.ofSeconds(10);
 
   private final CommandContext context;
   private final Sleeper sleeper;
@@ -46,19 +51,61 @@ public final class DaemonPoller {
 
   /** Sends requests with the retries of {@link #get}. */
   public <T> T retry(Requests<T> requests) throws IOException {
+    return retry(requests, OUTAGE_MAX, _ -> {});
+  }
+
+  /** Retries for up to {@code outageMax}, and passes each retried failure to {@code retried}. */
+  public <T> T retry(Requests<T> requests, Duration outageMax, Consumer<IOException> retried)
+      throws IOException {
     long started = sleeper.nanoTime();
     while (true) {
       try {
         return requests.send();
       } catch (IOException e) {
-        boolean permanent =
-            e instanceof DaemonErrorException error
-                && (error.status() < 500 || error.isUnsupported());
-        if (permanent || sleeper.nanoTime() - started > OUTAGE_MAX.toNanos()) {
+        if (isPermanent(e) || sleeper.nanoTime() - started > outageMax.toNanos()) {
           throw e;
         }
+        retried.accept(e);
       }
       pause();
+    }
+  }
+
+  /** Returns whether repeating the request cannot succeed. */
+  public static boolean isPermanent(IOException e) {
+    return e instanceof DaemonErrorException error
+        && (error.status() < 500 || error.isUnsupported());
+  }
+
+  /** Polls an operation until it is done or has failed, and returns its last status. */
+  public <S> S await(Requests<S> read, Function<S, Progress> progressOf) throws IOException {
+    return await(retry(read), read, progressOf);
+  }
+
+  /** Like {@link #await(Requests, Function)}, for an operation whose status is already known. */
+  public <S> S await(S first, Requests<S> read, Function<S, Progress> progressOf)
+      throws IOException {
+    S status = first;
+    while (progressOf.apply(status).getState() == Progress.State.WAITING) {
+      pause();
+      status = retry(read);
+    }
+    return status;
+  }
+
+  /** Shows what an operation waits for, once it has taken 10 s, and returns {@code progress}. */
+  public Progress explain(ProgressDisplay display, Progress progress) {
+    if (sleeper.nanoTime() - created >= EXPLAIN_AFTER.toNanos()) {
+      String text = progress.getState() == Progress.State.DONE ? "done" : progress.getMessage();
+      display.show(ProgressDisplay.Line.plain("waiting for " + awaited, Printable.of(text)));
+    }
+    return progress;
+  }
+
+  /** Throws the message of an operation that has failed. */
+  public static void requireSuccess(Progress progress) throws IOException {
+    if (progress.getState() == Progress.State.FAILED) {
+      throw new IOException(progress.getMessage());
     }
   }
 

@@ -3,11 +3,10 @@ package dev.swarm.cli.client.command.node;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.cli.client.command.framework.CommandContext;
+import dev.swarm.cli.client.command.framework.DaemonPoller;
 import dev.swarm.cli.client.render.MaintenanceFormatter;
-import dev.swarm.cli.http.DaemonErrorException;
 import dev.swarm.cli.http.Json;
 import dev.swarm.cli.http.RequestTarget;
-import dev.swarm.cli.terminal.Sleeper;
 import dev.swarm.core.port.Reason;
 import dev.swarm.core.text.Printable;
 import java.io.IOException;
@@ -22,10 +21,10 @@ import java.util.function.Consumer;
  * node is drained, and reports only how the command ended.
  */
 final class MaintenanceDriver {
-  private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
   private static final RequestTarget ADVANCE = RequestTarget.of("swarm", "maintenance", "advance");
 
   private final CommandContext commandContext;
+  private final DaemonPoller poller;
   private final HostCommand host;
   private final String command;
   private final PrintStream progress;
@@ -45,6 +44,7 @@ final class MaintenanceDriver {
       PrintStream progress,
       JsonNode first) {
     this.commandContext = commandContext;
+    this.poller = new DaemonPoller(commandContext, "the maintenance");
     this.host = host;
     this.command = command;
     this.progress = progress;
@@ -66,7 +66,7 @@ final class MaintenanceDriver {
       act(current.path("ID").asText(), current.path("Phase").asText());
       status = retrying(() -> commandContext.api().post(ADVANCE, request));
       if (status.path("Current").equals(current)) {
-        sleeper().sleep(POLL_INTERVAL);
+        poller.pause();
       } else if (MaintenanceFormatter.isDone(status, current)) {
         say(current, "done");
       } else if (status.path("Current").path("Phase").asText().equals("recovering")) {
@@ -125,31 +125,22 @@ final class MaintenanceDriver {
     }
   }
 
-  private interface Request {
-    JsonNode send() throws IOException;
-  }
-
   /** Retries for the run's timeout, because the command may restart the daemon or the leader. */
-  private JsonNode retrying(Request call) throws IOException, InterruptedException {
-    long start = sleeper().nanoTime();
-    while (true) {
-      try {
-        return call.send();
-      } catch (IOException e) {
-        if (e instanceof DaemonErrorException error && error.status() < 500) {
-          throw e;
-        }
-        if (sleeper().nanoTime() - start > status.path("Options").path("Timeout").asLong()) {
-          throw new IOException(
+  private JsonNode retrying(DaemonPoller.Requests<JsonNode> call) throws IOException {
+    try {
+      return poller.retry(
+          call,
+          Duration.ofNanos(status.path("Options").path("Timeout").asLong()),
+          e -> say(status.path("Current"), "waiting for the manager: " + Reason.of(e)));
+    } catch (IOException e) {
+      throw DaemonPoller.isPermanent(e)
+          ? e
+          : new IOException(
               "cannot continue the maintenance: "
                   + Reason.of(e)
                   + "\n"
                   + "To continue on any manager, run 'swarm node maintain --resume --run COMMAND'",
               e);
-        }
-        say(status.path("Current"), "waiting for the manager: " + Reason.of(e));
-        sleeper().sleep(POLL_INTERVAL);
-      }
     }
   }
 
@@ -172,9 +163,5 @@ final class MaintenanceDriver {
   private void print(String line) {
     progress.print(line + "\n");
     progress.flush();
-  }
-
-  private Sleeper sleeper() {
-    return commandContext.clientEnvironment().sleeper();
   }
 }

@@ -8,6 +8,7 @@ import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.flag.UsageError;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
+import dev.swarm.cli.client.command.framework.DaemonPoller;
 import dev.swarm.cli.client.render.DoctorReportFormatter;
 import dev.swarm.cli.doctor.DaemonSwarmStatus;
 import dev.swarm.cli.http.DaemonErrorException;
@@ -27,6 +28,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -40,7 +42,6 @@ public final class NodeAddCommand {
   private static final String SCRIPT = "add-node.sh";
   private static final Duration TOKEN_LIFE = Duration.ofMinutes(30);
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
-  private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
   private final CommandContext commandContext;
   private final SshTarget target;
@@ -220,23 +221,15 @@ public final class NodeAddCommand {
   }
 
   private void await(String what, Predicate<JsonNode> reached) throws IOException {
-    long start = commandContext.clientEnvironment().sleeper().nanoTime();
-    while (!reached.test(commandContext.node(id))) {
-      if (commandContext.clientEnvironment().sleeper().nanoTime() - start > TIMEOUT.toNanos()) {
+    DaemonPoller poller = new DaemonPoller(commandContext, "the node to become " + what);
+    Instant deadline = poller.now().plus(TIMEOUT);
+    while (!reached.test(poller.retry(() -> commandContext.node(id)))) {
+      if (poller.now().isAfter(deadline)) {
         throw new IOException(
-            target
-                + " joined the swarm, but was not "
-                + what
-                + " within "
-                + TIMEOUT.toSeconds()
-                + " s");
+            "%s joined the swarm, but was not %s within %d s"
+                .formatted(target, what, TIMEOUT.toSeconds()));
       }
-      try {
-        commandContext.clientEnvironment().sleeper().sleep(POLL_INTERVAL);
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        throw new IOException("interrupted", e);
-      }
+      poller.pause();
     }
   }
 

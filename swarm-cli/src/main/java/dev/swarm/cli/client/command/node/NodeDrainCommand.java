@@ -13,11 +13,13 @@ import dev.swarm.cli.http.Json;
 import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.core.spec.Durations;
 import dev.swarm.core.text.DurationParser;
 import dev.swarm.core.text.Printable;
+import dev.swarm.v1.DrainStatus;
+import dev.swarm.v1.DrainedTask;
 import java.io.IOException;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 
 /** Implements {@code swarm node drain}. Exits with 1 if it waits and the deadline stops a task. */
@@ -78,7 +80,11 @@ public final class NodeDrainCommand {
               ? Json.text(status) + "\n"
               : InspectOutputFormatter.render(List.of(status), format));
     }
-    List<String> forced = NodeDrainWatcher.forced(status);
+    List<String> forced =
+        NodeDrainWatcher.parse(status).getTasksList().stream()
+            .filter(DrainedTask::getForced)
+            .map(DrainedTask::getName)
+            .toList();
     boolean immediate = request.path("Deadline").asLong(-1) == 0;
     if (flags.on("wait") && !forced.isEmpty() && !immediate) {
       throw new IOException(
@@ -111,33 +117,33 @@ public final class NodeDrainCommand {
   /** Prints the drain's progress, and returns the last status. */
   private static JsonNode follow(CommandContext context, JsonNode first, boolean wait)
       throws IOException {
-    String node = Printable.of(first.path("Hostname").asText());
+    DrainStatus status = NodeDrainWatcher.parse(first);
+    String node = Printable.of(status.getHostname());
     NodeDrainWatcher watcher = new NodeDrainWatcher(context, context::line);
-    if (!wait && !first.path("Draining").asBoolean()) {
+    if (!wait && !status.getDraining()) {
       context.line("Node %s is not draining.".formatted(node));
       return first;
     }
-    if (first.path("Draining").asBoolean() && !first.path("Complete").asBoolean()) {
-      context.line("Draining node %s%s.".formatted(node, timeLeft(context, first)));
+    if (status.getDraining() && !status.getComplete()) {
+      context.line("Draining node %s%s.".formatted(node, timeLeft(context, status)));
     }
-    watcher.show(first);
+    var _ = watcher.show(status);
     JsonNode last = wait ? watcher.await(first) : first;
     context.line(
-        last.path("Complete").asBoolean()
+        wait || status.getComplete()
             ? "Node %s is drained. To use it again, run 'swarm node update --availability active %s'."
                 .formatted(node, node)
             : "To follow the drain, run 'swarm node drain --status --wait %s'.".formatted(node));
     return last;
   }
 
-  private static String timeLeft(CommandContext context, JsonNode status) {
-    if (!status.hasNonNull("Deadline")) {
+  private static String timeLeft(CommandContext context, DrainStatus status) {
+    if (!status.hasDeadline()) {
       return "";
     }
     Duration left =
         Duration.between(
-            context.clientEnvironment().clock().instant(),
-            Instant.parse(status.path("Deadline").asText()));
+            context.clientEnvironment().clock().instant(), Durations.toJava(status.getDeadline()));
     long seconds = Math.ceilDiv(left.toMillis(), 1000);
     String time =
         seconds < 2 * 3600

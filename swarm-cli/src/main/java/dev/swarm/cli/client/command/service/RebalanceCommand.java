@@ -1,7 +1,5 @@
 package dev.swarm.cli.client.command.service;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.framework.Command;
@@ -9,9 +7,14 @@ import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.render.ColumnAligner;
 import dev.swarm.cli.http.Json;
 import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.json.TaskMoveJsonMappings;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.core.text.Printable;
+import dev.swarm.v1.MovePlan;
+import dev.swarm.v1.SkippedService;
+import dev.swarm.v1.TaskMove;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 
 /** Implements {@code swarm rebalance}. */
@@ -42,32 +45,31 @@ public final class RebalanceCommand {
     boolean waits = !dryRun && !parsedFlags.on("detach");
     ObjectNode request = Json.object().put("DryRun", dryRun);
     request.set("Services", Json.strings(operands));
-    ObjectNode report = Json.object();
-    ArrayNode moves = report.putArray("Moves");
+    List<TaskMove> moves = new ArrayList<>();
     List<String> problems = List.of();
-    JsonNode plan;
+    MovePlan plan;
     // Finished moves may free the capacity that another service needs, so plan again.
     do {
-      plan = commandContext.api().post(RequestTarget.of("swarm", "rebalance"), request);
-      plan.path("Moves").forEach(moves::add);
-      if (!json && !plan.path("Moves").isEmpty()) {
-        commandContext.print(table(plan.path("Moves")));
+      plan = TaskMoveWaiter.start(commandContext, RequestTarget.of("swarm", "rebalance"), request);
+      moves.addAll(plan.getMovesList());
+      if (!json && plan.getMovesCount() > 0) {
+        commandContext.print(table(plan.getMovesList()));
       }
       if (waits) {
         problems = TaskMoveWaiter.await(commandContext, plan, json || parsedFlags.on("quiet"));
       }
-    } while (waits && problems.isEmpty() && !plan.path("Moves").isEmpty());
-    JsonNode skipped = plan.path("Skipped");
+    } while (waits && problems.isEmpty() && plan.getMovesCount() > 0);
+
     if (json) {
-      report.set("Skipped", skipped);
+      ObjectNode report =
+          TaskMoveJsonMappings.PLAN.write(plan.toBuilder().clearMoves().addAllMoves(moves).build());
+      report.remove("StartedAtMillis");
       report.set("Problems", Json.strings(problems));
       commandContext.line(Json.text(report));
       return problems.isEmpty() ? 0 : 1;
     }
-    for (JsonNode each : skipped) {
-      commandContext.line(
-          Printable.of(
-              "Skipped " + each.path("Service").asText() + ": " + each.path("Reason").asText()));
+    for (SkippedService each : plan.getSkippedList()) {
+      commandContext.line(Printable.of("Skipped " + each.getService() + ": " + each.getReason()));
     }
     if (problems.isEmpty()) {
       String verb = dryRun ? "Would move " : waits ? "Moved " : "Moving ";
@@ -76,16 +78,22 @@ public final class RebalanceCommand {
     return TaskMoveWaiter.report(commandContext, problems);
   }
 
-  private static String table(JsonNode moves) {
+  private static String table(List<TaskMove> moves) {
     StringBuilder table = new StringBuilder("TASK\tFROM\tTO\n");
-    for (JsonNode move : moves) {
-      table.append(cell(move, "Name") + "\t" + cell(move, "From") + "\t" + cell(move, "To") + "\n");
+    for (TaskMove move : moves) {
+      table.append(
+          cell(move.getName())
+              + "\t"
+              + cell(move.getFromNode())
+              + "\t"
+              + cell(move.getToNode())
+              + "\n");
     }
     return ColumnAligner.align(table.toString());
   }
 
-  private static String cell(JsonNode move, String field) {
-    return Printable.of(move.path(field).asText().replace('\t', ' '));
+  private static String cell(String text) {
+    return Printable.of(text.replace('\t', ' '));
   }
 
   static String tasks(int count) {

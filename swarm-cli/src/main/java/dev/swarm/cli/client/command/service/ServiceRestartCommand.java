@@ -1,11 +1,11 @@
 package dev.swarm.cli.client.command.service;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.terminal.Flag;
+import dev.swarm.v1.MovePlan;
 import java.io.IOException;
 import java.util.List;
 
@@ -35,7 +35,7 @@ public final class ServiceRestartCommand {
     if (parsedFlags.has("node")) {
       target = target.with("node", commandContext.nodeReference(parsedFlags.text("node")));
     }
-    JsonNode plan = commandContext.api().post(target, null);
+    MovePlan plan = TaskMoveWaiter.start(commandContext, target, null);
     commandContext.line(service);
     if (parsedFlags.on("detach")) {
       return 0;
@@ -43,7 +43,7 @@ public final class ServiceRestartCommand {
     boolean quiet = parsedFlags.on("quiet");
     List<String> problems = TaskMoveWaiter.await(commandContext, plan, quiet);
     if (problems.isEmpty() && !quiet) {
-      commandContext.line("Restarted " + RebalanceCommand.tasks(plan.path("Moves").size()) + ".");
+      commandContext.line("Restarted " + RebalanceCommand.tasks(plan.getMovesCount()) + ".");
     }
     return TaskMoveWaiter.report(commandContext, problems);
   }

@@ -5,120 +5,93 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.framework.DaemonPoller;
 import dev.swarm.cli.client.command.framework.InterruptHook;
+import dev.swarm.cli.client.command.framework.ProgressDisplay;
+import dev.swarm.cli.client.command.framework.ProgressDisplay.Line;
+import dev.swarm.cli.client.command.framework.ProgressDisplay.OutputMode;
 import dev.swarm.cli.http.DaemonErrorException;
 import dev.swarm.cli.http.Json;
 import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.json.TaskJsonMappings;
+import dev.swarm.cli.json.TaskMoveJsonMappings;
+import dev.swarm.core.progress.PolledMoves;
 import dev.swarm.core.text.Printable;
+import dev.swarm.v1.ListMovesResponse;
+import dev.swarm.v1.MovePlan;
+import dev.swarm.v1.TaskMove;
+import docker.swarmkit.v1.Task;
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Waits until the moves of a rebalance or restart have finished, and prints their progress. */
 final class TaskMoveWaiter {
-  private final CommandContext commandContext;
-  private final DaemonPoller poller;
-  private final JsonNode plan;
-  private final boolean quiet;
-  private final Map<String, String> shown = new HashMap<>();
-  private final List<String> problems = new ArrayList<>();
+  private final CommandContext context;
+  private final PolledMoves moves;
+  private final String since;
+  private final ProgressDisplay display;
 
-  private TaskMoveWaiter(CommandContext commandContext, JsonNode plan, boolean quiet) {
-    this.commandContext = commandContext;
-    this.poller = new DaemonPoller(commandContext, "tasks to be replaced");
-    this.plan = plan;
-    this.quiet = quiet;
+  private TaskMoveWaiter(CommandContext context, MovePlan plan, boolean quiet) {
+    this.context = context;
+    this.moves = new PolledMoves(plan);
+    this.since = Long.toString(plan.getStartedAtMillis());
+    this.display = new ProgressDisplay(context.out(), quiet ? OutputMode.SILENT : OutputMode.PLAIN);
   }
 
-  /**
-   * Waits for the moves in {@code plan}, the daemon's response to a rebalance or restart request.
-   *
-   * @return a message for each replacement that failed and each task that was not replaced
-   */
-  static List<String> await(CommandContext commandContext, JsonNode plan, boolean quiet)
+  /** Sends a rebalance or restart request. */
+  static MovePlan start(CommandContext context, RequestTarget target, @Nullable JsonNode request)
+      throws IOException {
+    return TaskMoveJsonMappings.PLAN.readResponse(
+        MovePlan.class, context.api().post(target, request));
+  }
+
+  /** Waits for the plan's moves, and returns their {@linkplain PolledMoves#problems problems}. */
+  static List<String> await(CommandContext context, MovePlan plan, boolean quiet)
       throws IOException {
     try (InterruptHook _ =
         InterruptHook.install(
-            commandContext.err(),
+            context.err(),
             () -> "\nThe managers continue to replace the tasks; see 'swarm service ps'.\n")) {
-      return new TaskMoveWaiter(commandContext, plan, quiet).run();
+      return new DaemonPoller(context, "tasks to be replaced")
+          .await(new TaskMoveWaiter(context, plan, quiet)::poll, PolledMoves::progress)
+          .problems();
     }
   }
 
   /** Prints the problems that {@link #await} returned, and returns the command's exit code. */
-  static int report(CommandContext commandContext, List<String> problems) {
-    problems.forEach(problem -> commandContext.warn(Printable.of(problem)));
+  static int report(CommandContext context, List<String> problems) {
+    problems.forEach(problem -> context.warn(Printable.of(problem)));
     return problems.isEmpty() ? 0 : 1;
   }
 
-  private List<String> run() throws IOException {
-    Set<String> open = new LinkedHashSet<>();
-    plan.path("Moves").forEach(move -> open.add(move.path("ServiceID").asText()));
-    while (!open.isEmpty()) {
-      for (String service : List.copyOf(open)) {
-        try {
-          if (hasFinished(service)) {
-            open.remove(service);
-          }
-        } catch (DaemonErrorException e) {
-          if (!e.notFound()) {
-            throw e;
-          }
-          open.remove(service); // removed meanwhile, together with its moves
+  private PolledMoves poll() throws IOException {
+    for (String service : moves.unfinished()) {
+      try {
+        JsonNode json =
+            context.api().get(RequestTarget.of("services", service, "moves").with("since", since));
+        var listed = TaskMoveJsonMappings.PROGRESS.readResponse(ListMovesResponse.class, json);
+        for (TaskMove move : listed.getActiveList()) {
+          display.show(Line.plain(Printable.of(move.getName()), Printable.of(move.getStatus())));
         }
-      }
-      if (!open.isEmpty()) {
-        poller.pause();
-      }
-    }
-    return problems;
-  }
-
-  private boolean hasFinished(String service) throws IOException {
-    JsonNode progress =
-        poller.get(
-            RequestTarget.of("services", service, "moves")
-                .with("since", plan.path("StartedAtMillis").asText()));
-    for (JsonNode move : progress.path("Active")) {
-      String name = move.path("Name").asText();
-      String status = move.path("Status").asText();
-      if (!quiet && !status.equals(shown.put(name, status))) {
-        commandContext.line(Printable.of(name + ": " + status));
+        moves.update(service, listed, listed.getRemaining() > 0 ? Set.of() : runningTasks(service));
+      } catch (DaemonErrorException e) {
+        if (!e.notFound()) {
+          throw e;
+        }
+        moves.removed(service);
       }
     }
-    if (progress.path("Remaining").asInt() > 0) {
-      return false;
-    }
-    Set<String> running = runningTasks(service);
-    for (JsonNode move : plan.path("Moves")) {
-      // The failures also cover replicas that this plan did not move.
-      progress
-          .path("Failures")
-          .valueStream()
-          .map(JsonNode::asText)
-          .filter(failure -> failure.startsWith(move.path("Name").asText() + " "))
-          .forEach(problems::add);
-      if (running.contains(move.path("TaskID").asText())) {
-        problems.add(
-            "%s was not replaced and still runs on %s"
-                .formatted(move.path("Name").asText(), move.path("From").asText()));
-      }
-    }
-    return true;
+    return moves;
   }
 
   private Set<String> runningTasks(String service) throws IOException {
     ObjectNode filters = Json.object();
     CommandContext.filter(filters, "service", service);
     CommandContext.filter(filters, "desired-state", "running");
-    Set<String> ids = new HashSet<>();
-    poller
-        .get(CommandContext.filtered(RequestTarget.of("tasks"), filters))
-        .forEach(task -> ids.add(task.path("ID").asText()));
-    return ids;
+    JsonNode tasks = context.api().get(CommandContext.filtered(RequestTarget.of("tasks"), filters));
+    return TaskJsonMappings.TASK.readResponses(Task.class, tasks).stream()
+        .map(Task::getId)
+        .collect(Collectors.toSet());
   }
 }

@@ -4,27 +4,29 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
+import dev.swarm.cli.client.command.framework.DaemonPoller;
+import dev.swarm.cli.client.command.framework.ProgressDisplay;
 import dev.swarm.cli.http.DaemonErrorException;
 import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.json.TaskJsonMappings;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.core.deploy.StackNamespace;
+import dev.swarm.core.progress.NodeProgress;
+import docker.swarmkit.v1.Task;
+import docker.swarmkit.v1.TaskState;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /** Implements {@code swarm stack rm}. */
 public final class StackRmCommand {
   /** The removal order. Services go first, because they use the other objects. */
   private static final List<String> KINDS = List.of("services", "secrets", "configs", "networks");
-
-  private static final Set<String> ENDED =
-      Set.of("complete", "shutdown", "failed", "rejected", "remove", "orphaned");
-  private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
   private StackRmCommand() {}
 
@@ -94,7 +96,7 @@ public final class StackRmCommand {
       return 1;
     }
     if (wait) {
-      await(commandContext, selection);
+      await(commandContext, selection, found.getOrDefault("services", List.of()));
     }
     return 0;
   }
@@ -128,23 +130,23 @@ public final class StackRmCommand {
     return all;
   }
 
-  private static void await(CommandContext commandContext, StackResourceFetcher selection)
+  private static void await(
+      CommandContext context, StackResourceFetcher selection, List<JsonNode> services)
       throws IOException {
-    try {
-      while (!ended(selection.all("tasks"))) {
-        commandContext.clientEnvironment().sleeper().sleep(POLL_INTERVAL);
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
-  }
-
-  private static boolean ended(JsonNode tasks) {
-    for (JsonNode task : tasks) {
-      if (!ENDED.contains(task.path("Status").path("State").asText())) {
-        return false;
-      }
-    }
-    return true;
+    Set<String> removed =
+        services.stream().map(service -> service.path("ID").asText()).collect(Collectors.toSet());
+    DaemonPoller poller = new DaemonPoller(context, "tasks to stop");
+    ProgressDisplay display = ProgressDisplay.of(context, false);
+    var _ =
+        poller.await(
+            // The tasks of a later deploy of the stack do not stop.
+            () ->
+                TaskJsonMappings.TASK.readResponses(Task.class, selection.all("tasks")).stream()
+                    .filter(
+                        task ->
+                            removed.contains(task.getServiceId())
+                                || task.getDesiredState() == TaskState.REMOVE)
+                    .toList(),
+            tasks -> poller.explain(display, NodeProgress.stopped(tasks)));
   }
 }

@@ -8,13 +8,15 @@ import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.framework.DaemonPoller;
 import dev.swarm.cli.client.command.framework.ProgressDisplay;
 import dev.swarm.cli.client.command.framework.ProgressDisplay.Line;
-import dev.swarm.cli.client.command.framework.ProgressDisplay.OutputMode;
-import dev.swarm.cli.client.model.VolumeMove;
 import dev.swarm.cli.client.render.VolumeFormatter;
 import dev.swarm.cli.http.Json;
 import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.json.VolumeJsonMappings;
 import dev.swarm.cli.terminal.Flag;
+import dev.swarm.core.progress.MoveProgress;
 import dev.swarm.core.text.Printable;
+import dev.swarm.v1.Progress;
+import dev.swarm.v1.VolumeMove;
 import java.io.IOException;
 import java.util.List;
 
@@ -54,78 +56,64 @@ public final class VolumeMoveCommand {
             flags.text("from"));
     JsonNode request =
         cancel ? null : Json.object().put("Destination", context.nodeReference(operands.getLast()));
-    VolumeMove move = VolumeMove.parse(context.api().post(target, request));
-    if (move.isRunning() && !flags.on("quiet")) {
+    VolumeMove move = parse(context.api().post(target, request));
+    if (MoveProgress.isRunning(move) && !flags.on("quiet")) {
       VolumeRequests.print(
-          context, (cancel ? "Cancelling the move of " : "Moving ") + describe(move) + ".");
+          context,
+          (cancel ? "Cancelling the move of " : "Moving ") + MoveProgress.describe(move) + ".");
     }
-    if (!flags.on("detach")) {
-      move = await(context, move, flags.on("quiet"));
+    VolumeMove last = flags.on("detach") ? move : await(context, move, flags.on("quiet"));
+    Progress progress = MoveProgress.of(move, last);
+    if (progress.getState() == Progress.State.DONE) {
+      if (cancel) {
+        throw new IOException(
+            "cannot cancel the move of " + MoveProgress.describe(move) + ": it is complete");
+      }
+      VolumeRequests.print(
+          context,
+          "Moved %s. To delete the old copy, run 'swarm volume rm --node %s %s'."
+              .formatted(MoveProgress.describe(move), move.getSourceNodeName(), move.getName()));
+    } else if (cancel
+        && progress.getState() == Progress.State.FAILED
+        && last.getId().equals(move.getId())) {
+      VolumeRequests.print(
+          context, "Volume %s stays on %s.".formatted(move.getName(), move.getSourceNodeName()));
+    } else {
+      DaemonPoller.requireSuccess(progress);
     }
-    report(context, move, cancel);
     return 0;
   }
 
   private static VolumeMove await(CommandContext context, VolumeMove first, boolean quiet)
       throws IOException {
-    OutputMode visible =
-        context.clientEnvironment().terminal() ? OutputMode.TERMINAL : OutputMode.PLAIN;
-    ProgressDisplay display =
-        new ProgressDisplay(context.out(), quiet ? OutputMode.SILENT : visible);
-    DaemonPoller poller = new DaemonPoller(context, "the move");
+    ProgressDisplay display = ProgressDisplay.of(context, quiet);
     RequestTarget target =
-        VolumeRequests.target(first.volume(), "move").with("node", first.sourceId());
-    VolumeMove move = first;
-    while (move.isRunning()) {
-      display.show(progress(move, visible == OutputMode.TERMINAL));
-      poller.pause();
-      move = VolumeMove.parse(poller.get(target));
-      if (!move.id().equals(first.id())) {
-        throw new IOException(
-            "the move of %s has ended and another has started; run 'swarm volume inspect %s'"
-                .formatted(describe(first), first.volume()));
-      }
-    }
-    return move;
+        VolumeRequests.target(first.getName(), "move").with("node", first.getSourceNodeId());
+    return new DaemonPoller(context, "the move")
+        .await(
+            first,
+            () -> parse(context.api().get(target)),
+            move -> {
+              Progress progress = MoveProgress.of(first, move);
+              if (progress.getState() == Progress.State.WAITING) {
+                display.show(lines(move, context.clientEnvironment().terminal()));
+              }
+              return progress;
+            });
   }
 
-  private static List<Line> progress(VolumeMove move, boolean exact) {
-    Line status = Line.plain("status", Printable.of(move.message()));
-    if (move.totalBytes() == 0) {
+  private static VolumeMove parse(JsonNode json) {
+    return VolumeJsonMappings.MOVE.readResponse(VolumeMove.class, json);
+  }
+
+  private static List<Line> lines(VolumeMove move, boolean exact) {
+    Line status = Line.plain("status", Printable.of(move.getMessage()));
+    if (move.getTotalBytes() == 0) {
       return List.of(status);
     }
     return List.of(
-        status, new Line("sent", VolumeFormatter.sent(move, exact), move.percentSent(), 100));
-  }
-
-  /** Prints the outcome, and throws if the user did not ask for that outcome. */
-  private static void report(CommandContext context, VolumeMove move, boolean cancel)
-      throws IOException {
-    switch (move.outcome()) {
-      case RUNNING -> {}
-      case DONE -> {
-        if (cancel) {
-          throw new IOException("cannot cancel the move of " + describe(move) + ": it is complete");
-        }
-        VolumeRequests.print(
-            context,
-            "Moved %s. To delete the old copy, run 'swarm volume rm --node %s %s'."
-                .formatted(describe(move), move.source(), move.volume()));
-      }
-      case CANCELLED, FAILED -> {
-        if (!cancel) {
-          throw new IOException(
-              move.outcome() == VolumeMove.Outcome.CANCELLED
-                  ? "the move of " + describe(move) + " was cancelled"
-                  : "cannot move " + describe(move) + ": " + move.message());
-        }
-        VolumeRequests.print(
-            context, "Volume %s stays on %s.".formatted(move.volume(), move.source()));
-      }
-    }
-  }
-
-  private static String describe(VolumeMove move) {
-    return "volume %s from %s to %s".formatted(move.volume(), move.source(), move.destination());
+        status,
+        new Line(
+            "sent", VolumeFormatter.sent(move, exact), VolumeFormatter.percentSent(move), 100));
   }
 }

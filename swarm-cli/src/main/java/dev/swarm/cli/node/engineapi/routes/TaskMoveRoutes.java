@@ -1,21 +1,15 @@
 package dev.swarm.cli.node.engineapi.routes;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.cli.json.TaskMoveJsonMappings;
 import dev.swarm.cli.node.engineapi.http.ApiErrorException;
 import dev.swarm.cli.node.engineapi.http.ApiExchange;
 import dev.swarm.v1.ListMovesRequest;
 import dev.swarm.v1.ListMovesResponse;
-import dev.swarm.v1.MovePlan;
 import dev.swarm.v1.RebalanceRequest;
 import dev.swarm.v1.RestartServiceRequest;
-import dev.swarm.v1.TaskMove;
 import dev.swarm.v1.TaskMovesGrpc;
 import dev.swarm.v1.TaskMovesGrpc.TaskMovesBlockingStub;
 import java.io.IOException;
-import java.util.List;
 
 /** The routes that rebalance and restart services, and report the progress. */
 final class TaskMoveRoutes {
@@ -31,14 +25,14 @@ final class TaskMoveRoutes {
     for (int i = 0; i < request.getServiceIdsCount(); i++) {
       request.setServiceIds(i, swarm.service(request.getServiceIds(i), false).getId());
     }
-    apiExchange.reply(200, json(stub().rebalance(request.build())));
+    apiExchange.reply(200, TaskMoveJsonMappings.PLAN.write(stub().rebalance(request.build())));
   }
 
   void restart(ApiExchange apiExchange) throws IOException {
     RestartServiceRequest.Builder request =
         RestartServiceRequest.newBuilder().setServiceId(serviceId(apiExchange));
     apiExchange.parameter("node").ifPresent(node -> request.setNodeId(swarm.node(node).getId()));
-    apiExchange.reply(200, json(stub().restartService(request.build())));
+    apiExchange.reply(200, TaskMoveJsonMappings.PLAN.write(stub().restartService(request.build())));
   }
 
   void progress(ApiExchange apiExchange) throws IOException {
@@ -46,11 +40,7 @@ final class TaskMoveRoutes {
         ListMovesRequest.newBuilder().setSinceMillis(since(apiExchange));
     String service = serviceId(apiExchange);
     ListMovesResponse progress = stub().listMoves(request.setServiceId(service).build());
-    ObjectNode out = JsonNodeFactory.instance.objectNode();
-    out.put("Remaining", progress.getRemaining());
-    add(progress.getActiveList(), out.putArray("Active"));
-    progress.getFailuresList().forEach(out.putArray("Failures")::add);
-    apiExchange.reply(200, out);
+    apiExchange.reply(200, TaskMoveJsonMappings.PROGRESS.write(progress));
   }
 
   private String serviceId(ApiExchange apiExchange) {
@@ -69,34 +59,5 @@ final class TaskMoveRoutes {
 
   private TaskMovesBlockingStub stub() {
     return swarm.stub(TaskMovesGrpc::newBlockingStub);
-  }
-
-  private static ObjectNode json(MovePlan plan) {
-    ObjectNode out = JsonNodeFactory.instance.objectNode();
-    add(plan.getMovesList(), out.putArray("Moves"));
-    ArrayNode skipped = out.putArray("Skipped");
-    plan.getSkippedList()
-        .forEach(
-            each ->
-                skipped
-                    .addObject()
-                    .put("Service", each.getService())
-                    .put("Reason", each.getReason()));
-    return out.put("StartedAtMillis", plan.getStartedAtMillis());
-  }
-
-  private static void add(List<TaskMove> moves, ArrayNode out) {
-    for (TaskMove move : moves) {
-      ObjectNode json =
-          out.addObject()
-              .put("ServiceID", move.getServiceId())
-              .put("TaskID", move.getTaskId())
-              .put("Name", move.getName())
-              .put("From", move.getFromNode())
-              .put("To", move.getToNode());
-      if (!move.getStatus().isEmpty()) {
-        json.put("Status", move.getStatus());
-      }
-    }
   }
 }
