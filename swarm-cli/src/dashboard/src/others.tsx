@@ -1,5 +1,6 @@
 import { useState } from "preact/hooks";
 import { Empty, Labels, Link, Rows, Search, useClock, useSwarm } from "./parts";
+import { LastDeploy } from "./progress";
 import { Revisions } from "./revisions";
 import { ServiceRow } from "./services";
 import { nodeName, serviceName, swarm } from "./swarm";
@@ -26,6 +27,7 @@ export function Stacks() {
             <h2>
               {stack} <span class="dim">{count(of.length, "service")}</span>
             </h2>
+            <LastDeploy stack={stack} />
             <ul class="rows">
               {of.sort(byName).map((service) => (
                 <li key={service.ID}>

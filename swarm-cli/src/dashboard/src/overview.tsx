@@ -1,6 +1,7 @@
 import { memo } from "preact/compat";
 import { NodeTag } from "./nodes";
 import { Empty, Link, useClock, useSwarm } from "./parts";
+import { ServiceProgress } from "./progress";
 import { ServiceRow } from "./services";
 import { nodeName, serviceName, swarm } from "./swarm";
 import type { Node, Service, Task } from "./types";
@@ -95,7 +96,7 @@ function Health() {
         name="Services"
         value={`${met}/${tallies.length}`}
         warn={met < tallies.length}
-        note={met < tallies.length ? `${tallies.length - met} missing tasks` : "all converged"}
+        note={met < tallies.length ? `${tallies.length - met} missing tasks` : "no missing tasks"}
       />
       <Figure
         name="Tasks running"
@@ -270,7 +271,9 @@ function Updates({ of }: { of: Service[] }) {
             <i class="cell starting" aria-hidden="true" />
             <div>
               <Link to={`services/${service.ID}`}>{service.Spec.Name}</Link>
-              <p class="why">{service.UpdateStatus?.Message}</p>
+              <p class="why">
+                <ServiceProgress service={service} />
+              </p>
             </div>
           </li>
         ))}

@@ -2,6 +2,7 @@ import { useState } from "preact/hooks";
 import { force, removeService, rollback, scale, updateImage } from "./actions";
 import { Logs } from "./logs";
 import { Empty, Facts, Labels, Link, Rows, Search, useClock, useSwarm } from "./parts";
+import { ServiceProgress } from "./progress";
 import { Spec } from "./spec";
 import { nodeName, swarm } from "./swarm";
 import { TaskRow } from "./tasks";
@@ -12,7 +13,6 @@ import {
   ago,
   alphabetic,
   byName,
-  isOver,
   isProcess,
   isUpdating,
   look,
@@ -60,23 +60,6 @@ export function Tally({ service }: { service: Service }) {
   );
 }
 
-function Progress({ service }: { service: Service }) {
-  if (!isUpdating(service)) return null;
-  const wanted = tasksOf(service).filter((task) => !isOver(task));
-  const begun = Date.parse(service.UpdateStatus?.StartedAt ?? "");
-  const fresh = wanted.filter((task) => task.created >= begun && look(task) === "running").length;
-  return (
-    <span class="progress">
-      <progress
-        aria-label={`Update of ${service.Spec.Name}`}
-        value={fresh}
-        max={Math.max(1, tally(service, wanted).wanted)}
-      />
-      <span class="dim">{service.UpdateStatus?.Message}</span>
-    </span>
-  );
-}
-
 export function ServiceRow({ service }: { service: Service }) {
   return (
     <div class="row service-row">
@@ -86,7 +69,7 @@ export function ServiceRow({ service }: { service: Service }) {
       </span>
       <Tally service={service} />
       {isUpdating(service) ? (
-        <Progress service={service} />
+        <ServiceProgress service={service} />
       ) : (
         <code class="dim clip">{program(service.Spec)}</code>
       )}
@@ -155,7 +138,7 @@ export function ServicePage({ id, tab = "tasks" }: { id: string; tab?: string })
         </div>
       </header>
       <MissingData service={spec.Name} />
-      <Progress service={service} />
+      <ServiceProgress service={service} />
       <Facts
         of={[
           [isProcess(spec) ? "Command" : "Image", <code>{program(spec)}</code>],

@@ -40,9 +40,10 @@ final class DashboardApiProxy {
   private static final List<AllowedRoute> ALLOWED =
       List.of(
           AllowedRoute.of("GET", "info|events|nodes|services|tasks|networks|secrets|configs"),
-          AllowedRoute.of("GET", "(services|tasks)/ID/logs"),
+          AllowedRoute.of("GET", "(services|tasks)/ID/logs|services/ID/progress"),
           AllowedRoute.of(
-              "GET", "swarm/(health|stats|volumes)|stacks/[A-Za-z0-9][A-Za-z0-9_.-]*/revisions"),
+              "GET",
+              "swarm/(health|stats|volumes)|stacks/[A-Za-z0-9][A-Za-z0-9_.-]*/(revisions|deploy)"),
           AllowedRoute.of("POST", "swarm/whatif"),
           AllowedRoute.of("POST", "(services|nodes)/ID/update"),
           AllowedRoute.of("DELETE", "services/ID"));

@@ -162,6 +162,7 @@ class DashboardServerTest {
     "GET, stacks/../revisions",
     "POST, stacks/shop/revisions",
     "POST, stacks/shop/rollback",
+    "POST, stacks/shop/deploy",
     "DELETE, stacks/shop/revisions",
     "POST, secrets/apply",
     "POST, containers/create",
@@ -172,6 +173,13 @@ class DashboardServerTest {
     int status = signedIn().with("Origin", origin()).send(method, "/api/" + path, "").status();
     assertTrue(status == 404 || status == 400, () -> "status " + status);
     assertEquals(List.of(), asked);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"/services/x/progress?rollback=true", "/stacks/shop/deploy"})
+  void progressRequestsAreProxied(String path) throws IOException {
+    var _ = signedIn().get("/api" + path);
+    assertEquals(List.of("GET " + path), asked.stream().map(String::strip).toList());
   }
 
   @Test
