@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.swarm.v1.DrainStatus;
 import dev.swarm.v1.DrainedTask;
 import dev.swarm.worker.api.InvalidRequestException;
+import dev.swarm.worker.api.SwarmException;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -59,6 +60,8 @@ class DrainsTest {
     assertThrows(
         InvalidRequestException.class,
         () -> drains.start("first", options.stopPinned().leaveVolumes()));
-    assertThrows(WaitTimeoutException.class, () -> drains.await("first", Duration.ofMillis(1)));
+    assertEquals(
+        "cannot wait for the drain of node first: its availability is not drain",
+        assertThrows(SwarmException.class, () -> drains.await("first", TIMEOUT)).getMessage());
   }
 }

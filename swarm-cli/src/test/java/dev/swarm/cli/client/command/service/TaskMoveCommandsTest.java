@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.swarm.cli.FakeDaemon;
 import dev.swarm.cli.client.command.CommandRunner;
 import dev.swarm.cli.client.command.CommandRunner.Outcome;
-import dev.swarm.cli.http.Json;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -75,7 +74,9 @@ class TaskMoveCommandsTest {
     assertEquals(
         List.of("POST /swarm/rebalance {\"DryRun\":true,\"Services\":[\"web\"]}"),
         outcome.requests().stream().map(Object::toString).toList());
-    assertEquals("b", Json.parse(outcome.out()).at("/Moves/0/To").asText());
+    assertEquals(
+        ("{'Moves':[" + MOVE + "]," + SKIPPED + ",'Problems':[]}\n").replace('\'', '"'),
+        outcome.out());
   }
 
   @Test
