@@ -63,7 +63,7 @@ final class ComposeEnvFileResolver {
 
   private Mapping withFile(Mapping all, Mapping file) throws IOException {
     Scalar name = file.scalar("path").orElseThrow();
-    Path path = folder.resolve(name.text());
+    Path path = ComposePathResolver.resolve(folder, name);
     boolean required = file.get("required").isEmpty() || file.on("required");
     if (!required && !Files.exists(path)) {
       return all;

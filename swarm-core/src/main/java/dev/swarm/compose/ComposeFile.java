@@ -3,19 +3,19 @@ package dev.swarm.compose;
 import dev.swarm.core.PublicApi;
 import dev.swarm.core.deploy.StackNamespace;
 import dev.swarm.core.deploy.StackSource;
-import dev.swarm.core.port.Reason;
 import dev.swarm.v1.StackSpec;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
 /**
  * One or more Compose files, merged and validated as {@code swarm stack deploy} does. Relative
- * paths in them are resolved against the directory of the first file. All methods throw {@link
- * ComposeError} if a file is invalid.
+ * paths in them are resolved against the directory of the first file.
+ *
+ * <p>The {@code read} methods check syntax, keys and types. {@link #toSpec}, which a deploy or plan
+ * calls, checks the rest, such as references to networks. Both throw {@link ComposeError}.
  *
  * {@snippet :
  * swarm.stacks().deploy("shop", ComposeFile.read(Path.of("shop.yml"))).await(ofMinutes(5));
@@ -29,7 +29,11 @@ public final class ComposeFile implements StackSource {
     this.project = project;
   }
 
-  /** Reads a file, and substitutes this process's environment variables. */
+  /**
+   * Reads a file, and substitutes this process's environment variables.
+   *
+   * @throws IOException if the file cannot be read, is not text, or is larger than 4 MiB
+   */
   public static ComposeFile read(Path file) throws IOException {
     return read(List.of(file), System.getenv());
   }
@@ -38,6 +42,7 @@ public final class ComposeFile implements StackSource {
    * Reads files, of which later ones override earlier ones.
    *
    * @param variables the values for variables such as {@code $NAME}, instead of the environment
+   * @throws IOException if a file cannot be read, is not text, or is larger than 4 MiB
    * @throws IllegalArgumentException if there is no file
    */
   public static ComposeFile read(List<Path> files, Map<String, String> variables)
@@ -51,15 +56,17 @@ public final class ComposeFile implements StackSource {
 
   /**
    * Reads one file from a stream, such as a resource. Paths are relative to the working directory.
+   * Messages call the file {@code stdin}. The caller closes the stream.
    */
   public static ComposeFile read(InputStream in, Map<String, String> variables) throws IOException {
     return ComposeProject.load(List.of(ComposeProject.STDIN), in, variables, true).file();
   }
 
   /**
-   * {@inheritDoc} Reads the files of its secrets and configs.
+   * {@inheritDoc} Reads the files of its secrets and configs on each call.
    *
    * @param ordered whether {@code depends_on} applies
+   * @throws ComposeError if the stack is invalid, or the file of a secret or config cannot be read
    * @throws IllegalArgumentException if the stack's name is invalid
    */
   @Override
@@ -71,11 +78,7 @@ public final class ComposeFile implements StackSource {
     if (ordered) {
       new ServiceDependencies(project, namespace).addTo(spec);
     }
-    try {
-      new ComposeObjectConverter(project, namespace).addObjects(spec);
-    } catch (IOException e) {
-      throw new UncheckedIOException(Reason.of(e), e);
-    }
+    new ComposeObjectConverter(project, namespace).addObjects(spec);
     return spec.build();
   }
 

@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Merges an override Compose file into a base file. Mappings are merged by key and scalars are
@@ -67,11 +68,11 @@ final class ComposeFileMerger {
 
   private static List<YamlValue> items(String keyField, Sequence base, Sequence over) {
     List<YamlValue> items = new ArrayList<>();
+    Set<String> overridden =
+        over.items().stream().map(item -> key(keyField, item)).collect(Collectors.toSet());
     for (YamlValue item : base.items()) {
       String key = key(keyField, item);
-      boolean replaced =
-          !key.isEmpty() && over.items().stream().anyMatch(o -> key(keyField, o).equals(key));
-      if (!replaced) {
+      if (key.isEmpty() || !overridden.contains(key)) {
         items.add(item);
       }
     }

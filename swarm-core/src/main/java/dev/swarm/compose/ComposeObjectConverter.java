@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.swarm.compose.YamlValue.Mapping;
 import dev.swarm.compose.YamlValue.Scalar;
 import dev.swarm.core.deploy.StackNamespace;
+import dev.swarm.core.port.Reason;
 import dev.swarm.v1.StackSpec;
 import docker.swarmkit.v1.Annotations;
 import docker.swarmkit.v1.ConfigSpec;
@@ -31,8 +32,8 @@ record ComposeObjectConverter(ComposeProject project, StackNamespace stack) {
   private static final int SECRET_KIB = 500;
   private static final int CONFIG_KIB = 1000;
 
-  void addObjects(StackSpec.Builder spec) throws IOException {
-    for (String name : own("networks", usedNetworks())) {
+  void addObjects(StackSpec.Builder spec) {
+    for (String name : own("networks", usedNetworks(project.services()))) {
       spec.addNetworks(
           network(project.tree().child("networks").child(name))
               .setAnnotations(annotations("networks", name)));
@@ -73,9 +74,9 @@ record ComposeObjectConverter(ComposeProject project, StackNamespace stack) {
         .putAllLabels(stack.labelled(object.map("labels")));
   }
 
-  private Set<String> usedNetworks() {
+  static Set<String> usedNetworks(Mapping services) {
     Set<String> names = new LinkedHashSet<>();
-    for (YamlValue service : project.services().entries().values()) {
+    for (YamlValue service : services.entries().values()) {
       if (!ComposeProcessSpecConverter.isProcess((Mapping) service)) {
         Set<String> own = ((Mapping) service).child("networks").entries().keySet();
         names.addAll(own.isEmpty() ? Set.of(DEFAULT_NETWORK) : own);
@@ -111,7 +112,7 @@ record ComposeObjectConverter(ComposeProject project, StackNamespace stack) {
     return object.text("template_driver").map(name -> Driver.newBuilder().setName(name).build());
   }
 
-  private ByteString data(Mapping object, String noun, int kibibytes) throws IOException {
+  private ByteString data(Mapping object, String noun, int kibibytes) {
     if (Stream.of("file", "environment", "content")
             .filter(source -> object.get(source).isPresent())
             .count()
@@ -144,13 +145,15 @@ record ComposeObjectConverter(ComposeProject project, StackNamespace stack) {
     return value;
   }
 
-  private static ByteString file(Scalar name, int bytesMax) throws IOException {
+  private static ByteString file(Scalar name, int bytesMax) {
     try (InputStream in = Files.newInputStream(Path.of(name.text()))) {
       return ByteString.copyFrom(in.readNBytes(bytesMax));
     } catch (NoSuchFileException e) {
       throw name.place().error("open " + e.getFile() + ": no such file or directory");
     } catch (AccessDeniedException e) {
       throw name.place().error("open " + e.getFile() + ": permission denied");
+    } catch (IOException e) {
+      throw name.place().error("cannot read " + name.text() + ": " + Reason.of(e));
     }
   }
 }

@@ -3,6 +3,8 @@ package dev.swarm.compose;
 import dev.swarm.compose.YamlValue.Mapping;
 import dev.swarm.compose.YamlValue.Scalar;
 import dev.swarm.compose.YamlValue.Sequence;
+import dev.swarm.host.TextFileReader;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -47,7 +49,7 @@ record ComposePathResolver(Path folder, Map<String, String> variables) {
       return home + source.substring(1);
     }
     boolean absolute = source.isEmpty() || source.matches("/.*|[a-zA-Z]:[\\\\/].*|\\\\\\\\.*");
-    return absolute ? source : folder.resolve(source).normalize().toString();
+    return absolute ? source : resolve(folder, scalar).normalize().toString();
   }
 
   /**
@@ -61,8 +63,17 @@ record ComposePathResolver(Path folder, Map<String, String> variables) {
             file ->
                 object.with(
                     "file",
-                    Scalar.text(file.place(), folder.resolve(file.text()).normalize().toString())))
+                    Scalar.text(file.place(), resolve(folder, file).normalize().toString())))
         .orElse(object);
+  }
+
+  /** Resolves a path, and reports the position of one that the system cannot represent. */
+  static Path resolve(Path folder, Scalar path) {
+    try {
+      return folder.resolve(path.text());
+    } catch (InvalidPathException e) {
+      throw path.place().error(TextFileReader.explain(e));
+    }
   }
 
   static Mapping each(Mapping file, String section, UnaryOperator<Mapping> change) {

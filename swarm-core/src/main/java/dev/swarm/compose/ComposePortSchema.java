@@ -15,6 +15,9 @@ final class ComposePortSchema {
 
   private static final int PORT_MAX = 65535;
 
+  /** Limits the expansion of ranges. The managers reject a spec with far fewer ports. */
+  private static final int PORTS_MAX = 3 * PORT_MAX;
+
   private static final YamlMappingSchema LONG =
       new YamlMappingSchema()
           .field("target", ComposePortSchema::number)
@@ -36,6 +39,9 @@ final class ComposePortSchema {
         ports.add(longSyntax(item, composeWarnings));
       } else {
         ports.addAll(shortSyntax((Scalar) ComposeValueSchemas.TEXT.read(item, composeWarnings)));
+      }
+      if (ports.size() > PORTS_MAX) {
+        throw item.place().error("the service has too many ports; publish smaller ranges");
       }
     }
     return new Sequence(list.place(), ports);

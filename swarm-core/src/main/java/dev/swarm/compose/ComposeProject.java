@@ -25,15 +25,15 @@ public final class ComposeProject {
   private ComposeProject(
       Mapping tree, Map<String, String> variables, Path folder, ComposeWarnings composeWarnings) {
     this.tree = tree;
-    this.variables = variables;
+    this.variables = Map.copyOf(variables);
     for (String name : serviceNames()) {
       optionLabels.put(
           name,
           ComposeContainerOptionConverter.labels(services().child(name), folder, composeWarnings));
     }
-    for (YamlValue network : tree.child("networks").entries().values()) {
-      if (network instanceof Mapping keys
-          && keys.text("enable_ipv4").equals(Optional.of("false"))) {
+    for (String name : ComposeObjectConverter.usedNetworks(services())) {
+      Mapping keys = tree.child("networks").child(name);
+      if (!keys.on("external") && keys.text("enable_ipv4").equals(Optional.of("false"))) {
         composeWarnings.warn(
             "Ignoring "
                 + keys.place().describe("enable_ipv4: a swarm-scoped network always has IPv4"));

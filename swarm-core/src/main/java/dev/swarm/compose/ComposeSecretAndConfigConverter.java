@@ -38,6 +38,11 @@ record ComposeSecretAndConfigConverter(ComposeProject project, StackNamespace st
           .place()
           .error("invalid credential spec: only one of config, file and registry can be given");
     }
+    for (YamlValue value : credentials.entries().values()) {
+      if (value instanceof Scalar given && given.text().isEmpty()) {
+        throw given.place().error("cannot be empty");
+      }
+    }
     Privileges.Builder privileges = container.getPrivilegesBuilder();
     credentials.text("file").ifPresent(file -> privileges.getCredentialSpecBuilder().setFile(file));
     credentials

@@ -112,6 +112,9 @@ public final class ServiceDependencies {
   }
 
   private void add(StackService.Builder into, String name, Goal goal, SourcePosition position) {
+    if (!services.entries().containsKey(name)) {
+      throw position.error("undefined service \"" + name + "\"; declare it under \"services:\"");
+    }
     into.addAfterBuilder().setService(stack.scope(name)).setGoal(goal);
     positions.put(List.of(into.getSpec().getAnnotations().getName(), stack.scope(name)), position);
   }
