@@ -1,9 +1,8 @@
-package dev.swarm.cli.client.command.compose;
+package dev.swarm.compose;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.swarm.compose.ComposeProject;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

@@ -1,15 +1,17 @@
-package dev.swarm.cli.client.command.compose;
+package dev.swarm.compose;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.stream.Collectors.toMap;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.swarm.compose.ComposeError;
-import dev.swarm.compose.ComposeProject;
-import dev.swarm.compose.ServiceDependencies;
-import dev.swarm.compose.ServiceDependencies.Condition;
-import dev.swarm.compose.ServiceDependencies.Stage;
+import dev.swarm.core.deploy.DeployOrder;
+import dev.swarm.core.deploy.DeployOrder.Stage;
+import dev.swarm.core.deploy.StackNamespace;
+import dev.swarm.v1.Dependency;
+import dev.swarm.v1.ServiceProgressRequest.Goal;
+import dev.swarm.v1.StackSpec;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.List;
@@ -29,19 +31,34 @@ class ServiceDependenciesTest {
     String file =
         """
         services:
-          web: {depends_on: [api, db]}
-          api: {depends_on: {db: {condition: service_healthy}, gone: {required: false}}}
-          cron: {depends_on: {db: }}
+          web: {image: x, depends_on: [api, db]}
+          api: {image: x, depends_on: {db: {condition: service_healthy}, gone: {required: false}}}
+          cron: {image: x, depends_on: {db: }}
           db: {image: db}
         """;
+    StackSpec spec = project(file).file().toSpec("app", true);
+    List<Stage> stages = DeployOrder.stages(new StackNamespace("app"), spec.getServicesList());
+
+    assertEquals(
+        List.of(List.of("app_db"), List.of("app_api", "app_cron"), List.of("app_web")),
+        stages.stream()
+            .map(
+                stage ->
+                    stage.services().stream()
+                        .map(each -> each.getSpec().getAnnotations().getName())
+                        .toList())
+            .toList());
     assertEquals(
         List.of(
-            new Stage(Map.of(), List.of("db")),
-            new Stage(Map.of("db", Condition.SERVICE_HEALTHY), List.of("api", "cron")),
-            new Stage(
-                Map.of("api", Condition.SERVICE_STARTED, "db", Condition.SERVICE_STARTED),
-                List.of("web"))),
-        ServiceDependencies.stages(project(file)));
+            Map.of(),
+            Map.of("app_db", Goal.CONVERGED),
+            Map.of("app_api", Goal.STARTED, "app_db", Goal.STARTED)),
+        stages.stream()
+            .map(
+                stage ->
+                    stage.after().stream()
+                        .collect(toMap(Dependency::getService, Dependency::getGoal)))
+            .toList());
   }
 
   @Test
@@ -50,16 +67,17 @@ class ServiceDependenciesTest {
         project(
             """
             services:
-              web: {depends_on: [a]}
-              a: {depends_on: [b]}
+              web: {image: x, depends_on: [a]}
+              a: {image: x, depends_on: [b]}
               b:
                 depends_on:
                   a: {condition: service_healthy}
+                image: x
             """);
     assertEquals(
         "stdin:6:7: services.b.depends_on.a: dependency cycle: a -> b -> a; remove one of these"
             + " dependencies",
-        assertThrows(ComposeError.class, () -> ServiceDependencies.stages(project)).getMessage());
+        assertThrows(ComposeError.class, () -> project.file().toSpec("app", true)).getMessage());
   }
 
   @ParameterizedTest
@@ -67,7 +85,7 @@ class ServiceDependenciesTest {
       delimiter = '|',
       value = {
         "[a] | dependency cycle: a -> a",
-        "[c] | undefined service \"c\"",
+        "[c] | undefined service \"c\"; declare it under \"services:\"",
         "b | must be a list or a mapping",
         "[[b]] | must be a service name",
         "{b: {condition: up}} | must be service_started, service_healthy or",
@@ -77,9 +95,10 @@ class ServiceDependenciesTest {
   void invalidDependencyIsRejectedOnlyWhenOrdering(String dependsOn, String error)
       throws IOException {
     ComposeProject project =
-        project("services: {a: {depends_on: " + dependsOn + "}, b: {image: b}}");
+        project("services: {a: {image: x, depends_on: " + dependsOn + "}, b: {image: b}}");
+    assertEquals(0, project.file().toSpec("app", false).getServices(0).getAfterCount());
     String message =
-        assertThrows(ComposeError.class, () -> ServiceDependencies.stages(project)).getMessage();
+        assertThrows(ComposeError.class, () -> project.file().toSpec("app", true)).getMessage();
     assertTrue(
         message != null && message.startsWith("stdin:1:") && message.contains(error), message);
   }
