@@ -1,5 +1,6 @@
 package dev.swarm.cli.sim;
 
+import dev.swarm.core.deploy.DeployController;
 import dev.swarm.core.loop.Rules;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.orchestrator.ServiceController.ServiceKey;
@@ -98,6 +99,13 @@ final class ExceptionInjector {
         // The simulated services do not opt in to rebalancing, so nothing else wakes these keys.
         if (keys.equals(Optional.of(RebalanceKey.class))) {
           delta.services().forEach(changed -> wake.accept(new RebalanceKey(changed.latest().id())));
+        }
+        // Nor do they belong to a stack.
+        if (keys.equals(Optional.of(DeployController.StackKey.class))) {
+          delta
+              .services()
+              .forEach(
+                  changed -> wake.accept(new DeployController.StackKey(changed.latest().name())));
         }
       }
 

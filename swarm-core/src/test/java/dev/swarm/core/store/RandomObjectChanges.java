@@ -2,6 +2,8 @@ package dev.swarm.core.store;
 
 import com.google.protobuf.ByteString;
 import dev.swarm.core.model.Config;
+import dev.swarm.core.model.Deploy;
+import dev.swarm.core.model.DeployPart;
 import dev.swarm.core.model.Invitation;
 import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.NodeId;
@@ -12,7 +14,10 @@ import dev.swarm.core.model.VolumeOperation.Phase;
 import dev.swarm.core.model.VolumeWriter;
 import dev.swarm.v1.DataKind;
 import dev.swarm.v1.DataVersion;
+import dev.swarm.v1.DeployStep;
+import dev.swarm.v1.Deployment;
 import dev.swarm.v1.StackRevision;
+import dev.swarm.v1.StackSpec;
 import docker.swarmkit.v1.NodeRole;
 import docker.swarmkit.v1.NodeSpec;
 import java.time.Instant;
@@ -39,6 +44,16 @@ final class RandomObjectChanges {
         VolumeOperation.of(id, List.of(id), copy.node(), new NodeId("n2"), Phase.COPYING)
             .nextAttempt()
             .in(Phase.values()[dice.nextInt(Phase.values().length)], "why");
+    Deploy deploy =
+        new Deploy(
+            Meta.NONE,
+            Deployment.newBuilder()
+                .setStack(id)
+                .setStateValue(dice.nextInt(6))
+                .addPending(DeployStep.newBuilder().setName("web"))
+                .build());
+    StackSpec.Builder object = StackSpec.newBuilder();
+    object.addSecretsBuilder().setData(ByteString.copyFromUtf8("value" + dice.nextInt(2)));
     List<Change> changes =
         List.of(
             put ? new Change.PutSecret(secret(id, dice)) : new Change.RemoveSecret(id),
@@ -57,6 +72,13 @@ final class RandomObjectChanges {
             put
                 ? new Change.Put<>(StoredKinds.VOLUME_OPERATIONS, move)
                 : new Change.Remove(StoredKinds.VOLUME_OPERATIONS, id),
+            put
+                ? new Change.Put<>(StoredKinds.DEPLOYS, deploy)
+                : new Change.Remove(StoredKinds.DEPLOYS, id),
+            put
+                ? new Change.Put<>(
+                    StoredKinds.DEPLOY_PARTS, new DeployPart(id, Meta.NONE, "shop", object.build()))
+                : new Change.Remove(StoredKinds.DEPLOY_PARTS, id),
             new Change.SetDataVersion(
                 dice.nextBoolean() ? DataKind.DATA_KIND_SECRET : DataKind.DATA_KIND_CONFIG,
                 id,
