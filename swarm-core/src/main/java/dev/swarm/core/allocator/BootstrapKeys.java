@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.swarm.core.model.Cause;
 import dev.swarm.core.model.Cluster;
 import dev.swarm.core.plan.Command;
+import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Plan;
 import dev.swarm.core.port.IdSource;
 import dev.swarm.core.store.Change;
@@ -74,9 +75,10 @@ public final class BootstrapKeys {
         .reduce(cluster.getEncryptionKeyLamportClock(), Math::max);
   }
 
-  private static List<Change> rotate(Snapshot snapshot, Instant now, IdSource ids) {
+  private static List<Change> rotate(Snapshot snapshot, Decision.Context context) {
     return snapshot.cluster().stream()
-        .<Change>map(cluster -> new Change.PutCluster(rotate(cluster, now, ids)))
+        .<Change>map(
+            cluster -> new Change.PutCluster(rotate(cluster, context.now(), context.ids())))
         .toList();
   }
 

@@ -138,13 +138,13 @@ public final class DeployControl {
             .build();
     StagedCluster cluster = new StagedCluster(stack, draft, context);
     // The controller applies a stack whose changes need several Raft entries.
-    if (!trial.isFull() && !isLarge(request)) {
+    if (!isLarge(request) && !trial.isFull()) {
       deploy =
           DeployRun.advance(deploy, cluster, run::part, context.now()).status().getDeployment();
     }
     List<Change> changes = new ArrayList<>(cluster.changes());
     for (String key : StoredDeploys.neededKeys(deploy)) {
-      if (StoredDeploys.part(draft, deploy, key).isEmpty()) {
+      if (!StoredDeploys.part(draft, deploy, key).equals(run.part(key))) {
         changes.add(StoredDeploys.putPart(stack, deploy.getId(), key, run.part(key).orElseThrow()));
       }
     }

@@ -7,21 +7,24 @@ import dev.swarm.core.model.Deploy;
 import dev.swarm.core.model.DeployPart;
 import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.Service;
+import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.plan.Command;
 import dev.swarm.core.plan.Controller;
-import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Key;
 import dev.swarm.core.plan.Plan;
+import dev.swarm.core.spec.ServiceMode;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
 import dev.swarm.core.store.Table;
 import dev.swarm.v1.Deployment;
+import dev.swarm.v1.ServiceProgress;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -31,6 +34,14 @@ import java.util.stream.Stream;
 public final class DeployController implements Controller<StackKey> {
   /** How long uploaded objects wait for their deploy, and a removed stack's deploy is kept. */
   static final Duration RETENTION = Duration.ofMinutes(10);
+
+  /**
+   * Above this product of a deploy's steps and a service's replicas, the deploy polls the service.
+   */
+  private static final int WATCHED_MAX = 500;
+
+  private static final Duration POLL_MIN = Duration.ofMillis(200);
+  private static final Duration POLL_PER_REPLICA = Duration.ofNanos(50_000);
 
   /** The work queue key for the deploy of one stack. */
   public record StackKey(String stack) implements Key {
@@ -68,20 +79,22 @@ public final class DeployController implements Controller<StackKey> {
         .of(StoredKinds.DEPLOYS)
         .forEach(deploy -> wake.accept(new StackKey(deploy.latest().id())));
     for (Delta.Changed<Service> service : delta.services()) {
-      Stream.concat(service.before().stream(), service.after().stream())
-          .map(each -> StackMembers.stackOf(each.spec().getAnnotations()))
+      service.before().ifPresent(before -> wakeIfWatched(now, before, wake));
+      service.after().ifPresent(after -> wakeIfWatched(now, after, wake));
+      // A finished deploy is removed after the stack's last service.
+      service
+          .before()
+          .map(DeployController::stackOf)
+          .filter(
+              stack -> !service.after().map(DeployController::stackOf).equals(Optional.of(stack)))
           .filter(deploys::contains)
           .map(StackKey::new)
-          .forEach(wake);
+          .ifPresent(wake);
     }
     for (Delta.Changed<Task> task : delta.tasks()) {
       Service service = now.services().get(task.latest().serviceId());
-      Deploy deploy =
-          service == null
-              ? null
-              : deploys.get(StackMembers.stackOf(service.spec().getAnnotations()));
-      if (deploy != null && DeployReport.isActive(deploy.deployment())) {
-        wake.accept(new StackKey(deploy.id()));
+      if (service != null) {
+        wakeIfWatched(now, service, wake);
       }
     }
     if (delta.nodes().stream().anyMatch(Delta::concernsTasks)) {
@@ -92,6 +105,33 @@ public final class DeployController implements Controller<StackKey> {
           .map(StackKey::new)
           .forEach(wake);
     }
+  }
+
+  private static void wakeIfWatched(
+      Snapshot now, Service service, Consumer<? super StackKey> wake) {
+    Deploy deploy = now.table(StoredKinds.DEPLOYS).get(stackOf(service));
+    if (deploy != null
+        && DeployReport.isActive(deploy.deployment())
+        && !isPolled(now, deploy.deployment(), service)) {
+      wake.accept(new StackKey(deploy.id()));
+    }
+  }
+
+  /**
+   * A pass reads all awaited tasks, so a large deploy must not run whenever one of them changes.
+   */
+  private static boolean isPolled(Snapshot snapshot, Deployment deploy, Service service) {
+    long replicas =
+        switch (service.mode()) {
+          case ServiceMode.Replicated(int count) -> count;
+          case ServiceMode.ReplicatedJob job -> job.completions();
+          case ServiceMode.Global _, ServiceMode.GlobalJob _ -> snapshot.nodes().size();
+        };
+    return Math.max(1, replicas) * (deploy.getDoneCount() + deploy.getPendingCount()) > WATCHED_MAX;
+  }
+
+  private static String stackOf(Service service) {
+    return StackMembers.stackOf(service.spec().getAnnotations());
   }
 
   @Override
@@ -116,7 +156,7 @@ public final class DeployController implements Controller<StackKey> {
     Deployment deploy = stored.get().deployment();
     if (DeployReport.isActive(deploy)) {
       advance(snapshot, deploy, now, plan);
-    } else if (StackMembers.services(snapshot, key.stack()).isEmpty()) {
+    } else if (snapshot.services().stream().noneMatch(each -> stackOf(each).equals(key.stack()))) {
       expire(stored.get().meta(), new Change.Remove(StoredKinds.DEPLOYS, key.stack()), now, plan);
     }
     return plan.build();
@@ -140,14 +180,21 @@ public final class DeployController implements Controller<StackKey> {
             new StagedCluster(deploy.getStack(), snapshot, StoredDeploys.trial(snapshot, now)),
             now);
     plan.wakeAt(trial.wakeAt());
+    List<ServiceProgress> awaited = trial.status().getServicesList();
+    if (awaited.stream()
+        .flatMap(each -> snapshot.services().find(new ServiceId(each.getServiceId())).stream())
+        .anyMatch(service -> isPolled(snapshot, deploy, service))) {
+      long replicas = awaited.stream().mapToLong(ServiceProgress::getTotal).sum();
+      plan.wakeAt(
+          now.plus(POLL_MIN)
+              .plus(POLL_PER_REPLICA.multipliedBy(Math.min(replicas, snapshot.tasks().size()))));
+    }
     if (!trial.status().getDeployment().equals(deploy)) {
       plan.add(
           new Command.Draw(
-              (draft, at, ids) -> {
-                StagedCluster cluster =
-                    new StagedCluster(
-                        deploy.getStack(), draft, new Decision.Context(at, draft.index() + 1, ids));
-                Deployment next = run(deploy, cluster, at).status().getDeployment();
+              (draft, context) -> {
+                StagedCluster cluster = new StagedCluster(deploy.getStack(), draft, context);
+                Deployment next = run(deploy, cluster, context.now()).status().getDeployment();
                 return Stream.concat(
                         cluster.changes().stream(),
                         StoredDeploys.replace(draft, deploy.getStack(), Optional.of(next)).stream())

@@ -98,7 +98,7 @@ public final class DeployRun {
     if (next.getKind() == Kind.WAIT || next.getKind() == Kind.CONVERGE) {
       return await(next.getKind() == Kind.WAIT);
     }
-    if (next.getKind() == Kind.RESTORE && !hasCome(Durations.toJava(deploy.getTimedFrom()))) {
+    if (next.getKind() == Kind.RESTORE && !mayRestore()) {
       return false;
     }
     try {
@@ -113,6 +113,19 @@ public final class DeployRun {
                   .build()));
       return false;
     }
+  }
+
+  /** Another client may have changed or removed the stack since the deploy failed. */
+  private boolean mayRestore() {
+    if (!hasCome(Durations.toJava(deploy.getTimedFrom()))) {
+      return false;
+    }
+    Optional<String> obstacle = obstacleToRollback();
+    if (obstacle.isPresent()) {
+      deploy.addWarnings(obstacle.get());
+      end(false);
+    }
+    return obstacle.isEmpty();
   }
 
   private boolean await(boolean forDependencies) {

@@ -1,5 +1,7 @@
 package dev.swarm.core.deploy;
 
+import static java.util.function.Predicate.not;
+
 import dev.swarm.core.control.service.PortHandover;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.plan.Rejection;
@@ -12,16 +14,20 @@ import dev.swarm.v1.DeployStep.Kind;
 import dev.swarm.v1.Deployment;
 import dev.swarm.v1.StackPlan;
 import dev.swarm.v1.StackSpec;
+import docker.swarmkit.v1.PortConfig;
 import docker.swarmkit.v1.ServiceSpec;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -37,6 +43,7 @@ public final class DryRun {
   private final Map<String, Service> before = new LinkedHashMap<>();
   private final Map<String, ServiceSpec> wanted = new LinkedHashMap<>();
   private final List<DeployOrder.Stage> stages;
+  private final Set<Dependency> awaited = new HashSet<>();
   private final List<DeployStep> steps = new ArrayList<>();
   private final Map<DeployStep, Rejection> rejected = new LinkedHashMap<>();
 
@@ -72,20 +79,26 @@ public final class DryRun {
         before.values().stream()
             .filter(service -> request.getPrune() && !wanted.containsKey(service.name()))
             .toList();
-    List<Service> last = pruned.stream().filter(this::isRemovedLast).toList();
+    List<DeployStep> handovers = handovers();
+    List<String> last = removedLast(pruned, handovers);
     run(Kind.BASELINE, request.getStack());
     pruned.stream()
-        .filter(service -> !last.contains(service))
-        .forEach(service -> run(Kind.PRUNE, service.name()));
+        .map(Service::name)
+        .filter(not(Set.copyOf(last)::contains))
+        .forEach(name -> run(Kind.PRUNE, name));
     for (StackSpec part : parts.values()) {
       part.getNetworksList().forEach(each -> run(Kind.NETWORK, each.getAnnotations().getName()));
       part.getSecretsList().forEach(each -> run(Kind.SECRET, each.getAnnotations().getName()));
       part.getConfigsList().forEach(each -> run(Kind.CONFIG, each.getAnnotations().getName()));
     }
-    stages.forEach(this::runStage);
+    handovers.removeIf(
+        step ->
+            !wanted.containsKey(step.getName())
+                || PortHandover.conflict(spec(step.getName()), spec(step.getSuccessor())));
+    stages.forEach(stage -> runStage(stage, handovers));
     if (!last.isEmpty()) {
       run(Kind.CONVERGE, request.getStack());
-      last.forEach(service -> run(Kind.PRUNE, service.name()));
+      last.forEach(name -> run(Kind.PRUNE, name));
     }
     run(Kind.RECORD, request.getStack());
     if (last.isEmpty()) {
@@ -93,23 +106,57 @@ public final class DryRun {
     }
   }
 
+  /** Returns a step for each service that has a port that another asks for. */
+  private List<DeployStep> handovers() {
+    Map<Integer, List<Service>> owners = new HashMap<>();
+    for (Service owner : before.values()) {
+      for (PortConfig port : owner.endpoint().getPortsList()) {
+        owners.computeIfAbsent(port.getPublishedPort(), _ -> new ArrayList<>()).add(owner);
+      }
+    }
+    owners.remove(0);
+    List<DeployStep> handovers = new ArrayList<>();
+    wanted.forEach(
+        (name, spec) ->
+            spec.getEndpoint().getPortsList().stream()
+                .flatMap(port -> owners.getOrDefault(port.getPublishedPort(), List.of()).stream())
+                .filter(owner -> !owner.name().equals(name) && PortHandover.blocks(owner, spec))
+                .map(
+                    owner ->
+                        DeploySteps.of(Kind.RELEASE_PORTS, owner.name()).toBuilder()
+                            .setSuccessor(name)
+                            .build())
+                .distinct()
+                .forEach(handovers::add));
+    return handovers;
+  }
+
+  private ServiceSpec spec(String name) {
+    return wanted.getOrDefault(name, ServiceSpec.getDefaultInstance());
+  }
+
   /**
    * A rollback would create a pruned service again, on any node. A service with data therefore
    * stays until the deploy has succeeded, unless another takes over one of its ports or mounts.
    */
-  private boolean isRemovedLast(Service service) {
-    Set<String> storage = storage(service.spec());
-    return request.getRollbackOnFailure()
-        && !storage.isEmpty()
-        && wanted.entrySet().stream()
-            .allMatch(
-                other -> {
-                  Set<String> added = claims(other.getValue());
-                  Optional.ofNullable(before.get(other.getKey()))
-                      .ifPresent(old -> added.removeAll(claims(old.spec())));
-                  return Collections.disjoint(added, claims(service.spec()))
-                      && !PortHandover.blocks(service, other.getValue());
-                });
+  private List<String> removedLast(List<Service> pruned, List<DeployStep> handovers) {
+    if (pruned.isEmpty() || !request.getRollbackOnFailure()) {
+      return List.of();
+    }
+    Set<String> taken = new HashSet<>();
+    wanted.forEach(
+        (name, spec) -> {
+          Set<String> added = claims(spec);
+          Optional.ofNullable(before.get(name))
+              .ifPresent(old -> added.removeAll(claims(old.spec())));
+          taken.addAll(added);
+        });
+    Set<String> blocking = handovers.stream().map(DeployStep::getName).collect(Collectors.toSet());
+    return pruned.stream()
+        .filter(service -> !storage(service.spec()).isEmpty() && !blocking.contains(service.name()))
+        .filter(service -> Collections.disjoint(taken, claims(service.spec())))
+        .map(Service::name)
+        .toList();
   }
 
   private static Set<String> claims(ServiceSpec spec) {
@@ -128,34 +175,26 @@ public final class DryRun {
   }
 
   /** A rejected service is tried again, because its placement rules may need another's update. */
-  private void runStage(DeployOrder.Stage stage) {
+  private void runStage(DeployOrder.Stage stage, List<DeployStep> handovers) {
     for (Dependency dependency : stage.after()) {
-      run(
-          DeploySteps.of(Kind.WAIT, dependency.getService()).toBuilder()
-              .setGoal(dependency.getGoal())
-              .build());
+      // Waiting again in each later stage could make the list of steps exceed a Raft entry.
+      if (awaited.add(dependency)) {
+        run(
+            DeploySteps.of(Kind.WAIT, dependency.getService()).toBuilder()
+                .setGoal(dependency.getGoal())
+                .build());
+      }
     }
-    List<String> open = new ArrayList<>(stage.services().stream().map(StackParts::name).toList());
-    open.forEach(this::releasePortsFor);
+    Set<String> open =
+        new LinkedHashSet<>(stage.services().stream().map(StackParts::name).toList());
+    // A release after the owner's own update would remove a dynamic port from its final spec.
+    Predicate<DeployStep> due =
+        step -> open.contains(step.getName()) || open.contains(step.getSuccessor());
+    handovers.stream().filter(due).forEach(this::run);
+    handovers.removeIf(due);
     for (int left = Integer.MAX_VALUE; open.size() < left; ) {
       left = open.size();
       open.removeIf(name -> run(DeploySteps.of(Kind.SERVICE, name)));
-    }
-  }
-
-  private void releasePortsFor(String name) {
-    ServiceSpec successor = wanted.getOrDefault(name, ServiceSpec.getDefaultInstance());
-    for (Service owner : before.values()) {
-      ServiceSpec next = wanted.get(owner.name());
-      if (next != null
-          && PortHandover.blocks(owner, successor)
-          && !owner.name().equals(name)
-          && !PortHandover.conflict(next, successor)) {
-        run(
-            DeploySteps.of(Kind.RELEASE_PORTS, owner.name()).toBuilder()
-                .setSuccessor(name)
-                .build());
-      }
     }
   }
 

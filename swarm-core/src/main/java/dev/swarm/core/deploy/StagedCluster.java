@@ -19,6 +19,8 @@ import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Rejection.RejectedException;
+import dev.swarm.core.plan.Verdict;
+import dev.swarm.core.port.ReplicatedLog;
 import dev.swarm.core.progress.ServiceConvergence;
 import dev.swarm.core.spec.RescheduleDelay;
 import dev.swarm.core.store.Change;
@@ -51,15 +53,20 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Applies a deploy's steps to a private copy of the leader's state, with the usual requests. */
 final class StagedCluster implements StackCluster {
   /** Leaves room in a Raft entry for the largest step and for the deploy's own record. */
   private static final int BATCH_BYTES = 256 << 10;
 
+  /** A rollback is one step, and shares its Raft entry with a revision and the deploy's record. */
+  private static final int ROLLBACK_BYTES = ReplicatedLog.ENTRY_BYTES_MAX / 8 * 5;
+
   private final String stack;
   private final StagedChanges staged;
   private final Set<String> warnings = new LinkedHashSet<>();
+  private @Nullable List<RevisionSummary> history;
   private int measured;
   private int bytes;
 
@@ -134,6 +141,14 @@ final class StagedCluster implements StackCluster {
 
   @Override
   public List<RevisionSummary> history() {
+    // Each service may ask, and the deploy adds a revision only after the last.
+    if (history == null) {
+      history = listRevisions();
+    }
+    return history;
+  }
+
+  private List<RevisionSummary> listRevisions() {
     ListRevisionsRequest request = ListRevisionsRequest.newBuilder().setStack(stack).build();
     try {
       return staged
@@ -240,9 +255,20 @@ final class StagedCluster implements StackCluster {
 
   @Override
   public RollBackStackResponse rollBack(long revision) throws RejectedException {
-    return staged.submit(
+    Decision<RollBackStackResponse> rollback =
         StackRevisionControl.rollBack(
-            RollBackStackRequest.newBuilder().setStack(stack).setNumber(revision).build()));
+            RollBackStackRequest.newBuilder().setStack(stack).setNumber(revision).build());
+    return staged.submit(
+        (draft, context) -> {
+          Verdict<RollBackStackResponse> verdict = rollback.decide(draft, context);
+          return verdict instanceof Verdict.Accepted<?> accepted
+                  && bytesOf(accepted.changes()) > ROLLBACK_BYTES
+              ? Verdict.reject(
+                  Refuse.precondition(
+                      "its service specs are too large to restore together: deploy the previous"
+                          + " file instead"))
+              : verdict;
+        });
   }
 
   @Override
@@ -252,9 +278,12 @@ final class StagedCluster implements StackCluster {
 
   @Override
   public boolean isFull() {
-    bytes +=
-        EntryCodec.encode(featureLevel(), changes().subList(measured, changes().size())).bytes();
+    bytes += bytesOf(changes().subList(measured, changes().size()));
     measured = changes().size();
     return bytes > BATCH_BYTES;
+  }
+
+  private int bytesOf(List<Change> changes) {
+    return EntryCodec.encode(featureLevel(), changes).bytes();
   }
 }

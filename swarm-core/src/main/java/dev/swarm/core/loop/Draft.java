@@ -105,9 +105,10 @@ public final class Draft {
       return 0;
     }
     List<Change> made = new ArrayList<>(commands.size());
+    Decision.Context context = new Decision.Context(now, index(), ids);
     int[] ends = new int[commands.size()];
     for (int i = 0; i < ends.length; i++) {
-      commands.get(i).materialize(snapshot, now, ids, made::add);
+      commands.get(i).materialize(snapshot, context, made::add);
       ends[i] = made.size();
     }
     EntryCodec.Encoded encoded = encode(made);

@@ -101,10 +101,10 @@ public record VolumeDrain(Snapshot snapshot, NodeId node) {
 
   private Plan add(VolumeGroup group, NodeId destination, Phase phase, String message) {
     Command.Drawing drawing =
-        (state, _, ids) ->
+        (state, context) ->
             VolumeOperations.add(
                 state,
-                VolumeOperation.of(ids.next(), group.volumes(), node, destination, phase)
+                VolumeOperation.of(context.ids().next(), group.volumes(), node, destination, phase)
                     .in(phase, message));
     return Plan.builder().add(new Command.Draw(drawing, new Cause.Drained(node))).build();
   }

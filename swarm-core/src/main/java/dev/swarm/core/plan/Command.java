@@ -8,7 +8,6 @@ import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.TaskId;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.model.TaskStatus;
-import dev.swarm.core.port.IdSource;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
 import java.time.Instant;
@@ -55,10 +54,10 @@ public sealed interface Command {
    */
   record Draw(Drawing drawing, Cause cause) implements Command {}
 
-  /** Computes changes from the cluster state, the time and a source of random IDs. */
+  /** Computes changes from the cluster state and the Raft entry's time, index and random IDs. */
   @FunctionalInterface
   interface Drawing {
-    List<Change> draw(Snapshot snapshot, Instant now, IdSource ids);
+    List<Change> draw(Snapshot snapshot, Decision.Context context);
   }
 
   /**
@@ -68,8 +67,8 @@ public sealed interface Command {
    */
   record Placed(Create create, Change.AssignTask assign) implements Drawing {
     @Override
-    public List<Change> draw(Snapshot snapshot, Instant now, IdSource ids) {
-      TaskId id = new TaskId(ids.next());
+    public List<Change> draw(Snapshot snapshot, Decision.Context context) {
+      TaskId id = new TaskId(context.ids().next());
       return List.of(
           create.as(id),
           new Change.AssignTask(
@@ -78,11 +77,11 @@ public sealed interface Command {
   }
 
   /** Converts the command to changes, generating IDs for new objects. */
-  default void materialize(Snapshot snapshot, Instant now, IdSource ids, Consumer<Change> into) {
+  default void materialize(Snapshot snapshot, Decision.Context context, Consumer<Change> into) {
     switch (this) {
-      case Create create -> into.accept(create.as(new TaskId(ids.next())));
+      case Create create -> into.accept(create.as(new TaskId(context.ids().next())));
       case Make make -> into.accept(make.change());
-      case Draw draw -> draw.drawing().draw(snapshot, now, ids).forEach(into);
+      case Draw draw -> draw.drawing().draw(snapshot, context).forEach(into);
     }
   }
 

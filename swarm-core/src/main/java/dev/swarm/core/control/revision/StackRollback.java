@@ -110,7 +110,7 @@ final class StackRollback {
     }
   }
 
-  private Optional<Rejection> restore(Step step) {
+  private void releasePortsFor(Step step) {
     for (Step other : target.steps()) {
       staged
           .snapshot()
@@ -120,6 +120,12 @@ final class StackRollback {
               owner -> {
                 var _ = staged.update(owner, PortHandover.release(owner, step.spec()));
               });
+    }
+  }
+
+  private Optional<Rejection> restore(Step step) {
+    if (step.spec().getEndpoint().getPortsCount() > 0) {
+      releasePortsFor(step);
     }
     Optional<Service> live =
         step.service().flatMap(old -> staged.snapshot().services().find(old.id()));

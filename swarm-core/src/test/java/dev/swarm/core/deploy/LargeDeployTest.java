@@ -1,0 +1,149 @@
+package dev.swarm.core.deploy;
+
+import static dev.swarm.core.deploy.DeployFixture.*;
+import static dev.swarm.core.stage.ServiceSpecFixtures.*;
+import static org.junit.jupiter.api.Assertions.*;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.swarm.core.model.TaskState;
+import dev.swarm.core.model.TaskStatus;
+import dev.swarm.core.plan.Rejection.RejectedException;
+import dev.swarm.core.store.Change;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.v1.DeployRequest;
+import dev.swarm.v1.DeployStep;
+import dev.swarm.v1.Deployment.State;
+import dev.swarm.v1.ServiceProgressRequest.Goal;
+import docker.swarmkit.v1.ServiceSpec;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** Tests stacks with large or many objects. The fixture rejects a Raft entry above the limit. */
+class LargeDeployTest {
+  private final DeployFixture stack = new DeployFixture();
+
+  private static ServiceSpec padded(ServiceSpec spec, String letter, int kib) {
+    return with(
+        spec,
+        s -> {
+          for (int i = 0; i < kib / 10; i++) {
+            s.getTaskBuilder()
+                .getContainerBuilder()
+                .addEnv("V" + i + "=" + letter.repeat(10 << 10));
+          }
+        });
+  }
+
+  private DeployRequest.Builder huge(String letter) {
+    DeployRequest.Builder request = stack.request();
+    for (int i = 0; i < 6; i++) {
+      addSecret(request, "key" + i, letter.repeat(450 << 10));
+      request
+          .getSpecBuilder()
+          .addServicesBuilder()
+          .setSpec(padded(secret(spec("s" + i, letter), "key" + i), letter, 480));
+    }
+    return request;
+  }
+
+  private DeployRequest.Builder many(int count, IntFunction<ServiceSpec> spec) {
+    return stack.request(IntStream.range(0, count).mapToObj(spec).toArray(ServiceSpec[]::new));
+  }
+
+  @Test
+  void stackLargerThanARaftEntryIsCreatedAndUpdated() {
+    stack.deploy(huge("a"));
+    stack.start(huge("b"));
+    stack.cluster.failOver();
+    stack.finish(State.SUCCEEDED);
+    assertEquals(Collections.nCopies(6, "b"), List.copyOf(stack.images().values()));
+  }
+
+  @Test
+  void invalidStackUploadsNothing() {
+    DeployRequest.Builder request = huge("a");
+    request.getSpecBuilder().addServicesBuilder().setSpec(secret(spec("web", "one"), "missing"));
+    assertThrows(RejectedException.class, () -> stack.upload(request.build()));
+    assertEquals(0, stack.parts());
+  }
+
+  @Test
+  void abandonedUploadExpiresAlthoughTheLeaderChanges() throws RejectedException {
+    stack.upload(huge("a").build());
+    stack.cluster.failOver();
+    stack.cluster.advanceTime(DeployController.RETENTION.minusSeconds(1));
+    assertEquals(12, stack.parts());
+    stack.cluster.advanceTime(Duration.ofSeconds(1));
+    assertEquals(0, stack.parts());
+    assertTrue(stack.snapshot().secrets().isEmpty());
+  }
+
+  @Test
+  void abandonedUploadDoesNotReplaceTheObjectsOfARequestWithItsId() throws RejectedException {
+    DeployRequest abandoned = huge("a").build();
+    stack.upload(abandoned);
+    DeployRequest.Builder request = stack.request(spec("db", "one")).setId(abandoned.getId());
+    request.getSpecBuilder().addServices(after(spec("s0", "one"), Goal.RUNNING, "db"));
+    stack.start(request);
+    stack.runUntil(deploy -> !DeployReport.isActive(deploy));
+    assertEquals(Map.of("db", "one", "s0", "one"), stack.images());
+  }
+
+  @Test
+  void rollbackThatExceedsARaftEntryEndsTheDeploy() {
+    stack.deploy(many(6, i -> spec("s" + i, "one")));
+    stack.start(many(6, i -> padded(spec("s" + i, BROKEN), "a", 480)).setRollbackOnFailure(true));
+    stack.finish(State.FAILED);
+    assertTrue(
+        stack.status("").getProgress().getMessage().contains("failed to roll back stack shop"));
+  }
+
+  @Test
+  void dependencyIsAwaitedOnceHoweverManyStagesNeedIt() {
+    DeployRequest.Builder request = stack.request();
+    List<String> earlier = new ArrayList<>();
+    for (int i = 0; i < 30; i++) {
+      request
+          .getSpecBuilder()
+          .addServices(after(spec("s" + i, "one"), Goal.RUNNING, earlier.toArray(String[]::new)));
+      earlier.add("s" + i);
+    }
+    stack.start(request);
+    assertEquals(
+        29,
+        stack.stored().getPendingList().stream()
+            .filter(step -> step.getKind() == DeployStep.Kind.WAIT)
+            .count());
+  }
+
+  @Test
+  void taskChangesDoNotWakeTheDeployOfManyServices() {
+    assertPolled(many(600, i -> spec("s" + i, "one")));
+  }
+
+  @Test
+  void taskChangesDoNotWakeTheDeployOfManyReplicas() {
+    assertPolled(stack.request(replicated("web", 600)));
+  }
+
+  private void assertPolled(DeployRequest.Builder request) {
+    stack.start(request);
+    stack.cluster.settle();
+    Change report =
+        Change.AdvanceTask.report(
+            stack.cluster.tasks().getFirst().id(),
+            TaskStatus.of(TaskState.RUNNING, stack.cluster.now(), ""));
+    Snapshot.Step step =
+        stack.snapshot().apply(stack.snapshot().index() + 1, stack.cluster.now(), List.of(report));
+    new DeployController().wake(step.snapshot(), step.delta(), key -> fail(key + " was woken"));
+    stack.finish(State.SUCCEEDED);
+  }
+}
