@@ -92,7 +92,11 @@ public final class FakeDaemon implements AutoCloseable {
                 head,
                 body(channel, head));
         requests.add(request);
-        String reply = answers.apply(request);
+        // Like a Docker daemon, the fake leaves deploys and the progress of services to the client.
+        String reply =
+            request.path().matches(".*/(services/[^/]+/progress|stacks/[^/]+/(deploy|plan)).*")
+                ? error(404, "page not found")
+                : answers.apply(request);
         channel.write(ByteBuffer.wrap(reply.getBytes(StandardCharsets.UTF_8)));
         if (!reply.contains("Content-Length") && !reply.contains("chunked")) {
           return;

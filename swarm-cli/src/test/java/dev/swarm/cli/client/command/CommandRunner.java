@@ -34,12 +34,7 @@ public final class CommandRunner {
 
   public CommandRunner(Path folder, Function<FakeDaemon.Request, String> answers) {
     this.folder = folder;
-    // Like a Docker daemon, the fake leaves deploys and the progress of services to the client.
-    this.answers =
-        request ->
-            request.path().matches("/services/[^/]+/progress.*|/stacks/[^/]+/(deploy|plan).*")
-                ? FakeDaemon.error(404, "page not found")
-                : answers.apply(request);
+    this.answers = answers;
   }
 
   public CommandRunner withStdin(String text) {
