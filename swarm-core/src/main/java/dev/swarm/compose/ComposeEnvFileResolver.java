@@ -8,6 +8,7 @@ import dev.swarm.core.text.TextSplitter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.Map;
 
 /** Merges the variables from a Compose service's {@code env_file} into its {@code environment}. */
@@ -51,34 +52,36 @@ final class ComposeEnvFileResolver {
     if (service.get("env_file").isEmpty() && service.get("environment").isEmpty()) {
       return service;
     }
-    Mapping all = Mapping.empty(service.place().member("environment"));
+    Map<String, YamlValue> all = new LinkedHashMap<>();
     for (YamlValue file : service.items("env_file")) {
-      all = withFile(all, (Mapping) file);
+      addFile(all, (Mapping) file);
     }
     for (var entry : service.child("environment").entries().entrySet()) {
-      all = all.with(entry.getKey(), own(entry.getKey(), (Scalar) entry.getValue()));
+      all.put(entry.getKey(), own(entry.getKey(), (Scalar) entry.getValue()));
     }
-    return service.without("env_file").with("environment", all);
+    Map<String, SourcePosition> keys = new LinkedHashMap<>();
+    all.forEach((name, value) -> keys.put(name, value.place()));
+    return service
+        .without("env_file")
+        .with("environment", new Mapping(service.place().member("environment"), all, keys));
   }
 
-  private Mapping withFile(Mapping all, Mapping file) throws IOException {
+  private void addFile(Map<String, YamlValue> all, Mapping file) throws IOException {
     Scalar name = file.scalar("path").orElseThrow();
     Path path = ComposePathResolver.resolve(folder, name);
     boolean required = file.get("required").isEmpty() || file.on("required");
     if (!required && !Files.exists(path)) {
-      return all;
+      return;
     }
-    Mapping result = all;
     try {
       for (String line : new EnvVariableReader(variables).read(path)) {
         TextSplitter.Pair pair = TextSplitter.pair(line);
         Scalar value = Scalar.text(name.place(), pair.value());
-        result = result.with(pair.key(), own(pair.key(), value));
+        all.put(pair.key(), own(pair.key(), value));
       }
     } catch (IOException e) {
       throw name.place().error(Reason.of(e));
     }
-    return result;
   }
 
   /**

@@ -11,6 +11,7 @@ import dev.swarm.compose.YamlValue.Scalar;
 import dev.swarm.compose.YamlValue.ScalarType;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
 
 /**
@@ -66,7 +67,7 @@ final class ComposeFileSchema {
   static final YamlMappingSchema FILE =
       new YamlMappingSchema()
           .field("version", TEXT)
-          .field("services", named(ComposeServiceSchema.SERVICE))
+          .field("services", ComposeFileSchema::services)
           .field("networks", named(NETWORK))
           .field("volumes", named(VOLUME))
           .field("secrets", named(SECRET))
@@ -76,6 +77,19 @@ final class ComposeFileSchema {
           .forbidden("pass the other file with an additional -c flag instead", "include");
 
   private ComposeFileSchema() {}
+
+  /** Counts the ports of all services, because YAML aliases can repeat a large range. */
+  private static YamlValue services(YamlValue all, ComposeWarnings composeWarnings) {
+    AtomicInteger ports = new AtomicInteger();
+    ComposeSchema counted =
+        (each, warnings) -> {
+          Mapping service = ComposeServiceSchema.SERVICE.read(each, warnings);
+          ComposePortSchema.checkCount(
+              ports.addAndGet(service.items("ports").size()), service.place());
+          return service;
+        };
+    return named(counted).read(all, composeWarnings);
+  }
 
   private static YamlMappingSchema file() {
     return new YamlMappingSchema()

@@ -15,7 +15,7 @@ final class ComposePortSchema {
 
   private static final int PORT_MAX = 65535;
 
-  /** Limits the expansion of ranges. The managers reject a spec with far fewer ports. */
+  /** Limits the expansion of ranges to every port number of all three protocols. */
   private static final int PORTS_MAX = 3 * PORT_MAX;
 
   private static final YamlMappingSchema LONG =
@@ -40,11 +40,15 @@ final class ComposePortSchema {
       } else {
         ports.addAll(shortSyntax((Scalar) ComposeValueSchemas.TEXT.read(item, composeWarnings)));
       }
-      if (ports.size() > PORTS_MAX) {
-        throw item.place().error("the service has too many ports; publish smaller ranges");
-      }
+      checkCount(ports.size(), item.place());
     }
     return new Sequence(list.place(), ports);
+  }
+
+  static void checkCount(int ports, SourcePosition position) {
+    if (ports > PORTS_MAX) {
+      throw position.error("the file has too many ports; publish smaller ranges");
+    }
   }
 
   private static Mapping longSyntax(YamlValue item, ComposeWarnings composeWarnings) {

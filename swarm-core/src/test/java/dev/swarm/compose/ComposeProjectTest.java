@@ -63,7 +63,7 @@ class ComposeProjectTest {
         c("ports: ['a']", "4:13: services.web.ports[0]: \"a\": write [PUBLISHED:]", ""),
         c("ports: [{published: 1}]", "4:13: services.web.ports[0]: \"target:\" is missing", ""),
         c("ports: [{target: 70000}]", "services.web.ports[0].target: 70000 must be between", ""),
-        c("ports: [" + "1-65535, ".repeat(1000) + "]", "ports[3]: the service has too many", ""),
+        c("ports: [" + "1-65535, ".repeat(1000) + "]", "ports[3]: the file has too many", ""),
         c("ports: 80", "4:12: services.web.ports: must be a list, not a number", ""),
         c("imagee: x", "4:5: services.web.imagee: unknown key \"imagee\"; did you mean", ""),
         c("qqq: x", "unknown key \"qqq\"; remove it, or prefix its name with \"x-\"", ""),
@@ -134,6 +134,9 @@ class ComposeProjectTest {
         Arguments.of("services: {a: x}", "services.a: must be a mapping, not a string"),
         Arguments.of("a: 1\n---\nb: 2", "stdin:3:1: a second document begins here"),
         Arguments.of("services: {a: &x [*x]}", "check for a YAML alias that refers to itself"),
+        Arguments.of(
+            "services: {a: &s {ports: [1-65535]}, b: *s, c: *s, d: *s}",
+            "services.d: the file has too many ports"),
         Arguments.of("include: [x]", "pass the other file with an additional -c"),
         Arguments.of(
             "volumes: {v: {external: true, driver: x}}",
