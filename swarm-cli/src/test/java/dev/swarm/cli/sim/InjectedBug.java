@@ -14,6 +14,7 @@ import dev.swarm.core.plan.Plan;
 import dev.swarm.core.plan.Requests;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.v1.Deployment;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -72,7 +73,17 @@ enum InjectedBug {
   /** Heartbeat timeouts never widen. */
   FIXED_TIMEOUTS(SingleFaultScenario.FALSE_DOWN + " (" + SingleFaultScenario.Kind.STARVATION),
   /** Widened heartbeat timeouts never return to normal. */
-  TIMEOUTS_STAY_WIDE(SingleFaultScenario.LATE_DOWN);
+  TIMEOUTS_STAY_WIDE(SingleFaultScenario.LATE_DOWN),
+  /** A deploy's timers never fire. */
+  DEPLOY_WITHOUT_TIMER(DeployInvariant.ENDLESS),
+  /** The stored objects of a deploy are never removed. */
+  DEPLOY_KEEPS_PARTS(DeployInvariant.LEFTOVER),
+  /** A superseded deploy removes a service after the newer deploy has ended. */
+  DEPLOY_IGNORES_SUCCESSOR(DeployInvariant.STALE_WRITE),
+  /** A deploy does not update the services that waited for a dependency. */
+  DEPLOY_LOSES_UPDATE(DeployInvariant.WRONG_RESULT),
+  /** A deploy's rollback does not update services. */
+  DEPLOY_LOSES_ROLLBACK(DeployInvariant.WRONG_ROLLBACK);
 
   private final String violation;
 
@@ -92,6 +103,9 @@ enum InjectedBug {
   Simulation newSimulation(long seed) {
     if (this == DRAIN_LOST_IN_ELECTION || this == DRAIN_UNPACED_AFTER_ELECTION) {
       return Simulation.withDrains(seed, this);
+    }
+    if (name().startsWith("DEPLOY_")) {
+      return Simulation.withDeploys(seed, this);
     }
     if (!violation.isEmpty()) {
       return Simulation.stateful(seed, this);
@@ -138,6 +152,21 @@ enum InjectedBug {
           changed(sound, (now, _, plan) -> FailoverBugInjector.hidingLeftVolumes(now, plan));
       case DRAIN_LOST_IN_ELECTION -> DrainBugInjector.forgettingDrains(sound);
       case DRAIN_UNPACED_AFTER_ELECTION -> DrainBugInjector.forgettingParallelism(sound);
+      case DEPLOY_WITHOUT_TIMER ->
+          changed(sound, (_, key, plan) -> DeployBugInjector.withoutTimer(key, plan));
+      case DEPLOY_KEEPS_PARTS ->
+          changed(sound, (_, _, plan) -> DeployBugInjector.keepingParts(plan));
+      case DEPLOY_IGNORES_SUCCESSOR -> changed(sound, DeployBugInjector::rollingBackSuperseded);
+      case DEPLOY_LOSES_UPDATE ->
+          changed(
+              sound,
+              (now, key, plan) ->
+                  DeployBugInjector.losingUpdates(now, key, plan, Deployment.State.RUNNING));
+      case DEPLOY_LOSES_ROLLBACK ->
+          changed(
+              sound,
+              (now, key, plan) ->
+                  DeployBugInjector.losingUpdates(now, key, plan, Deployment.State.ROLLING_BACK));
       case EARLY_STOP_REPLY,
           JUDGED_BY_NEW_PERIOD,
           FIXED_TIMEOUTS,

@@ -69,6 +69,10 @@ final class InvariantChecker {
     return volumes;
   }
 
+  void add(Invariant invariant) {
+    invariants.add(invariant);
+  }
+
   void whileChecking(Invariant invariant, Runnable action) {
     invariants.add(invariant);
     action.run();

@@ -260,6 +260,8 @@ final class SimEngine implements Engine {
     String command = container.task.getSpec().getContainer().getCommandList().toString();
     if (command.contains("finish")) {
       simulation.time().after(simRandom.millis(500, 8000), () -> container.exit(0));
+    } else if (command.contains("crash") && simulation.faultsAreOn()) {
+      simulation.time().after(simRandom.millis(50, 900), () -> container.exit(1));
     } else if (simulation.tasksFail() && simRandom.percent(40)) {
       int code = simRandom.oneIn(4) ? 0 : 1;
       simulation

@@ -51,6 +51,7 @@ final class Simulation {
   private final Optional<SingleFaultScenario> drill;
   private final Optional<StatefulSpecGenerator> statefulSpecs;
   private final Optional<DrainWorkload> drains;
+  private final Optional<DeployWorkload> deploys;
   private long idsDrawn;
   private boolean calm;
   private boolean drillBegun;
@@ -61,6 +62,7 @@ final class Simulation {
     WITH_CLIENTS,
     STATEFUL,
     WITH_DRAINS,
+    WITH_DEPLOYS,
     LASTING
   }
 
@@ -88,6 +90,11 @@ final class Simulation {
   /** Creates a run in which the leader changes during drains, restarts and rebalances. */
   static Simulation withDrains(long seed, InjectedBug... bugs) {
     return new Simulation(seed, set(bugs), Optional.empty(), Kind.WITH_DRAINS);
+  }
+
+  /** Creates a run with concurrent stack deploys, during which the leader changes. */
+  static Simulation withDeploys(long seed, InjectedBug... bugs) {
+    return new Simulation(seed, set(bugs), Optional.empty(), Kind.WITH_DEPLOYS);
   }
 
   /** Creates a run for {@link #soak}, with most kinds of fault enabled. */
@@ -154,11 +161,16 @@ final class Simulation {
         kind == Kind.WITH_DRAINS
             ? Optional.of(new DrainWorkload(this, simRandom.split()))
             : Optional.empty();
+    deploys =
+        kind == Kind.WITH_DEPLOYS
+            ? Optional.of(new DeployWorkload(this, simRandom.split()))
+            : Optional.empty();
+    deploys.ifPresent(workload -> invariants.add(new DeployInvariant(this, workload)));
   }
 
   /** Whether the cluster has the newest feature level, instead of the first. */
   boolean hasNewestFeatures() {
-    return statefulSpecs.isPresent() || drains.isPresent();
+    return statefulSpecs.isPresent() || drains.isPresent() || deploys.isPresent();
   }
 
   Optional<StatefulSpecGenerator> statefulSpecs() {
@@ -419,6 +431,7 @@ final class Simulation {
     randomWorkload.begin();
     faultInjector.begin();
     drains.ifPresent(DrainWorkload::begin);
+    deploys.ifPresent(DeployWorkload::begin);
     long until = time.nanoTime() + length.toNanos();
     while (time.nanoTime() < until) {
       events = 0;
@@ -486,6 +499,7 @@ final class Simulation {
       hosts.forEach(SimWorkerHost::restartIfManagersUnknown);
       missing = convergenceChecker.missing();
       missing = missing.isEmpty() ? firstQuarantined() : missing;
+      missing = missing.isEmpty() ? DeployInvariant.missing(invariants.newest()) : missing;
       if (missing.isEmpty() && time.nanoTime() - invariants.lastEntryNanos() > QUIET.toNanos()) {
         invariants.checkFinalState();
         return;

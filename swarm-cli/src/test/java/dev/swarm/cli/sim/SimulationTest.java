@@ -34,6 +34,7 @@ class SimulationTest {
 
   private static final int STATEFUL_SEEDS = 100 / ONE_IN;
   private static final int DRAIN_SEEDS = 30 / ONE_IN;
+  private static final int DEPLOY_SEEDS = 20 / ONE_IN;
 
   /** An injected bug must be detected within this many runs. */
   private static final int SEEDS_PER_BUG = 80;
@@ -90,6 +91,16 @@ class SimulationTest {
       return;
     }
     runAll(Integer.getInteger("sim.seeds", DRAIN_SEEDS), Simulation::withDrains);
+  }
+
+  @Test
+  void concurrentDeploysSurviveLeaderChangesAndLostClients() {
+    Long only = Long.getLong("sim.seed");
+    if (only != null) {
+      Simulation.withDeploys(only).simulate();
+      return;
+    }
+    runAll(Integer.getInteger("sim.seeds", DEPLOY_SEEDS), Simulation::withDeploys);
   }
 
   private static void runAll(int seeds, LongFunction<Simulation> worlds) {
