@@ -40,7 +40,11 @@ record SpecMeaning(UnaryOperator<String> networkNames) {
         .setPlacement(old.getTask().getPlacement())
         .build()
         .equals(old.getTask())) {
-      spec.setTask(stored.getTask().toBuilder().setPlacement(wanted.getTask().getPlacement()));
+      spec.setTask(stored.getTask());
+// An added empty placement would count as a new version of the task spec.
+if (!wanted.getTask().getPlacement().equals(stored.getTask().getPlacement())) {
+  spec.getTaskBuilder().setPlacement(wanted.getTask().getPlacement());
+}
     }
     if (next.getEndpoint().equals(old.getEndpoint()) && stored.hasEndpoint()) {
       spec.setEndpoint(stored.getEndpoint());
