@@ -77,7 +77,8 @@ public final class DeployOrder {
   private static Stage stage(List<StackService> services) {
     Map<String, Dependency> after = new LinkedHashMap<>();
     BinaryOperator<Dependency> stronger =
-        BinaryOperator.maxBy(Comparator.comparing(each -> WEAKEST_FIRST.indexOf(each.getGoal())));
+        BinaryOperator.maxBy(
+            Comparator.comparingInt(each -> WEAKEST_FIRST.indexOf(each.getGoal())));
     services.forEach(
         service ->
             service.getAfterList().forEach(each -> after.merge(each.getService(), each, stronger)));

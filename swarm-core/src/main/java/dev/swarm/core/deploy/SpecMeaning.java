@@ -41,10 +41,10 @@ record SpecMeaning(UnaryOperator<String> networkNames) {
         .build()
         .equals(old.getTask())) {
       spec.setTask(stored.getTask());
-// An added empty placement would count as a new version of the task spec.
-if (!wanted.getTask().getPlacement().equals(stored.getTask().getPlacement())) {
-  spec.getTaskBuilder().setPlacement(wanted.getTask().getPlacement());
-}
+      // An added empty placement would count as a new version of the task spec.
+      if (!wanted.getTask().getPlacement().equals(stored.getTask().getPlacement())) {
+        spec.getTaskBuilder().setPlacement(wanted.getTask().getPlacement());
+      }
     }
     if (next.getEndpoint().equals(old.getEndpoint()) && stored.hasEndpoint()) {
       spec.setEndpoint(stored.getEndpoint());

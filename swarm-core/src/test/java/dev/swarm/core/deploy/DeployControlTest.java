@@ -99,15 +99,15 @@ class DeployControlTest {
   }
 
   @Test
-void scalingKeepsTheVersionOfTheTaskSpec() {
-  stack.deploy(stack.request(WEB));
-  long version = stack.service("web").specVersion();
-  stack.deploy(stack.request(replicas(WEB, 2)));
-  assertEquals(version, stack.service("web").specVersion());
-}
+  void scalingKeepsTheVersionOfTheTaskSpec() {
+    stack.deploy(stack.request(WEB));
+    long version = stack.service("web").specVersion();
+    stack.deploy(stack.request(replicas(WEB, 2)));
+    assertEquals(version, stack.service("web").specVersion());
+  }
 
-@Test
-void portThatTwoServicesAskForIsRejected() {
+  @Test
+  void portThatTwoServicesAskForIsRejected() {
     stack.deploy(stack.request(meshPort(WEB, 80)));
     assertEquals(
         Rejection.Kind.ALREADY_EXISTS,
