@@ -109,7 +109,7 @@ public final class DeployRun {
       fail(
           List.of(
               ServiceProgress.newBuilder()
-                  .setProgress(Progresses.failed(runner.failure(next, e.getMessage())))
+                  .setProgress(Progresses.failed(runner.failure(next, e.rejection().message())))
                   .build()));
       return false;
     }

@@ -77,7 +77,7 @@ record StepRunner(
             Refuse.precondition(
                 "--rollback-on-failure needs a revision to return to, but the managers keep no"
                     + " revisions of the stack: "
-                    + e.getMessage()));
+                    + e.rejection().message()));
       }
     }
   }
@@ -90,7 +90,7 @@ record StepRunner(
       if (e.rejection().kind() != Rejection.Kind.UNIMPLEMENTED) {
         cluster.warn(
             "no revision of stack %s was recorded: %s"
-                .formatted(deploy.getStack(), e.getMessage()));
+                .formatted(deploy.getStack(), e.rejection().message()));
       }
     }
   }
@@ -104,7 +104,7 @@ record StepRunner(
       } catch (RejectedException e) {
         deploy.addWarnings(
             "the outcome of revision %d was not recorded: %s"
-                .formatted(deploy.getRevision(), e.getMessage()));
+                .formatted(deploy.getRevision(), e.rejection().message()));
       }
     }
   }
