@@ -3,6 +3,7 @@ package dev.swarm.cli.client.command.stack;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
+import dev.swarm.cli.http.DaemonErrorException;
 import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.json.DeployJsonMappings;
 import dev.swarm.cli.terminal.Flag;
@@ -33,9 +34,7 @@ public final class StackStatusCommand {
   private static int run(CommandContext context, ParsedFlags flags, List<String> operands)
       throws IOException {
     String stack = StackResourceFetcher.named(operands.getFirst()).name();
-    DeployStatus status =
-        DeployJsonMappings.STATUS.readResponse(
-            DeployStatus.class, context.api().get(RequestTarget.of("stacks", stack, "deploy")));
+    DeployStatus status = latest(context, stack);
     Progress progress = status.getProgress();
     if (flags.on("detach")) {
       String state =
@@ -54,5 +53,20 @@ public final class StackStatusCommand {
       context.line("Deploy of stack " + stack + ": succeeded");
     }
     return code;
+  }
+
+  private static DeployStatus latest(CommandContext context, String stack) throws IOException {
+    try {
+      return DeployJsonMappings.STATUS.readResponse(
+          DeployStatus.class, context.api().get(RequestTarget.of("stacks", stack, "deploy")));
+    } catch (DaemonErrorException e) {
+      if (e.notFound() && "page not found".equals(e.getMessage())) {
+        throw new IOException(
+            "this daemon does not store deploys; 'swarm stack ps %s' shows the stack's tasks"
+                .formatted(stack),
+            e);
+      }
+      throw e;
+    }
   }
 }
