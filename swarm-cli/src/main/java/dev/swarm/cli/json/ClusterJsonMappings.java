@@ -80,6 +80,27 @@ public final class ClusterJsonMappings {
                   .build())
           .build();
 
+  /** The spec as a client sends it: with the signing key, and with zeros, which a merge needs. */
+  public static final ProtobufJsonMapping CLUSTER_REQUEST =
+      CLUSTER_SPEC.alsoWriting(
+          (from, out) -> {
+            var spec = (ClusterSpec) from;
+            out.withObject("/Raft")
+                .set(
+                    "SnapshotInterval",
+                    ScalarJsonConverter.UINT64.write(spec.getRaft().getSnapshotInterval()));
+            out.withObject("/Dispatcher")
+                .put(
+                    "HeartbeatPeriod",
+                    ApiTimeFormatter.nanos(spec.getDispatcher().getHeartbeatPeriod()));
+            out.withObject("/CAConfig")
+                .put(
+                    "NodeCertExpiry",
+                    ApiTimeFormatter.nanos(spec.getCaConfig().getNodeCertExpiry()))
+                .put("SigningCACert", spec.getCaConfig().getSigningCaCert().toStringUtf8())
+                .put("SigningCAKey", spec.getCaConfig().getSigningCaKey().toStringUtf8());
+          });
+
   private static final ProtobufJsonMapping TOKENS =
       ProtobufJsonMapping.of(JoinTokens.getDefaultInstance())
           .always("Worker", "worker")

@@ -56,6 +56,9 @@ public final class EnumJsonConverter implements JsonValueConverter {
     if (text.isEmpty()) {
       return byName.values().iterator().next();
     }
+    if (in.reading().isEdited() && find(text).isEmpty()) {
+      return byName.values().iterator().next().getType().findValueByNumberCreatingIfUnknown(-1);
+    }
     return find(text).orElseThrow(() -> in.bad("\"" + text + "\" is not one of " + choices()));
   }
 

@@ -18,8 +18,13 @@ import java.util.TreeMap;
  */
 public record JsonValueWithPath(JsonNode node, String path, ParseContext reading) {
 
-  /** State for parsing one body: its API version and the unknown fields found so far. */
-  public record ParseContext(int apiMinor, List<String> unknown, boolean isResponse) {
+  /**
+   * State for parsing one body: its API version and the unknown fields found so far.
+   *
+   * @param isEdited whether a value that this version does not know must differ from all known ones
+   */
+  public record ParseContext(
+      int apiMinor, List<String> unknown, boolean isResponse, boolean isEdited) {
     private static final int UNKNOWN_MAX = 20;
 
     void addUnknown(String path) {
@@ -35,13 +40,20 @@ public record JsonValueWithPath(JsonNode node, String path, ParseContext reading
    * @param apiMinor the minor API version; fields from later versions are ignored
    */
   public static JsonValueWithPath body(JsonNode node, int apiMinor) {
-    return new JsonValueWithPath(node, "", new ParseContext(apiMinor, new ArrayList<>(), false));
+    return new JsonValueWithPath(
+        node, "", new ParseContext(apiMinor, new ArrayList<>(), false, false));
   }
 
   /** Wraps a daemon's response. Its version may differ, so invalid values are skipped. */
   static JsonValueWithPath response(JsonNode node) {
     return new JsonValueWithPath(
-        node, "", new ParseContext(Integer.MAX_VALUE, new ArrayList<>(), true));
+        node, "", new ParseContext(Integer.MAX_VALUE, new ArrayList<>(), true, false));
+  }
+
+  /** Wraps a daemon's response that {@link JsonSpecEditor} will send back. */
+  static JsonValueWithPath edited(JsonNode node) {
+    return new JsonValueWithPath(
+        node, "", new ParseContext(Integer.MAX_VALUE, new ArrayList<>(), true, true));
   }
 
   /** Returns the paths of up to 20 unknown fields. Call it after parsing the body. */

@@ -71,6 +71,12 @@ public final class ProtobufJsonMapping implements JsonValueConverter {
     return mapping.build();
   }
 
+  /** Returns a mapping that also runs {@code writer} on its output. */
+  ProtobufJsonMapping alsoWriting(BiConsumer<Message, ObjectNode> writer) {
+    return new ProtobufJsonMapping(
+        prototype, Stream.concat(members.stream(), Stream.of(new OutputOnlyRule(writer))).toList());
+  }
+
   /** Parses JSON into a new message. Missing fields keep their defaults. */
   @Override
   public Message read(JsonValueWithPath in) {

@@ -142,7 +142,8 @@ public final class ServiceJsonMappings {
 
   private static void oneReplicaByDefault(JsonValueWithPath.Members in, Message.Builder into) {
     var spec = (ServiceSpec.Builder) into;
-    if (spec.getModeCase() == ServiceSpec.ModeCase.MODE_NOT_SET) {
+    if (spec.getModeCase() == ServiceSpec.ModeCase.MODE_NOT_SET
+        && !in.parent().reading().isEdited()) {
       spec.setReplicated(ReplicatedService.newBuilder().setReplicas(Defaults.REPLICAS));
     }
   }

@@ -15,7 +15,7 @@ import java.util.Optional;
  * The latter is an API extension ({@code "Runtime":"process"}), stored as a SwarmKit generic
  * runtime.
  */
-final class TaskRuntimeMapping implements ProtobufJsonMapping.FieldRule {
+public final class TaskRuntimeMapping implements ProtobufJsonMapping.FieldRule {
   static final String PROCESS_KIND = "process";
 
   private static final ProtobufJsonMapping PROCESS_SPEC =
@@ -53,10 +53,14 @@ final class TaskRuntimeMapping implements ProtobufJsonMapping.FieldRule {
               task.getContainerBuilder());
       case PROCESS_KIND ->
           task.setGeneric(generic(process.orElseThrow(() -> mismatch(in, "ProcessSpec"))));
-      default ->
-          throw in.bad(
-              "Runtime",
-              "unsupported runtime \"" + runtime + "\", must be \"container\" or \"process\"");
+      default -> {
+        // A response keeps the runtime's name, so that an edit does not turn the task into a
+        // container.
+        task.getGenericBuilder().setKind(runtime);
+        throw in.bad(
+            "Runtime",
+            "unsupported runtime \"" + runtime + "\", must be \"container\" or \"process\"");
+      }
     }
   }
 
@@ -95,7 +99,7 @@ final class TaskRuntimeMapping implements ProtobufJsonMapping.FieldRule {
    * Returns the spec of a task that runs as a host process; empty for other tasks or an invalid
    * payload.
    */
-  private static Optional<ProcessSpec> process(TaskSpec task) {
+  public static Optional<ProcessSpec> process(TaskSpec task) {
     try {
       return task.getGeneric().getPayload().is(ProcessSpec.class)
           ? Optional.of(task.getGeneric().getPayload().unpack(ProcessSpec.class))

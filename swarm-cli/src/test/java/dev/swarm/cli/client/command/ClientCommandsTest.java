@@ -146,8 +146,7 @@ class ClientCommandsTest {
         "POST /swarm/init"
             + " {\"ListenAddr\":\"0.0.0.0:2377\",\"AdvertiseAddr\":\"10.0.0.1\",\"DataPathAddr\":\"\","
             + "\"DataPathPort\":0,\"DefaultAddrPool\":[],\"ForceNewCluster\":false,\"AutoLockManagers\":false,"
-            + "\"Availability\":\"\",\"SubnetSize\":24,\"Spec\":{\"Orchestration\":{\"TaskHistoryRetentionLimit\":3},"
-            + "\"Raft\":{},\"Dispatcher\":{},\"CAConfig\":{},\"TaskDefaults\":{},\"EncryptionConfig\":{}}}",
+            + "\"Availability\":\"\",\"SubnetSize\":24,\"Spec\":{\"Orchestration\":{\"TaskHistoryRetentionLimit\":3}}}",
         outcome.changes());
   }
 

@@ -1,7 +1,7 @@
 package dev.swarm.cli.client.command.cluster;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.protobuf.ByteString;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.flag.UsageError;
 import dev.swarm.cli.client.command.framework.Command;
@@ -9,9 +9,9 @@ import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.framework.InterruptHook;
 import dev.swarm.cli.client.command.framework.ProgressDisplay;
 import dev.swarm.cli.client.command.framework.ProgressDisplay.Line;
-import dev.swarm.cli.client.command.spec.JsonFieldEditor;
 import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.terminal.Flag;
+import docker.swarmkit.v1.CAConfig;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -64,8 +64,8 @@ public final class CaCommand {
     SwarmUpdateCommand.change(
         commandContext,
         swarm,
-        spec -> edit(parsedFlags, certificate, key, spec),
-        SwarmUpdateCommand::target);
+        spec -> edit(parsedFlags, certificate, key, spec.getCaConfigBuilder()),
+        target -> target);
     return parsedFlags.on("detach") ? 0 : await(commandContext, parsedFlags.on("quiet"));
   }
 
@@ -83,13 +83,14 @@ public final class CaCommand {
   }
 
   private static void edit(
-      ParsedFlags parsedFlags, String certificate, String key, ObjectNode spec) {
-    SwarmSpecFlags.applyCa(parsedFlags, spec, certificate);
-    ObjectNode config = JsonFieldEditor.child(spec, "CAConfig");
+      ParsedFlags parsedFlags, String certificate, String key, CAConfig.Builder config) {
+    SwarmSpecFlags.applyCa(parsedFlags, config, certificate);
     if (certificate.isEmpty() && key.isEmpty()) {
-      config.put("ForceRotate", config.path("ForceRotate").asLong() + 1);
+      config.setForceRotate(config.getForceRotate() + 1);
     } else {
-      config.put("SigningCACert", certificate).put("SigningCAKey", key);
+      config
+          .setSigningCaCert(ByteString.copyFromUtf8(certificate))
+          .setSigningCaKey(ByteString.copyFromUtf8(key));
     }
   }
 

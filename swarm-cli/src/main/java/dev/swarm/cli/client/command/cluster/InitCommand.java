@@ -131,19 +131,7 @@ public final class InitCommand {
         .put(
             "SubnetSize",
             parsedFlags.value("default-addr-pool-mask-length", NumberParser::uint).orElse(24L));
-    ObjectNode spec = request.putObject("Spec");
-    for (String part :
-        List.of(
-            "Orchestration",
-            "Raft",
-            "Dispatcher",
-            "CAConfig",
-            "TaskDefaults",
-            "EncryptionConfig")) {
-      spec.putObject(part);
-    }
-    SwarmSpecFlags.apply(parsedFlags, spec);
-    return request;
+    return request.set("Spec", SwarmSpecFlags.initialSpec(parsedFlags));
   }
 
   private static List<String> cidrs(String text) {

@@ -58,10 +58,7 @@ public final class JoinTokenCommand {
     if (parsedFlags.on("rotate")) {
       String which = worker ? "rotateWorkerToken" : "rotateManagerToken";
       SwarmUpdateCommand.change(
-          commandContext,
-          commandContext.swarm(),
-          spec -> {},
-          swarm -> SwarmUpdateCommand.target(swarm).with(which, "true"));
+          commandContext, commandContext.swarm(), spec -> {}, target -> target.with(which, "true"));
       if (!parsedFlags.on("quiet")) {
         commandContext.print("Successfully rotated " + role + " join token.\n\n");
       }

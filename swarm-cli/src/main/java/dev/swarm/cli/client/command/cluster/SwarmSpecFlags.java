@@ -1,11 +1,13 @@
 package dev.swarm.cli.client.command.cluster;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.google.protobuf.ByteString;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.framework.CommandContext;
-import dev.swarm.cli.client.command.spec.JsonFieldEditor;
+import dev.swarm.cli.client.command.spec.FlagValueParsers;
 import dev.swarm.cli.http.Json;
+import dev.swarm.cli.json.ClusterJsonMappings;
+import dev.swarm.cli.json.JsonSpecEditor;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.core.net.HostPort;
 import dev.swarm.core.port.Reason;
@@ -15,10 +17,15 @@ import dev.swarm.core.text.InvalidValueException;
 import dev.swarm.core.text.NumberParser;
 import dev.swarm.core.text.TextSplitter;
 import dev.swarm.host.TextFileReader;
+import docker.swarmkit.v1.CAConfig;
+import docker.swarmkit.v1.ClusterSpec;
+import docker.swarmkit.v1.ExternalCA;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 
 /**
  * Declares the flags for swarm-wide settings, such as {@code --autolock} and {@code --cert-expiry},
@@ -57,25 +64,38 @@ public final class SwarmSpecFlags {
                 + ")"));
   }
 
-  static void apply(ParsedFlags parsedFlags, ObjectNode spec) {
-    parsedFlags
+  /** Returns the spec for {@code init}, which the daemon merges: only the fields that flags set. */
+  static JsonNode initialSpec(ParsedFlags flags) {
+    // Protobuf cannot tell zero from unset, so start from values that no flag produces.
+    ClusterSpec.Builder spec = ClusterSpec.newBuilder();
+    spec.getOrchestrationBuilder().setTaskHistoryRetentionLimit(Long.MIN_VALUE);
+    spec.getRaftBuilder().setKeepOldSnapshots(-1).setSnapshotInterval(-1);
+    spec.getDispatcherBuilder().getHeartbeatPeriodBuilder().setNanos(-1);
+    spec.getCaConfigBuilder().getNodeCertExpiryBuilder().setNanos(-1);
+    spec.getEncryptionConfigBuilder().setAutoLockManagers(!flags.on("autolock"));
+    JsonNode unset = ClusterJsonMappings.CLUSTER_REQUEST.write(spec.build());
+    apply(flags, spec, "");
+    return JsonSpecEditor.patch(
+        Json.object(), unset, ClusterJsonMappings.CLUSTER_REQUEST.write(spec.build()));
+  }
+
+  static void apply(ParsedFlags flags, ClusterSpec.Builder spec, String caCert) {
+    flags
         .value("task-history-limit", SwarmSpecFlags::historyLimit)
-        .ifPresent(
-            n -> JsonFieldEditor.child(spec, "Orchestration").put("TaskHistoryRetentionLimit", n));
-    parsedFlags
-        .value("dispatcher-heartbeat", DurationParser::parseNanos)
-        .ifPresent(n -> JsonFieldEditor.child(spec, "Dispatcher").put("HeartbeatPeriod", n));
-    parsedFlags
+        .ifPresent(spec.getOrchestrationBuilder()::setTaskHistoryRetentionLimit);
+    flags
+        .value("dispatcher-heartbeat", FlagValueParsers::duration)
+        .ifPresent(spec.getDispatcherBuilder()::setHeartbeatPeriod);
+    flags
         .value("max-snapshots", NumberParser::uint)
-        .ifPresent(n -> JsonFieldEditor.child(spec, "Raft").put("KeepOldSnapshots", n));
-    parsedFlags
+        .ifPresent(spec.getRaftBuilder()::setKeepOldSnapshots);
+    flags
         .value("snapshot-interval", NumberParser::uint)
-        .ifPresent(n -> JsonFieldEditor.child(spec, "Raft").put("SnapshotInterval", n));
-    if (parsedFlags.has("autolock")) {
-      JsonFieldEditor.child(spec, "EncryptionConfig")
-          .put("AutoLockManagers", parsedFlags.on("autolock"));
-    }
-    applyCa(parsedFlags, spec, "");
+        .ifPresent(spec.getRaftBuilder()::setSnapshotInterval);
+    flags
+        .value("autolock", Boolean::valueOf)
+        .ifPresent(spec.getEncryptionConfigBuilder()::setAutoLockManagers);
+    applyCa(flags, spec.getCaConfigBuilder(), caCert);
   }
 
   private static long historyLimit(String text) {
@@ -100,48 +120,43 @@ public final class SwarmSpecFlags {
    * @param caCert the PEM certificate for each {@code --external-ca} without {@code cacert=}; may
    *     be empty
    */
-  static void applyCa(ParsedFlags parsedFlags, ObjectNode spec, String caCert) {
-    parsedFlags
-        .value("cert-expiry", DurationParser::parseNanos)
-        .ifPresent(n -> JsonFieldEditor.child(spec, "CAConfig").put("NodeCertExpiry", n));
-    if (parsedFlags.has("external-ca")) {
-      ArrayNode all = JsonFieldEditor.child(spec, "CAConfig").putArray("ExternalCAs");
-      for (ObjectNode ca : parsedFlags.values("external-ca", SwarmSpecFlags::externalCa)) {
-        if (!ca.has("CACert") && !caCert.isEmpty()) {
-          ca.put("CACert", caCert);
-        }
-        all.add(ca);
-      }
+  static void applyCa(ParsedFlags flags, CAConfig.Builder config, String caCert) {
+    flags.value("cert-expiry", FlagValueParsers::duration).ifPresent(config::setNodeCertExpiry);
+    if (flags.has("external-ca")) {
+      config
+          .clearExternalCas()
+          .addAllExternalCas(flags.values("external-ca", text -> externalCa(text, caCert)));
     }
   }
 
-  private static ObjectNode externalCa(String text) {
-    ObjectNode ca = Json.object();
-    ObjectNode options = ca.putObject("Options");
+  private static ExternalCA externalCa(String text, String caCert) {
+    ExternalCA.Builder ca = ExternalCA.newBuilder().setCaCert(ByteString.copyFromUtf8(caCert));
+    Set<String> keys = new HashSet<>();
     for (String field : TextSplitter.csv(text)) {
       TextSplitter.Pair pair = TextSplitter.pair(field);
       if (!pair.hasValue()) {
         throw new InvalidValueException("protocol=cfssl,url=URL[,cacert=FILE]", text);
       }
-      switch (pair.key().toLowerCase(Locale.ROOT)) {
+      String key = pair.key().toLowerCase(Locale.ROOT);
+      keys.add(key);
+      switch (key) {
         case "protocol" -> {
           if (!pair.value().equalsIgnoreCase("cfssl")) {
             throw new IllegalArgumentException("the only supported external CA protocol is cfssl");
           }
-          ca.put("Protocol", "cfssl");
         }
-        case "url" -> ca.put("URL", pair.value());
-        case "cacert" -> ca.put("CACert", pem(pair.value()));
-        default -> options.put(pair.key(), pair.value());
+        case "url" -> ca.setUrl(pair.value());
+        case "cacert" -> ca.setCaCert(ByteString.copyFromUtf8(pem(pair.value())));
+        default -> ca.putOptions(pair.key(), pair.value());
       }
     }
-    if (!ca.has("Protocol")) {
+    if (!keys.contains("protocol")) {
       throw new IllegalArgumentException("protocol=cfssl is required");
     }
-    if (!ca.has("URL")) {
+    if (!keys.contains("url")) {
       throw new IllegalArgumentException("url=URL is required");
     }
-    return ca;
+    return ca.build();
   }
 
   public static String pem(String file) {

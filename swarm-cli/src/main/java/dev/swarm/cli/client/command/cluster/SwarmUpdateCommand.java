@@ -4,20 +4,24 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.flag.UsageError;
+import dev.swarm.cli.client.command.framework.ApiObjects;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.framework.OptimisticSpecUpdater;
 import dev.swarm.cli.client.command.spec.ServicePolicyFlagApplier;
 import dev.swarm.cli.http.Json;
 import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.json.ClusterJsonMappings;
+import dev.swarm.cli.json.JsonSpecEditor;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.cli.terminal.HelpPageFormatter;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.text.InvalidValueException;
 import dev.swarm.core.text.NumberParser;
+import docker.swarmkit.v1.ClusterSpec;
 import java.io.IOException;
 import java.util.List;
-import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** Implements {@code swarm update}, which changes the swarm's settings or this node's address. */
@@ -95,24 +99,20 @@ public final class SwarmUpdateCommand {
     return Long.toString(level);
   }
 
-  /** Returns {@code /swarm/update?version=N}, where N is the current version of {@code swarm}. */
-  static RequestTarget target(JsonNode swarm) {
-    return RequestTarget.of("swarm", "update")
-        .with("version", swarm.path("Version").path("Index").asText());
-  }
-
   /** Applies {@code edit} to the cluster's spec, and retries after a version conflict. */
   static void change(
       CommandContext commandContext,
       JsonNode swarm,
-      OptimisticSpecUpdater.Edit edit,
-      Function<JsonNode, RequestTarget> target)
+      JsonSpecEditor.Edit<ClusterSpec.Builder> edit,
+      UnaryOperator<RequestTarget> query)
       throws IOException {
-    new OptimisticSpecUpdater(
+    new OptimisticSpecUpdater<>(
             "the swarm",
+            ClusterJsonMappings.CLUSTER_REQUEST,
+            () -> ClusterSpec.newBuilder(),
             commandContext::swarm,
             edit,
-            now -> commandContext.api().post(target.apply(now), now.path("Spec")))
+            now -> commandContext.api().post(query.apply(now.updateTarget("swarm")), now.spec()))
         .run(commandContext, swarm, OptimisticSpecUpdater.ConflictPolicy.MERGE);
   }
 
@@ -135,21 +135,19 @@ public final class SwarmUpdateCommand {
     }
     JsonNode swarm = commandContext.swarm();
     String root = swarm.path("TLSInfo").path("TrustRoot").asText();
-    boolean locked =
-        swarm.path("Spec").path("EncryptionConfig").path("AutoLockManagers").asBoolean();
+    boolean locked = ApiObjects.isAutolocked(swarm);
     change(
         commandContext,
         swarm,
         spec -> {
-          SwarmSpecFlags.apply(parsedFlags, spec);
-          SwarmSpecFlags.applyCa(parsedFlags, spec, root);
-          ServicePolicyFlagApplier.rescheduleAfter(parsedFlags, spec);
+          SwarmSpecFlags.apply(parsedFlags, spec, root);
+          ServicePolicyFlagApplier.rescheduleAfter(parsedFlags, spec.getAnnotationsBuilder());
         },
-        now ->
+        target ->
             parsedFlags
                 .value("feature-level", SwarmUpdateCommand::highest)
-                .map(level -> target(now).with("featureLevel", level))
-                .orElseGet(() -> target(now)));
+                .map(level -> target.with("featureLevel", level))
+                .orElse(target));
     commandContext.line("Swarm updated.");
     SwarmSpecFlags.warnIfHeartbeatTooShort(commandContext, parsedFlags);
     if (parsedFlags.on("autolock") && !locked) {

@@ -2,6 +2,7 @@ package dev.swarm.cli.client.command.cluster;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
+import dev.swarm.cli.client.command.framework.ApiObjects;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.http.RequestTarget;
@@ -31,7 +32,7 @@ public final class UnlockKeyCommand {
       throws IOException {
     if (parsedFlags.on("rotate")) {
       JsonNode swarm = commandContext.swarm();
-      if (!swarm.path("Spec").path("EncryptionConfig").path("AutoLockManagers").asBoolean()) {
+      if (!ApiObjects.isAutolocked(swarm)) {
         throw new IOException(
             "cannot rotate the unlock key: autolock is off; 'swarm update --autolock' turns it on");
       }
@@ -39,7 +40,7 @@ public final class UnlockKeyCommand {
           commandContext,
           swarm,
           spec -> {},
-          now -> SwarmUpdateCommand.target(now).with("rotateManagerUnlockKey", "true"));
+          target -> target.with("rotateManagerUnlockKey", "true"));
       if (!parsedFlags.on("quiet")) {
         commandContext.print("Successfully rotated manager unlock key.\n\n");
       }

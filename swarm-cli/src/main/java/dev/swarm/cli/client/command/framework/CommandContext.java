@@ -97,11 +97,16 @@ public final class CommandContext {
    * @param operation completes the error message "cannot"
    */
   public void requireFeatureLevel(int level, String operation) throws IOException {
-    if (swarm().path("FeatureLevel").asInt() < level) {
+    if (featureLevel() < level) {
       throw new IOException(
           "cannot %s: that requires Swarm managers with feature level %d; upgrade all managers"
               .formatted(operation, level));
     }
+  }
+
+  /** Returns the swarm's feature level, which is 0 for Docker's managers. */
+  public int featureLevel() throws IOException {
+    return swarm().path("FeatureLevel").asInt();
   }
 
   public JsonNode service(String reference) throws IOException {

@@ -1,35 +1,39 @@
 package dev.swarm.cli.client.command.framework;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.swarm.cli.client.command.spec.JsonFieldEditor;
+import com.google.protobuf.Message;
 import dev.swarm.cli.http.DaemonErrorException;
+import dev.swarm.cli.json.JsonSpecEditor;
+import dev.swarm.cli.json.ProtobufJsonMapping;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Updates the spec of a service, a node or the swarm. If another client updated it first, fetches
  * it again and reapplies the edit.
  *
  * @param what the object's name in messages, such as {@code service web}
+ * @param builder creates an empty spec
  * @param edit changes the spec in place; called again for each attempt
  * @param sender sends the spec with the version that was read
  */
-public record OptimisticSpecUpdater(String what, Reader reader, Edit edit, Sender sender) {
+public record OptimisticSpecUpdater<B extends Message.Builder>(
+    String what,
+    ProtobufJsonMapping mapping,
+    Supplier<B> builder,
+    Reader reader,
+    JsonSpecEditor.Edit<B> edit,
+    Sender sender) {
   /** Fetches the service, node or swarm again after a version conflict. */
   public interface Reader {
     JsonNode read() throws IOException;
   }
 
-  /** Applies the user's changes to a JSON spec in place. */
-  public interface Edit {
-    void apply(ObjectNode spec) throws IOException;
-  }
-
   /** Sends the edited spec of a service, node or swarm to the daemon and returns the response. */
   public interface Sender {
-    JsonNode send(JsonNode object) throws IOException;
+    JsonNode send(VersionedSpec edited) throws IOException;
   }
 
   /** Whether an update may overwrite a spec field that another client changed at the same time. */
@@ -46,7 +50,7 @@ public record OptimisticSpecUpdater(String what, Reader reader, Edit edit, Sende
    * @param object the object as it was sent
    * @param answer the daemon's response
    */
-  public record UpdateResult(JsonNode object, JsonNode answer) {}
+  public record UpdateResult(VersionedSpec object, JsonNode answer) {}
 
   /**
    * The maximum number of attempts. At least one of the competing clients succeeds in each round.
@@ -64,13 +68,12 @@ public record OptimisticSpecUpdater(String what, Reader reader, Edit edit, Sende
   public UpdateResult run(
       CommandContext commandContext, JsonNode first, ConflictPolicy conflictPolicy)
       throws IOException {
-    JsonNode object = first;
+    VersionedSpec object = VersionedSpec.of(first);
     for (int tries = 1; ; tries++) {
-      ObjectNode spec = JsonFieldEditor.child((ObjectNode) object, "Spec");
-      JsonNode before = spec.deepCopy();
-      edit.apply(spec);
+      JsonNode spec = JsonSpecEditor.edit(mapping, object.spec(), builder.get(), edit);
+      VersionedSpec edited = new VersionedSpec(object.id(), object.version(), spec);
       try {
-        return new UpdateResult(object, sender.send(object));
+        return new UpdateResult(edited, sender.send(edited));
       } catch (DaemonErrorException e) {
         if (!e.isVersionConflict()) {
           throw e;
@@ -79,13 +82,13 @@ public record OptimisticSpecUpdater(String what, Reader reader, Edit edit, Sende
           throw new IOException(what + " keeps being changed by other clients: try again later", e);
         }
         backOff(commandContext, tries);
-        JsonNode fresh = reader.read();
-        if (!fresh.path("ID").equals(object.path("ID"))) {
+        VersionedSpec fresh = VersionedSpec.of(reader.read());
+        if (!fresh.id().equals(object.id())) {
           throw new IOException(
               what + " was removed and recreated during the update: the update was not applied", e);
         }
         if (conflictPolicy == ConflictPolicy.MERGE) {
-          rejectConflict(before, spec, fresh.path("Spec"));
+          rejectConflict(object.spec(), spec, fresh.spec());
         }
         object = fresh;
       }

@@ -6,6 +6,7 @@ import dev.swarm.cli.client.command.cluster.JoinInstructionsPrinter;
 import dev.swarm.cli.client.command.cluster.JoinTokenCreateCommand;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.flag.UsageError;
+import dev.swarm.cli.client.command.framework.ApiObjects;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.render.DoctorReportFormatter;
@@ -20,6 +21,10 @@ import dev.swarm.core.net.HostPort;
 import dev.swarm.core.net.Subnet;
 import dev.swarm.core.port.Reason;
 import dev.swarm.core.text.TextSplitter;
+import docker.swarmkit.v1.Node;
+import docker.swarmkit.v1.NodeRole;
+import docker.swarmkit.v1.NodeStatus;
+import docker.swarmkit.v1.RaftMemberStatus.Reachability;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.ProcessBuilder.Redirect;
@@ -189,7 +194,7 @@ public final class NodeAddCommand {
     try {
       there.sendLine(made.path("Token").asText());
       id = there.expectLine("joined");
-      await("ready", node -> node.path("Status").path("State").asText().equals("ready"));
+      await("ready", node -> node.getStatus().getState() == NodeStatus.State.READY);
       if (manager) {
         promote();
       }
@@ -197,7 +202,7 @@ public final class NodeAddCommand {
     } finally {
       deleteOrWarn(RequestTarget.of("swarm", "join-tokens", made.path("ID").asText()));
     }
-    String name = commandContext.node(id).path("Description").path("Hostname").asText();
+    String name = ApiObjects.node(commandContext, id).getDescription().getHostname();
     commandContext.line(
         "Node " + name + " (" + id + ") is ready" + (manager ? " and is a manager." : "."));
   }
@@ -207,21 +212,26 @@ public final class NodeAddCommand {
     commandContext.line("Promoting the node to manager …");
     try {
       NodeUpdateCommand.change(
-          commandContext, id, commandContext.node(id), spec -> spec.put("Role", "manager"));
+          commandContext,
+          id,
+          commandContext.node(id),
+          spec -> spec.setDesiredRole(NodeRole.MANAGER));
       await(
-          "a manager",
-          node -> node.path("ManagerStatus").path("Reachability").asText().equals("reachable"));
+          "a manager", node -> node.getManagerStatus().getReachability() == Reachability.REACHABLE);
     } catch (IOException e) {
       NodeUpdateCommand.change(
-          commandContext, id, commandContext.node(id), spec -> spec.put("Role", "worker"));
-      await("a worker again", node -> node.path("ManagerStatus").isMissingNode());
+          commandContext,
+          id,
+          commandContext.node(id),
+          spec -> spec.setDesiredRole(NodeRole.WORKER));
+      await("a worker again", node -> !node.hasManagerStatus());
       throw e;
     }
   }
 
-  private void await(String what, Predicate<JsonNode> reached) throws IOException {
+  private void await(String what, Predicate<Node> reached) throws IOException {
     long start = commandContext.clientEnvironment().sleeper().nanoTime();
-    while (!reached.test(commandContext.node(id))) {
+    while (!reached.test(ApiObjects.node(commandContext, id))) {
       if (commandContext.clientEnvironment().sleeper().nanoTime() - start > TIMEOUT.toNanos()) {
         throw new IOException(
             target

@@ -1,8 +1,12 @@
 package dev.swarm.cli.client.command.node;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.swarm.cli.client.command.framework.ApiObjects;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
+import dev.swarm.cli.json.NodeJsonMappings;
+import docker.swarmkit.v1.Node;
+import docker.swarmkit.v1.NodeRole;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,10 +52,8 @@ public final class NodeRoleCommands {
     List<String> last = new ArrayList<>();
     for (String reference : operands) {
       boolean isOwn =
-          commandContext
-              .node(commandContext.nodeReference(reference))
-              .path("ID")
-              .asText()
+          ApiObjects.node(commandContext, commandContext.nodeReference(reference))
+              .getId()
               .equals(own);
       (isOwn ? last : ordered).add(reference);
     }
@@ -64,12 +66,13 @@ public final class NodeRoleCommands {
       throws IOException {
     String id = commandContext.nodeReference(reference);
     JsonNode node = commandContext.node(id);
-    if (node.path("Spec").path("Role").asText().equals(role)) {
+    boolean manager = role.equals("manager");
+    NodeRole wanted = manager ? NodeRole.MANAGER : NodeRole.WORKER;
+    if (NodeJsonMappings.NODE.readResponse(Node.class, node).getSpec().getDesiredRole() == wanted) {
       commandContext.line("Node " + reference + " is already a " + role + ".");
       return;
     }
-    NodeUpdateCommand.change(commandContext, id, node, spec -> spec.put("Role", role));
-    boolean manager = role.equals("manager");
+    NodeUpdateCommand.change(commandContext, id, node, spec -> spec.setDesiredRole(wanted));
     commandContext.line(
         manager
             ? "Node " + reference + " " + done + " in the swarm."

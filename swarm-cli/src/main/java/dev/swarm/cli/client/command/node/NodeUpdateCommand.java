@@ -1,16 +1,20 @@
 package dev.swarm.cli.client.command.node;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.flag.UsageError;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.framework.OptimisticSpecUpdater;
-import dev.swarm.cli.client.command.spec.JsonFieldEditor;
-import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.client.command.spec.FlagValueParsers;
+import dev.swarm.cli.json.JsonSpecEditor;
+import dev.swarm.cli.json.NodeJsonMappings;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.core.text.TextSplitter;
+import docker.swarmkit.v1.Annotations;
+import docker.swarmkit.v1.NodeRole;
+import docker.swarmkit.v1.NodeSpec;
+import docker.swarmkit.v1.NodeSpec.Availability;
 import java.io.IOException;
 import java.util.List;
 
@@ -55,36 +59,34 @@ public final class NodeUpdateCommand {
       CommandContext commandContext,
       String reference,
       JsonNode node,
-      OptimisticSpecUpdater.Edit edit)
+      JsonSpecEditor.Edit<NodeSpec.Builder> edit)
       throws IOException {
-    new OptimisticSpecUpdater(
+    new OptimisticSpecUpdater<>(
             "node " + reference,
+            NodeJsonMappings.NODE_SPEC,
+            () -> NodeSpec.newBuilder(),
             () -> commandContext.node(reference),
             edit,
-            now -> send(commandContext, now))
+            now -> commandContext.api().post(now.updateTarget("nodes"), now.spec()))
         .run(commandContext, node, OptimisticSpecUpdater.ConflictPolicy.MERGE);
   }
 
-  private static JsonNode send(CommandContext commandContext, JsonNode node) throws IOException {
-    RequestTarget requestTarget =
-        RequestTarget.of("nodes", node.path("ID").asText(), "update")
-            .with("version", node.path("Version").path("Index").asText());
-    return commandContext.api().post(requestTarget, node.path("Spec"));
-  }
-
-  private static void edit(ParsedFlags parsedFlags, ObjectNode spec) {
-    if (parsedFlags.has("role")) {
-      spec.put("Role", parsedFlags.text("role"));
-    }
-    if (parsedFlags.has("availability")) {
-      spec.put("Availability", parsedFlags.text("availability"));
-    }
-    ObjectNode labels = JsonFieldEditor.child(spec, "Labels");
-    TextSplitter.map(parsedFlags.all("label-add")).forEach(labels::put);
-    for (String key : parsedFlags.all("label-rm")) {
-      if (labels.remove(key) == null) {
+  private static void edit(ParsedFlags flags, NodeSpec.Builder spec) {
+    flags
+        .value("role", text -> FlagValueParsers.choice("--role", text, NodeRole.WORKER))
+        .ifPresent(spec::setDesiredRole);
+    flags
+        .value(
+            "availability",
+            text -> FlagValueParsers.choice("--availability", text, Availability.ACTIVE))
+        .ifPresent(spec::setAvailability);
+    Annotations.Builder labels =
+        spec.getAnnotationsBuilder().putAllLabels(TextSplitter.map(flags.all("label-add")));
+    for (String key : flags.all("label-rm")) {
+      if (!labels.containsLabels(key)) {
         throw UsageError.conflict("--label-rm " + key + ": the node has no such label");
       }
+      labels.removeLabels(key);
     }
   }
 }

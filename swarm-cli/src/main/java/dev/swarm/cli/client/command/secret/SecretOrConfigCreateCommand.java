@@ -1,20 +1,21 @@
 package dev.swarm.cli.client.command.secret;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.protobuf.ByteString;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.spec.FlagValueParsers;
-import dev.swarm.cli.http.Json;
+import dev.swarm.cli.json.SecretAndConfigJsonMappings;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.core.text.TextSplitter;
+import docker.swarmkit.v1.SecretSpec;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
 
 /** Implements {@code swarm secret create} and {@code swarm config create}. */
@@ -49,24 +50,26 @@ public final class SecretOrConfigCreateCommand {
       List<String> operands,
       SecretOrConfigKind kind)
       throws IOException {
-    ObjectNode spec = Json.object().put("Name", operands.getFirst());
-    ObjectNode labels = spec.putObject("Labels");
-    TextSplitter.map(parsedFlags.values("label", FlagValueParsers::label)).forEach(labels::put);
+    // A config's spec is a secret's without the driver.
+    SecretSpec.Builder spec = SecretSpec.newBuilder();
+    spec.getAnnotationsBuilder()
+        .setName(operands.getFirst())
+        .putAllLabels(TextSplitter.map(parsedFlags.values("label", FlagValueParsers::label)));
     String driver = parsedFlags.isDeclared("driver") ? parsedFlags.text("driver") : "";
     String file = operands.size() > 1 ? operands.get(1) : "";
     if (driver.isEmpty()) {
-      byte[] data = read(commandContext.clientEnvironment().in(), file, kind);
-      spec.put("Data", Base64.getEncoder().encodeToString(data));
+      spec.setData(ByteString.copyFrom(read(commandContext.clientEnvironment().in(), file, kind)));
     } else if (file.isEmpty()) {
-      spec.putObject("Driver").put("Name", driver);
+      spec.getDriverBuilder().setName(driver);
     } else {
       throw new IOException(
           "a file cannot be combined with --driver: the driver supplies the secret's data");
     }
     if (!parsedFlags.text("template-driver").isEmpty()) {
-      spec.putObject("Templating").put("Name", parsedFlags.text("template-driver"));
+      spec.getTemplatingBuilder().setName(parsedFlags.text("template-driver"));
     }
-    commandContext.line(commandContext.api().post(kind.creation(), spec).path("ID").asText());
+    ObjectNode request = SecretAndConfigJsonMappings.SECRET_SPEC.write(spec.build());
+    commandContext.line(commandContext.api().post(kind.creation(), request).path("ID").asText());
     return 0;
   }
 

@@ -1,22 +1,23 @@
 package dev.swarm.cli.client.command.secret;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.protobuf.ByteString;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.service.DeployStepPrinter;
 import dev.swarm.cli.client.command.service.ServiceWaiter;
 import dev.swarm.cli.http.DaemonErrorException;
-import dev.swarm.cli.http.Json;
 import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.json.RevisionJsonMappings;
+import dev.swarm.cli.json.SecretAndConfigJsonMappings;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.core.deploy.DeploySteps;
 import dev.swarm.v1.DeployStep;
+import dev.swarm.v1.RotateDataRequest;
 import dev.swarm.v1.RotateDataResponse;
+import docker.swarmkit.v1.Secret;
 import java.io.IOException;
-import java.util.Base64;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -47,17 +48,23 @@ public final class SecretOrConfigRotateCommand {
     byte[] data =
         SecretOrConfigCreateCommand.read(
             commandContext.clientEnvironment().in(), operands.get(1), kind);
-    JsonNode old = commandContext.api().get(kind.one(operands.getFirst()));
-    ObjectNode request = Json.object().put("Data", Base64.getEncoder().encodeToString(data));
-    request.put("RerunJobs", parsedFlags.on("rerun-jobs"));
-    String what = kind.noun() + " " + old.at("/Spec/Name").asText();
+    // A config has the same ID and name fields as a secret.
+    Secret old =
+        SecretAndConfigJsonMappings.SECRET.readResponse(
+            Secret.class, commandContext.api().get(kind.one(operands.getFirst())));
+    JsonNode request =
+        RevisionJsonMappings.ROTATE.write(
+            RotateDataRequest.newBuilder()
+                .setData(ByteString.copyFrom(data))
+                .setRerunJobs(parsedFlags.on("rerun-jobs"))
+                .build());
+    String what = kind.noun() + " " + old.getSpec().getAnnotations().getName();
     JsonNode reply;
     try {
       reply =
           commandContext
               .api()
-              .post(
-                  RequestTarget.of(kind.noun() + "s", old.path("ID").asText(), "rotate"), request);
+              .post(RequestTarget.of(kind.noun() + "s", old.getId(), "rotate"), request);
     } catch (DaemonErrorException e) {
       throw e.isUnsupported()
           ? new IOException(

@@ -1,15 +1,13 @@
 package dev.swarm.cli.client.command.service;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.cli.client.command.framework.CommandContext;
-import dev.swarm.cli.client.command.spec.JsonFieldEditor;
 import dev.swarm.cli.http.DaemonErrorException;
 import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.core.deploy.ImagePinning;
 import dev.swarm.core.docker.ImageReference;
 import dev.swarm.v1.ImageLookup;
+import docker.swarmkit.v1.ServiceSpec;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
@@ -24,44 +22,18 @@ public final class ImageDigestResolver {
   private ImageDigestResolver() {}
 
   /**
-   * Queries the registry through the daemon's engine, and writes the image's digest and platforms
-   * into {@code spec}. Does nothing if the image has a digest or is an image ID, or if the task is
-   * not a container.
+   * Writes the image's digest and platforms into {@code spec}, if it has an unpinned image.
    *
    * @param withAuth whether {@code --with-registry-auth} was given, which allows credential helpers
-   * @return a warning for the user if the daemon answers with an error other than 503 (no engine)
+   * @return a warning for the user if the lookup failed
    */
-  public static Optional<String> pin(
-      CommandContext commandContext, ObjectNode spec, boolean withAuth) throws IOException {
-    JsonNode container = spec.path("TaskTemplate").path("ContainerSpec");
-    String image = ImageReference.normalized(container.path("Image").asText());
-    if (image.isEmpty()
-        || ImageReference.parse(image).digest().isPresent()
-        || ImageReference.isId(image)) {
-      return Optional.empty();
-    }
-    JsonNode found;
-    try {
-      found =
-          commandContext
-              .api()
-              .get(
-                  RequestTarget.of("distribution", image, "json"),
-                  credentials(commandContext, image, withAuth));
-    } catch (DaemonErrorException e) {
-      // A manager without a container engine cannot query registries, which needs no warning.
-      return e.status() == UNAVAILABLE ? Optional.empty() : Optional.of(warning(image, e));
-    }
-    String digest = found.path("Descriptor").path("digest").asText();
-    if (digest.isEmpty()) {
-      return Optional.empty();
-    }
-    ((ObjectNode) container).put("Image", image + "@" + digest);
-    if (!found.path("Platforms").isEmpty()) {
-      JsonFieldEditor.child(JsonFieldEditor.child(spec, "TaskTemplate"), "Placement")
-          .set("Platforms", platforms(found.path("Platforms")));
-    }
-    return Optional.empty();
+  static Optional<String> pin(
+      CommandContext commandContext, ServiceSpec.Builder spec, boolean withAuth)
+      throws IOException {
+    String image = ImageReference.normalized(spec.getTask().getContainer().getImage());
+    return ImagePinning.isUnpinned(spec.build())
+        ? ImagePinning.pin(spec, lookUp(commandContext, image, withAuth))
+        : Optional.empty();
   }
 
   /** Asks the registry about an image, through the daemon's engine. */
@@ -102,24 +74,5 @@ public final class ImageDigestResolver {
     } catch (IOException unreadable) {
       return Map.of();
     }
-  }
-
-  private static String warning(String image, DaemonErrorException why) {
-    return ("the digest of image %s is not recorded because the registry lookup failed (%s): each"
-            + " node resolves the tag itself, so nodes may run different versions")
-        .formatted(image, why.getMessage());
-  }
-
-  private static ArrayNode platforms(JsonNode described) {
-    ArrayNode platforms = JsonNodeFactory.instance.arrayNode();
-    for (JsonNode each : described) {
-      String architecture = each.path("architecture").asText();
-      // Placement cannot distinguish ARM variants, so leave the architecture unconstrained.
-      platforms
-          .addObject()
-          .put("Architecture", architecture.equals("arm") ? "" : architecture)
-          .put("OS", each.path("os").asText());
-    }
-    return platforms;
   }
 }

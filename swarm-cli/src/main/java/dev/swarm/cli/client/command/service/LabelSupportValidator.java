@@ -1,12 +1,12 @@
 package dev.swarm.cli.client.command.service;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.spec.AutoRebalance;
 import dev.swarm.core.spec.ContainerOption;
 import dev.swarm.core.spec.PlacementRules;
 import dev.swarm.core.spec.SystemService;
+import docker.swarmkit.v1.ServiceSpec;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -33,13 +33,16 @@ public final class LabelSupportValidator {
   /**
    * Checks the labels of a service spec.
    *
-   * @param before the service's labels before the change; a missing node for a new service
+   * @param before the service's spec before the change; the default instance for a new service
    */
-  public static void require(CommandContext commandContext, JsonNode spec, JsonNode before)
+  public static void require(CommandContext commandContext, ServiceSpec spec, ServiceSpec before)
       throws IOException {
     Optional<String> added =
         LABELS.stream()
-            .filter(label -> spec.path("Labels").has(label) && !before.has(label))
+            .filter(
+                label ->
+                    spec.getAnnotations().containsLabels(label)
+                        && !before.getAnnotations().containsLabels(label))
             .findFirst();
     if (added.isPresent()) {
       commandContext.requireFeatureLevel(LEVEL, "set the service label " + added.get());

@@ -1,9 +1,9 @@
 package dev.swarm.cli.client.command.service;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.client.command.framework.CommandContext;
-import dev.swarm.cli.client.command.spec.PublishedPortParser;
 import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.core.spec.HostAddresses;
+import docker.swarmkit.v1.ServiceSpec;
 import java.io.IOException;
 
 /**
@@ -13,9 +13,11 @@ import java.io.IOException;
 public final class PortHostIpSupportValidator {
   private PortHostIpSupportValidator() {}
 
-  public static void require(CommandContext commandContext, JsonNode spec) throws IOException {
-    if (PublishedPortParser.hasHostAddress(spec)
-        && commandContext.swarm().path("FeatureLevel").asInt() < FeatureLevel.HOST_ADDRESSES) {
+  public static void require(CommandContext commandContext, ServiceSpec spec) throws IOException {
+    boolean hasAddress =
+        spec.getAnnotations().containsLabels(HostAddresses.LABEL)
+            || HostAddresses.anyIn(spec.getEndpoint().getPortsList());
+    if (hasAddress && commandContext.featureLevel() < FeatureLevel.HOST_ADDRESSES) {
       throw new IOException(
           ("cannot publish a port on one host address: that requires Swarm managers with feature"
                   + " level %d; upgrade all managers, or remove the address")

@@ -1,14 +1,14 @@
 package dev.swarm.cli.client.command.service;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.spec.ServiceFlags;
 import dev.swarm.cli.client.command.spec.ServiceSpecBuilder;
 import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.json.ServiceJsonMappings;
+import docker.swarmkit.v1.ServiceSpec;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -34,11 +34,11 @@ public final class ServiceCreateCommand {
       CommandContext commandContext, ParsedFlags parsedFlags, List<String> operands)
       throws IOException {
     Map<String, String> environment = commandContext.clientEnvironment().environment();
-    ObjectNode spec =
+    ServiceSpec.Builder spec =
         ServiceSpecBuilder.of(
             parsedFlags, operands, environment, new ApiObjectIdResolver(commandContext.api()));
-    PortHostIpSupportValidator.require(commandContext, spec);
-    LabelSupportValidator.require(commandContext, spec, MissingNode.getInstance());
+    PortHostIpSupportValidator.require(commandContext, spec.build());
+    LabelSupportValidator.require(commandContext, spec.build(), ServiceSpec.getDefaultInstance());
     Map<String, String> headers =
         parsedFlags.on("with-registry-auth")
             ? RegistryAuthHeaderBuilder.header(operands.getFirst(), environment)
@@ -48,7 +48,12 @@ public final class ServiceCreateCommand {
             ? Optional.empty()
             : ImageDigestResolver.pin(commandContext, spec, parsedFlags.on("with-registry-auth"));
     JsonNode answer =
-        commandContext.api().post(RequestTarget.of("services", "create"), spec, headers);
+        commandContext
+            .api()
+            .post(
+                RequestTarget.of("services", "create"),
+                ServiceJsonMappings.SERVICE_SPEC.write(spec.build()),
+                headers);
     commandContext.warn(answer);
     unpinned.ifPresent(commandContext::warn);
     String id = answer.path("ID").asText();

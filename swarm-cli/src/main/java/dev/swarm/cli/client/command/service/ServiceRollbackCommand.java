@@ -5,6 +5,7 @@ import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.framework.OptimisticSpecUpdater;
+import dev.swarm.cli.client.command.framework.VersionedSpec;
 import dev.swarm.cli.client.command.spec.ServiceFlags;
 import dev.swarm.cli.http.DaemonErrorException;
 import dev.swarm.cli.http.RequestTarget;
@@ -34,19 +35,18 @@ public final class ServiceRollbackCommand {
   }
 
   static int rollback(
-      CommandContext commandContext, ParsedFlags parsedFlags, String reference, JsonNode service)
+      CommandContext commandContext, ParsedFlags parsedFlags, String reference, JsonNode object)
       throws IOException {
-    RequestTarget requestTarget = ServiceUpdateCommand.target(service).with("rollback", "previous");
+    VersionedSpec service = VersionedSpec.of(object);
+    RequestTarget requestTarget = service.updateTarget("services").with("rollback", "previous");
     try {
-      commandContext.warn(commandContext.api().post(requestTarget, service.path("Spec")));
+      commandContext.warn(commandContext.api().post(requestTarget, service.spec()));
     } catch (DaemonErrorException e) {
       // Do not retry: after a concurrent update, the previous spec is a different one.
       throw OptimisticSpecUpdater.explainConflict("service " + reference, e);
     }
     commandContext.line(reference);
     return ServiceUpdateCommand.wait(
-        commandContext,
-        parsedFlags,
-        ServiceWaiter.Watched.rolledBack(service.path("ID").asText(), reference));
+        commandContext, parsedFlags, ServiceWaiter.Watched.rolledBack(service.id(), reference));
   }
 }

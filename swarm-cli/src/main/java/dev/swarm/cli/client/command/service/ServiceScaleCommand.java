@@ -1,17 +1,18 @@
 package dev.swarm.cli.client.command.service;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.flag.UsageError;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.framework.OptimisticSpecUpdater;
+import dev.swarm.cli.client.command.spec.ServiceSpecUpdater;
 import dev.swarm.cli.http.DaemonErrorException;
+import dev.swarm.cli.json.ServiceJsonMappings;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.core.text.InvalidValueException;
 import dev.swarm.core.text.NumberParser;
 import dev.swarm.core.text.TextSplitter;
+import docker.swarmkit.v1.ServiceSpec;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -72,15 +73,19 @@ public final class ServiceScaleCommand {
     } catch (InvalidValueException e) {
       throw new IllegalArgumentException("the number of replicas must be " + e.getMessage(), e);
     }
-    OptimisticSpecUpdater scaling =
-        new OptimisticSpecUpdater(
+    var scaling =
+        new OptimisticSpecUpdater<>(
             "service " + reference,
+            ServiceJsonMappings.SERVICE_SPEC,
+            () -> ServiceSpec.newBuilder(),
             () -> commandContext.service(reference),
-            spec -> setReplicas(spec.path("Mode"), replicas),
-            service ->
-                commandContext
-                    .api()
-                    .post(ServiceUpdateCommand.target(service), service.path("Spec")));
+            spec -> {
+              if (!ServiceSpecUpdater.scale(spec, replicas)) {
+                throw new IllegalArgumentException(
+                    "a global service cannot be scaled: it runs one task on every node");
+              }
+            },
+            service -> commandContext.api().post(service.updateTarget("services"), service.spec()));
     OptimisticSpecUpdater.UpdateResult updateResult =
         scaling.run(
             commandContext,
@@ -88,17 +93,6 @@ public final class ServiceScaleCommand {
             OptimisticSpecUpdater.ConflictPolicy.OVERRIDE);
     commandContext.warn(updateResult.answer());
     commandContext.line(reference + " scaled to " + replicas);
-    return updateResult.object().path("ID").asText();
-  }
-
-  private static void setReplicas(JsonNode mode, long replicas) {
-    if (mode.path("Replicated") instanceof ObjectNode replicated) {
-      replicated.put("Replicas", replicas);
-    } else if (mode.path("ReplicatedJob") instanceof ObjectNode job) {
-      job.put("TotalCompletions", replicas);
-    } else {
-      throw new IllegalArgumentException(
-          "a global service cannot be scaled: it runs one task on every node");
-    }
+    return updateResult.object().id();
   }
 }

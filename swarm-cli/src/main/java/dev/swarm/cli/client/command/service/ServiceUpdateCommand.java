@@ -6,9 +6,12 @@ import dev.swarm.cli.client.command.flag.UsageError;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.framework.OptimisticSpecUpdater;
+import dev.swarm.cli.client.command.framework.VersionedSpec;
 import dev.swarm.cli.client.command.spec.ServiceFlags;
 import dev.swarm.cli.client.command.spec.ServiceSpecUpdater;
 import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.json.ServiceJsonMappings;
+import docker.swarmkit.v1.ServiceSpec;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,16 +50,18 @@ public final class ServiceUpdateCommand {
     }
     Map<String, String> environment = commandContext.clientEnvironment().environment();
     List<String> warnings = new ArrayList<>();
-    OptimisticSpecUpdater update =
-        new OptimisticSpecUpdater(
+    var update =
+        new OptimisticSpecUpdater<>(
             "service " + reference,
+            ServiceJsonMappings.SERVICE_SPEC,
+            () -> ServiceSpec.newBuilder(),
             () -> commandContext.service(reference),
             spec -> {
-              JsonNode labelsBefore = spec.path("Labels").deepCopy();
+              ServiceSpec before = spec.build();
               ServiceSpecUpdater.apply(
                   parsedFlags, spec, environment, new ApiObjectIdResolver(commandContext.api()));
-              PortHostIpSupportValidator.require(commandContext, spec);
-              LabelSupportValidator.require(commandContext, spec, labelsBefore);
+              PortHostIpSupportValidator.require(commandContext, spec.build());
+              LabelSupportValidator.require(commandContext, spec.build(), before);
               warnings.clear();
               if (parsedFlags.has("image") && !parsedFlags.on("no-resolve-image")) {
                 ImageDigestResolver.pin(commandContext, spec, parsedFlags.on("with-registry-auth"))
@@ -73,32 +78,29 @@ public final class ServiceUpdateCommand {
         commandContext,
         parsedFlags,
         ServiceWaiter.Watched.changed(
-            updateResult.object().path("ID").asText(),
-            reference,
-            updateResult.object().at("/Version/Index").asLong()));
+            updateResult.object().id(), reference, updateResult.object().version()));
   }
 
   private static JsonNode send(
       CommandContext commandContext,
       ParsedFlags parsedFlags,
       Map<String, String> environment,
-      JsonNode service)
+      VersionedSpec service)
       throws IOException {
-    JsonNode spec = service.path("Spec");
-    RequestTarget requestTarget = target(service);
+    JsonNode spec = service.spec();
+    RequestTarget requestTarget = service.updateTarget("services");
     if (!parsedFlags.on("with-registry-auth")) {
       return commandContext.api().post(requestTarget.with("registryAuthFrom", "spec"), spec);
     }
-    String image = spec.path("TaskTemplate").path("ContainerSpec").path("Image").asText();
+    String image =
+        ServiceJsonMappings.SERVICE_SPEC
+            .readResponse(ServiceSpec.class, spec)
+            .getTask()
+            .getContainer()
+            .getImage();
     return commandContext
         .api()
         .post(requestTarget, spec, RegistryAuthHeaderBuilder.header(image, environment));
-  }
-
-  /** Returns the request path for updating {@code service}, with its version in the query. */
-  public static RequestTarget target(JsonNode service) {
-    return RequestTarget.of("services", service.path("ID").asText(), "update")
-        .with("version", service.path("Version").path("Index").asText());
   }
 
   static int wait(

@@ -1,14 +1,20 @@
 package dev.swarm.cli.client.command.spec;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.swarm.cli.http.Json;
+import com.google.protobuf.Duration;
+import dev.swarm.cli.client.command.flag.UsageError;
+import dev.swarm.cli.json.ApiTimeFormatter;
 import dev.swarm.core.net.Subnet;
+import dev.swarm.core.text.DurationParser;
 import dev.swarm.core.text.InvalidValueException;
 import dev.swarm.core.text.TextSplitter;
-import java.util.Collection;
+import docker.swarmkit.v1.ContainerSpec;
+import docker.swarmkit.v1.GenericResource;
+import docker.swarmkit.v1.PlacementPreference;
+import docker.swarmkit.v1.Privileges.CredentialSpec;
+import docker.swarmkit.v1.SpreadOver;
+import java.util.LinkedHashMap;
 import java.util.Locale;
-import java.util.NavigableSet;
-import java.util.TreeSet;
+import java.util.Map;
 import java.util.regex.Pattern;
 
 /**
@@ -34,13 +40,6 @@ public final class FlagValueParsers {
       throw new IllegalArgumentException("a label key cannot contain whitespace");
     }
     return text;
-  }
-
-  public static String ip(String text) {
-    if (!isIp(text.strip())) {
-      throw new InvalidValueException("an IP address", text);
-    }
-    return text.strip();
   }
 
   public static boolean isIp(String text) {
@@ -72,7 +71,7 @@ public final class FlagValueParsers {
   }
 
   /** Parses a {@code --ulimit} value, {@code name=soft[:hard]}. */
-  static ObjectNode ulimit(String text) {
+  static ContainerSpec.Ulimit ulimit(String text) {
     TextSplitter.Pair pair = TextSplitter.pair(text);
     if (pair.key().isEmpty() || !pair.value().matches("-?[0-9]{1,18}(:-?[0-9]{1,18})?")) {
       throw new InvalidValueException(
@@ -85,62 +84,86 @@ public final class FlagValueParsers {
       throw new IllegalArgumentException(
           "the soft limit " + soft + " is above the hard limit " + hard);
     }
-    return Json.object().put("Name", pair.key()).put("Hard", hard).put("Soft", soft);
+    return ContainerSpec.Ulimit.newBuilder()
+        .setName(pair.key())
+        .setHard(hard)
+        .setSoft(soft)
+        .build();
   }
 
   /** Parses a generic resource reservation such as {@code gpu=2}. */
-  static ObjectNode genericResource(String text) {
+  static GenericResource genericResource(String text) {
     TextSplitter.Pair pair = TextSplitter.pair(text);
     if (pair.key().isBlank() || !pair.value().matches("\\d{1,18}")) {
       throw new InvalidValueException("KIND=COUNT, as in gpu=2", text);
     }
-    ObjectNode resource = Json.object();
+    GenericResource.Builder resource = GenericResource.newBuilder();
     resource
-        .putObject("DiscreteResourceSpec")
-        .put("Kind", pair.key())
-        .put("Value", Long.parseLong(pair.value()));
-    return resource;
+        .getDiscreteResourceSpecBuilder()
+        .setKind(pair.key())
+        .setValue(Long.parseLong(pair.value()));
+    return resource.build();
   }
 
-  static ObjectNode placementPreference(String text) {
+  static PlacementPreference placementPreference(String text) {
     TextSplitter.Pair pair = TextSplitter.pair(text);
     if (!pair.hasValue() || !pair.key().equals("spread")) {
       throw new InvalidValueException("spread=KEY, as in spread=node.labels.zone", text);
     }
-    ObjectNode preference = Json.object();
-    preference.putObject("Spread").put("SpreadDescriptor", pair.value());
-    return preference;
+    return PlacementPreference.newBuilder()
+        .setSpread(SpreadOver.newBuilder().setSpreadDescriptor(pair.value()))
+        .build();
   }
 
   /**
    * Parses a Windows credential spec. Empty text yields an empty spec, which removes the setting.
    */
-  static ObjectNode credentialSpec(String text) {
-    ObjectNode spec = Json.object();
+  static CredentialSpec.Builder credentialSpec(String text) {
+    CredentialSpec.Builder spec = CredentialSpec.newBuilder();
     if (text.isEmpty()) {
       return spec;
     }
     int scheme = text.indexOf("://");
     String value = scheme < 0 ? "" : text.substring(scheme + 3);
     return switch (scheme < 0 ? "" : text.substring(0, scheme)) {
-      case "config" -> spec.put("Config", value);
-      case "file" -> spec.put("File", value);
-      case "registry" -> spec.put("Registry", value);
+      case "config" -> spec.setConfig(value);
+      case "file" -> spec.setFile(value);
+      case "registry" -> spec.setRegistry(value);
       default ->
           throw new InvalidValueException("config://NAME, file://NAME or registry://NAME", text);
     };
   }
 
+  public static Duration duration(String text) {
+    return ApiTimeFormatter.duration(DurationParser.parseNanos(text));
+  }
+
   /**
-   * Returns the distinct, sorted capability names in canonical form, such as {@code CAP_NET_ADMIN}.
+   * Returns the enum constant that a word such as {@code start-first} names.
+   *
+   * @param what the flag or option, for the error message
+   * @param unset the result for empty text
    */
-  public static NavigableSet<String> capabilities(Collection<String> names) {
-    NavigableSet<String> capabilities = new TreeSet<>();
-    for (String name : names) {
-      String upper = name.strip().toUpperCase(Locale.ROOT);
-      boolean whole = upper.equals("ALL") || upper.equals("RESET") || upper.startsWith("CAP_");
-      capabilities.add(whole ? upper : "CAP_" + upper);
+  public static <E extends Enum<E>> E choice(String what, String text, E unset) {
+    Map<String, E> choices = new LinkedHashMap<>();
+    for (E value : unset.getDeclaringClass().getEnumConstants()) {
+      choices.put(
+          value.name().toLowerCase(Locale.ROOT).replace("isolation_", "").replace('_', '-'), value);
     }
-    return capabilities;
+    choices.remove("unrecognized");
+    E chosen = text.isEmpty() ? unset : choices.get(text.toLowerCase(Locale.ROOT));
+    if (chosen == null) {
+      throw UsageError.conflict(
+          "%s: \"%s\" is not one of %s".formatted(what, text, String.join(", ", choices.keySet())));
+    }
+    return chosen;
+  }
+
+  /** Returns a number for a 32-bit field of a spec. */
+  static int count(String what, long value) {
+    if (value < 0 || value > Integer.MAX_VALUE) {
+      throw UsageError.conflict(what + ": " + value + " is not between 0 and " + Integer.MAX_VALUE);
+    }
+    return (int) value;
   }
 }

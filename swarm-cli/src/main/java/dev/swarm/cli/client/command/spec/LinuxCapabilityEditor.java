@@ -1,6 +1,7 @@
 package dev.swarm.cli.client.command.spec;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.swarm.core.spec.ContainerSyntax;
+import docker.swarmkit.v1.ContainerSpec;
 import java.util.List;
 import java.util.NavigableSet;
 
@@ -13,22 +14,19 @@ final class LinuxCapabilityEditor {
 
   private LinuxCapabilityEditor() {}
 
-  static void edit(ObjectNode container, List<String> add, List<String> drop) {
-    NavigableSet<String> added =
-        FlagValueParsers.capabilities(JsonFieldEditor.strings(container, "CapabilityAdd"));
-    NavigableSet<String> dropped =
-        FlagValueParsers.capabilities(JsonFieldEditor.strings(container, "CapabilityDrop"));
+  static void edit(ContainerSpec.Builder container, List<String> add, List<String> drop) {
+    NavigableSet<String> added = ContainerSyntax.capabilities(container.getCapabilityAddList());
+    NavigableSet<String> dropped = ContainerSyntax.capabilities(container.getCapabilityDropList());
     NavigableSet<String> toAdd = wanted(add, added);
     NavigableSet<String> toDrop = wanted(drop, dropped);
     toDrop.removeAll(toAdd);
     move(toDrop, added, dropped);
     move(toAdd, dropped, added);
-    JsonFieldEditor.setStrings(container, "CapabilityAdd", ServiceSpecBuilder.allOr(added));
-    JsonFieldEditor.setStrings(container, "CapabilityDrop", ServiceSpecBuilder.allOr(dropped));
+    ContainerSyntax.setCapabilities(container, added, dropped);
   }
 
   private static NavigableSet<String> wanted(List<String> names, NavigableSet<String> current) {
-    NavigableSet<String> wanted = FlagValueParsers.capabilities(names);
+    NavigableSet<String> wanted = ContainerSyntax.capabilities(names);
     if (wanted.remove(RESET)) {
       current.clear();
     }

@@ -1,13 +1,11 @@
 package dev.swarm.cli.client.command.spec;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.core.spec.AutoRebalance;
 import dev.swarm.core.spec.SystemService;
 import dev.swarm.core.text.InvalidValueException;
-import java.util.List;
-import java.util.Map;
+import docker.swarmkit.v1.Annotations;
 
 /**
  * The service flags {@code --system} and {@code --rebalance-after}. They are stored as service
@@ -29,18 +27,17 @@ final class MaintenanceFlags {
 
   private MaintenanceFlags() {}
 
-  static void apply(ParsedFlags parsedFlags, ObjectNode spec) {
+  static void apply(ParsedFlags parsedFlags, Annotations.Builder spec) {
     if (parsedFlags.has("system")) {
-      setLabel(spec, SystemService.LABEL, "true", parsedFlags.on("system"));
+      SchedulingLabelFlags.setLabel(
+          spec, SystemService.LABEL, parsedFlags.on("system") ? "true" : "");
     }
     parsedFlags
         .value("rebalance-after", MaintenanceFlags::delay)
-        .ifPresent(delay -> setLabel(spec, AutoRebalance.LABEL, delay, !delay.equals("never")));
-  }
-
-  private static void setLabel(ObjectNode spec, String label, String value, boolean present) {
-    JsonFieldEditor.editMap(
-        spec, "Labels", List.of(label), present ? Map.of(label, value) : Map.of());
+        .ifPresent(
+            delay ->
+                SchedulingLabelFlags.setLabel(
+                    spec, AutoRebalance.LABEL, delay.equals("never") ? "" : delay));
   }
 
   private static String delay(String text) {

@@ -1,10 +1,10 @@
 package dev.swarm.cli.client.command.spec;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.swarm.cli.http.Json;
 import dev.swarm.core.text.InvalidValueException;
 import dev.swarm.core.text.NumberParser;
 import dev.swarm.core.text.TextSplitter;
+import docker.swarmkit.v1.Mount;
+import docker.swarmkit.v1.Mount.BindOptions.Propagation;
 import java.util.List;
 import java.util.Locale;
 
@@ -15,11 +15,12 @@ final class MountParser {
 
   private static final String EXAMPLE = "type=bind,source=/a,target=/b";
 
-  private final ObjectNode mount = Json.object().put("Type", "volume");
+  private final Mount.Builder mount = Mount.newBuilder().setType(Mount.Type.VOLUME);
+  private boolean hasTarget;
 
   private MountParser() {}
 
-  static ObjectNode parse(String text) {
+  static Mount parse(String text) {
     if (text.isBlank()) {
       throw new InvalidValueException(EXAMPLE, text);
     }
@@ -29,7 +30,7 @@ final class MountParser {
       mountParser.field(pair.key().toLowerCase(Locale.ROOT), pair, field);
     }
     mountParser.check();
-    return mountParser.mount;
+    return mountParser.mount.build();
   }
 
   private void field(String key, TextSplitter.Pair pair, String field) {
@@ -39,24 +40,30 @@ final class MountParser {
           TextSplitter.quoted(field) + " is not KEY=VALUE; write " + EXAMPLE);
     }
     switch (key) {
-      case "type" -> mount.put("Type", type(value));
-      case "source", "src" -> mount.put("Source", value);
-      case "target", "dst", "destination" -> mount.put("Target", value);
-      case "readonly", "ro" -> mount.put("ReadOnly", flag(key, pair));
-      case "consistency" -> mount.put("Consistency", value.toLowerCase(Locale.ROOT));
+      case "type" -> mount.setType(type(value));
+      case "source", "src" -> mount.setSource(value);
+      case "target", "dst", "destination" -> {
+        mount.setTarget(value);
+        hasTarget = true;
+      }
+      case "readonly", "ro" -> mount.setReadonly(flag(key, pair));
+      case "consistency" ->
+          mount.setConsistency(FlagValueParsers.choice(key, value, Mount.Consistency.DEFAULT));
       case "bind-propagation" ->
-          options("BindOptions").put("Propagation", value.toLowerCase(Locale.ROOT));
-      case "bind-nonrecursive" -> options("BindOptions").put("NonRecursive", flag(key, pair));
+          bind().setPropagation(FlagValueParsers.choice(key, value, Propagation.RPRIVATE));
+      case "bind-nonrecursive" -> bind().setNonrecursive(flag(key, pair));
       case "bind-recursive" -> recursive(value);
-      case "bind-create-src" -> options("BindOptions").put("CreateMountpoint", flag(key, pair));
-      case "volume-subpath" -> options("VolumeOptions").put("Subpath", value);
-      case "image-subpath" -> options("ImageOptions").put("Subpath", value);
-      case "volume-nocopy" -> options("VolumeOptions").put("NoCopy", flag(key, pair));
-      case "volume-label" -> add(JsonFieldEditor.child(options("VolumeOptions"), "Labels"), value);
-      case "volume-driver" -> driver().put("Name", value);
-      case "volume-opt" -> add(JsonFieldEditor.child(driver(), "Options"), value);
-      case "tmpfs-size" -> options("TmpfsOptions").put("SizeBytes", size(value));
-      case "tmpfs-mode" -> options("TmpfsOptions").put("Mode", octal(value));
+      case "bind-create-src" -> bind().setCreatemountpoint(flag(key, pair));
+      case "volume-subpath" -> volume().setSubpath(value);
+      case "image-subpath" -> mount.getImageOptionsBuilder().setSubpath(value);
+      case "volume-nocopy" -> volume().setNocopy(flag(key, pair));
+      case "volume-label" -> volume().putAllLabels(TextSplitter.map(List.of(value)));
+      case "volume-driver" -> volume().getDriverConfigBuilder().setName(value);
+      case "volume-opt" ->
+          volume().getDriverConfigBuilder().putAllOptions(TextSplitter.map(List.of(value)));
+      case "tmpfs-size" -> mount.getTmpfsOptionsBuilder().setSizeBytes(size(value));
+      case "tmpfs-mode" ->
+          mount.getTmpfsOptionsBuilder().setMode(FlagValueParsers.count(key, octal(value)));
       default ->
           throw new IllegalArgumentException("unknown option " + TextSplitter.quoted(pair.key()));
     }
@@ -69,26 +76,21 @@ final class MountParser {
     };
   }
 
-  private ObjectNode options(String name) {
-    return JsonFieldEditor.child(mount, name);
+  private Mount.BindOptions.Builder bind() {
+    return mount.getBindOptionsBuilder();
   }
 
-  private ObjectNode driver() {
-    return JsonFieldEditor.child(options("VolumeOptions"), "DriverConfig");
+  private Mount.VolumeOptions.Builder volume() {
+    return mount.getVolumeOptionsBuilder();
   }
 
-  private static void add(ObjectNode map, String text) {
-    TextSplitter.Pair pair = TextSplitter.pair(text);
-    map.put(pair.key(), pair.value());
-  }
-
-  private static String type(String text) {
+  private static Mount.Type type(String text) {
     String type = text.toLowerCase(Locale.ROOT);
     if (!TYPES.contains(type)) {
       throw new IllegalArgumentException(
           "type must be one of " + String.join(", ", TYPES) + ", not " + TextSplitter.quoted(text));
     }
-    return type;
+    return Mount.Type.valueOf(type.toUpperCase(Locale.ROOT));
   }
 
   private static boolean flag(String key, TextSplitter.Pair pair) {
@@ -104,9 +106,9 @@ final class MountParser {
   private void recursive(String value) {
     switch (value) {
       case "enabled" -> {}
-      case "disabled" -> options("BindOptions").put("NonRecursive", true);
-      case "writable" -> options("BindOptions").put("ReadOnlyNonRecursive", true);
-      case "readonly" -> options("BindOptions").put("ReadOnlyForceRecursive", true);
+      case "disabled" -> bind().setNonrecursive(true);
+      case "writable" -> bind().setReadonlynonrecursive(true);
+      case "readonly" -> bind().setReadonlyforcerecursive(true);
       default ->
           throw new IllegalArgumentException(
               "bind-recursive must be enabled, disabled, writable or readonly, not "
@@ -132,20 +134,21 @@ final class MountParser {
   }
 
   private void check() {
-    if (!mount.has("Target")) {
+    if (!hasTarget) {
       throw new IllegalArgumentException("target=PATH is missing");
     }
-    String type = mount.path("Type").asText();
-    only(type, "volume", "VolumeOptions");
-    only(type, "bind", "BindOptions");
-    only(type, "tmpfs", "TmpfsOptions");
-    only(type, "image", "ImageOptions");
+    only(Mount.Type.VOLUME, mount.hasVolumeOptions());
+    only(Mount.Type.BIND, mount.hasBindOptions());
+    only(Mount.Type.TMPFS, mount.hasTmpfsOptions());
+    only(Mount.Type.IMAGE, mount.hasImageOptions());
   }
 
-  private void only(String type, String needed, String options) {
-    if (mount.has(options) && !type.equals(needed)) {
+  private void only(Mount.Type needed, boolean hasOptions) {
+    if (hasOptions && mount.getType() != needed) {
       throw new IllegalArgumentException(
-          needed + "-… options are for type=" + needed + ", not for type=" + type);
+          "%1$s-… options are for type=%1$s, not for type=%2$s"
+              .formatted(needed, mount.getType())
+              .toLowerCase(Locale.ROOT));
     }
   }
 }

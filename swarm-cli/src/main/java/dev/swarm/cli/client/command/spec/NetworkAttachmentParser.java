@@ -1,8 +1,7 @@
 package dev.swarm.cli.client.command.spec;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.swarm.cli.http.Json;
 import dev.swarm.core.text.TextSplitter;
+import docker.swarmkit.v1.NetworkAttachmentConfig;
 import java.util.List;
 
 /** Parses {@code --network}: a name, or {@code name=net,alias=web,driver-opt=key=value}. */
@@ -10,11 +9,11 @@ final class NetworkAttachmentParser {
   private NetworkAttachmentParser() {}
 
   /** Parses a flag value into an attachment whose target is not yet resolved to a network ID. */
-  static ObjectNode parse(String text) {
+  static NetworkAttachmentConfig.Builder parse(String text) {
     List<String> fields = TextSplitter.csv(text);
-    ObjectNode network = Json.object();
+    NetworkAttachmentConfig.Builder network = NetworkAttachmentConfig.newBuilder();
     if (fields.size() == 1 && fields.getFirst().indexOf('=') < 0) {
-      return network.put("Target", named(text));
+      return network.setTarget(named(text));
     }
     for (String field : fields) {
       TextSplitter.Pair pair = TextSplitter.pair(field.strip());
@@ -23,19 +22,15 @@ final class NetworkAttachmentParser {
             TextSplitter.quoted(field) + " is not KEY=VALUE; write NAME or name=NAME,alias=NAME");
       }
       switch (pair.key()) {
-        case "name" -> network.put("Target", pair.value());
-        case "alias" -> {
-          List<String> aliases = JsonFieldEditor.strings(network, "Aliases");
-          aliases.add(pair.value());
-          JsonFieldEditor.setStrings(network, "Aliases", aliases);
-        }
+        case "name" -> network.setTarget(pair.value());
+        case "alias" -> network.addAliases(pair.value());
         case "driver-opt" -> {
           TextSplitter.Pair option = TextSplitter.pair(pair.value());
           if (!option.hasValue()) {
             throw new IllegalArgumentException(
                 "driver-opt must be KEY=VALUE, not " + TextSplitter.quoted(pair.value()));
           }
-          JsonFieldEditor.child(network, "DriverOpts").put(option.key(), option.value());
+          network.putDriverAttachmentOpts(option.key(), option.value());
         }
         default ->
             throw new IllegalArgumentException(
@@ -44,7 +39,7 @@ final class NetworkAttachmentParser {
                     + "; valid options are name, alias and driver-opt");
       }
     }
-    named(network.path("Target").asText());
+    named(network.getTarget());
     return network;
   }
 

@@ -3,11 +3,14 @@ package dev.swarm.cli.client.command.spec;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.flag.UsageError;
-import dev.swarm.cli.http.Json;
+import dev.swarm.cli.json.NetworkJsonMappings;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.core.net.Subnet;
 import dev.swarm.core.text.InvalidValueException;
 import dev.swarm.core.text.TextSplitter;
+import docker.swarmkit.v1.IPAMConfig;
+import docker.swarmkit.v1.IPAMOptions;
+import docker.swarmkit.v1.NetworkSpec;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -17,15 +20,7 @@ import java.util.function.Function;
 /** Builds the Engine API's request from the flags of {@code network create}. */
 public final class NetworkRequestBuilder {
   /** A subnet and its IPAM settings: IP range, gateway and auxiliary addresses. */
-  private static final class IpamPool {
-    private final Subnet subnet;
-    private final ObjectNode config = Json.object();
-
-    IpamPool(Subnet subnet) {
-      this.subnet = subnet;
-      config.put("Subnet", subnet.text());
-    }
-  }
+  private record IpamPool(Subnet subnet, IPAMConfig.Builder config) {}
 
   private NetworkRequestBuilder() {}
 
@@ -56,30 +51,29 @@ public final class NetworkRequestBuilder {
             "Addresses to reserve for the network driver (\"router=10.0.9.2\")"));
   }
 
-  public static ObjectNode create(ParsedFlags parsedFlags, String name) {
-    ObjectNode spec = Json.object().put("Name", name).put("CheckDuplicate", true);
-    String driver = parsedFlags.text("driver");
-    spec.put("Driver", driver.isEmpty() ? defaultDriver(parsedFlags) : driver);
-    JsonFieldEditor.setText(spec, "Scope", parsedFlags.text("scope"));
-    if (parsedFlags.has("ipv4")) {
-      spec.put("EnableIPv4", parsedFlags.on("ipv4"));
-    }
-    if (parsedFlags.has("ipv6")) {
-      spec.put("EnableIPv6", parsedFlags.on("ipv6"));
-    }
-    spec.set("IPAM", ipam(parsedFlags));
-    spec.put("Internal", parsedFlags.on("internal"))
-        .put("Attachable", parsedFlags.on("attachable"))
-        .put("Ingress", parsedFlags.on("ingress"))
-        .put("ConfigOnly", parsedFlags.on("config-only"));
-    if (!parsedFlags.text("config-from").isEmpty()) {
-      spec.putObject("ConfigFrom").put("Network", parsedFlags.text("config-from"));
-    }
-    ObjectNode options = spec.putObject("Options");
-    pairs(parsedFlags, "opt").forEach(options::put);
-    ObjectNode labels = spec.putObject("Labels");
-    TextSplitter.map(parsedFlags.values("label", FlagValueParsers::label)).forEach(labels::put);
-    return spec;
+  public static ObjectNode create(ParsedFlags flags, String name) {
+    NetworkSpec.Builder spec =
+        NetworkSpec.newBuilder()
+            .setIpam(ipam(flags))
+            .setIpv6Enabled(flags.on("ipv6"))
+            .setInternal(flags.on("internal"))
+            .setAttachable(flags.on("attachable"))
+            .setIngress(flags.on("ingress"))
+            .setNetwork(flags.text("config-from"));
+    String driver = flags.text("driver");
+    spec.getDriverConfigBuilder()
+        .setName(driver.isEmpty() ? defaultDriver(flags) : driver)
+        .putAllOptions(pairs(flags, "opt"));
+    spec.getAnnotationsBuilder()
+        .setName(name)
+        .putAllLabels(TextSplitter.map(flags.values("label", FlagValueParsers::label)));
+    // A swarm's network spec lacks these fields, which Docker Engine uses for local networks.
+    ObjectNode request = NetworkJsonMappings.CREATE.write(spec.build());
+    request.put("CheckDuplicate", true).put("ConfigOnly", flags.on("config-only"));
+    flags.value("scope", text -> text).ifPresent(scope -> request.put("Scope", scope));
+    flags.value("ipv4", Boolean::valueOf).ifPresent(on -> request.put("EnableIPv4", on));
+    flags.value("ipv6", Boolean::valueOf).ifPresent(on -> request.put("EnableIPv6", on));
+    return request;
   }
 
   /**
@@ -100,7 +94,7 @@ public final class NetworkRequestBuilder {
     return text;
   }
 
-  private static ObjectNode ipam(ParsedFlags parsedFlags) {
+  private static IPAMOptions.Builder ipam(ParsedFlags parsedFlags) {
     List<IpamPool> pools = pools(parseList(parsedFlags, "subnet", NetworkRequestBuilder::subnet));
     List<Subnet> ranges = parseList(parsedFlags, "ip-range", NetworkRequestBuilder::subnet);
     List<Subnet> gateways = parseList(parsedFlags, "gateway", NetworkRequestBuilder::address);
@@ -108,16 +102,24 @@ public final class NetworkRequestBuilder {
       throw UsageError.conflict(
           "too few --subnet flags: each --ip-range and each --gateway needs its own --subnet");
     }
-    ranges.forEach(range -> assignToSubnet(pools, range, "IPRange", "range"));
-    gateways.forEach(gateway -> assignToSubnet(pools, gateway, "Gateway", "gateway"));
+    for (Subnet range : ranges) {
+      IPAMConfig.Builder config = matching(pools, range, "range");
+      config.setRange(once("range", range, config.getRange(), config));
+    }
+    for (Subnet gateway : gateways) {
+      IPAMConfig.Builder config = matching(pools, gateway, "gateway");
+      config.setGateway(once("gateway", gateway, config.getGateway(), config));
+    }
     parsedFlags.values("aux-address", NetworkRequestBuilder::auxiliary);
-    pairs(parsedFlags, "aux-address").forEach((name, text) -> auxiliary(pools, name, text));
-    ObjectNode ipam = Json.object();
+    pairs(parsedFlags, "aux-address")
+        .forEach(
+            (name, text) -> matching(pools, address(text), "aux-address").putReserved(name, text));
+    IPAMOptions.Builder ipam = IPAMOptions.newBuilder();
     String driver = parsedFlags.text("ipam-driver");
-    ipam.put("Driver", driver.isEmpty() ? "default" : driver);
-    ObjectNode options = ipam.putObject("Options");
-    pairs(parsedFlags, "ipam-opt").forEach(options::put);
-    ipam.putArray("Config").addAll(pools.stream().map(ipamPool -> ipamPool.config).toList());
+    ipam.getDriverBuilder()
+        .setName(driver.isEmpty() ? "default" : driver)
+        .putAllOptions(pairs(parsedFlags, "ipam-opt"));
+    pools.forEach(pool -> ipam.addConfigs(pool.config));
     return ipam;
   }
 
@@ -149,27 +151,20 @@ public final class NetworkRequestBuilder {
               "--subnet " + ipamPool.subnet.text() + " and " + subnet.text() + " overlap");
         }
       }
-      pools.put(subnet.text(), new IpamPool(subnet));
+      pools.put(
+          subnet.text(), new IpamPool(subnet, IPAMConfig.newBuilder().setSubnet(subnet.text())));
     }
     return List.copyOf(pools.values());
   }
 
-  private static void assignToSubnet(
-      List<IpamPool> pools, Subnet value, String field, String noun) {
-    ObjectNode config = matching(pools, value, noun).config;
-    if (config.has(field)) {
+  /** Returns the text of {@code value} for a field of a subnet that must still be empty. */
+  private static String once(String noun, Subnet value, String field, IPAMConfig.Builder config) {
+    if (!field.isEmpty()) {
       throw UsageError.conflict(
-          "cannot configure multiple "
-              + noun
-              + "s ("
-              + value.text()
-              + ", "
-              + config.path(field).asText()
-              + ") for the same subnet ("
-              + config.path("Subnet").asText()
-              + ")");
+          "cannot configure multiple %ss (%s, %s) for the same subnet (%s)"
+              .formatted(noun, value.text(), field, config.getSubnet()));
     }
-    config.put(field, value.text());
+    return value.text();
   }
 
   private static Subnet auxiliary(String text) {
@@ -180,17 +175,11 @@ public final class NetworkRequestBuilder {
     return address(pair.value());
   }
 
-  private static void auxiliary(List<IpamPool> pools, String name, String text) {
-    IpamPool ipamPool = matching(pools, address(text), "aux-address");
-    JsonFieldEditor.child(ipamPool.config, "AuxiliaryAddresses").put(name, text);
-  }
-
-  private static IpamPool matching(List<IpamPool> pools, Subnet value, String noun) {
-    for (IpamPool ipamPool : pools) {
-      if (ipamPool.subnet.contains(value)) {
-        return ipamPool;
-      }
-    }
-    throw UsageError.conflict("no --subnet contains " + noun + " " + value.text());
+  private static IPAMConfig.Builder matching(List<IpamPool> pools, Subnet value, String noun) {
+    return pools.stream()
+        .filter(pool -> pool.subnet.contains(value))
+        .findFirst()
+        .orElseThrow(() -> UsageError.conflict("no --subnet contains " + noun + " " + value.text()))
+        .config;
   }
 }

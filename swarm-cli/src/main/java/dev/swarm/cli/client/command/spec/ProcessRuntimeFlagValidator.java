@@ -1,6 +1,5 @@
 package dev.swarm.cli.client.command.spec;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.flag.UsageError;
 import java.util.List;
@@ -83,10 +82,6 @@ final class ProcessRuntimeFlagValidator {
           "with-registry-auth");
 
   private ProcessRuntimeFlagValidator() {}
-
-  static boolean is(JsonNode template) {
-    return template.path("Runtime").asText().equals(NAME);
-  }
 
   /** Throws {@link UsageError} if a container-only flag was given. */
   static void check(ParsedFlags parsedFlags) {

@@ -4,7 +4,6 @@ import static dev.swarm.cli.terminal.Flag.list;
 import static dev.swarm.cli.terminal.Flag.toggle;
 import static dev.swarm.cli.terminal.Flag.value;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.compose.SeccompProfileReader;
@@ -13,10 +12,10 @@ import dev.swarm.core.spec.DeviceMapping;
 import dev.swarm.core.spec.GpuRequest;
 import dev.swarm.core.spec.PlacementRules;
 import dev.swarm.core.text.NumberParser;
+import docker.swarmkit.v1.Annotations;
 import java.nio.file.Path;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -30,9 +29,9 @@ final class SchedulingLabelFlags {
   private static final String OPT_IN = "; the node must allow it";
 
   private final ParsedFlags parsedFlags;
-  private final ObjectNode spec;
+  private final Annotations.Builder spec;
 
-  private SchedulingLabelFlags(ParsedFlags parsedFlags, ObjectNode spec) {
+  private SchedulingLabelFlags(ParsedFlags parsedFlags, Annotations.Builder spec) {
     this.parsedFlags = parsedFlags;
     this.spec = spec;
   }
@@ -73,7 +72,7 @@ final class SchedulingLabelFlags {
   }
 
   /** Writes the flags of {@code service create} or {@code service update} into the labels. */
-  static void apply(ParsedFlags parsedFlags, ObjectNode spec) {
+  static void apply(ParsedFlags parsedFlags, Annotations.Builder spec) {
     SchedulingLabelFlags flags = new SchedulingLabelFlags(parsedFlags, spec);
     flags.rule("conflicts", PlacementRules.CONFLICTS_LABEL);
     flags.rule("with", PlacementRules.WITH_LABEL);
@@ -107,12 +106,13 @@ final class SchedulingLabelFlags {
     return text;
   }
 
-  private void rule(String flag, String label) {
-    if (isGiven(flag)) {
-      Set<String> entries = new LinkedHashSet<>(names(List.of(current(label))));
-      names(removed(flag)).forEach(entries::remove);
-      entries.addAll(names(parsedFlags.all(adding(flag))));
-      set(label, String.join(",", entries));
+  private void rule(String name, String label) {
+    ListFlag flag = new ListFlag(parsedFlags, name);
+    if (flag.isGiven()) {
+      Set<String> entries = new LinkedHashSet<>(names(List.of(spec.getLabelsOrDefault(label, ""))));
+      names(flag.removed()).forEach(entries::remove);
+      entries.addAll(names(flag.added()));
+      setLabel(spec, label, String.join(",", entries));
     }
   }
 
@@ -124,11 +124,13 @@ final class SchedulingLabelFlags {
         .toList();
   }
 
-  private void edit(String flag, ContainerOption option, Function<String, String> reader) {
-    if (isGiven(flag)) {
-      Set<String> entries = new LinkedHashSet<>(option.split(current(option.label())));
-      removed(flag).forEach(start -> entries.removeIf(entry -> startsWithFields(entry, start)));
-      entries.addAll(parsedFlags.values(adding(flag), reader));
+  private void edit(String name, ContainerOption option, Function<String, String> reader) {
+    ListFlag flag = new ListFlag(parsedFlags, name);
+    if (flag.isGiven()) {
+      Set<String> entries =
+          new LinkedHashSet<>(option.split(spec.getLabelsOrDefault(option.label(), "")));
+      flag.removed().forEach(start -> entries.removeIf(entry -> startsWithFields(entry, start)));
+      entries.addAll(flag.added(reader));
       set(option, option.join(List.copyOf(entries)));
     }
   }
@@ -138,29 +140,17 @@ final class SchedulingLabelFlags {
     return (entry.replace('=', ':') + ":").startsWith(start.replace('=', ':') + ":");
   }
 
-  private boolean isGiven(String flag) {
-    return parsedFlags.hasAny(flag, flag + "-add", flag + "-rm");
-  }
-
-  private String adding(String flag) {
-    return parsedFlags.isDeclared(flag) ? flag : flag + "-add";
-  }
-
-  private List<String> removed(String flag) {
-    return parsedFlags.hasAny(flag + "-rm") ? parsedFlags.all(flag + "-rm") : List.of();
-  }
-
-  private String current(String label) {
-    return spec.path("Labels").path(label).asText();
-  }
-
   private void set(ContainerOption option, String value) {
-    set(option.deferredLabel(), "");
-    set(option.label(), value);
+    spec.removeLabels(option.deferredLabel());
+    setLabel(spec, option.label(), value);
   }
 
-  private void set(String label, String value) {
-    JsonFieldEditor.editMap(
-        spec, "Labels", List.of(label), value.isEmpty() ? Map.of() : Map.of(label, value));
+  /** Sets a label, or removes it if the value is empty. */
+  static void setLabel(Annotations.Builder spec, String label, String value) {
+    if (value.isEmpty()) {
+      spec.removeLabels(label);
+    } else {
+      spec.putLabels(label, value);
+    }
   }
 }

@@ -1,98 +1,105 @@
 package dev.swarm.cli.client.command.spec;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
+import dev.swarm.cli.client.command.flag.UsageError;
+import dev.swarm.cli.client.command.spec.SecretAndConfigReferenceParser.Reference;
+import docker.swarmkit.v1.ConfigReference;
+import docker.swarmkit.v1.ContainerSpec;
+import docker.swarmkit.v1.Privileges.CredentialSpec;
+import docker.swarmkit.v1.RuntimeTarget;
+import docker.swarmkit.v1.SecretReference;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
 
-/**
- * Applies the secret, config and credential spec flags of {@code service update} to a container
- * spec.
- */
+/** Applies the secret, config and credential spec flags to a container spec. */
 final class SecretAndConfigEditor {
-  private static final SecretAndConfigReferenceParser.Kind SECRET =
-      SecretAndConfigReferenceParser.Kind.SECRET;
-  private static final SecretAndConfigReferenceParser.Kind CONFIG =
-      SecretAndConfigReferenceParser.Kind.CONFIG;
+  private SecretAndConfigEditor() {}
 
-  private final ParsedFlags parsedFlags;
-  private final ObjectNode container;
-  private final ObjectIdResolver objectIdResolver;
-
-  SecretAndConfigEditor(
-      ParsedFlags parsedFlags, ObjectNode container, ObjectIdResolver objectIdResolver) {
-    this.parsedFlags = parsedFlags;
-    this.container = container;
-    this.objectIdResolver = objectIdResolver;
-  }
-
-  void apply() throws IOException {
-    if (parsedFlags.hasAny("secret-add", "secret-rm")) {
-      List<ObjectNode> added =
-          parsedFlags.values("secret-add", t -> SecretAndConfigReferenceParser.parse(SECRET, t));
-      Map<String, String> ids =
-          added.isEmpty()
-              ? Map.of()
-              : objectIdResolver.secretIds(SecretAndConfigReferenceParser.names(SECRET, added));
-      List<JsonNode> secrets = kept(SECRET, parsedFlags.all("secret-rm"));
-      secrets.addAll(ServiceSpecBuilder.resolved(SECRET, added, ids));
-      JsonFieldEditor.setItems(container, "Secrets", secrets);
-    }
-    if (parsedFlags.hasAny("config-add", "config-rm", "credential-spec")) {
-      configs();
+  static void secrets(ParsedFlags flags, ContainerSpec.Builder container, ObjectIdResolver resolver)
+      throws IOException {
+    ListFlag flag = new ListFlag(flags, "secret");
+    List<Reference> added =
+        flag.added(text -> SecretAndConfigReferenceParser.parse("secret", text));
+    Map<String, String> ids = added.isEmpty() ? Map.of() : resolver.secretIds(names(added, ""));
+    check("secret", added);
+    List<SecretReference> secrets = new ArrayList<>(container.getSecretsList());
+    secrets.removeIf(secret -> flag.removed().contains(secret.getSecretName()));
+    container.clearSecrets().addAllSecrets(secrets);
+    for (Reference each : added) {
+      container
+          .addSecretsBuilder()
+          .setSecretName(each.name())
+          .setSecretId(id("secret", each.name(), ids))
+          .setFile(each.file());
     }
   }
 
-  private List<JsonNode> kept(SecretAndConfigReferenceParser.Kind kind, List<String> removed) {
-    List<JsonNode> kept = new ArrayList<>();
-    for (JsonNode reference :
-        JsonFieldEditor.items(container, kind == SECRET ? "Secrets" : "Configs")) {
-      boolean isFile = !reference.has("Runtime");
-      if (!isFile || !removed.contains(reference.path(kind.nameField()).asText())) {
-        kept.add(reference);
+  static void configs(ParsedFlags flags, ContainerSpec.Builder container, ObjectIdResolver resolver)
+      throws IOException {
+    ListFlag flag = new ListFlag(flags, "config");
+    List<Reference> added =
+        flag.added(text -> SecretAndConfigReferenceParser.parse("config", text));
+    var credential = flags.value("credential-spec", FlagValueParsers::credentialSpec);
+    String runtime = credential.map(CredentialSpec.Builder::getConfig).orElse("");
+    List<String> names = names(added, runtime);
+    Map<String, String> ids = names.isEmpty() ? Map.of() : resolver.configIds(names);
+    check("config", added);
+    List<ConfigReference> configs = new ArrayList<>(container.getConfigsList());
+    configs.removeIf(
+        c -> c.hasRuntime() ? credential.isPresent() : flag.removed().contains(c.getConfigName()));
+    container.clearConfigs().addAllConfigs(configs);
+    for (Reference each : added) {
+      container
+          .addConfigsBuilder()
+          .setConfigName(each.name())
+          .setConfigId(id("config", each.name(), ids))
+          .setFile(each.file());
+    }
+    if (!runtime.isEmpty()) {
+      // The config that holds a Windows credential spec is not mounted as a file.
+      String id = id("config", runtime, ids);
+      container
+          .addConfigsBuilder()
+          .setConfigName(runtime)
+          .setConfigId(id)
+          .setRuntime(RuntimeTarget.getDefaultInstance());
+      credential.orElseThrow().setConfig(id);
+    }
+    if (!flags.text("credential-spec").isEmpty()) {
+      container.getPrivilegesBuilder().setCredentialSpec(credential.orElseThrow());
+    } else if (credential.isPresent() && container.hasPrivileges()) {
+      container.getPrivilegesBuilder().clearCredentialSpec();
+    }
+  }
+
+  private static List<String> names(List<Reference> references, String more) {
+    return Stream.concat(references.stream().map(Reference::name), Stream.of(more))
+        .filter(name -> !name.isEmpty())
+        .distinct()
+        .toList();
+  }
+
+  private static void check(String kind, List<Reference> references) {
+    Set<String> targets = new HashSet<>();
+    for (Reference each : references) {
+      if (!targets.add(each.file().getName())) {
+        throw UsageError.conflict(
+            "two %ss have the same target file: %s needs another target"
+                .formatted(kind, each.name()));
       }
     }
-    return kept;
   }
 
-  private void configs() throws IOException {
-    List<JsonNode> configs = kept(CONFIG, parsedFlags.all("config-rm"));
-    List<ObjectNode> added =
-        new ArrayList<>(
-            parsedFlags.values("config-add", t -> SecretAndConfigReferenceParser.parse(CONFIG, t)));
-    Optional<ObjectNode> credential =
-        parsedFlags.value("credential-spec", FlagValueParsers::credentialSpec);
-    String wanted = credential.map(spec -> spec.path("Config").asText()).orElse("");
-    if (credential.isPresent()) {
-      configs.removeIf(config -> config.has("Runtime"));
-      if (!wanted.isEmpty()) {
-        added.add(ServiceSpecBuilder.runtimeConfig(wanted));
-      }
+  private static String id(String kind, String name, Map<String, String> ids) {
+    String id = ids.get(name);
+    if (id == null) {
+      throw UsageError.conflict(kind + " not found: " + name);
     }
-    Map<String, String> ids =
-        added.isEmpty()
-            ? Map.of()
-            : objectIdResolver.configIds(SecretAndConfigReferenceParser.names(CONFIG, added));
-    configs.addAll(ServiceSpecBuilder.resolved(CONFIG, added, ids));
-    JsonFieldEditor.setItems(container, "Configs", configs);
-    credential.ifPresent(spec -> credential(spec, ids));
-  }
-
-  private void credential(ObjectNode spec, Map<String, String> ids) {
-    if (spec.isEmpty()) {
-      if (container.path("Privileges") instanceof ObjectNode privileges) {
-        privileges.remove("CredentialSpec");
-      }
-      return;
-    }
-    if (spec.has("Config")) {
-      String name = spec.path("Config").asText();
-      spec.put("Config", ids.getOrDefault(name, name));
-    }
-    JsonFieldEditor.child(container, "Privileges").set("CredentialSpec", spec);
+    return id;
   }
 }

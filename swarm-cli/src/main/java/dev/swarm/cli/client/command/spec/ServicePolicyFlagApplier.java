@@ -1,197 +1,162 @@
 package dev.swarm.cli.client.command.spec;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.protobuf.Int64Value;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
-import dev.swarm.cli.client.command.flag.UsageError;
 import dev.swarm.core.spec.Defaults;
+import dev.swarm.core.spec.Durations;
 import dev.swarm.core.spec.OnDisconnect;
 import dev.swarm.core.spec.RescheduleDelay;
-import dev.swarm.core.text.DurationParser;
 import dev.swarm.core.text.InvalidValueException;
 import dev.swarm.core.text.NumberParser;
-import java.util.List;
-import java.util.Map;
+import dev.swarm.core.text.TextSplitter;
+import docker.swarmkit.v1.Annotations;
+import docker.swarmkit.v1.Driver;
+import docker.swarmkit.v1.EndpointSpec.ResolutionMode;
+import docker.swarmkit.v1.Resources;
+import docker.swarmkit.v1.RestartPolicy;
+import docker.swarmkit.v1.RestartPolicy.RestartCondition;
+import docker.swarmkit.v1.ServiceSpec;
+import docker.swarmkit.v1.TaskSpec;
+import docker.swarmkit.v1.UpdateConfig;
+import docker.swarmkit.v1.UpdateConfig.FailureAction;
+import docker.swarmkit.v1.UpdateConfig.UpdateOrder;
+import java.util.ArrayList;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
-/** Writes the update, rollback, restart, health check and resource flags into a service spec. */
+/**
+ * Applies the label, policy, placement and resource flags that {@code service create} and {@code
+ * service update} share.
+ */
 public final class ServicePolicyFlagApplier {
-  private final ParsedFlags parsedFlags;
+  private final ParsedFlags flags;
 
-  ServicePolicyFlagApplier(ParsedFlags parsedFlags) {
-    this.parsedFlags = parsedFlags;
+  ServicePolicyFlagApplier(ParsedFlags flags) {
+    this.flags = flags;
+  }
+
+  void apply(ServiceSpec.Builder spec) {
+    labels(spec.getAnnotationsBuilder());
+    TaskSpec.Builder task = spec.getTaskBuilder();
+    resources(task);
+    restartPolicy(task);
+    placement(task);
+    if (!flags.text("log-driver").isEmpty()) {
+      task.setLogDriver(
+          Driver.newBuilder()
+              .setName(flags.text("log-driver"))
+              .putAllOptions(TextSplitter.map(flags.all("log-opt"))));
+    }
+    updatePolicy("update", spec.hasUpdate(), spec::getUpdateBuilder);
+    updatePolicy("rollback", spec.hasRollback(), spec::getRollbackBuilder);
+    choice("endpoint-mode", ResolutionMode.VIP)
+        .ifPresent(mode -> spec.getEndpointBuilder().setMode(mode));
   }
 
   /**
-   * Applies the {@code --update-*} or {@code --rollback-*} flags.
-   *
-   * @param word {@code update} or {@code rollback}
-   * @param field the spec field to write
+   * Applies the label flags, and the settings that are labels so that Docker's client keeps them.
    */
-  void updatePolicy(ObjectNode spec, String word, String field) {
-    String[] names = {
-      "parallelism", "delay", "monitor", "failure-action", "max-failure-ratio", "order"
-    };
-    for (int i = 0; i < names.length; i++) {
-      names[i] = word + "-" + names[i];
+  private void labels(Annotations.Builder spec) {
+    ListFlag labels = new ListFlag(flags, "label");
+    labels.removed().forEach(spec::removeLabels);
+    spec.putAllLabels(TextSplitter.map(labels.added(FlagValueParsers::label)));
+    switch (flags.text("on-disconnect")) {
+      case "" -> {}
+      case "run" -> spec.removeLabels(OnDisconnect.LABEL);
+      case String stop -> spec.putLabels(OnDisconnect.LABEL, stop);
     }
-    if (!parsedFlags.hasAny(names)) {
-      return;
-    }
-    boolean fresh = !spec.path(field).isObject();
-    ObjectNode config = JsonFieldEditor.child(spec, field);
-    if (fresh) {
-      config
-          .put("Parallelism", Defaults.UPDATE_PARALLELISM)
-          .put("FailureAction", "pause")
-          .put("Monitor", Defaults.UPDATE_MONITOR.toNanos())
-          .put("MaxFailureRatio", 0)
-          .put("Order", "stop-first");
-    }
-    parsedFlags
-        .value(word + "-parallelism", NumberParser::uint)
-        .ifPresent(n -> config.put("Parallelism", n));
-    parsedFlags
-        .value(word + "-delay", DurationParser::parseNanos)
-        .ifPresent(n -> config.put("Delay", n));
-    parsedFlags
-        .value(word + "-monitor", DurationParser::parseNanos)
-        .ifPresent(n -> config.put("Monitor", n));
-    parsedFlags
-        .value(word + "-max-failure-ratio", NumberParser::ratio)
-        .ifPresent(n -> config.put("MaxFailureRatio", n));
-    text(word + "-failure-action", config, "FailureAction");
-    text(word + "-order", config, "Order");
+    rescheduleAfter(flags, spec);
+    MaintenanceFlags.apply(flags, spec);
+    SchedulingLabelFlags.apply(flags, spec);
   }
 
-  void restartPolicy(ObjectNode template) {
-    if (!parsedFlags.hasAny(
+  /** Applies the flags that start with {@code word}: {@code update} or {@code rollback}. */
+  private void updatePolicy(String word, boolean exists, Supplier<UpdateConfig.Builder> field) {
+    if (Stream.of("parallelism", "delay", "monitor", "failure-action", "max-failure-ratio", "order")
+        .noneMatch(name -> flags.has(word + "-" + name))) {
+      return;
+    }
+    UpdateConfig.Builder config = field.get();
+    if (!exists) {
+      config
+          .setParallelism(Defaults.UPDATE_PARALLELISM)
+          .setMonitor(Durations.toWire(Defaults.UPDATE_MONITOR));
+    }
+    flags.value(word + "-parallelism", NumberParser::uint).ifPresent(config::setParallelism);
+    flags.value(word + "-delay", FlagValueParsers::duration).ifPresent(config::setDelay);
+    flags.value(word + "-monitor", FlagValueParsers::duration).ifPresent(config::setMonitor);
+    // JSON has no infinity.
+    flags
+        .value(word + "-max-failure-ratio", NumberParser::ratio)
+        .ifPresent(n -> config.setMaxFailureRatio(Math.min(n.floatValue(), Float.MAX_VALUE)));
+    choice(word + "-failure-action", FailureAction.PAUSE).ifPresent(config::setFailureAction);
+    choice(word + "-order", UpdateOrder.STOP_FIRST).ifPresent(config::setOrder);
+  }
+
+  private void restartPolicy(TaskSpec.Builder task) {
+    if (!flags.hasAny(
         "restart-condition", "restart-delay", "restart-max-attempts", "restart-window")) {
       return;
     }
-    boolean fresh = !template.path("RestartPolicy").isObject();
-    ObjectNode policy = JsonFieldEditor.child(template, "RestartPolicy");
-    if (fresh) {
-      policy
-          .put("Condition", "any")
-          .put("Delay", Defaults.RESTART_DELAY.toNanos())
-          .put("MaxAttempts", 0);
+    if (!task.hasRestart()) {
+      task.getRestartBuilder()
+          .setCondition(RestartCondition.ANY)
+          .setDelay(Durations.toWire(Defaults.RESTART_DELAY));
     }
-    text("restart-condition", policy, "Condition");
-    parsedFlags
-        .value("restart-delay", DurationParser::parseNanos)
-        .ifPresent(n -> policy.put("Delay", n));
-    parsedFlags
-        .value("restart-max-attempts", NumberParser::uint)
-        .ifPresent(n -> policy.put("MaxAttempts", n));
-    parsedFlags
-        .value("restart-window", DurationParser::parseNanos)
-        .ifPresent(n -> policy.put("Window", n));
+    RestartPolicy.Builder policy = task.getRestartBuilder();
+    choice("restart-condition", RestartCondition.ANY).ifPresent(policy::setCondition);
+    flags.value("restart-delay", FlagValueParsers::duration).ifPresent(policy::setDelay);
+    flags.value("restart-max-attempts", NumberParser::uint).ifPresent(policy::setMaxAttempts);
+    flags.value("restart-window", FlagValueParsers::duration).ifPresent(policy::setWindow);
   }
 
-  void health(ObjectNode container) {
-    boolean some =
-        parsedFlags.hasAny(
-            "health-cmd",
-            "health-interval",
-            "health-retries",
-            "health-start-interval",
-            "health-start-period",
-            "health-timeout");
-    if (parsedFlags.on("no-healthcheck")) {
-      if (some) {
-        throw UsageError.conflict("--no-healthcheck and --health-… contradict each other");
-      }
-      container.putObject("Healthcheck").putArray("Test").add("NONE");
-      return;
+  private void resources(TaskSpec.Builder task) {
+    if (flags.hasAny("limit-cpu", "limit-memory")) {
+      amounts("limit", task.getResourcesBuilder().getLimitsBuilder());
     }
-    if (!some && !parsedFlags.has("no-healthcheck")) {
-      return;
+    if (flags.hasAny("reserve-cpu", "reserve-memory")) {
+      amounts("reserve", task.getResourcesBuilder().getReservationsBuilder());
     }
-    ObjectNode health = JsonFieldEditor.child(container, "Healthcheck");
-    if (health.path("Test").path(0).asText().equals("NONE")) {
-      health.remove("Test");
-    }
-    duration("health-interval", health, "Interval");
-    duration("health-timeout", health, "Timeout");
-    duration("health-start-period", health, "StartPeriod");
-    duration("health-start-interval", health, "StartInterval");
-    parsedFlags
-        .value("health-retries", NumberParser::uint)
-        .ifPresent(n -> health.put("Retries", n));
-    if (parsedFlags.has("health-cmd")) {
-      if (parsedFlags.text("health-cmd").isEmpty()) {
-        health.remove("Test");
-      } else {
-        health.putArray("Test").add("CMD-SHELL").add(parsedFlags.text("health-cmd"));
-      }
-    }
-  }
-
-  void resources(ObjectNode template) {
-    if (parsedFlags.hasAny("limit-cpu", "limit-memory", "limit-pids")) {
-      ObjectNode limits =
-          JsonFieldEditor.child(JsonFieldEditor.child(template, "Resources"), "Limits");
-      parsedFlags
-          .value("limit-cpu", NumberParser::nanoCpus)
-          .ifPresent(n -> limits.put("NanoCPUs", n));
-      parsedFlags
-          .value("limit-memory", NumberParser::bytes)
-          .ifPresent(n -> limits.put("MemoryBytes", n));
-      parsedFlags.value("limit-pids", NumberParser::uint).ifPresent(n -> limits.put("Pids", n));
-    }
-    if (parsedFlags.hasAny("reserve-cpu", "reserve-memory")) {
-      ObjectNode reserved =
-          JsonFieldEditor.child(JsonFieldEditor.child(template, "Resources"), "Reservations");
-      parsedFlags
-          .value("reserve-cpu", NumberParser::nanoCpus)
-          .ifPresent(n -> reserved.put("NanoCPUs", n));
-      parsedFlags
-          .value("reserve-memory", NumberParser::bytes)
-          .ifPresent(n -> reserved.put("MemoryBytes", n));
-    }
-    parsedFlags
+    flags
         .value("memory-swap", NumberParser::bytesOrUnlimited)
-        .ifPresent(n -> JsonFieldEditor.child(template, "Resources").put("SwapBytes", n));
-    parsedFlags
+        .ifPresent(n -> task.getResourcesBuilder().setSwapBytes(Int64Value.of(n)));
+    flags
         .value("memory-swappiness", NumberParser::signed)
-        .ifPresent(n -> JsonFieldEditor.child(template, "Resources").put("MemorySwappiness", n));
+        .ifPresent(n -> task.getResourcesBuilder().setMemorySwappiness(Int64Value.of(n)));
   }
 
-  private void duration(String flag, ObjectNode node, String field) {
-    parsedFlags.value(flag, DurationParser::parseNanos).ifPresent(n -> node.put(field, n));
+  private void amounts(String word, Resources.Builder resources) {
+    flags.value(word + "-cpu", NumberParser::nanoCpus).ifPresent(resources::setNanoCpus);
+    flags.value(word + "-memory", NumberParser::bytes).ifPresent(resources::setMemoryBytes);
   }
 
-  private void text(String flag, ObjectNode node, String field) {
-    if (parsedFlags.has(flag)) {
-      node.put(field, parsedFlags.text(flag));
+  private void placement(TaskSpec.Builder task) {
+    ListFlag flag = new ListFlag(flags, "placement-pref");
+    if (flag.isGiven()) {
+      var preferences = new ArrayList<>(task.getPlacement().getPreferencesList());
+      preferences.removeAll(flag.removed(FlagValueParsers::placementPreference));
+      preferences.addAll(flag.added(FlagValueParsers::placementPreference));
+      task.getPlacementBuilder().clearPreferences().addAllPreferences(preferences);
     }
+    flags
+        .value("replicas-max-per-node", NumberParser::uint)
+        .ifPresent(n -> task.getPlacementBuilder().setMaxReplicas(n));
   }
 
-  /**
-   * Applies {@code --on-disconnect}: whether tasks stop when their node loses contact with the
-   * managers. It is stored as a label of the service or the swarm, which Docker's client keeps in
-   * an update.
-   */
-  static void onDisconnect(ParsedFlags parsedFlags, ObjectNode spec) {
-    switch (parsedFlags.text("on-disconnect")) {
-      case "" -> {}
-      case "run" -> JsonFieldEditor.editMap(spec, "Labels", List.of(OnDisconnect.LABEL), Map.of());
-      case String stop -> JsonFieldEditor.setMap(spec, "Labels", Map.of(OnDisconnect.LABEL, stop));
-    }
+  private <E extends Enum<E>> Optional<E> choice(String flag, E unset) {
+    return flags.value(flag, text -> FlagValueParsers.choice("--" + flag, text, unset));
   }
 
   /**
    * Applies {@code --reschedule-after}: how long to wait before replacing the tasks of a node that
-   * is down. It is stored as a service label so that Docker's client can set it too.
+   * is down. It is a label of the service or the swarm.
    */
-  public static void rescheduleAfter(ParsedFlags parsedFlags, ObjectNode spec) {
-    switch (parsedFlags
-        .value("reschedule-after", ServicePolicyFlagApplier::rescheduleDelay)
-        .orElse("")) {
+  public static void rescheduleAfter(ParsedFlags flags, Annotations.Builder spec) {
+    switch (flags.value("reschedule-after", ServicePolicyFlagApplier::rescheduleDelay).orElse("")) {
       case "" -> {}
-      case "default" ->
-          JsonFieldEditor.editMap(spec, "Labels", List.of(RescheduleDelay.LABEL), Map.of());
-      case String delay ->
-          JsonFieldEditor.setMap(spec, "Labels", Map.of(RescheduleDelay.LABEL, delay));
+      case "default" -> spec.removeLabels(RescheduleDelay.LABEL);
+      case String delay -> spec.putLabels(RescheduleDelay.LABEL, delay);
     }
   }
 

@@ -1,43 +1,41 @@
 package dev.swarm.cli.client.command.spec;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.protobuf.BoolValue;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.flag.UsageError;
-import dev.swarm.cli.http.Json;
 import dev.swarm.compose.EnvVariableReader;
 import dev.swarm.core.docker.ImageReference;
-import dev.swarm.core.text.DurationParser;
+import dev.swarm.core.spec.ContainerSyntax;
+import dev.swarm.core.spec.Defaults;
+import dev.swarm.core.spec.PortSyntax;
 import dev.swarm.core.text.NumberParser;
-import dev.swarm.core.text.TextSplitter;
+import dev.swarm.v1.ProcessSpec;
+import docker.swarmkit.v1.ContainerSpec;
+import docker.swarmkit.v1.GlobalJob;
+import docker.swarmkit.v1.GlobalService;
+import docker.swarmkit.v1.NetworkAttachmentConfig;
+import docker.swarmkit.v1.Resources;
+import docker.swarmkit.v1.ServiceSpec;
+import docker.swarmkit.v1.TaskSpec;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.NavigableSet;
 import java.util.Optional;
 
-/** Builds the Engine API's ServiceSpec from the flags of {@code service create}. */
+/** Builds a service spec from the flags of {@code service create}. */
 public final class ServiceSpecBuilder {
   static final String JOBS_ONLY = "--max-concurrent is for replicated jobs only";
 
-  private final ParsedFlags parsedFlags;
-  private final List<String> operands;
-  private final ObjectIdResolver objectIdResolver;
-  private final EnvVariableReader envVariableReader;
-  private final ServicePolicyFlagApplier servicePolicyFlagApplier;
+  private final ParsedFlags flags;
+  private final EnvVariableReader environment;
+  private final ObjectIdResolver resolver;
 
   private ServiceSpecBuilder(
-      ParsedFlags parsedFlags,
-      List<String> operands,
-      Map<String, String> envVariableReader,
-      ObjectIdResolver objectIdResolver) {
-    this.parsedFlags = parsedFlags;
-    this.operands = operands;
-    this.objectIdResolver = objectIdResolver;
-    this.envVariableReader = new EnvVariableReader(envVariableReader);
-    this.servicePolicyFlagApplier = new ServicePolicyFlagApplier(parsedFlags);
+      ParsedFlags flags, Map<String, String> environment, ObjectIdResolver resolver) {
+    this.flags = flags;
+    this.environment = new EnvVariableReader(environment);
+    this.resolver = resolver;
   }
 
   /**
@@ -47,237 +45,101 @@ public final class ServiceSpecBuilder {
    * @param environment the client's environment variables
    * @throws UsageError for invalid or conflicting flags
    */
-  public static ObjectNode of(
-      ParsedFlags parsedFlags,
+  public static ServiceSpec.Builder of(
+      ParsedFlags flags,
       List<String> operands,
       Map<String, String> environment,
-      ObjectIdResolver objectIdResolver)
+      ObjectIdResolver resolver)
       throws IOException {
-    return new ServiceSpecBuilder(parsedFlags, operands, environment, objectIdResolver).spec();
+    return new ServiceSpecBuilder(flags, environment, resolver).spec(operands);
   }
 
-  private ObjectNode spec() throws IOException {
-    ObjectNode spec = Json.object();
-    JsonFieldEditor.setText(spec, "Name", parsedFlags.text("name"));
-    JsonFieldEditor.setMap(
-        spec, "Labels", TextSplitter.map(parsedFlags.values("label", FlagValueParsers::label)));
-    ServicePolicyFlagApplier.onDisconnect(parsedFlags, spec);
-    ServicePolicyFlagApplier.rescheduleAfter(parsedFlags, spec);
-    MaintenanceFlags.apply(parsedFlags, spec);
-    SchedulingLabelFlags.apply(parsedFlags, spec);
-    ObjectNode template = spec.putObject("TaskTemplate");
-    switch (parsedFlags.text("runtime")) {
-      case "", "container" -> container(template.putObject("ContainerSpec"));
-      case ProcessRuntimeFlagValidator.NAME -> process(template);
-      default -> throw new IllegalStateException("runtime " + parsedFlags.text("runtime"));
+  private ServiceSpec.Builder spec(List<String> operands) throws IOException {
+    ServiceSpec.Builder spec = ServiceSpec.newBuilder();
+    spec.getAnnotationsBuilder().setName(flags.text("name"));
+    new ServicePolicyFlagApplier(flags).apply(spec);
+    TaskSpec.Builder task = spec.getTaskBuilder();
+    if (flags.text("runtime").equals(ProcessRuntimeFlagValidator.NAME)) {
+      ProcessRuntimeFlagValidator.check(flags);
+      task.getGenericBuilder().setKind(ProcessRuntimeFlagValidator.NAME);
+      new RuntimeFlagApplier(flags)
+          .process(task, ProcessSpec.newBuilder().addAllCommand(operands).addAllEnv(variables()));
+    } else {
+      container(task.getContainerBuilder(), operands);
     }
-    task(template);
-    ObjectNode mode = spec.putObject("Mode");
-    mode(mode);
-    servicePolicyFlagApplier.updatePolicy(spec, "update", "UpdateConfig");
-    servicePolicyFlagApplier.updatePolicy(spec, "rollback", "RollbackConfig");
-    boolean job = mode.has("ReplicatedJob") || mode.has("GlobalJob");
-    if (job && (spec.has("UpdateConfig") || spec.has("RollbackConfig"))) {
-      throw UsageError.conflict("--update-… and --rollback-… flags cannot be used with jobs");
-    }
-    endpoint(spec.putObject("EndpointSpec"));
+    task(task);
+    mode(spec);
+    reject(
+        (spec.hasReplicatedJob() || spec.hasGlobalJob())
+            && (spec.hasUpdate() || spec.hasRollback()),
+        "--update-… and --rollback-… flags cannot be used with jobs");
+    flags.values("publish", PortSyntax::parse).forEach(spec.getEndpointBuilder()::addAllPorts);
     return spec;
   }
 
-  private void process(ObjectNode template) throws IOException {
-    ProcessRuntimeFlagValidator.check(parsedFlags);
-    template.put("Runtime", ProcessRuntimeFlagValidator.NAME);
-    ObjectNode process = template.putObject("ProcessSpec");
-    process.set("Command", Json.strings(operands));
-    process.set("Env", Json.strings(variables()));
-    process
-        .put("Dir", parsedFlags.text("workdir"))
-        .put("StopSignal", parsedFlags.text("stop-signal"));
-    graceNanos().ifPresent(nanos -> process.put("StopGracePeriod", nanos));
-  }
-
-  private void container(ObjectNode container) throws IOException {
-    container.put("Image", ImageReference.normalized(operands.getFirst()));
-    JsonFieldEditor.setStrings(container, "Args", operands.subList(1, operands.size()));
-    JsonFieldEditor.setStrings(
+  private void container(ContainerSpec.Builder container, List<String> operands)
+      throws IOException {
+    container
+        .setImage(ImageReference.normalized(operands.getFirst()))
+        .addAllArgs(operands.subList(1, operands.size()))
+        .addAllEnv(variables())
+        .addAllGroups(flags.all("group"))
+        .setInit(BoolValue.of(false))
+        .addAllMounts(flags.values("mount", MountParser::parse))
+        .addAllHosts(flags.values("host", FlagValueParsers::extraHost))
+        .getDnsConfigBuilder()
+        .addAllNameservers(flags.values("dns", ContainerSyntax::ip))
+        .addAllSearch(flags.values("dns-search", FlagValueParsers::dnsSearch))
+        .addAllOptions(flags.all("dns-option"));
+    flags.values("ulimit", FlagValueParsers::ulimit).stream()
+        .sorted(Comparator.comparing(ContainerSpec.Ulimit::getName))
+        .forEach(container::addUlimits);
+    ContainerSyntax.setCapabilities(
         container,
-        "Command",
-        parsedFlags.value("entrypoint", TextSplitter::shell).orElse(List.of()));
-    JsonFieldEditor.setStrings(container, "Env", variables());
-    JsonFieldEditor.setText(container, "Hostname", parsedFlags.text("hostname"));
-    JsonFieldEditor.setMap(
-        container,
-        "Labels",
-        TextSplitter.map(parsedFlags.values("container-label", FlagValueParsers::label)));
-    JsonFieldEditor.setText(container, "Dir", parsedFlags.text("workdir"));
-    JsonFieldEditor.setText(container, "User", parsedFlags.text("user"));
-    JsonFieldEditor.setStrings(container, "Groups", parsedFlags.all("group"));
-    JsonFieldEditor.setText(container, "StopSignal", parsedFlags.text("stop-signal"));
-    graceNanos().ifPresent(nanos -> container.put("StopGracePeriod", nanos));
-    setIfOn(container, "TTY", "tty");
-    setIfOn(container, "ReadOnly", "read-only");
-    container.put("Init", parsedFlags.on("init"));
-    JsonFieldEditor.setText(container, "Isolation", parsedFlags.text("isolation"));
-    parsedFlags
-        .value("oom-score-adj", NumberParser::signed)
-        .ifPresent(n -> container.put("OomScoreAdj", n));
-    JsonFieldEditor.setItems(container, "Mounts", parsedFlags.values("mount", MountParser::parse));
-    names(container);
-    kernel(container);
-    servicePolicyFlagApplier.health(container);
-    files(container);
+        ContainerSyntax.capabilities(flags.all("cap-add")),
+        ContainerSyntax.capabilities(flags.all("cap-drop")));
+    new RuntimeFlagApplier(flags).container(container, resolver);
   }
 
-  private void names(ObjectNode container) {
-    ObjectNode dns = container.putObject("DNSConfig");
-    JsonFieldEditor.setStrings(dns, "Nameservers", parsedFlags.values("dns", FlagValueParsers::ip));
-    JsonFieldEditor.setStrings(
-        dns, "Search", parsedFlags.values("dns-search", FlagValueParsers::dnsSearch));
-    JsonFieldEditor.setStrings(dns, "Options", parsedFlags.all("dns-option"));
-    JsonFieldEditor.setStrings(
-        container, "Hosts", parsedFlags.values("host", FlagValueParsers::extraHost));
-  }
-
-  private void kernel(ObjectNode container) {
-    JsonFieldEditor.setMap(container, "Sysctls", TextSplitter.map(parsedFlags.all("sysctl")));
-    List<ObjectNode> ulimits =
-        new ArrayList<>(parsedFlags.values("ulimit", FlagValueParsers::ulimit));
-    ulimits.sort(Comparator.comparing(limit -> limit.path("Name").asText()));
-    JsonFieldEditor.setItems(container, "Ulimits", ulimits);
-    NavigableSet<String> added = FlagValueParsers.capabilities(parsedFlags.all("cap-add"));
-    NavigableSet<String> dropped = FlagValueParsers.capabilities(parsedFlags.all("cap-drop"));
-    dropped.removeIf(added::contains);
-    JsonFieldEditor.setStrings(container, "CapabilityAdd", allOr(added));
-    JsonFieldEditor.setStrings(container, "CapabilityDrop", allOr(dropped));
-  }
-
-  static List<String> allOr(NavigableSet<String> capabilities) {
-    return capabilities.contains("ALL") ? List.of("ALL") : List.copyOf(capabilities);
-  }
-
-  private void files(ObjectNode container) throws IOException {
-    var secret = SecretAndConfigReferenceParser.Kind.SECRET;
-    List<ObjectNode> secrets =
-        parsedFlags.values("secret", text -> SecretAndConfigReferenceParser.parse(secret, text));
-    if (!secrets.isEmpty()) {
-      Map<String, String> ids =
-          objectIdResolver.secretIds(SecretAndConfigReferenceParser.names(secret, secrets));
-      JsonFieldEditor.setItems(container, "Secrets", resolved(secret, secrets, ids));
+  private void task(TaskSpec.Builder task) throws IOException {
+    var networks = flags.values("network", NetworkAttachmentParser::parse);
+    for (var network : networks) {
+      network.setTarget(resolver.networkId(network.getTarget()));
     }
-    var config = SecretAndConfigReferenceParser.Kind.CONFIG;
-    List<ObjectNode> configs =
-        new ArrayList<>(
-            parsedFlags.values(
-                "config", text -> SecretAndConfigReferenceParser.parse(config, text)));
-    Optional<ObjectNode> credential =
-        parsedFlags
-            .value("credential-spec", FlagValueParsers::credentialSpec)
-            .filter(spec -> !spec.isEmpty());
-    credential
-        .map(spec -> spec.path("Config").asText())
-        .filter(name -> !name.isEmpty())
-        .ifPresent(name -> configs.add(runtimeConfig(name)));
-    Map<String, String> ids = Map.of();
-    if (!configs.isEmpty()) {
-      ids = objectIdResolver.configIds(SecretAndConfigReferenceParser.names(config, configs));
-      JsonFieldEditor.setItems(container, "Configs", resolved(config, configs, ids));
-    }
-    if (credential.isPresent()) {
-      ObjectNode spec = credential.get();
-      if (spec.has("Config")) {
-        String name = spec.path("Config").asText();
-        spec.put("Config", ids.getOrDefault(name, name));
-      }
-      container.putObject("Privileges").set("CredentialSpec", spec);
-    }
+    networks.stream()
+        .sorted(Comparator.comparing(NetworkAttachmentConfig.Builder::getTarget))
+        .forEach(task::addNetworks);
+    // Docker's client sends empty limits too, and a difference would replace the tasks in an
+    // update.
+    task.getResourcesBuilder()
+        .mergeLimits(Resources.getDefaultInstance())
+        .getReservationsBuilder()
+        .addAllGeneric(flags.values("generic-resource", FlagValueParsers::genericResource));
+    task.getPlacementBuilder().addAllConstraints(flags.all("constraint"));
   }
 
-  /**
-   * Returns a reference to the config that holds a Windows credential spec. It is not mounted as a
-   * file.
-   */
-  static ObjectNode runtimeConfig(String name) {
-    ObjectNode reference = Json.object();
-    reference.putObject("Runtime");
-    return reference.put(SecretAndConfigReferenceParser.Kind.CONFIG.nameField(), name);
-  }
-
-  static List<ObjectNode> resolved(
-      SecretAndConfigReferenceParser.Kind kind,
-      List<ObjectNode> references,
-      Map<String, String> ids) {
-    try {
-      return SecretAndConfigReferenceParser.resolve(kind, references, ids);
-    } catch (IllegalArgumentException e) {
-      throw UsageError.conflict(String.valueOf(e.getMessage()));
-    }
-  }
-
-  private void task(ObjectNode template) throws IOException {
-    List<ObjectNode> networks = new ArrayList<>();
-    for (ObjectNode network : parsedFlags.values("network", NetworkAttachmentParser::parse)) {
-      networks.add(
-          network.put("Target", objectIdResolver.networkId(network.path("Target").asText())));
-    }
-    networks.sort(Comparator.comparing(network -> network.path("Target").asText()));
-    JsonFieldEditor.setItems(template, "Networks", networks);
-    ObjectNode resources = template.putObject("Resources");
-    resources.putObject("Limits");
-    resources.putObject("Reservations");
-    servicePolicyFlagApplier.resources(template);
-    List<ObjectNode> generic =
-        parsedFlags.values("generic-resource", FlagValueParsers::genericResource);
-    JsonFieldEditor.setItems(
-        JsonFieldEditor.child(resources, "Reservations"), "GenericResources", generic);
-    servicePolicyFlagApplier.restartPolicy(template);
-    ObjectNode placement = template.putObject("Placement");
-    JsonFieldEditor.setStrings(placement, "Constraints", parsedFlags.all("constraint"));
-    JsonFieldEditor.setItems(
-        placement,
-        "Preferences",
-        parsedFlags.values("placement-pref", FlagValueParsers::placementPreference));
-    parsedFlags
-        .value("replicas-max-per-node", NumberParser::uint)
-        .ifPresent(n -> placement.put("MaxReplicas", n));
-    if (!parsedFlags.text("log-driver").isEmpty()) {
-      ObjectNode driver =
-          template.putObject("LogDriver").put("Name", parsedFlags.text("log-driver"));
-      JsonFieldEditor.setMap(driver, "Options", TextSplitter.map(parsedFlags.all("log-opt")));
-    }
-  }
-
-  private void mode(ObjectNode mode) {
-    Optional<Long> replicas = parsedFlags.value("replicas", NumberParser::uint);
-    Optional<Long> concurrent = parsedFlags.value("max-concurrent", NumberParser::uint);
-    String implied = parsedFlags.on("system") ? "global" : "replicated";
-    String wanted = parsedFlags.text("mode").isEmpty() ? implied : parsedFlags.text("mode");
+  private void mode(ServiceSpec.Builder spec) {
+    Optional<Long> replicas = flags.value("replicas", NumberParser::uint);
+    Optional<Long> concurrent = flags.value("max-concurrent", NumberParser::uint);
+    String implied = flags.on("system") ? "global" : "replicated";
+    String wanted = flags.text("mode").isEmpty() ? implied : flags.text("mode");
     switch (wanted) {
-      case "replicated" -> {
-        reject(concurrent.isPresent(), JOBS_ONLY);
-        ObjectNode replicated = mode.putObject("Replicated");
-        replicas.ifPresent(n -> replicated.put("Replicas", n));
-      }
-      case "replicated-job" -> {
-        ObjectNode job = mode.putObject("ReplicatedJob");
-        concurrent.or(() -> replicas).ifPresent(n -> job.put("MaxConcurrent", n));
-        replicas.ifPresent(n -> job.put("TotalCompletions", n));
-      }
-      case "global", "global-job" -> {
-        reject(
-            replicas.isPresent(),
-            "--replicas cannot be used with --mode "
-                + wanted
-                + ", which runs one task on every node");
-        reject(
-            parsedFlags.value("replicas-max-per-node", NumberParser::uint).orElse(0L) > 0,
-            "--replicas-max-per-node cannot be used with --mode "
-                + wanted
-                + ", which runs one task on every node");
-        reject(concurrent.isPresent(), JOBS_ONLY);
-        mode.putObject(wanted.equals("global") ? "Global" : "GlobalJob");
-      }
+      case "replicated" ->
+          spec.getReplicatedBuilder().setReplicas(replicas.orElse((long) Defaults.REPLICAS));
+      case "replicated-job" ->
+          spec.getReplicatedJobBuilder()
+              .setMaxConcurrent(concurrent.or(() -> replicas).orElse(1L))
+              .setTotalCompletions(replicas.or(() -> concurrent).orElse(1L));
+      case "global" -> spec.setGlobal(GlobalService.getDefaultInstance());
+      case "global-job" -> spec.setGlobalJob(GlobalJob.getDefaultInstance());
       default -> throw new IllegalStateException("mode " + wanted);
     }
+    if (spec.hasGlobal() || spec.hasGlobalJob()) {
+      String why = " cannot be used with --mode " + wanted + ", which runs one task on every node";
+      reject(replicas.isPresent(), "--replicas" + why);
+      reject(spec.getTask().getPlacement().getMaxReplicas() > 0, "--replicas-max-per-node" + why);
+    }
+    reject(concurrent.isPresent() && !spec.hasReplicatedJob(), JOBS_ONLY);
   }
 
   private static void reject(boolean condition, String message) {
@@ -286,28 +148,8 @@ public final class ServiceSpecBuilder {
     }
   }
 
-  private void endpoint(ObjectNode endpoint) {
-    String mode = parsedFlags.text("endpoint-mode").toLowerCase(Locale.ROOT);
-    endpoint.put("Mode", mode.isEmpty() ? "vip" : mode);
-    List<ObjectNode> ports =
-        parsedFlags.values("publish", PublishedPortParser::parse).stream()
-            .flatMap(List::stream)
-            .toList();
-    JsonFieldEditor.setItems(endpoint, "Ports", ports);
-  }
-
   private List<String> variables() throws IOException {
-    parsedFlags.values("env", envVariableReader::complete);
-    return envVariableReader.collect(parsedFlags.all("env-file"), parsedFlags.all("env"));
-  }
-
-  private Optional<Long> graceNanos() {
-    return parsedFlags.value("stop-grace-period", DurationParser::parseNanos);
-  }
-
-  private void setIfOn(ObjectNode node, String field, String flag) {
-    if (parsedFlags.on(flag)) {
-      node.put(field, true);
-    }
+    flags.values("env", environment::complete);
+    return environment.collect(flags.all("env-file"), flags.all("env"));
   }
 }

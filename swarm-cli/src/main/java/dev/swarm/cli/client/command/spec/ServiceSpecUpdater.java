@@ -1,49 +1,51 @@
 package dev.swarm.cli.client.command.spec;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.flag.UsageError;
+import dev.swarm.cli.json.TaskRuntimeMapping;
 import dev.swarm.compose.EnvVariableReader;
 import dev.swarm.core.docker.ImageReference;
+import dev.swarm.core.spec.ContainerSyntax;
 import dev.swarm.core.spec.HostAddresses;
 import dev.swarm.core.spec.OnDisconnect;
-import dev.swarm.core.text.DurationParser;
+import dev.swarm.core.spec.PortSyntax;
 import dev.swarm.core.text.NumberParser;
 import dev.swarm.core.text.TextSplitter;
+import dev.swarm.v1.ProcessSpec;
+import docker.swarmkit.v1.ContainerSpec;
+import docker.swarmkit.v1.GenericResource;
+import docker.swarmkit.v1.Mount;
+import docker.swarmkit.v1.NetworkAttachmentConfig;
+import docker.swarmkit.v1.PortConfig;
+import docker.swarmkit.v1.Resources;
+import docker.swarmkit.v1.ServiceSpec;
+import docker.swarmkit.v1.TaskSpec;
 import java.io.IOException;
-import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
 
-/**
- * Applies the flags of {@code service update} to an existing service spec, and preserves all other
- * fields.
- */
+/** Applies the flags of {@code service update} to an existing service spec. */
 public final class ServiceSpecUpdater {
-  private final ParsedFlags parsedFlags;
-  private final ObjectNode spec;
-  private final ObjectNode template;
-  private final ObjectIdResolver objectIdResolver;
-  private final EnvVariableReader envVariableReader;
-  private final ServicePolicyFlagApplier servicePolicyFlagApplier;
+  private final ParsedFlags flags;
+  private final EnvVariableReader environment;
+  private final ObjectIdResolver resolver;
 
   private ServiceSpecUpdater(
-      ParsedFlags parsedFlags,
-      ObjectNode spec,
-      Map<String, String> envVariableReader,
-      ObjectIdResolver objectIdResolver) {
-    this.parsedFlags = parsedFlags;
-    this.spec = spec;
-    this.template = JsonFieldEditor.child(spec, "TaskTemplate");
-    this.objectIdResolver = objectIdResolver;
-    this.envVariableReader = new EnvVariableReader(envVariableReader);
-    this.servicePolicyFlagApplier = new ServicePolicyFlagApplier(parsedFlags);
+      ParsedFlags flags, Map<String, String> environment, ObjectIdResolver resolver) {
+    this.flags = flags;
+    this.environment = new EnvVariableReader(environment);
+    this.resolver = resolver;
   }
 
   /**
@@ -53,385 +55,241 @@ public final class ServiceSpecUpdater {
    * @throws UsageError for flags that do not apply to this service
    */
   public static void apply(
-      ParsedFlags parsedFlags,
-      ObjectNode spec,
+      ParsedFlags flags,
+      ServiceSpec.Builder spec,
       Map<String, String> environment,
-      ObjectIdResolver objectIdResolver)
+      ObjectIdResolver resolver)
       throws IOException {
-    new ServiceSpecUpdater(parsedFlags, spec, environment, objectIdResolver).apply();
+    new ServiceSpecUpdater(flags, environment, resolver).apply(spec);
   }
 
-  private void apply() throws IOException {
-    JsonNode onDisconnect = spec.path("Labels").path(OnDisconnect.LABEL);
-    JsonFieldEditor.editMap(
-        spec,
-        "Labels",
-        parsedFlags.all("label-rm"),
-        TextSplitter.map(parsedFlags.values("label-add", FlagValueParsers::label)));
-    ServicePolicyFlagApplier.onDisconnect(parsedFlags, spec);
-    ServicePolicyFlagApplier.rescheduleAfter(parsedFlags, spec);
-    MaintenanceFlags.apply(parsedFlags, spec);
-    SchedulingLabelFlags.apply(parsedFlags, spec);
-    if (!onDisconnect.equals(spec.path("Labels").path(OnDisconnect.LABEL))) {
-      // A task keeps the labels that it was created with, so the change needs new tasks.
-      replaceTasks();
+  /** Sets the replicas of a service or the completions of a job. Returns false if it is global. */
+  public static boolean scale(ServiceSpec.Builder spec, long replicas) {
+    if (spec.hasReplicated()) {
+      spec.getReplicatedBuilder().setReplicas(replicas);
+    } else if (spec.hasReplicatedJob()) {
+      spec.getReplicatedJobBuilder().setTotalCompletions(replicas);
     }
-    if (ProcessRuntimeFlagValidator.is(template)) {
-      ProcessRuntimeFlagValidator.check(parsedFlags);
-      process(JsonFieldEditor.child(template, "ProcessSpec"));
+    return spec.hasReplicated() || spec.hasReplicatedJob();
+  }
+
+  private void apply(ServiceSpec.Builder spec) throws IOException {
+    String onDisconnect = spec.getAnnotations().getLabelsMap().get(OnDisconnect.LABEL);
+    new ServicePolicyFlagApplier(flags).apply(spec);
+    TaskSpec.Builder task = spec.getTaskBuilder();
+    // A task keeps the labels that it was created with, so this label's change needs new tasks.
+    if (flags.on("force")
+        || !Objects.equals(
+            onDisconnect, spec.getAnnotations().getLabelsMap().get(OnDisconnect.LABEL))) {
+      task.setForceUpdate(task.getForceUpdate() + 1);
+    }
+    if (task.hasGeneric()) {
+      process(task);
     } else {
-      container(JsonFieldEditor.child(template, "ContainerSpec"));
+      container(task.getContainerBuilder());
     }
-    servicePolicyFlagApplier.resources(template);
-    genericResources();
-    servicePolicyFlagApplier.restartPolicy(template);
-    placement();
-    networks();
-    replicas();
-    servicePolicyFlagApplier.updatePolicy(spec, "update", "UpdateConfig");
-    servicePolicyFlagApplier.updatePolicy(spec, "rollback", "RollbackConfig");
-    endpoint();
-    if (!parsedFlags.text("log-driver").isEmpty()) {
-      ObjectNode driver =
-          template.putObject("LogDriver").put("Name", parsedFlags.text("log-driver"));
-      JsonFieldEditor.setMap(driver, "Options", TextSplitter.map(parsedFlags.all("log-opt")));
-    }
-    if (parsedFlags.on("force")) {
-      replaceTasks();
-    }
+    genericResources(task);
+    edited("constraint", task.getPlacement().getConstraintsList(), text -> text)
+        .ifPresent(all -> task.getPlacementBuilder().clearConstraints().addAllConstraints(all));
+    networks(task);
+    replicas(spec);
+    ports(spec);
   }
 
-  private void process(ObjectNode process) {
-    List<String> command = JsonFieldEditor.strings(process, "Command");
-    String program = command.isEmpty() ? "" : command.getFirst();
-    List<String> arguments =
-        command.size() > 1 ? command.subList(1, command.size()) : List.<String>of();
-    if (parsedFlags.hasAny("image", "args")) {
-      List<String> edited = new ArrayList<>();
-      edited.add(parsedFlags.has("image") ? parsedFlags.text("image") : program);
-      edited.addAll(parsedFlags.value("args", TextSplitter::shell).orElse(arguments));
-      JsonFieldEditor.setStrings(process, "Command", edited);
+  private void process(TaskSpec.Builder task) {
+    ProcessRuntimeFlagValidator.check(flags);
+    ProcessSpec old =
+        TaskRuntimeMapping.process(task.build()).orElse(ProcessSpec.getDefaultInstance());
+    ProcessSpec.Builder process = old.toBuilder().clearEnv().addAllEnv(variables(old.getEnvList()));
+    if (flags.hasAny("image", "args")) {
+      String program = old.getCommandList().stream().findFirst().orElse("");
+      List<String> arguments = old.getCommandList().stream().skip(1).toList();
+      process
+          .clearCommand()
+          .addCommand(flags.has("image") ? flags.text("image") : program)
+          .addAllCommand(flags.value("args", TextSplitter::shell).orElse(arguments));
     }
-    environment(process);
-    text(process, "workdir", "Dir");
-    text(process, "stop-signal", "StopSignal");
-    grace(process);
+    new RuntimeFlagApplier(flags).process(task, process);
   }
 
-  private void container(ObjectNode container) throws IOException {
-    JsonFieldEditor.editMap(
-        container,
-        "Labels",
-        parsedFlags.all("container-label-rm"),
-        TextSplitter.map(parsedFlags.values("container-label-add", FlagValueParsers::label)));
-    parsedFlags
-        .value("image", ImageReference::normalized)
-        .ifPresent(name -> container.put("Image", name));
-    parsedFlags
+  private void container(ContainerSpec.Builder container) throws IOException {
+    ContainerSpec old = container.build();
+    flags.value("image", ImageReference::normalized).ifPresent(container::setImage);
+    flags
         .value("args", TextSplitter::shell)
-        .ifPresent(w -> JsonFieldEditor.setStrings(container, "Args", w));
-    parsedFlags
-        .value("entrypoint", TextSplitter::shell)
-        .ifPresent(w -> JsonFieldEditor.setStrings(container, "Command", w));
-    environment(container);
-    text(container, "workdir", "Dir");
-    text(container, "user", "User");
-    text(container, "hostname", "Hostname");
-    text(container, "isolation", "Isolation");
-    text(container, "stop-signal", "StopSignal");
-    flag(container, "init", "Init");
-    flag(container, "tty", "TTY");
-    flag(container, "read-only", "ReadOnly");
-    grace(container);
-    parsedFlags
-        .value("oom-score-adj", NumberParser::signed)
-        .ifPresent(n -> container.put("OomScoreAdj", n));
+        .ifPresent(all -> container.clearArgs().addAllArgs(all));
+    container.clearEnv().addAllEnv(variables(old.getEnvList()));
     mounts(container);
-    JsonFieldEditor.editMap(
-        container,
-        "Sysctls",
-        TextSplitter.map(parsedFlags.all("sysctl-rm")).keySet(),
-        TextSplitter.map(parsedFlags.all("sysctl-add")));
     ulimits(container);
-    lists(container);
-    servicePolicyFlagApplier.health(container);
-    if (parsedFlags.hasAny("cap-add", "cap-drop")) {
-      LinuxCapabilityEditor.edit(
-          container, parsedFlags.all("cap-add"), parsedFlags.all("cap-drop"));
+    edited("group", old.getGroupsList(), text -> text)
+        .ifPresent(all -> container.clearGroups().addAllGroups(all));
+    edited("dns", old.getDnsConfig().getNameserversList(), ContainerSyntax::ip)
+        .ifPresent(
+            all -> container.getDnsConfigBuilder().clearNameservers().addAllNameservers(all));
+    edited("dns-option", old.getDnsConfig().getOptionsList(), text -> text)
+        .ifPresent(all -> container.getDnsConfigBuilder().clearOptions().addAllOptions(all));
+    edited("dns-search", old.getDnsConfig().getSearchList(), FlagValueParsers::dnsSearch)
+        .ifPresent(all -> container.getDnsConfigBuilder().clearSearch().addAllSearch(all));
+    if (flags.hasAny("host-add", "host-rm")) {
+      List<String> hosts = ExtraHostsEditor.without(old.getHostsList(), flags.all("host-rm"));
+      hosts.addAll(flags.values("host-add", FlagValueParsers::extraHost));
+      container.clearHosts().addAllHosts(new LinkedHashSet<>(hosts));
     }
-    new SecretAndConfigEditor(parsedFlags, container, objectIdResolver).apply();
+    if (flags.hasAny("cap-add", "cap-drop")) {
+      LinuxCapabilityEditor.edit(container, flags.all("cap-add"), flags.all("cap-drop"));
+    }
+    new RuntimeFlagApplier(flags).container(container, resolver);
   }
 
-  private void environment(ObjectNode task) {
-    if (!parsedFlags.hasAny("env-add", "env-rm")) {
+  private Collection<String> variables(List<String> old) {
+    if (!flags.hasAny("env-add", "env-rm")) {
+      return old;
+    }
+    Map<String, String> byName = new LinkedHashMap<>();
+    old.forEach(variable -> byName.put(TextSplitter.pair(variable).key(), variable));
+    flags.all("env-rm").forEach(byName::remove);
+    flags
+        .values("env-add", environment::complete)
+        .forEach(variable -> byName.put(TextSplitter.pair(variable).key(), variable));
+    return byName.values();
+  }
+
+  private void mounts(ContainerSpec.Builder container) {
+    if (!flags.hasAny("mount-add", "mount-rm")) {
       return;
     }
-    Map<String, String> variables = new LinkedHashMap<>();
-    for (String variable : JsonFieldEditor.strings(task, "Env")) {
-      variables.put(TextSplitter.pair(variable).key(), variable);
-    }
-    parsedFlags.all("env-rm").forEach(variables::remove);
-    for (String variable : parsedFlags.values("env-add", envVariableReader::complete)) {
-      variables.put(TextSplitter.pair(variable).key(), variable);
-    }
-    JsonFieldEditor.setStrings(task, "Env", List.copyOf(variables.values()));
-  }
-
-  private void grace(ObjectNode task) {
-    parsedFlags
-        .value("stop-grace-period", DurationParser::parseNanos)
-        .ifPresent(nanos -> task.put("StopGracePeriod", nanos));
-  }
-
-  private void mounts(ObjectNode container) {
-    if (!parsedFlags.hasAny("mount-add", "mount-rm")) {
-      return;
-    }
-    Map<String, JsonNode> byTarget = new LinkedHashMap<>();
-    for (JsonNode mount : JsonFieldEditor.items(container, "Mounts")) {
-      byTarget.put(mount.path("Target").asText(), mount);
-    }
-    Set<String> added = new HashSet<>();
-    for (ObjectNode mount : parsedFlags.values("mount-add", MountParser::parse)) {
-      String target = mount.path("Target").asText();
-      if (!added.add(target)) {
-        throw UsageError.conflict("--mount-add names the target " + target + " twice");
+    Map<String, Mount> byTarget = new HashMap<>();
+    for (Mount mount : flags.values("mount-add", MountParser::parse)) {
+      if (byTarget.put(mount.getTarget(), mount) != null) {
+        throw UsageError.conflict("--mount-add names the target " + mount.getTarget() + " twice");
       }
-      byTarget.put(target, mount);
     }
-    parsedFlags.all("mount-rm").forEach(byTarget::remove);
-    List<JsonNode> mounts = new ArrayList<>(byTarget.values());
-    mounts.sort(
-        Comparator.comparing((JsonNode mount) -> mount.path("Source").asText())
-            .thenComparing(mount -> mount.path("Target").asText()));
-    JsonFieldEditor.setItems(container, "Mounts", mounts);
+    container
+        .getMountsList()
+        .reversed()
+        .forEach(mount -> byTarget.putIfAbsent(mount.getTarget(), mount));
+    flags.all("mount-rm").forEach(byTarget::remove);
+    byTarget.values().stream()
+        .sorted(Comparator.comparing(Mount::getSource).thenComparing(Mount::getTarget))
+        .forEach(container.clearMounts()::addMounts);
   }
 
-  private void ulimits(ObjectNode container) {
-    if (!parsedFlags.hasAny("ulimit-add", "ulimit-rm")) {
+  private void ulimits(ContainerSpec.Builder container) {
+    if (!flags.hasAny("ulimit-add", "ulimit-rm")) {
       return;
     }
-    Map<String, JsonNode> byName = new java.util.TreeMap<>();
-    JsonFieldEditor.items(container, "Ulimits")
-        .forEach(u -> byName.put(u.path("Name").asText(), u));
-    TextSplitter.map(parsedFlags.all("ulimit-rm")).keySet().forEach(byName::remove);
-    parsedFlags
-        .values("ulimit-add", FlagValueParsers::ulimit)
-        .forEach(u -> byName.put(u.path("Name").asText(), u));
-    JsonFieldEditor.setItems(container, "Ulimits", List.copyOf(byName.values()));
+    Map<String, ContainerSpec.Ulimit> byName = new TreeMap<>();
+    container.getUlimitsList().forEach(limit -> byName.put(limit.getName(), limit));
+    TextSplitter.map(flags.all("ulimit-rm")).keySet().forEach(byName::remove);
+    flags.values("ulimit-add", FlagValueParsers::ulimit).forEach(u -> byName.put(u.getName(), u));
+    container.clearUlimits().addAllUlimits(byName.values());
   }
 
-  private void lists(ObjectNode container) {
-    edit(container, "Groups", parsedFlags.all("group-add"), "group-add", "group-rm");
-    if (parsedFlags.hasAny(
-        "dns-add",
-        "dns-rm",
-        "dns-option-add",
-        "dns-option-rm",
-        "dns-search-add",
-        "dns-search-rm")) {
-      ObjectNode dns = JsonFieldEditor.child(container, "DNSConfig");
-      edit(
-          dns,
-          "Nameservers",
-          parsedFlags.values("dns-add", FlagValueParsers::ip),
-          "dns-add",
-          "dns-rm");
-      edit(dns, "Options", parsedFlags.all("dns-option-add"), "dns-option-add", "dns-option-rm");
-      edit(
-          dns,
-          "Search",
-          parsedFlags.values("dns-search-add", FlagValueParsers::dnsSearch),
-          "dns-search-add",
-          "dns-search-rm");
-    }
-    if (parsedFlags.hasAny("host-add", "host-rm")) {
-      List<String> hosts =
-          ExtraHostsEditor.without(
-              JsonFieldEditor.strings(container, "Hosts"), parsedFlags.all("host-rm"));
-      hosts.addAll(parsedFlags.values("host-add", FlagValueParsers::extraHost));
-      JsonFieldEditor.setStrings(container, "Hosts", hosts.stream().distinct().toList());
-    }
+  /** Applies a flag pair such as {@code --dns-add} and {@code --dns-rm}, if given, and sorts. */
+  private Optional<Set<String>> edited(
+      String name, List<String> old, Function<String, String> reader) {
+    ListFlag flag = new ListFlag(flags, name);
+    Set<String> all = new TreeSet<>(old);
+    all.addAll(flag.added(reader));
+    flag.removed().forEach(all::remove);
+    return flag.isGiven() ? Optional.of(all) : Optional.empty();
   }
 
-  /**
-   * Applies a flag pair such as {@code --dns-add} and {@code --dns-rm} to the string list in {@code
-   * field}, and sorts it.
-   */
-  private void edit(ObjectNode node, String field, List<String> added, String add, String remove) {
-    if (!parsedFlags.hasAny(add, remove)) {
+  private void genericResources(TaskSpec.Builder task) {
+    if (!flags.hasAny("generic-resource-add", "generic-resource-rm")) {
       return;
     }
-    Set<String> all = new java.util.TreeSet<>(JsonFieldEditor.strings(node, field));
-    all.addAll(added);
-    parsedFlags.all(remove).forEach(all::remove);
-    JsonFieldEditor.setStrings(node, field, List.copyOf(all));
-  }
-
-  private void genericResources() {
-    if (!parsedFlags.hasAny("generic-resource-add", "generic-resource-rm")) {
-      return;
-    }
-    ObjectNode reserved =
-        JsonFieldEditor.child(JsonFieldEditor.child(template, "Resources"), "Reservations");
-    Map<String, JsonNode> byKind = new LinkedHashMap<>();
-    JsonFieldEditor.items(reserved, "GenericResources").forEach(r -> byKind.put(kind(r), r));
-    parsedFlags
-        .values("generic-resource-add", FlagValueParsers::genericResource)
-        .forEach(r -> byKind.put(kind(r), r));
-    for (String kind : parsedFlags.all("generic-resource-rm")) {
+    Resources.Builder reserved = task.getResourcesBuilder().getReservationsBuilder();
+    reserved.addAllGeneric(flags.values("generic-resource-add", FlagValueParsers::genericResource));
+    Map<String, GenericResource> byKind = new LinkedHashMap<>();
+    reserved.getGenericList().forEach(resource -> byKind.put(kind(resource), resource));
+    for (String kind : flags.all("generic-resource-rm")) {
       if (byKind.remove(kind) == null) {
         throw UsageError.conflict(
             "--generic-resource-rm " + kind + ": the service does not reserve that resource");
       }
     }
-    JsonFieldEditor.setItems(reserved, "GenericResources", List.copyOf(byKind.values()));
+    reserved.clearGeneric().addAllGeneric(byKind.values());
   }
 
-  private static String kind(JsonNode resource) {
-    JsonNode discrete = resource.path("DiscreteResourceSpec").path("Kind");
-    return discrete.isTextual()
-        ? discrete.textValue()
-        : resource.path("NamedResourceSpec").path("Kind").asText();
+  private static String kind(GenericResource resource) {
+    return resource.hasDiscreteResourceSpec()
+        ? resource.getDiscreteResourceSpec().getKind()
+        : resource.getNamedResourceSpec().getKind();
   }
 
-  private void placement() {
-    if (parsedFlags.hasAny("constraint-add", "constraint-rm")) {
-      edit(
-          JsonFieldEditor.child(template, "Placement"),
-          "Constraints",
-          parsedFlags.all("constraint-add"),
-          "constraint-add",
-          "constraint-rm");
-    }
-    if (parsedFlags.hasAny("placement-pref-add", "placement-pref-rm")) {
-      ObjectNode placement = JsonFieldEditor.child(template, "Placement");
-      List<JsonNode> preferences = JsonFieldEditor.items(placement, "Preferences");
-      preferences.removeAll(
-          parsedFlags.values("placement-pref-rm", FlagValueParsers::placementPreference));
-      preferences.addAll(
-          parsedFlags.values("placement-pref-add", FlagValueParsers::placementPreference));
-      JsonFieldEditor.setItems(placement, "Preferences", preferences);
-    }
-    parsedFlags
-        .value("replicas-max-per-node", NumberParser::uint)
-        .ifPresent(n -> JsonFieldEditor.child(template, "Placement").put("MaxReplicas", n));
-  }
-
-  private void networks() throws IOException {
-    if (!parsedFlags.hasAny("network-add", "network-rm")) {
+  private void networks(TaskSpec.Builder task) throws IOException {
+    if (!flags.hasAny("network-add", "network-rm")) {
       return;
     }
-    Map<String, JsonNode> byTarget = new java.util.TreeMap<>();
-    JsonFieldEditor.items(template, "Networks")
-        .forEach(n -> byTarget.put(n.path("Target").asText(), n));
-    for (String name : parsedFlags.all("network-rm")) {
-      byTarget.remove(objectIdResolver.networkId(name));
+    Map<String, NetworkAttachmentConfig> byTarget = new TreeMap<>();
+    task.getNetworksList().forEach(network -> byTarget.put(network.getTarget(), network));
+    for (String name : flags.all("network-rm")) {
+      byTarget.remove(resolver.networkId(name));
     }
-    for (ObjectNode network : parsedFlags.values("network-add", NetworkAttachmentParser::parse)) {
-      String name = network.path("Target").asText();
-      String id = objectIdResolver.networkId(name);
-      if (byTarget.put(id, network.put("Target", id)) != null) {
+    for (var network : flags.values("network-add", NetworkAttachmentParser::parse)) {
+      String name = network.getTarget();
+      String id = resolver.networkId(name);
+      if (byTarget.put(id, network.setTarget(id).build()) != null) {
         throw UsageError.conflict("service is already attached to network " + name);
       }
     }
-    JsonFieldEditor.setItems(template, "Networks", List.copyOf(byTarget.values()));
+    task.clearNetworks().addAllNetworks(byTarget.values());
   }
 
-  private void replicas() {
-    ObjectNode mode = JsonFieldEditor.child(spec, "Mode");
-    parsedFlags
-        .value("replicas", NumberParser::uint)
-        .ifPresent(
-            replicas -> {
-              if (mode.path("Replicated") instanceof ObjectNode replicated) {
-                replicated.put("Replicas", replicas);
-              } else if (mode.path("ReplicatedJob") instanceof ObjectNode job) {
-                job.put("TotalCompletions", replicas);
-              } else {
-                throw UsageError.conflict(
-                    "--replicas cannot be used with global services, which run one task on every"
-                        + " node");
-              }
-            });
-    parsedFlags
-        .value("max-concurrent", NumberParser::uint)
-        .ifPresent(
-            concurrent -> {
-              if (!(mode.path("ReplicatedJob") instanceof ObjectNode job)) {
-                throw UsageError.conflict(ServiceSpecBuilder.JOBS_ONLY);
-              }
-              job.put("MaxConcurrent", concurrent);
-            });
-  }
-
-  private void endpoint() {
-    if (parsedFlags.has("endpoint-mode")) {
-      JsonFieldEditor.child(spec, "EndpointSpec")
-          .put("Mode", parsedFlags.text("endpoint-mode").toLowerCase(Locale.ROOT));
+  private void replicas(ServiceSpec.Builder spec) {
+    Optional<Long> replicas = flags.value("replicas", NumberParser::uint);
+    if (replicas.isPresent() && !scale(spec, replicas.get())) {
+      throw UsageError.conflict(
+          "--replicas cannot be used with global services, which run one task on every node");
     }
-    if (parsedFlags.hasAny("publish-add", "publish-rm")) {
-      ports(JsonFieldEditor.child(spec, "EndpointSpec"));
+    Optional<Long> concurrent = flags.value("max-concurrent", NumberParser::uint);
+    if (concurrent.isPresent() && !spec.hasReplicatedJob()) {
+      throw UsageError.conflict(ServiceSpecBuilder.JOBS_ONLY);
     }
+    concurrent.ifPresent(n -> spec.getReplicatedJobBuilder().setMaxConcurrent(n));
   }
 
-  private void ports(ObjectNode endpoint) {
-    List<ObjectNode> removed = ports("publish-rm");
-    List<ObjectNode> added = ports("publish-add");
-    PublishedPortParser.markAllAddresses(added, spec);
-    Map<String, JsonNode> ports = new java.util.TreeMap<>();
-    for (JsonNode port : JsonFieldEditor.items(endpoint, "Ports")) {
-      if (removed.stream().noneMatch(gone -> samePort(gone, port))) {
-        ports.put(portKey(port), port);
-      }
+  private void ports(ServiceSpec.Builder spec) {
+    if (!flags.hasAny("publish-add", "publish-rm")) {
+      return;
     }
-    added.forEach(port -> ports.putIfAbsent(portKey(port), port));
-    JsonFieldEditor.setItems(endpoint, "Ports", List.copyOf(ports.values()));
+    List<PortConfig> old = spec.getEndpoint().getPortsList();
+    List<PortConfig> removed = ports("publish-rm");
+    Map<String, PortConfig> ports = new TreeMap<>();
+    old.stream()
+        .filter(port -> removed.stream().noneMatch(gone -> matches(gone, port)))
+        .forEach(port -> ports.put(key(port), port));
+    for (PortConfig port : ports("publish-add")) {
+      // Without an explicit wildcard, the managers would keep the port's previous address.
+      boolean wildcard = port.getHostIp().isEmpty() && HostAddresses.anyIn(old);
+      ports.putIfAbsent(
+          key(port), wildcard ? port.toBuilder().setHostIp(HostAddresses.ALL).build() : port);
+    }
+    spec.getEndpointBuilder().clearPorts().addAllPorts(ports.values());
   }
 
-  private List<ObjectNode> ports(String flag) {
-    return parsedFlags.values(flag, PublishedPortParser::parse).stream()
-        .flatMap(List::stream)
-        .toList();
+  private List<PortConfig> ports(String flag) {
+    return flags.values(flag, PortSyntax::parse).stream().flatMap(List::stream).toList();
   }
 
-  private static boolean samePort(JsonNode a, JsonNode b) {
-    JsonNode address = a.path(PublishedPortParser.HOST_IP);
-    return (address.isMissingNode() || address.equals(b.path(PublishedPortParser.HOST_IP)))
-        && a.path("TargetPort").asLong() == b.path("TargetPort").asLong()
-        && or(a.path("Protocol"), "tcp").equals(or(b.path("Protocol"), "tcp"))
-        && or(a.path("PublishMode"), "ingress").equals(or(b.path("PublishMode"), "ingress"));
+  private static boolean matches(PortConfig given, PortConfig port) {
+    return (given.getHostIp().isEmpty() || given.getHostIp().equals(port.getHostIp()))
+        && given.getTargetPort() == port.getTargetPort()
+        && given.getProtocol() == port.getProtocol()
+        && given.getPublishMode() == port.getPublishMode();
   }
 
-  private static String portKey(JsonNode port) {
-    return port.path("PublishedPort").asLong()
+  private static String key(PortConfig port) {
+    String address = port.getHostIp().isEmpty() ? HostAddresses.ALL : port.getHostIp();
+    return port.getPublishedPort()
         + ":"
-        + port.path("TargetPort").asLong()
+        + port.getTargetPort()
         + "/"
-        + or(port.path("Protocol"), "tcp")
+        + port.getProtocol()
         + "/"
-        + or(port.path("PublishMode"), "ingress")
+        + port.getPublishMode()
         + "@"
-        + or(port.path(PublishedPortParser.HOST_IP), HostAddresses.ALL);
-  }
-
-  private static String or(JsonNode text, String otherwise) {
-    return text.asText().isEmpty() ? otherwise : text.asText();
-  }
-
-  private void text(ObjectNode node, String flag, String field) {
-    if (parsedFlags.has(flag)) {
-      JsonFieldEditor.setText(node, field, parsedFlags.text(flag));
-    }
-  }
-
-  private void flag(ObjectNode node, String flag, String field) {
-    if (parsedFlags.has(flag)) {
-      node.put(field, parsedFlags.on(flag));
-    }
-  }
-
-  private void replaceTasks() {
-    template.put("ForceUpdate", template.path("ForceUpdate").asLong() + 1);
+        + address;
   }
 }

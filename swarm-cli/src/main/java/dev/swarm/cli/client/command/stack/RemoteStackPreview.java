@@ -1,10 +1,8 @@
 package dev.swarm.cli.client.command.stack;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.service.LabelSupportValidator;
 import dev.swarm.cli.client.command.service.PortHostIpSupportValidator;
-import dev.swarm.cli.json.ServiceJsonMappings;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.plan.Rejection;
@@ -96,13 +94,11 @@ final class RemoteStackPreview extends RemoteStackCluster {
 
   @Override
   public Service update(Service old, ServiceSpec spec) throws RejectedException {
-    JsonNode json = ServiceJsonMappings.SERVICE_SPEC.write(spec);
     Service next =
         StackRequests.orRejected(
             () -> {
-              PortHostIpSupportValidator.require(context, json);
-              LabelSupportValidator.require(
-                  context, json, ServiceJsonMappings.SERVICE_SPEC.write(old.spec()).path("Labels"));
+              PortHostIpSupportValidator.require(context, spec);
+              LabelSupportValidator.require(context, spec, old.spec());
               return old.withSpec(spec, Endpoint.getDefaultInstance(), 0, Optional.empty());
             });
     changes.addServices(spec);

@@ -60,7 +60,7 @@ class ImageDigestResolverTest {
             .changes()
             .contains(
                 "\"Platforms\":[{\"Architecture\":\"amd64\",\"OS\":\"linux\"},"
-                    + "{\"Architecture\":\"\",\"OS\":\"linux\"}]"),
+                    + "{\"OS\":\"linux\"}]"),
         outcome.changes());
     assertEquals("", outcome.err());
   }

@@ -1,6 +1,7 @@
 package dev.swarm.cli.client.command.spec;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -9,7 +10,10 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.cli.client.command.flag.CommandLineParser;
 import dev.swarm.cli.client.command.flag.UsageError;
 import dev.swarm.cli.http.Json;
+import dev.swarm.cli.json.JsonSpecEditor;
+import dev.swarm.cli.json.ServiceJsonMappings;
 import dev.swarm.cli.terminal.Flag;
+import docker.swarmkit.v1.ServiceSpec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -59,16 +63,22 @@ class ServiceFlagsTest {
   private static ObjectNode create(String... words) throws IOException {
     CommandLineParser.ParsedArguments parsedArguments =
         CommandLineParser.parse(ServiceFlags.create(), true, List.of(words));
-    return ServiceSpecBuilder.of(
-        parsedArguments.flags(), parsedArguments.operands(), ENVIRONMENT, REFERENCES);
+    return ServiceJsonMappings.SERVICE_SPEC.write(
+        ServiceSpecBuilder.of(
+                parsedArguments.flags(), parsedArguments.operands(), ENVIRONMENT, REFERENCES)
+            .build());
   }
 
-  private static ObjectNode update(String spec, String... words) throws IOException {
-    ObjectNode edited = (ObjectNode) Json.parse(spec.replace('\'', '"'));
+  private static JsonNode update(String spec, String... words) throws IOException {
+    JsonNode stored = Json.parse(spec.replace('\'', '"'));
     CommandLineParser.ParsedArguments parsedArguments =
         CommandLineParser.parse(ServiceFlags.update(), false, List.of(words));
-    ServiceSpecUpdater.apply(parsedArguments.flags(), edited, ENVIRONMENT, REFERENCES);
-    return edited;
+    return JsonSpecEditor.edit(
+        ServiceJsonMappings.SERVICE_SPEC,
+        stored,
+        ServiceSpec.newBuilder(),
+        edited ->
+            ServiceSpecUpdater.apply(parsedArguments.flags(), edited, ENVIRONMENT, REFERENCES));
   }
 
   private static Arguments c(String words, String pointer, String json) {
@@ -99,8 +109,8 @@ class ServiceFlagsTest {
             "/TaskTemplate/Placement/Constraints",
             "['node.role==worker']"),
         c("--container-label a=b", C + "/Labels", "{'a':'b'}"),
-        c("--credential-spec file://x.json", C + "/Privileges/CredentialSpec", "{'File':'x.json'}"),
-        c("--credential-spec config://cs", C + "/Privileges/CredentialSpec", "{'Config':'id-cs'}"),
+        c("--credential-spec file://x.json", C + "/Privileges/CredentialSpec/File", "'x.json'"),
+        c("--credential-spec config://cs", C + "/Privileges/CredentialSpec/Config", "'id-cs'"),
         c(
             "--credential-spec config://cs",
             C + "/Configs/0",
@@ -150,7 +160,8 @@ class ServiceFlagsTest {
             "--mode replicated-job --replicas 4",
             "/Mode",
             "{'ReplicatedJob':{'MaxConcurrent':4,'TotalCompletions':4}}"),
-        c("--mode global", "/Mode", "{'Global':{}}"),
+        c("--mode replicated-job --max-concurrent 2", "/Mode/ReplicatedJob/TotalCompletions", "2"),
+c("--mode global", "/Mode", "{'Global':{}}"),
         c("--mode global-job", "/Mode", "{'GlobalJob':{}}"),
         c("--memory-swap -1", "/TaskTemplate/Resources/SwapBytes", "-1"),
         c("--memory-swappiness 10", "/TaskTemplate/Resources/MemorySwappiness", "10"),
@@ -308,7 +319,7 @@ class ServiceFlagsTest {
         c(
             "--credential-spec registry://x",
             C + "/Privileges",
-            "{'CredentialSpec':{'Registry':'x'},'Unknown':1}",
+            "{'CredentialSpec':{'Config':'','File':'','Registry':'x'},'Unknown':1}",
             "{'Unknown':1}"),
         c(
             "--dns-add 2.2.2.2 --dns-rm 1.1.1.1",
@@ -538,11 +549,17 @@ class ServiceFlagsTest {
 
   @Test
   void createWithoutFlagsBuildsTheSameSpecAsDocker() throws IOException {
-    assertEquals(
-        "{\"TaskTemplate\":{\"ContainerSpec\":{\"Image\":\"nginx:latest\",\"Init\":false,\"DNSConfig\":{}},"
-            + "\"Resources\":{\"Limits\":{},\"Reservations\":{}},\"Placement\":{}},"
-            + "\"Mode\":{\"Replicated\":{}},\"EndpointSpec\":{\"Mode\":\"vip\"}}",
-        Json.text(create("nginx")));
+String docker = "{'TaskTemplate':{'ContainerSpec':{'Image':'nginx:latest','Init':false,'DNSConfig':{}}," + "'Resources':{'Limits':{},'Reservations':{}},'Placement':{}}," + "'Mode':{'Replicated':{}},'EndpointSpec':{'Mode':'vip'}}";
+ServiceSpec stored = ServiceJsonMappings.SERVICE_SPEC.readResponse(ServiceSpec.class, Json.parse(docker.replace('\'', '"')));
+assertEquals(ServiceJsonMappings.SERVICE_SPEC.write(stored), create("nginx"));
+  }
+
+@Test
+void newPortGetsWildcardAddressOnlyIfServiceHasAHostAddress() throws IOException {
+String spec = "{'EndpointSpec':{'Ports':[{'TargetPort':90,'PublishedPort':90,'HostIP':'%s'}]}}";
+String added = "/EndpointSpec/Ports/0/HostIP";
+assertEquals("", update(spec.formatted(""), "--publish-add", "81:80").at(added).asText());
+assertEquals("0.0.0.0", update(spec.formatted("127.0.0.1"), "--publish-add", "81:80").at(added).asText());
   }
 
   @Test
@@ -612,6 +629,11 @@ class ServiceFlagsTest {
         Arguments.of(125, "--network name="),
         Arguments.of(125, "--update-delay x"),
         Arguments.of(1, "--secret none"),
+Arguments.of(1, "--isolation x"),
+Arguments.of(1, "--health-retries 4294967297"),
+Arguments.of(1, "--mount type=bind,target=/a,bind-propagation=x"),
+Arguments.of(1, "--mount type=tmpfs,target=/a,tmpfs-mode=-1"),
+Arguments.of(1, "--runtime process --limit-pids 1"),
         Arguments.of(1, "--secret a --secret a"),
         Arguments.of(1, "--mode swarm"),
         Arguments.of(1, "--mode global --replicas 2"),

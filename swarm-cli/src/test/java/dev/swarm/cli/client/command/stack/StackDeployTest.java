@@ -8,7 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.cli.client.command.CommandRunner.Outcome;
-import dev.swarm.cli.client.command.service.ServiceUpdateCommand;
+import dev.swarm.cli.client.command.framework.VersionedSpec;
 import dev.swarm.cli.http.ApiClient;
 import dev.swarm.cli.http.Json;
 import java.io.IOException;
@@ -169,7 +169,7 @@ class StackDeployTest {
     }
     spec.withObject("/TaskTemplate/ContainerSpec").remove("Privileges");
     try (ApiClient api = cluster.api()) {
-      api.post(ServiceUpdateCommand.target(service), spec);
+      api.post(VersionedSpec.of(service).updateTarget("services"), spec);
     }
     assertEquals(0, cluster.run("", "service", "scale", "sorted_a=1").code());
     Set<String> tasks = cluster.runningTasks("sorted");
