@@ -1,8 +1,11 @@
 package dev.swarm.cli.client.command.cluster;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.swarm.cli.client.command.framework.ApiObjects;
 import dev.swarm.cli.client.command.framework.CommandContext;
-import dev.swarm.cli.http.RequestTarget;
+import docker.swarmkit.v1.ManagerStatus;
+import docker.swarmkit.v1.Node;
+import docker.swarmkit.v1.RaftMemberStatus.Reachability;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,15 +34,15 @@ public final class JoinInstructionsPrinter {
 
   private static void print(CommandContext commandContext, String nodeId, String role, String token)
       throws IOException {
-    JsonNode manager = commandContext.node(nodeId).path("ManagerStatus");
-    if (manager.isObject()) {
+    Node node = ApiObjects.node(commandContext, nodeId);
+    if (node.hasManagerStatus()) {
       commandContext.print(
           "To add a "
               + role
               + " to this swarm, run the following command:\n\n    swarm join --token "
               + token
               + " "
-              + manager.path("Addr").asText()
+              + node.getManagerStatus().getAddr()
               + "\n\n");
     }
   }
@@ -56,11 +59,11 @@ public final class JoinInstructionsPrinter {
   public static List<String> managers(CommandContext commandContext) throws IOException {
     String self = commandContext.info().path("Swarm").path("NodeID").asText();
     List<String> addresses = new ArrayList<>();
-    for (JsonNode node : commandContext.api().get(RequestTarget.of("nodes"))) {
-      JsonNode manager = node.path("ManagerStatus");
-      if (manager.isObject() && !manager.path("Reachability").asText().equals("unreachable")) {
-        boolean own = node.path("ID").asText().equals(self);
-        addresses.add(own ? 0 : addresses.size(), manager.path("Addr").asText());
+    for (Node node : ApiObjects.nodes(commandContext)) {
+      ManagerStatus manager = node.getManagerStatus();
+      if (node.hasManagerStatus() && manager.getReachability() != Reachability.UNREACHABLE) {
+        boolean own = node.getId().equals(self);
+        addresses.add(own ? 0 : addresses.size(), manager.getAddr());
       }
     }
     return addresses;

@@ -1,8 +1,9 @@
 package dev.swarm.cli.client.command.node;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.cli.http.Json;
 import dev.swarm.core.text.Printable;
+import docker.swarmkit.v1.Node;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -11,8 +12,10 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
@@ -99,7 +102,7 @@ final class HostCommand {
    * @param changes is called when the command has started remotely or announces a reboot
    * @throws IOException if no process can be started
    */
-  Result run(JsonNode node, String command, Consumer<String> output, Consumer<Progress> changes)
+  Result run(Node node, String command, Consumer<String> output, Consumer<Progress> changes)
       throws IOException, InterruptedException {
     Process process = ssh.isPresent() ? remote(ssh.get(), node, command) : local(node, command);
     Progress[] progress = {new Progress(ssh.isEmpty(), "", false)};
@@ -126,7 +129,7 @@ final class HostCommand {
     }
   }
 
-  private Process local(JsonNode node, String command) throws IOException {
+  private Process local(Node node, String command) throws IOException {
     ProcessBuilder builder = new ProcessBuilder("sh", "-c", command).redirectErrorStream(true);
     builder.environment().clear();
     builder.environment().putAll(environment);
@@ -136,7 +139,7 @@ final class HostCommand {
     return process;
   }
 
-  private static Process remote(Ssh ssh, JsonNode node, String command) throws IOException {
+  private static Process remote(Ssh ssh, Node node, String command) throws IOException {
     List<String> words = target(ssh, node).command(ssh.identity(), REMOTE_SCRIPT);
     Process process;
     try {
@@ -152,17 +155,15 @@ final class HostCommand {
     return process;
   }
 
-  static byte[] input(JsonNode node, String command) {
+  static byte[] input(Node node, String command) {
     return (String.join("\n", variables(node).values()) + "\n" + command)
         .getBytes(StandardCharsets.UTF_8);
   }
 
   /** A node chooses its own hostname, so it is validated like any other SSH destination. */
-  private static SshTarget target(Ssh ssh, JsonNode node) throws IOException {
+  private static SshTarget target(Ssh ssh, Node node) throws IOException {
     String host =
-        ssh.byHostname()
-            ? node.path("Description").path("Hostname").asText()
-            : node.path("Status").path("Addr").asText();
+        ssh.byHostname() ? node.getDescription().getHostname() : node.getStatus().getAddr();
     try {
       SshTarget parsed = SshTarget.parse("ssh://" + (host.contains(":") ? "[" + host + "]" : host));
       if (parsed.host().equals(host)) {
@@ -175,15 +176,16 @@ final class HostCommand {
   }
 
   /** Returns the values in the order of {@link #VARIABLES}, each without control characters. */
-  private static Map<String, String> variables(JsonNode node) {
-    JsonNode labels = node.path("Spec").path("Labels");
+  private static Map<String, String> variables(Node node) {
+    ObjectNode labels = Json.object();
+    new TreeMap<>(node.getSpec().getAnnotations().getLabelsMap()).forEach(labels::put);
     List<String> values =
         List.of(
-            Printable.of(node.path("ID").asText()),
-            Printable.of(node.path("Description").path("Hostname").asText()),
-            Printable.of(node.path("Status").path("Addr").asText()),
-            Printable.of(node.path("Spec").path("Role").asText()),
-            labels.isObject() ? Json.text(labels) : "{}");
+            Printable.of(node.getId()),
+            Printable.of(node.getDescription().getHostname()),
+            Printable.of(node.getStatus().getAddr()),
+            node.getSpec().getDesiredRole().name().toLowerCase(Locale.ROOT),
+            Json.text(labels));
     Map<String, String> variables = new LinkedHashMap<>();
     for (int i = 0; i < values.size(); i++) {
       variables.put(VARIABLES.get(i), values.get(i));

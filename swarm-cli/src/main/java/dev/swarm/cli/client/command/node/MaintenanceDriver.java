@@ -1,15 +1,23 @@
 package dev.swarm.cli.client.command.node;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.swarm.cli.client.command.framework.ApiObjects;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.render.MaintenanceFormatter;
 import dev.swarm.cli.http.DaemonErrorException;
-import dev.swarm.cli.http.Json;
 import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.json.ApiTimeFormatter;
+import dev.swarm.cli.json.MaintenanceJsonMappings;
 import dev.swarm.cli.terminal.Sleeper;
 import dev.swarm.core.port.Reason;
 import dev.swarm.core.text.Printable;
+import dev.swarm.v1.AdvanceMaintenanceRequest;
+import dev.swarm.v1.CommandReport;
+import dev.swarm.v1.CommandReport.Result;
+import dev.swarm.v1.MaintenanceRun.State;
+import dev.swarm.v1.MaintenanceStatus;
+import dev.swarm.v1.NodeMaintenance.Phase;
+import docker.swarmkit.v1.Node;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.time.Duration;
@@ -29,9 +37,10 @@ final class MaintenanceDriver {
   private final HostCommand host;
   private final String command;
   private final PrintStream progress;
-  private final ObjectNode request = Json.object();
+  private final AdvanceMaintenanceRequest.Builder request = AdvanceMaintenanceRequest.newBuilder();
   private final Set<String> warned = new HashSet<>();
-  private JsonNode status;
+  private JsonNode reply;
+  private MaintenanceStatus status;
   private String lastLine = "";
 
   /** The last node whose SSH connection was tested. */
@@ -48,57 +57,53 @@ final class MaintenanceDriver {
     this.host = host;
     this.command = command;
     this.progress = progress;
-    status = first;
-    request.put("ClientID", first.path("ClientID").asText()).put("ReadsBootID", host.isRemote());
+    reply = first;
+    status = read(first);
+    request.setClientId(status.getClientId()).setReadsBootId(host.isRemote());
   }
 
-  /** Returns the final status, once the run has completed, stopped or been aborted. */
+  /** Returns the last reply, once the run has completed, stopped or been aborted. */
   JsonNode run() throws IOException, InterruptedException {
-    while (status.path("State").asText().equals("running")) {
-      status
-          .path("Warnings")
-          .valueStream()
-          .map(JsonNode::asText)
-          .filter(warned::add)
-          .forEach(commandContext::warn);
-      JsonNode current = status.path("Current");
+    while (status.getState() == State.RUNNING) {
+      status.getWarningsList().stream().filter(warned::add).forEach(commandContext::warn);
+      MaintenanceStatus.Entry current = status.getCurrent();
       show(MaintenanceFormatter.progress(status));
-      act(current.path("ID").asText(), current.path("Phase").asText());
-      status = retrying(() -> commandContext.api().post(ADVANCE, request));
-      if (status.path("Current").equals(current)) {
+      act(current.getId(), current.getPhase());
+      reply = retrying(this::advance);
+      status = read(reply);
+      if (status.getCurrent().equals(current)) {
         sleeper().sleep(POLL_INTERVAL);
       } else if (MaintenanceFormatter.isDone(status, current)) {
         say(current, "done");
-      } else if (status.path("Current").path("Phase").asText().equals("recovering")) {
+      } else if (status.getCurrent().getPhase() == Phase.RECOVERING) {
         say(current, "availability restored");
       }
     }
-    return status;
+    return reply;
   }
 
-  private void act(String id, String phase) throws IOException, InterruptedException {
-    request.remove("BootID");
-    if (phase.equals("checking") && host.isRemote() && !tested.equals(id)) {
+  private void act(String id, Phase phase) throws IOException, InterruptedException {
+    request.clearBootId();
+    if (phase == Phase.CHECKING && host.isRemote() && !tested.equals(id)) {
       // A wrong key or user must not cost a drain, which stops the node's pinned tasks.
       tested = id;
       if (!execute(id, HostCommand.PROBE, this::showOutput, _ -> {}).progress().started()) {
-        request.putObject("Report").put("NodeID", id).put("Result", "not-started");
+        request.setReport(CommandReport.newBuilder().setNodeId(id).setResult(Result.NOT_STARTED));
       }
-    } else if (phase.equals("command")
-        && !request.path("Report").path("NodeID").asText().equals(id)) {
+    } else if (phase == Phase.COMMAND && !request.getReport().getNodeId().equals(id)) {
       HostCommand.Result result = execute(id, command, this::showOutput, now -> announce(id, now));
       report(id, result.progress())
-          .put("Result", result.progress().started() ? "exited" : "not-started")
-          .put("ExitCode", result.exitCode());
-    } else if (status.path("WantsBootID").asBoolean() && host.isRemote()) {
-      request.put("BootID", execute(id, HostCommand.PROBE, _ -> {}, _ -> {}).progress().bootId());
+          .setResult(result.progress().started() ? Result.EXITED : Result.NOT_STARTED)
+          .setExitCode(result.exitCode());
+    } else if (status.getWantsBootId() && host.isRemote()) {
+      request.setBootId(execute(id, HostCommand.PROBE, _ -> {}, _ -> {}).progress().bootId());
     }
   }
 
   private HostCommand.Result execute(
       String id, String script, Consumer<String> output, Consumer<HostCommand.Progress> changes)
       throws IOException, InterruptedException {
-    JsonNode node = retrying(() -> commandContext.node(id));
+    Node node = retrying(() -> ApiObjects.node(commandContext, id));
     try {
       return host.run(node, script, output, changes);
     } catch (IOException e) {
@@ -107,30 +112,41 @@ final class MaintenanceDriver {
     }
   }
 
-  private ObjectNode report(String id, HostCommand.Progress now) {
+  private CommandReport.Builder report(String id, HostCommand.Progress now) {
     return request
-        .putObject("Report")
-        .put("NodeID", id)
-        .put("BootID", now.bootId())
-        .put("Reboot", now.reboot());
+        .getReportBuilder()
+        .clear()
+        .setNodeId(id)
+        .setBootId(now.bootId())
+        .setReboot(now.reboot());
   }
 
   /** Stores a reboot announcement immediately, because the reboot may end this client. */
   private void announce(String id, HostCommand.Progress now) {
-    report(id, now).put("Result", "running");
+    report(id, now).setResult(Result.RUNNING);
     try {
-      commandContext.api().post(ADVANCE, request);
+      advance();
     } catch (IOException e) {
       // The final report repeats the announcement.
     }
   }
 
-  private interface Request {
-    JsonNode send() throws IOException;
+  private JsonNode advance() throws IOException {
+    return commandContext
+        .api()
+        .post(ADVANCE, MaintenanceJsonMappings.ADVANCE.write(request.build()));
+  }
+
+  static MaintenanceStatus read(JsonNode status) {
+    return MaintenanceJsonMappings.STATUS.readResponse(MaintenanceStatus.class, status);
+  }
+
+  private interface Request<T> {
+    T send() throws IOException;
   }
 
   /** Retries for the run's timeout, because the command may restart the daemon or the leader. */
-  private JsonNode retrying(Request call) throws IOException, InterruptedException {
+  private <T> T retrying(Request<T> call) throws IOException, InterruptedException {
     long start = sleeper().nanoTime();
     while (true) {
       try {
@@ -139,7 +155,8 @@ final class MaintenanceDriver {
         if (e instanceof DaemonErrorException error && error.status() < 500) {
           throw e;
         }
-        if (sleeper().nanoTime() - start > status.path("Options").path("Timeout").asLong()) {
+        if (sleeper().nanoTime() - start
+            > ApiTimeFormatter.nanos(status.getOptions().getTimeout())) {
           throw new IOException(
               "cannot continue the maintenance: "
                   + Reason.of(e)
@@ -147,19 +164,18 @@ final class MaintenanceDriver {
                   + "To continue on any manager, run 'swarm node maintain --resume --run COMMAND'",
               e);
         }
-        say(status.path("Current"), "waiting for the manager: " + Reason.of(e));
+        say(status.getCurrent(), "waiting for the manager: " + Reason.of(e));
         sleeper().sleep(POLL_INTERVAL);
       }
     }
   }
 
   private void showOutput(String line) {
-    print(
-        Printable.of(status.path("Current").path("Name").asText()) + " | " + Printable.lines(line));
+    print(Printable.of(status.getCurrent().getName()) + " | " + Printable.lines(line));
   }
 
-  private void say(JsonNode node, String text) {
-    show(node.path("Name").asText() + ": " + text);
+  private void say(MaintenanceStatus.Entry node, String text) {
+    show(node.getName() + ": " + text);
   }
 
   private void show(String line) {

@@ -13,6 +13,8 @@ import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.core.text.DurationParser;
 import dev.swarm.core.text.InvalidValueException;
+import dev.swarm.v1.MaintenanceRun;
+import dev.swarm.v1.MaintenanceStatus;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.List;
@@ -110,7 +112,10 @@ public final class NodeMaintainCommand {
         mode.equals("abort")
             ? commandContext.api().post(RequestTarget.of("swarm", "maintenance", "abort"), null)
             : commandContext.api().get(MAINTENANCE);
-    commandContext.print(isJson() ? Json.text(status) + "\n" : MaintenanceFormatter.render(status));
+    commandContext.print(
+        isJson()
+            ? Json.text(status) + "\n"
+            : MaintenanceFormatter.render(MaintenanceDriver.read(status)));
     return 0;
   }
 
@@ -125,29 +130,31 @@ public final class NodeMaintainCommand {
   private JsonNode resume(ObjectNode body) throws IOException {
     if (flags.on("skip")) {
       body.put(
-          "SkipNodeID", commandContext.api().get(MAINTENANCE).path("Current").path("ID").asText());
+          "SkipNodeID",
+          MaintenanceDriver.read(commandContext.api().get(MAINTENANCE)).getCurrent().getId());
     }
     return commandContext.api().post(RequestTarget.of("swarm", "maintenance", "resume"), body);
   }
 
   private int drive(HostCommand host, JsonNode first) throws IOException {
     PrintStream progress = isJson() ? commandContext.err() : commandContext.out();
-    if (first.has("Current")) {
+    MaintenanceStatus status = MaintenanceDriver.read(first);
+    if (status.hasCurrent()) {
       progress.print(
-          MaintenanceFormatter.plan(first)
+          MaintenanceFormatter.plan(status)
               + "\nIf this client ends, continue on any manager with --resume.\n");
     }
-    JsonNode status;
+    JsonNode last;
     try {
-      status =
-          new MaintenanceDriver(commandContext, host, flags.text("run"), progress, first).run();
+      last = new MaintenanceDriver(commandContext, host, flags.text("run"), progress, first).run();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IOException("interrupted", e);
     }
-    boolean completed = status.path("State").asText().equals("completed");
+    status = MaintenanceDriver.read(last);
+    boolean completed = status.getState() == MaintenanceRun.State.COMPLETED;
     if (isJson()) {
-      commandContext.line(Json.text(status));
+      commandContext.line(Json.text(last));
     }
     (completed ? progress : commandContext.err())
         .print(MaintenanceFormatter.summary(status) + "\n");

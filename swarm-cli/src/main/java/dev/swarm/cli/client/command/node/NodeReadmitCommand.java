@@ -1,6 +1,7 @@
 package dev.swarm.cli.client.command.node;
 
 import dev.swarm.cli.client.command.flag.ParsedFlags;
+import dev.swarm.cli.client.command.framework.ApiObjects;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.http.RequestTarget;
@@ -48,7 +49,7 @@ public final class NodeReadmitCommand {
             .formatted(
                 operands.getFirst(),
                 token,
-                commandContext.node(self).path("ManagerStatus").path("Addr").asText()));
+                ApiObjects.node(commandContext, self).getManagerStatus().getAddr()));
     return 0;
   }
 }

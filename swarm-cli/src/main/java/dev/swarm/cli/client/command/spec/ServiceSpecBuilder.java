@@ -5,6 +5,7 @@ import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.flag.UsageError;
 import dev.swarm.compose.EnvVariableReader;
 import dev.swarm.core.docker.ImageReference;
+import dev.swarm.core.port.Reason;
 import dev.swarm.core.spec.ContainerSyntax;
 import dev.swarm.core.spec.Defaults;
 import dev.swarm.core.spec.PortSyntax;
@@ -148,8 +149,12 @@ public final class ServiceSpecBuilder {
     }
   }
 
-  private List<String> variables() throws IOException {
+  private List<String> variables() {
     flags.values("env", environment::complete);
-    return environment.collect(flags.all("env-file"), flags.all("env"));
+    try {
+      return environment.collect(flags.all("env-file"), flags.all("env"));
+    } catch (IOException e) {
+      throw UsageError.conflict(Reason.of(e));
+    }
   }
 }

@@ -10,6 +10,8 @@ import dev.swarm.cli.FakeDaemon;
 import dev.swarm.cli.client.command.CommandRunner;
 import dev.swarm.cli.client.command.CommandRunner.Outcome;
 import dev.swarm.cli.http.Json;
+import dev.swarm.cli.json.NodeJsonMappings;
+import docker.swarmkit.v1.Node;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -119,8 +121,7 @@ final class NodeMaintainCommandTest {
             "--run",
             "echo 'swarm: reboot'");
 
-    assertTrue(
-        outcome.changes().contains("\"Reboot\":true,\"Result\":\"running\""), outcome::changes);
+    assertTrue(outcome.changes().contains("\"Reboot\":true}"), outcome::changes);
   }
 
   @Test
@@ -199,6 +200,10 @@ final class NodeMaintainCommandTest {
     }
   }
 
+  private Node typedNode() {
+    return NodeJsonMappings.NODE.readResponse(Node.class, node());
+  }
+
   private static String secondLine(Process process) {
     return process.inputReader(StandardCharsets.UTF_8).lines().skip(1).findFirst().orElse("");
   }
@@ -209,7 +214,7 @@ final class NodeMaintainCommandTest {
     loginShell.environment().put("HOME", folder.toString());
     Process process = loginShell.start();
     try (OutputStream in = process.getOutputStream()) {
-      in.write(HostCommand.input(node(), command));
+      in.write(HostCommand.input(typedNode(), command));
     }
     return process;
   }
@@ -222,7 +227,7 @@ final class NodeMaintainCommandTest {
     HostCommand host = new HostCommand(Optional.of(ssh), Map.of());
 
     IOException refused =
-        assertThrows(IOException.class, () -> host.run(node(), "true", _ -> {}, _ -> {}));
+        assertThrows(IOException.class, () -> host.run(typedNode(), "true", _ -> {}, _ -> {}));
     assertTrue(String.valueOf(refused.getMessage()).endsWith("is not a host name or address"));
   }
 
