@@ -182,7 +182,9 @@ class SecretConfigNetworkCommandsTest {
     assertEquals("net1\n", outcome.out());
     assertEquals("mind the gap\n", outcome.err());
     assertEquals(
-"POST /networks/create {\"Name\":\"net\",\"Labels\":{},\"Driver\":\"overlay\",\"Options\":null,"+"\"IPAM\":{\"Driver\":\"default\",\"Options\":null},\"CheckDuplicate\":true,\"ConfigOnly\":false}",
+        "POST /networks/create"
+            + " {\"Name\":\"net\",\"Labels\":{},\"Driver\":\"overlay\",\"Options\":null,"
+            + "\"IPAM\":{\"Driver\":\"default\",\"Options\":null},\"CheckDuplicate\":true,\"ConfigOnly\":false}",
         outcome.changes());
   }
 
@@ -199,14 +201,13 @@ class SecretConfigNetworkCommandsTest {
     assertEquals(0, outcome.code(), outcome.err());
     assertEquals(
         "POST /networks/create"
-+" {\"Name\":\"net\",\"Labels\":{\"l\":\"1\"},\"Driver\":\"weave\",\"Options\":{\"mtu\":\"9000\"},"
-+"\"EnableIPv6\":true,\"Internal\":true,\"Attachable\":true,\"Ingress\":true,"
-+"\"IPAM\":{\"Driver\":\"mine\",\"Options\":{\"x\":\"y\"},\"Config\":["
-+"{\"Subnet\":\"10.1.0.0/16\",\"IPRange\":\"10.1.4.0/24\",\"Gateway\":\"10.1.0.1\","
-+"\"AuxiliaryAddresses\":{\"a\":\"10.1.0.9\"}},"
-+"{\"Subnet\":\"fd00::/64\",\"Gateway\":\"fd00::1\"}]},\"ConfigFrom\":{\"Network\":\"base\"},"
-+"\"CheckDuplicate\":true,\"ConfigOnly\":true,\"Scope\":\"swarm\",\"EnableIPv4\":false}"
-,
+            + " {\"Name\":\"net\",\"Labels\":{\"l\":\"1\"},\"Driver\":\"weave\",\"Options\":{\"mtu\":\"9000\"},"
+            + "\"EnableIPv6\":true,\"Internal\":true,\"Attachable\":true,\"Ingress\":true,"
+            + "\"IPAM\":{\"Driver\":\"mine\",\"Options\":{\"x\":\"y\"},\"Config\":["
+            + "{\"Subnet\":\"10.1.0.0/16\",\"IPRange\":\"10.1.4.0/24\",\"Gateway\":\"10.1.0.1\","
+            + "\"AuxiliaryAddresses\":{\"a\":\"10.1.0.9\"}},"
+            + "{\"Subnet\":\"fd00::/64\",\"Gateway\":\"fd00::1\"}]},\"ConfigFrom\":{\"Network\":\"base\"},"
+            + "\"CheckDuplicate\":true,\"ConfigOnly\":true,\"Scope\":\"swarm\",\"EnableIPv4\":false}",
         outcome.changes());
   }
 

@@ -161,7 +161,7 @@ class ServiceFlagsTest {
             "/Mode",
             "{'ReplicatedJob':{'MaxConcurrent':4,'TotalCompletions':4}}"),
         c("--mode replicated-job --max-concurrent 2", "/Mode/ReplicatedJob/TotalCompletions", "2"),
-c("--mode global", "/Mode", "{'Global':{}}"),
+        c("--mode global", "/Mode", "{'Global':{}}"),
         c("--mode global-job", "/Mode", "{'GlobalJob':{}}"),
         c("--memory-swap -1", "/TaskTemplate/Resources/SwapBytes", "-1"),
         c("--memory-swappiness 10", "/TaskTemplate/Resources/MemorySwappiness", "10"),
@@ -549,17 +549,24 @@ c("--mode global", "/Mode", "{'Global':{}}"),
 
   @Test
   void createWithoutFlagsBuildsTheSameSpecAsDocker() throws IOException {
-String docker = "{'TaskTemplate':{'ContainerSpec':{'Image':'nginx:latest','Init':false,'DNSConfig':{}}," + "'Resources':{'Limits':{},'Reservations':{}},'Placement':{}}," + "'Mode':{'Replicated':{}},'EndpointSpec':{'Mode':'vip'}}";
-ServiceSpec stored = ServiceJsonMappings.SERVICE_SPEC.readResponse(ServiceSpec.class, Json.parse(docker.replace('\'', '"')));
-assertEquals(ServiceJsonMappings.SERVICE_SPEC.write(stored), create("nginx"));
+    String docker =
+        "{'TaskTemplate':{'ContainerSpec':{'Image':'nginx:latest','Init':false,'DNSConfig':{}},"
+            + "'Resources':{'Limits':{},'Reservations':{}},'Placement':{}},"
+            + "'Mode':{'Replicated':{}},'EndpointSpec':{'Mode':'vip'}}";
+    ServiceSpec stored =
+        ServiceJsonMappings.SERVICE_SPEC.readResponse(
+            ServiceSpec.class, Json.parse(docker.replace('\'', '"')));
+    assertEquals(ServiceJsonMappings.SERVICE_SPEC.write(stored), create("nginx"));
   }
 
-@Test
-void newPortGetsWildcardAddressOnlyIfServiceHasAHostAddress() throws IOException {
-String spec = "{'EndpointSpec':{'Ports':[{'TargetPort':90,'PublishedPort':90,'HostIP':'%s'}]}}";
-String added = "/EndpointSpec/Ports/0/HostIP";
-assertEquals("", update(spec.formatted(""), "--publish-add", "81:80").at(added).asText());
-assertEquals("0.0.0.0", update(spec.formatted("127.0.0.1"), "--publish-add", "81:80").at(added).asText());
+  @Test
+  void newPortGetsWildcardAddressOnlyIfServiceHasAHostAddress() throws IOException {
+    String spec = "{'EndpointSpec':{'Ports':[{'TargetPort':90,'PublishedPort':90,'HostIP':'%s'}]}}";
+    String added = "/EndpointSpec/Ports/0/HostIP";
+    assertEquals("", update(spec.formatted(""), "--publish-add", "81:80").at(added).asText());
+    assertEquals(
+        "0.0.0.0",
+        update(spec.formatted("127.0.0.1"), "--publish-add", "81:80").at(added).asText());
   }
 
   @Test
@@ -629,11 +636,11 @@ assertEquals("0.0.0.0", update(spec.formatted("127.0.0.1"), "--publish-add", "81
         Arguments.of(125, "--network name="),
         Arguments.of(125, "--update-delay x"),
         Arguments.of(1, "--secret none"),
-Arguments.of(1, "--isolation x"),
-Arguments.of(1, "--health-retries 4294967297"),
-Arguments.of(1, "--mount type=bind,target=/a,bind-propagation=x"),
-Arguments.of(1, "--mount type=tmpfs,target=/a,tmpfs-mode=-1"),
-Arguments.of(1, "--runtime process --limit-pids 1"),
+        Arguments.of(1, "--isolation x"),
+        Arguments.of(1, "--health-retries 4294967297"),
+        Arguments.of(1, "--mount type=bind,target=/a,bind-propagation=x"),
+        Arguments.of(1, "--mount type=tmpfs,target=/a,tmpfs-mode=-1"),
+        Arguments.of(1, "--runtime process --limit-pids 1"),
         Arguments.of(1, "--secret a --secret a"),
         Arguments.of(1, "--mode swarm"),
         Arguments.of(1, "--mode global --replicas 2"),
