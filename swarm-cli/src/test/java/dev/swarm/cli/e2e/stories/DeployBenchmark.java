@@ -14,6 +14,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -44,13 +45,7 @@ final class DeployBenchmark {
       client
           .apply(
               new String[] {
-                "stack",
-                "deploy",
-                "--detach=true",
-                "--resolve-image=never",
-                "-c",
-                file.toString(),
-                stack
+                "stack", "deploy", "--resolve-image=never", "-c", file.toString(), stack
               })
           .ok();
     }
@@ -89,7 +84,12 @@ final class DeployBenchmark {
   private static Side swarm(Host host) {
     host.engine().of(EngineKind.NEWER);
     SwarmDriver.init(host);
-    return new Side(host::swarm);
+    // Docker's client detaches by default, and its older versions reject the flag.
+    return new Side(
+        words ->
+            host.swarm(
+                Stream.concat(Stream.of(words), Stream.of("--detach=true"))
+                    .toArray(String[]::new)));
   }
 
   private static String stack(int version) {
