@@ -175,7 +175,8 @@ final class Assemble {
     Notices.write(source.resolve("licenses"), home);
     // An AOT cache requires unchanged file times, and packaging sets all files to this time.
     setTimes(home, time);
-    train(home);
+    train(home, "read");
+    train(home, "change");
     trainDaemon(home);
   }
 
@@ -285,9 +286,9 @@ final class Assemble {
     }
   }
 
-  /** Creates the client's AOT cache by running its commands against a stub daemon. */
-  private static void train(Path home) throws Exception {
-    Path cache = home.resolve("lib/client.aot");
+  /** Creates one of the client's AOT caches by running its commands against a stub daemon. */
+  private static void train(Path home, String commands) throws Exception {
+    Path cache = home.resolve("lib/client-" + commands + ".aot");
     Files.deleteIfExists(cache);
     Path folder = Files.createTempDirectory("swarm-train");
     Path socket = folder.resolve("swarm.sock");
@@ -303,7 +304,8 @@ final class Assemble {
               "-cp",
               classPath(home, home.toString(), "client"),
               "dev.swarm.cli.Training",
-              "unix://" + socket));
+              "unix://" + socket,
+              commands));
       Process process =
           new ProcessBuilder(command)
               .redirectOutput(folder.resolve("out").toFile())

@@ -6,20 +6,31 @@ import java.util.List;
 
 /**
  * A build tool that runs common client commands, so that the JVM can record the client's
- * ahead-of-time (AOT) cache. Its argument is a daemon's address.
+ * ahead-of-time (AOT) cache. Its arguments are a daemon's address, and {@code read} or {@code
+ * change}.
  */
 final class Training {
-  private static final List<List<String>> COMMANDS =
+  private static final List<List<String>> READS =
       List.of(
-          List.of("init", "--advertise-addr", "10.0.0.1"),
-          List.of("join", "--token", "t", "10.0.0.1:2377"),
-          List.of("join-token", "worker"),
-          List.of("ca"),
           List.of("node", "ls"),
           List.of("node", "ls", "--format", "{{.ID}} {{json .}}", "--filter", "role=manager"),
           List.of("node", "inspect", "self"),
           List.of("node", "inspect", "--pretty", "n1"),
           List.of("node", "ps"),
+          List.of("service", "ls"),
+          List.of("service", "ps", "web"),
+          List.of("service", "inspect", "web"),
+          List.of("service", "inspect", "--pretty", "web"),
+          List.of("task", "ls"),
+          List.of("version"),
+          List.of("--help"));
+
+  private static final List<List<String>> CHANGES =
+      List.of(
+          List.of("init", "--advertise-addr", "10.0.0.1"),
+          List.of("join", "--token", "t", "10.0.0.1:2377"),
+          List.of("join-token", "worker"),
+          List.of("ca"),
           List.of("node", "update", "--availability", "drain", "n1"),
           List.of(
               "service",
@@ -37,18 +48,11 @@ final class Training {
               "--update-delay",
               "1s",
               "nginx"),
-          List.of("service", "ls"),
-          List.of("service", "ps", "web"),
-          List.of("service", "inspect", "web"),
-          List.of("service", "inspect", "--pretty", "web"),
           List.of("service", "update", "--replicas", "2", "--env-add", "C=d", "web"),
           List.of("service", "scale", "-d", "web=2"),
           List.of("service", "rm", "none"),
-          List.of("task", "ls"),
           List.of("stack", "plan", "-c", "-", "app"),
           List.of("stack", "deploy", "-c", "-", "app"),
-          List.of("version"),
-          List.of("--help"),
           List.of("service", "create", "--help"),
           List.of("leave", "--force"));
 
@@ -70,7 +74,7 @@ secrets: {key: {content: k}}
   private Training() {}
 
   public static void main(String[] arguments) throws Exception {
-    for (List<String> command : COMMANDS) {
+    for (List<String> command : arguments[1].equals("read") ? READS : CHANGES) {
       String[] words = new String[command.size() + 2];
       words[0] = "--host";
       words[1] = arguments[0];

@@ -1,22 +1,25 @@
 package dev.swarm.cli.e2e.stories;
 
 import dev.swarm.cli.e2e.lab.CommandResult;
+import dev.swarm.cli.e2e.lab.DaemonProcess;
 import dev.swarm.cli.e2e.lab.EngineKind;
 import dev.swarm.cli.e2e.lab.Host;
 import dev.swarm.cli.e2e.lab.LatencyRecorder;
 import dev.swarm.cli.e2e.lab.NeedsHosts;
-import dev.swarm.cli.e2e.lab.SwarmDriver;
 import dev.swarm.cli.e2e.lab.TestEnvironment;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Measures how long {@code stack deploy --detach} takes for 50 services, from the client's start to
@@ -51,22 +54,19 @@ final class DeployBenchmark {
     }
   }
 
-  @Test
-  void fiftyServicesAreAccepted(@TempDir Path directory) throws Exception {
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3})
+  void fiftyServicesAreAccepted(int managers, @TempDir Path directory) throws Exception {
     Path first = Files.writeString(directory.resolve("1.yml"), stack(1));
     Path second = Files.writeString(directory.resolve("2.yml"), stack(2));
-    try (TestEnvironment lab = TestEnvironment.open("deploy-speed")) {
-      Host stock = lab.host("stock");
-      stock.engine().of(EngineKind.NEWER).start();
-      stock.docker("swarm", "init", "--advertise-addr", stock.address()).ok();
-      Map<String, Side> others = new TreeMap<>(Map.of("Docker", new Side(stock::docker)));
+    try (TestEnvironment lab = TestEnvironment.open("deploy-speed-" + managers)) {
+      Map<String, Side> others =
+          new TreeMap<>(Map.of("Docker", docker(hosts(lab, "stock", managers))));
       String earlier = System.getProperty("swarm.deploy.earlier", "");
       if (!earlier.isEmpty()) {
-        Host host = lab.host("earlier");
-        host.daemon().useLauncher(Path.of(earlier));
-        others.put("the earlier version", swarm(host));
+        others.put("the earlier version", swarm(hosts(lab, "earlier", managers), Path.of(earlier)));
       }
-      Side ours = swarm(lab.host("ours"));
+      Side ours = swarm(hosts(lab, "ours", managers), DaemonProcess.program());
       for (int round = 0; round < ROUNDS; round++) {
         ours.measure("s" + round, first, second);
         for (Side other : others.values()) {
@@ -81,17 +81,6 @@ final class DeployBenchmark {
     }
   }
 
-  private static Side swarm(Host host) {
-    host.engine().of(EngineKind.NEWER);
-    SwarmDriver.init(host);
-    // Docker's client detaches by default, and its older versions reject the flag.
-    return new Side(
-        words ->
-            host.swarm(
-                Stream.concat(Stream.of(words), Stream.of("--detach=true"))
-                    .toArray(String[]::new)));
-  }
-
   private static String stack(int version) {
     return IntStream.range(0, SERVICES)
         .mapToObj(
@@ -99,5 +88,38 @@ final class DeployBenchmark {
                 "  s%d: {image: bb, environment: {V: '%d'}, deploy: {replicas: 0}}\n"
                     .formatted(i, version))
         .collect(Collectors.joining("", "version: '3.8'\nservices:\n", ""));
+  }
+
+  private static List<Host> hosts(TestEnvironment lab, String name, int count) {
+    List<Host> hosts = IntStream.range(0, count).mapToObj(i -> lab.host(name + i)).toList();
+    hosts.forEach(host -> host.engine().of(EngineKind.NEWER).start());
+    return hosts;
+  }
+
+  private static Side docker(List<Host> hosts) {
+    form(hosts, (host, words) -> host.docker(("swarm " + words).split(" ")));
+    return new Side(hosts.getFirst()::docker);
+  }
+
+  private static Side swarm(List<Host> hosts, Path launcher) {
+    hosts.forEach(host -> host.daemon().useLauncher(launcher).start());
+    form(hosts, (host, words) -> host.swarm(words.split(" ")));
+    // Docker's client detaches by default, and its older versions reject the flag.
+    return new Side(
+        words ->
+            hosts
+                .getFirst()
+                .swarm(
+                    Stream.concat(Stream.of(words), Stream.of("--detach=true"))
+                        .toArray(String[]::new)));
+  }
+
+  private static void form(List<Host> hosts, BiFunction<Host, String, CommandResult> run) {
+    Host first = hosts.getFirst();
+    run.apply(first, "init --advertise-addr " + first.address()).ok();
+    String token = run.apply(first, "join-token -q manager").line();
+    for (Host host : hosts.subList(1, hosts.size())) {
+      run.apply(host, "join --token " + token + " " + first.address() + ":2377").ok();
+    }
   }
 }

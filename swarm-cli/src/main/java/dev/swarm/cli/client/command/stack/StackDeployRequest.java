@@ -72,6 +72,7 @@ final class StackDeployRequest {
     if (flags.on("detach") && flags.on("rollback-on-failure")) {
       throw UsageError.conflict("--rollback-on-failure conflicts with --detach");
     }
+    DeployPreloader.start();
     Duration timeout = timeout(flags);
     String stack = StackResourceFetcher.named(name).name();
     ComposeProject project = StackConfigCommand.load(context, flags, true);
