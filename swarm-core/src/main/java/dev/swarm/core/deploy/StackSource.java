@@ -11,7 +11,8 @@ public interface StackSource {
    * Returns the objects of the stack of that name.
    *
    * @param ordered whether to include dependencies that are optional in the source
-   * @throws UncheckedIOException if a file with the data of a secret or config cannot be read
+   * @throws java.io.UncheckedIOException if a file with the data of a secret or config cannot be
+   *     read
    */
   StackSpec toSpec(String stack, boolean ordered);
 

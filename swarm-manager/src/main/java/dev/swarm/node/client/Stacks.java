@@ -59,7 +59,8 @@ public final class Stacks {
    * the managers have accepted the whole stack. A rejected deploy changes nothing.
    *
    * @param source a {@code ComposeFile}, or a stack from {@link Specs#stack}
-   * @throws InvalidRequestException if an object is invalid, or the swarm is below feature level 7
+   * @throws dev.swarm.worker.api.InvalidRequestException if an object is invalid, or the swarm is
+   *     below feature level 7
    * @throws AlreadyExistsException if a name or a published port is in use outside the stack
    */
   public StackDeploy deploy(String stack, StackSource source, DeployOptions options) {
