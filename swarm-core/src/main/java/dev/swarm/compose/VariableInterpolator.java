@@ -27,12 +27,10 @@ final class VariableInterpolator {
   }
 
   YamlValue apply(YamlValue yamlValue) {
-    return switch (yamlValue) {
-      case Scalar scalar -> scalar(scalar);
-      case Sequence sequence ->
-          new Sequence(sequence.place(), sequence.items().stream().map(this::apply).toList());
-      case Mapping mapping -> mapping(mapping);
-    };
+    if (yamlValue instanceof Sequence sequence) {
+      return new Sequence(sequence.place(), sequence.items().stream().map(this::apply).toList());
+    }
+    return yamlValue instanceof Mapping mapping ? mapping(mapping) : scalar((Scalar) yamlValue);
   }
 
   Mapping mapping(Mapping mapping) {

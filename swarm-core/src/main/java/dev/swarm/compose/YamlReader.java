@@ -88,22 +88,23 @@ final class YamlReader {
           "the Compose file has too many or too deeply nested values; check for a YAML"
               + " alias that refers to itself");
     }
-    return switch (node) {
-      case ScalarNode scalar -> scalar(scalar, sourcePosition);
-      case SequenceNode sequence -> {
-        standard(node, sourcePosition, Tag.SEQ);
-        List<YamlValue> items = new ArrayList<>();
-        for (Node item : sequence.getValue()) {
-          items.add(value(item, path + "[" + items.size() + "]", depth + 1));
-        }
-        yield new Sequence(sourcePosition, items);
-      }
-      case MappingNode mapping -> {
-        standard(node, sourcePosition, Tag.MAP);
-        yield mapping(mapping, sourcePosition, depth);
-      }
-      default -> throw sourcePosition.error("undefined alias");
-    };
+    // Not a switch on types: the JVM takes 20 ms to generate the first one, on every deploy.
+    if (node instanceof ScalarNode scalar) {
+      return scalar(scalar, sourcePosition);
+    }
+    if (node instanceof MappingNode mapping) {
+      standard(node, sourcePosition, Tag.MAP);
+      return mapping(mapping, sourcePosition, depth);
+    }
+    if (!(node instanceof SequenceNode sequence)) {
+      throw sourcePosition.error("undefined alias");
+    }
+    standard(node, sourcePosition, Tag.SEQ);
+    List<YamlValue> items = new ArrayList<>();
+    for (Node item : sequence.getValue()) {
+      items.add(value(item, path + "[" + items.size() + "]", depth + 1));
+    }
+    return new Sequence(sourcePosition, items);
   }
 
   private Mapping mapping(MappingNode node, SourcePosition sourcePosition, int depth) {

@@ -150,14 +150,9 @@ public final class NetworkJsonMappings {
     @Override
     public void write(Message from, ObjectNode out) {
       Driver driver =
-          switch (from) {
-            case IPAMOptions ipam -> ipam.getDriver();
-            case NetworkSpec spec -> spec.getDriverConfig();
-            default ->
-                throw new IllegalArgumentException(
-                    "there is no driver field in the protobuf message "
-                        + from.getDescriptorForType().getName());
-          };
+          from instanceof IPAMOptions ipam
+              ? ipam.getDriver()
+              : ((NetworkSpec) from).getDriverConfig();
       out.put(name, driver.getName());
       if (driver.getOptionsCount() == 0) {
         out.putNull(options);
