@@ -113,9 +113,20 @@ final class WorkerStageCompletionTest {
             .map(Method::getName)
             .collect(Collectors.toCollection(TreeSet::new));
     assertEquals(Set.of("start", "registered", "leave", "managers", "seek", "takeBreak"), stages);
-    // No stage of the worker waits for exec or usage: the leader's request has the timeout.
+    // No stage of the worker waits for exec, usage or logAvailable: they only serve clients'
+    // requests.
     assertEquals(
-        Set.of("describe", "prepare", "start", "await", "stop", "remove", "list", "exec", "usage"),
+        Set.of(
+            "describe",
+            "prepare",
+            "start",
+            "await",
+            "stop",
+            "remove",
+            "list",
+            "exec",
+            "usage",
+            "logAvailable"),
         operations());
   }
 
