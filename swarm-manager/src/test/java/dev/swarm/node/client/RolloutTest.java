@@ -11,10 +11,13 @@ import dev.swarm.core.spec.Durations;
 import docker.swarmkit.v1.NodeSpec;
 import docker.swarmkit.v1.RestartPolicy.RestartCondition;
 import docker.swarmkit.v1.Task;
+import docker.swarmkit.v1.TaskState;
 import docker.swarmkit.v1.UpdateConfig.FailureAction;
 import io.grpc.Deadline;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -79,7 +82,9 @@ class RolloutTest {
     assertEquals(
         List.of(second, second), web.awaitRunning(TIMEOUT).stream().map(Task::getNodeId).toList());
     client.nodes().awaitDrained("first", TIMEOUT);
-    assertTrue(client.tasks().onNode(first).stream().allMatch(TaskErrorFormatter::hasEnded));
+    assertTrue(
+        client.tasks().onNode(first).stream()
+            .allMatch(task -> task.getStatus().getStateValue() > TaskState.RUNNING_VALUE));
   }
 
   @Test
@@ -129,7 +134,8 @@ class RolloutTest {
               .anyMatch(
                   e ->
                       e instanceof Event.Updated<Task> u
-                          && TaskErrorFormatter.hasFailed(u.after())));
+                          && Set.of(TaskState.FAILED, TaskState.REJECTED)
+                              .contains(u.after().getStatus().getState())));
 
       explanation(web, "task web.1 on node first: java.lang.IllegalStateException: out of cheese");
     }
@@ -138,7 +144,7 @@ class RolloutTest {
   @Test
   void pausedOrRolledBackUpdateFailsTheWait() {
     for (FailureAction action : List.of(FailureAction.PAUSE, FailureAction.ROLLBACK)) {
-      String name = TaskErrorFormatter.lowerCase(action);
+      String name = action.name().toLowerCase(Locale.ROOT);
       ServiceBuilder service = container(name, "nginx");
       monitor(service, Duration.ofHours(1), action);
       client.services().create(service).awaitRunning(TIMEOUT);
