@@ -1,6 +1,7 @@
 package dev.swarm.node.client;
 
 import dev.swarm.core.PublicApi;
+import dev.swarm.core.deploy.StackNamespace;
 import dev.swarm.worker.api.ConflictException;
 import dev.swarm.worker.api.InvalidRequestException;
 import docker.swarmkit.v1.ConfigReference;
@@ -171,7 +172,7 @@ public final class Services extends SwarmObjects<Service> {
   public Feed<LogLine> stackLogs(String stack, LogQuery query) {
     // An empty label value would match every stack.
     List<Service> services =
-        stack.isEmpty() ? List.of() : list(Map.of("com.docker.stack.namespace", stack));
+        stack.isEmpty() ? List.of() : list(Map.of(StackNamespace.LABEL, stack));
     if (services.isEmpty()) {
       throw new NotFoundException("nothing found in stack: " + stack, null);
     }

@@ -5,6 +5,7 @@ import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.model.VolumeCopy;
 import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.terminal.Flag;
+import dev.swarm.core.deploy.StackNamespace;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,8 +34,6 @@ final class ShellCompleter {
   interface ObjectFetcher {
     JsonNode get(RequestTarget requestTarget) throws IOException;
   }
-
-  private static final String STACK_LABEL = "com.docker.stack.namespace";
 
   /** Flags whose value is the name of a swarm object. */
   private static final Map<String, ObjectType> FLAGS =
@@ -214,7 +213,7 @@ final class ShellCompleter {
     return switch (objectType) {
       case NODE -> object.path("Description").path("Hostname").asText();
       case NETWORK -> object.path("Name").asText();
-      case STACK -> object.path("Spec").path("Labels").path(STACK_LABEL).asText();
+      case STACK -> object.path("Spec").path("Labels").path(StackNamespace.LABEL).asText();
       case SERVICE, SECRET, CONFIG -> object.path("Spec").path("Name").asText();
     };
   }

@@ -4,6 +4,7 @@ import com.google.protobuf.Timestamp;
 import dev.swarm.cli.node.engineapi.http.ApiErrorException;
 import dev.swarm.cli.node.engineapi.http.ApiExchange;
 import dev.swarm.cli.node.engineapi.http.UnixTimestampCodec;
+import dev.swarm.core.deploy.StackNamespace;
 import docker.swarmkit.v1.ListServicesRequest;
 import docker.swarmkit.v1.LogSelector;
 import docker.swarmkit.v1.LogStream;
@@ -20,7 +21,6 @@ import java.time.Instant;
 /** Serves the logs of services, tasks and stacks. */
 final class LogRoutes {
   private static final int MULTIPLEXED_TYPE_SINCE = 42;
-  private static final String STACK_LABEL = "com.docker.stack.namespace";
 
   private final LeaderGrpcClient swarm;
   private final Context serving;
@@ -54,7 +54,7 @@ final class LogRoutes {
       throw ApiErrorException.missingName("stack");
     }
     var request = ListServicesRequest.newBuilder();
-    request.getFiltersBuilder().putLabels(STACK_LABEL, stack);
+    request.getFiltersBuilder().putLabels(StackNamespace.LABEL, stack);
     LogSelector.Builder selector = LogSelector.newBuilder();
     for (Service service : swarm.control().listServices(request.build()).getServicesList()) {
       selector.addServiceIds(service.getId());
