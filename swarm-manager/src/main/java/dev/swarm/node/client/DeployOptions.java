@@ -1,13 +1,13 @@
 package dev.swarm.node.client;
 
 import dev.swarm.core.PublicApi;
-import dev.swarm.core.deploy.ImageLookups;
 import dev.swarm.core.deploy.ResolveImage;
 import dev.swarm.core.deploy.StackNamespace;
 import dev.swarm.core.deploy.StackSource;
 import dev.swarm.core.docker.ImageReference;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.host.registry.Credentials;
+import dev.swarm.host.registry.ImageLookups;
 import dev.swarm.v1.DeployRequest;
 import dev.swarm.v1.ImageLookup;
 import dev.swarm.v1.ImagesGrpc;

@@ -3,12 +3,15 @@ package dev.swarm.cli.e2e.stories;
 import dev.swarm.cli.e2e.lab.CommandResult;
 import dev.swarm.cli.e2e.lab.DaemonProcess;
 import dev.swarm.cli.e2e.lab.EngineKind;
+import dev.swarm.cli.e2e.lab.ExternalCommands;
 import dev.swarm.cli.e2e.lab.Host;
 import dev.swarm.cli.e2e.lab.LatencyRecorder;
 import dev.swarm.cli.e2e.lab.NeedsHosts;
+import dev.swarm.cli.e2e.lab.Poller;
 import dev.swarm.cli.e2e.lab.TestEnvironment;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -19,13 +22,14 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Measures how long {@code stack deploy --detach} takes for 50 services, from the client's start to
  * its exit, against {@code docker stack deploy} on Docker's swarm. The services have no replicas,
- * so that starting containers does not compete for the CPU. {@code -Dswarm.deploy.earlier} names
- * the launcher of an earlier version to compare with as well.
+ * so that starting containers does not compete for the CPU. Each has its own image in a registry on
+ * the first host, which both clients query unless {@code --resolve-image} is {@code never}. {@code
+ * -Dswarm.deploy.earlier} names the launcher of an earlier version to compare with as well.
  */
 @NeedsHosts
 final class DeployBenchmark {
@@ -38,28 +42,29 @@ final class DeployBenchmark {
       this(client, new LatencyRecorder(), new LatencyRecorder());
     }
 
-    void measure(String stack, Path first, Path second) throws Exception {
-      create.measure(() -> deploy(stack, first));
-      update.measure(() -> deploy(stack, second));
+    void measure(String stack, String resolve, Path first, Path second) throws Exception {
+      create.measure(() -> deploy(stack, resolve, first));
+      update.measure(() -> deploy(stack, resolve, second));
       client.apply(new String[] {"stack", "rm", stack}).ok();
     }
 
-    private void deploy(String stack, Path file) {
+    private void deploy(String stack, String resolve, Path file) {
       client
           .apply(
               new String[] {
-                "stack", "deploy", "--resolve-image=never", "-c", file.toString(), stack
+                "stack", "deploy", "--resolve-image=" + resolve, "-c", file.toString(), stack
               })
           .ok();
     }
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {1, 3})
-  void fiftyServicesAreAccepted(int managers, @TempDir Path directory) throws Exception {
+  @CsvSource({"1, always", "3, always", "1, never", "3, never"})
+  void fiftyServicesAreAccepted(int managers, String resolve, @TempDir Path directory)
+      throws Exception {
     Path first = Files.writeString(directory.resolve("1.yml"), stack(1));
     Path second = Files.writeString(directory.resolve("2.yml"), stack(2));
-    try (TestEnvironment lab = TestEnvironment.open("deploy-speed-" + managers)) {
+    try (TestEnvironment lab = TestEnvironment.open("deploy-speed-" + managers + "-" + resolve)) {
       Map<String, Side> others =
           new TreeMap<>(Map.of("Docker", docker(hosts(lab, "stock", managers))));
       String earlier = System.getProperty("swarm.deploy.earlier", "");
@@ -68,9 +73,9 @@ final class DeployBenchmark {
       }
       Side ours = swarm(hosts(lab, "ours", managers), DaemonProcess.program());
       for (int round = 0; round < ROUNDS; round++) {
-        ours.measure("s" + round, first, second);
+        ours.measure("s" + round, resolve, first, second);
         for (Side other : others.values()) {
-          other.measure("s" + round, first, second);
+          other.measure("s" + round, resolve, first, second);
         }
       }
       others.forEach(
@@ -85,14 +90,18 @@ final class DeployBenchmark {
     return IntStream.range(0, SERVICES)
         .mapToObj(
             i ->
-                "  s%d: {image: bb, environment: {V: '%d'}, deploy: {replicas: 0}}\n"
-                    .formatted(i, version))
+                "  s%d: {image: 'localhost:5000/a:%d', environment: {V: '%d'}, deploy: {replicas: 0}}\n"
+                    .formatted(i, i, version))
         .collect(Collectors.joining("", "version: '3.8'\nservices:\n", ""));
   }
 
   private static List<Host> hosts(TestEnvironment lab, String name, int count) {
     List<Host> hosts = IntStream.range(0, count).mapToObj(i -> lab.host(name + i)).toList();
     hosts.forEach(host -> host.engine().of(EngineKind.NEWER).start());
+    Path log = hosts.getFirst().log("registry");
+    var _ = hosts.getFirst().start(ExternalCommands.java(RegistryProgram.class), Map.of(), log);
+    Poller.await(
+        "the registry", Duration.ofMinutes(1), () -> Files.readString(log).contains("listening"));
     return hosts;
   }
 

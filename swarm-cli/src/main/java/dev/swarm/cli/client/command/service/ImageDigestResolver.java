@@ -2,6 +2,7 @@ package dev.swarm.cli.client.command.service;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.client.command.framework.CommandContext;
+import dev.swarm.cli.http.ApiClient;
 import dev.swarm.cli.http.DaemonErrorException;
 import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.core.deploy.ImagePinning;
@@ -36,17 +37,15 @@ public final class ImageDigestResolver {
         : Optional.empty();
   }
 
-  /** Asks the registry about an image, through the daemon's engine. */
+  /** Asks the registry about an image, through the daemon's engine. Thread-safe. */
   public static ImageLookup lookUp(CommandContext commandContext, String image, boolean withAuth)
       throws IOException {
     ImageLookup.Builder lookup = ImageLookup.newBuilder();
-    try {
+    try (ApiClient api = new ApiClient(commandContext.api().endpoint())) {
       JsonNode found =
-          commandContext
-              .api()
-              .get(
-                  RequestTarget.of("distribution", image, "json"),
-                  credentials(commandContext, image, withAuth));
+          api.get(
+              RequestTarget.of("distribution", image, "json"),
+              credentials(commandContext, image, withAuth));
       lookup.setDigest(found.path("Descriptor").path("digest").asText());
       for (JsonNode each : found.path("Platforms")) {
         String architecture = each.path("architecture").asText();
@@ -63,7 +62,8 @@ public final class ImageDigestResolver {
     return lookup.build();
   }
 
-  private static Map<String, String> credentials(
+  /** One at a time, because a credential helper may prompt. */
+  private static synchronized Map<String, String> credentials(
       CommandContext commandContext, String image, boolean withAuth) throws IOException {
     Map<String, String> environment = commandContext.clientEnvironment().environment();
     if (withAuth) {

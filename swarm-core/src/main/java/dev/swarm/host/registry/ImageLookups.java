@@ -1,26 +1,34 @@
-package dev.swarm.core.deploy;
+package dev.swarm.host.registry;
 
+import dev.swarm.core.deploy.ImagePinning;
+import dev.swarm.core.deploy.ResolveImage;
 import dev.swarm.core.docker.ImageReference;
 import dev.swarm.v1.ImageLookup;
 import dev.swarm.v1.StackService;
 import dev.swarm.v1.StackSpec;
 import docker.swarmkit.v1.ServiceSpec;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Gatherers;
 
 /**
  * Adds registry lookups and credentials to a stack. This step runs in the client, which has the
  * user's credentials, so that a slow registry never delays the managers.
  *
- * @param lookUp asks the registry about a normalized image name
+ * @param lookUp asks the registry about a normalized image name; must be thread-safe
  * @param credentials returns the encoded credentials to store for an image; empty text for none
  */
 public record ImageLookups(
     Function<String, ImageLookup> lookUp, UnaryOperator<String> credentials) {
+  /** A public registry takes several round trips for each image, and limits bursts. */
+  private static final int LOOKUPS_AT_ONCE = 8;
+
   /**
    * Returns the completed stack. Each image is looked up once.
    *
@@ -31,7 +39,7 @@ public record ImageLookups(
     if (when == ResolveImage.CHANGED) {
       deployed.get().forEach(spec -> stored.put(spec.getAnnotations().getName(), spec));
     }
-    Map<String, ImageLookup> found = new HashMap<>();
+    Map<String, List<StackService.Builder>> unpinned = new LinkedHashMap<>();
     Map<String, String> auth = new HashMap<>();
     StackSpec.Builder result = stack.toBuilder();
     for (StackService.Builder service : result.getServicesBuilderList()) {
@@ -42,12 +50,21 @@ public record ImageLookups(
       if (when != ResolveImage.NEVER
           && ImagePinning.isUnpinned(spec)
           && !ImagePinning.isUnchanged(spec, old)) {
-        service.setImageLookup(found.computeIfAbsent(image, lookUp));
+        unpinned.computeIfAbsent(image, _ -> new ArrayList<>()).add(service);
       }
       if (!image.isEmpty() && service.getRegistryAuth().isEmpty()) {
         service.setRegistryAuth(auth.computeIfAbsent(image, credentials));
       }
     }
+    unpinned.keySet().stream()
+        .gather(
+            Gatherers.mapConcurrent(
+                LOOKUPS_AT_ONCE, image -> Map.entry(image, lookUp.apply(image))))
+        .forEach(
+            found ->
+                unpinned
+                    .getOrDefault(found.getKey(), List.of())
+                    .forEach(service -> service.setImageLookup(found.getValue())));
     return result.build();
   }
 }
