@@ -540,6 +540,7 @@ class ArchitectureTest {
                         "docker.swarmkit.v1",
                         "dev.swarm.v1",
                         "dev.swarm.compose",
+                        "dev.swarm.core.adopt",
                         "dev.swarm.core.backup",
                         "dev.swarm.core.constraint",
                         "dev.swarm.core.deploy",

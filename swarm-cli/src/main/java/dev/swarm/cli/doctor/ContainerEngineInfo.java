@@ -1,9 +1,12 @@
 package dev.swarm.cli.doctor;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.http.ApiClient;
 import dev.swarm.cli.http.Endpoint;
 import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.json.ApiViews.EngineVersion;
+import dev.swarm.cli.json.ApiViews.Info;
+import dev.swarm.cli.json.ApiViews.Named;
+import dev.swarm.cli.json.RecordJson;
 import dev.swarm.core.doctor.EngineChecks;
 import java.io.IOException;
 import java.util.List;
@@ -13,26 +16,22 @@ import java.util.Optional;
 record ContainerEngineInfo(EngineChecks.Engine engine, List<String> warnings) {
   static Optional<ContainerEngineInfo> read(Endpoint endpoint) {
     try (ApiClient api = new ApiClient(endpoint)) {
-      JsonNode version = api.get(RequestTarget.of("version"));
-      JsonNode info = api.get(RequestTarget.of("info"));
-      List<String> components = version.path("Components").findValuesAsText("Name");
+      EngineVersion version =
+          RecordJson.readResponse(EngineVersion.class, api.get(RequestTarget.of("version")));
+      Info info = RecordJson.readResponse(Info.class, api.get(RequestTarget.of("info")));
+      List<String> components = version.components().stream().map(Named::name).toList();
       // A Swarm daemon proxies the engine, but reports its own swarm.
-      String swarm =
-          components.contains("Swarm") ? "" : info.path("Swarm").path("LocalNodeState").asText();
+      String swarm = components.contains("Swarm") ? "" : info.swarm().localNodeState();
       return Optional.of(
           new ContainerEngineInfo(
               new EngineChecks.Engine(
                   components.contains("Engine"),
-                  version.path("Version").asText(),
-                  texts(info.path("SecurityOptions")).contains("name=rootless"),
+                  version.version(),
+                  info.securityOptions().contains("name=rootless"),
                   swarm),
-              texts(info.path("Warnings"))));
+              info.warnings()));
     } catch (IOException unreachable) {
       return Optional.empty();
     }
-  }
-
-  static List<String> texts(JsonNode array) {
-    return array.valueStream().map(JsonNode::asText).toList();
   }
 }

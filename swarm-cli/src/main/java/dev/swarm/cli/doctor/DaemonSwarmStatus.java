@@ -1,8 +1,12 @@
 package dev.swarm.cli.doctor;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.http.ApiClient;
 import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.json.ApiViews.Info;
+import dev.swarm.cli.json.ApiViews.NetworkView;
+import dev.swarm.cli.json.RecordJson;
+import dev.swarm.cli.json.SwarmBodies.LocalNode;
+import dev.swarm.cli.json.SwarmBodies.State;
 import dev.swarm.core.net.Subnet;
 import java.io.IOException;
 import java.util.List;
@@ -23,16 +27,16 @@ public record DaemonSwarmStatus(
 
   public static Optional<DaemonSwarmStatus> read(ApiClient api) {
     try {
-      JsonNode info = api.get(RequestTarget.of("info"));
-      JsonNode swarm = info.path("Swarm");
-      boolean member = !List.of("", "inactive").contains(swarm.path("LocalNodeState").asText());
+      Info info = RecordJson.readResponse(Info.class, api.get(RequestTarget.of("info")));
+      LocalNode swarm = info.swarm();
+      boolean member = !swarm.localNodeState().isEmpty() && !swarm.isIn(State.INACTIVE);
       return Optional.of(
           new DaemonSwarmStatus(
               member,
-              swarm.path("RemoteManagers").findValuesAsText("Addr"),
-              swarm.path("Cluster").path("DataPathPort").asInt(),
+              swarm.remoteManagers().stream().map(LocalNode.Peer::addr).toList(),
+              swarm.cluster().map(LocalNode.Cluster::dataPathPort).orElse(0),
               member ? overlaySubnets(api) : List.of(),
-              ContainerEngineInfo.texts(info.path("Warnings"))));
+              info.warnings()));
     } catch (IOException unreachable) {
       return Optional.empty();
     }
@@ -43,9 +47,10 @@ public record DaemonSwarmStatus(
     try {
       return api.get(RequestTarget.of("networks"))
           .valueStream()
-          .filter(network -> List.of("overlay", "swarm").contains(network.path("Driver").asText()))
-          .flatMap(network -> network.path("IPAM").findValuesAsText("Subnet").stream())
-          .flatMap(text -> Subnet.parse(text).stream())
+          .map(json -> RecordJson.readResponse(NetworkView.class, json))
+          .filter(network -> List.of("overlay", "swarm").contains(network.driver()))
+          .flatMap(network -> network.ipam().config().stream())
+          .flatMap(pool -> Subnet.parse(pool.subnet()).stream())
           .toList();
     } catch (IOException withoutQuorum) {
       return List.of();

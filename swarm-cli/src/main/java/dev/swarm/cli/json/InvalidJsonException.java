@@ -8,7 +8,7 @@ public final class InvalidJsonException extends RuntimeException {
     super(message);
   }
 
-  static InvalidJsonException at(String path, String what) {
+  public static InvalidJsonException at(String path, String what) {
     return new InvalidJsonException(
         "invalid request: " + (path.isEmpty() ? "" : path + ": ") + what);
   }

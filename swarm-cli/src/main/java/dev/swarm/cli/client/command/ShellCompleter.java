@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.model.VolumeCopy;
 import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.json.ApiViews.Named;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.core.deploy.StackNamespace;
 import java.io.IOException;
@@ -192,7 +193,7 @@ final class ShellCompleter {
     try {
       objectFetcher
           .get(RequestTarget.of(objectType.collection))
-          .forEach(each -> names.add(name(objectType, each)));
+          .forEach(each -> names.add(name(objectType, Named.of(each))));
     } catch (IOException e) {
       return Stream.empty();
     }
@@ -209,12 +210,12 @@ final class ShellCompleter {
     }
   }
 
-  private static String name(ObjectType objectType, JsonNode object) {
+  private static String name(ObjectType objectType, Named object) {
     return switch (objectType) {
-      case NODE -> object.path("Description").path("Hostname").asText();
-      case NETWORK -> object.path("Name").asText();
-      case STACK -> object.path("Spec").path("Labels").path(StackNamespace.LABEL).asText();
-      case SERVICE, SECRET, CONFIG -> object.path("Spec").path("Name").asText();
+      case NODE -> object.description().hostname();
+      case NETWORK -> object.name();
+      case STACK -> object.spec().labels().getOrDefault(StackNamespace.LABEL, "");
+      case SERVICE, SECRET, CONFIG -> object.spec().name();
     };
   }
 }

@@ -2,7 +2,13 @@ package dev.swarm.cli.client.render;
 
 import static dev.swarm.cli.client.render.ReportTextBuilder.count;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import dev.swarm.cli.json.AdoptionBodies.Preview;
+import dev.swarm.core.adopt.AdoptionReport.AffectedService;
+import dev.swarm.core.adopt.AdoptionReport.Finding;
+import dev.swarm.core.adopt.AdoptionReport.Imported;
+import dev.swarm.core.adopt.AdoptionReport.Procedure;
+import dev.swarm.core.adopt.AdoptionReport.Restart;
+import dev.swarm.core.adopt.AdoptionReport.Step;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -13,9 +19,9 @@ public final class AdoptionCheckFormatter {
   private static final int NAMES_MAX = 8;
 
   private final ReportTextBuilder out = new ReportTextBuilder("swarm adopt --check --format json");
-  private final JsonNode preview;
+  private final Preview preview;
 
-  private AdoptionCheckFormatter(JsonNode preview) {
+  private AdoptionCheckFormatter(Preview preview) {
     this.preview = preview;
   }
 
@@ -24,12 +30,12 @@ public final class AdoptionCheckFormatter {
    *
    * @param repeatFrom whether the user named the directory, so that the next steps must too
    */
-  public static String render(JsonNode preview, boolean repeatFrom) {
+  public static String render(Preview preview, boolean repeatFrom) {
     return new AdoptionCheckFormatter(preview).report(repeatFrom);
   }
 
   /** Returns what the user must know to confirm an adoption that is ready to run. */
-  public static String summary(JsonNode preview) {
+  public static String summary(Preview preview) {
     AdoptionCheckFormatter formatter = new AdoptionCheckFormatter(preview);
     formatter.heading();
     formatter.effects();
@@ -37,148 +43,145 @@ public final class AdoptionCheckFormatter {
         .out
         .paragraph(
             "Docker's state moves to %s, and stays there until 'swarm adopt --finish'."
-                .formatted(text(preview, "SetAside")))
+                .formatted(preview.source().setAside()))
         .toString();
   }
 
   /** Returns the error message for an adoption that is not ready to run. */
-  public static String rejection(JsonNode preview) {
+  public static String rejection(Preview preview) {
     AdoptionCheckFormatter formatter = new AdoptionCheckFormatter(preview);
     ReportTextBuilder out = formatter.out;
-    if (!preview.path("Supported").asBoolean()) {
-      out.section("cannot adopt this swarm:", formatter.list("Blockers"), formatter::finding);
-    } else if (preview.has("Refusal")) {
+    if (!preview.supported()) {
+      out.section("cannot adopt this swarm:", preview.report().blockers(), formatter::finding);
+    } else if (preview.report().refusal().isPresent()) {
       // The obstacles would advise stopping Docker, which the demotions still need.
-      out.line(text(preview, "Refusal"));
+      out.line(preview.report().refusal().get());
     } else {
-      out.section("cannot adopt " + text(preview, "From") + ":", preview.path("Obstacles"));
+      out.section("cannot adopt " + preview.source().from() + ":", preview.obstacles());
     }
     return out + "Nothing was changed.";
   }
 
   private String report(boolean repeatFrom) {
     heading();
-    out.section("Affected by demoting the other managers:", list("Affected"), this::affected);
-    out.section("Cannot be adopted:", list("Blockers"), this::finding);
+    out.section(
+        "Affected by demoting the other managers:", preview.report().affected(), this::affected);
+    out.section("Cannot be adopted:", preview.report().blockers(), this::finding);
     effects();
-    if (!preview.path("Supported").asBoolean()) {
+    if (!preview.supported()) {
       return out.paragraph("Next steps: resolve the problems above, and run this check again.")
           .toString();
     }
-    out.section("Before 'swarm adopt' can run:", preview.path("Obstacles"));
-    if (isWorker()) {
-      String directory = text(preview, "From").replace("'", "'\\''");
+    out.section("Before 'swarm adopt' can run:", preview.obstacles());
+    if (preview.source().isWorker()) {
+      String directory = preview.source().from().replace("'", "'\\''");
       workerSteps(repeatFrom ? " --from '" + directory + "'" : "");
     } else {
-      procedures(list("Procedures"));
+      procedures(preview.report().procedures());
     }
     return out.toString();
-  }
-
-  private boolean isWorker() {
-    return text(preview, "Role").equals("worker");
   }
 
   private void heading() {
     out.line(
         "Docker swarm %s, read from %s"
-            .formatted(text(preview, "ClusterID"), text(preview, "From")));
-    if (isWorker()) {
-      out.line("This node (%s) is a worker.".formatted(text(preview, "NodeID")));
+            .formatted(preview.source().clusterId(), preview.source().from()));
+    if (preview.source().isWorker()) {
+      out.line("This node (%s) is a worker.".formatted(preview.source().nodeId()));
       return;
     }
-    int managers = preview.path("Managers").size();
+    int managers = preview.report().managers().size();
     out.line(
         "This node, %s (%s), is %s at %s.%s"
             .formatted(
-                text(preview, "Hostname"),
-                text(preview, "NodeID"),
+                preview.report().hostname(),
+                preview.source().nodeId(),
                 managers > 1 ? "one of " + managers + " managers," : "the only manager,",
-                text(preview, "Addr"),
-                preview.path("Autolock").asBoolean() ? " The swarm is autolocked." : ""));
+                preview.source().addr(),
+                preview.report().autolock() ? " The swarm is autolocked." : ""));
   }
 
   private void effects() {
-    if (isWorker()) {
+    if (preview.source().isWorker()) {
       out.paragraph("The node keeps its ID, labels and volumes.")
           .line("Stopping Docker stops its containers. Tasks that stay assigned to it restart.")
           .line("If the node goes Down meanwhile, replicas may move without their volumes.");
       return;
     }
-    JsonNode imported = preview.path("Imported");
+    Imported imported = preview.report().imported();
     out.paragraph("Would be imported:")
         .line(
             "  %s, %s, %s (%d running), %s, %s, %s"
                 .formatted(
-                    count(imported.path("Nodes").asInt(), "node"),
-                    count(imported.path("Services").asInt(), "service"),
-                    count(imported.path("Tasks").asInt(), "task"),
-                    imported.path("RunningTasks").asInt(),
-                    count(imported.path("Networks").asInt(), "network"),
-                    count(imported.path("Secrets").asInt(), "secret"),
-                    count(imported.path("Configs").asInt(), "config")));
-    restarts(list("Restarts"));
-    out.section("Warnings:", list("Warnings"), this::finding);
+                    count(imported.nodes(), "node"),
+                    count(imported.services(), "service"),
+                    count(imported.tasks(), "task"),
+                    imported.runningTasks(),
+                    count(imported.networks(), "network"),
+                    count(imported.secrets(), "secret"),
+                    count(imported.configs(), "config")));
+    restarts(preview.report().restarts());
+    out.section("Warnings:", preview.report().warnings(), this::finding);
   }
 
-  private void restarts(List<JsonNode> restarts) {
+  private void restarts(List<Restart> restarts) {
     if (restarts.isEmpty()) {
       out.paragraph("No task would restart.");
     }
     Map<String, List<String>> groups = new LinkedHashMap<>();
-    for (JsonNode restart : restarts) {
-      String node = text(restart, "Node");
+    for (Restart restart : restarts) {
+      String node = restart.node();
       groups
           .computeIfAbsent(
-              (node.isEmpty() ? "" : " on " + node) + ": " + text(restart, "Reason"),
+              (node.isEmpty() ? "" : " on " + node) + ": " + restart.reason(),
               _ -> new ArrayList<>())
-          .add(text(restart, "Task"));
+          .add(restart.task());
     }
     out.section(
-        list("Procedures").size() > 1
+        preview.report().procedures().size() > 1
             ? "Tasks that would restart (option 1):"
             : "Tasks that would restart:",
         List.copyOf(groups.entrySet()),
         group -> out.item(ReportTextBuilder.names(group.getValue(), NAMES_MAX) + group.getKey()));
   }
 
-  private void affected(JsonNode service) {
-    out.item(text(service, "Service") + ": " + text(service, "Message"));
-    steps(4, service.path("Steps"));
+  private void affected(AffectedService service) {
+    out.item(service.service() + ": " + service.message());
+    steps(4, service.steps());
   }
 
-  private void finding(JsonNode finding) {
-    String subject = text(finding, "Subject");
-    out.item((subject.isEmpty() ? "" : subject + ": ") + text(finding, "Message"));
-    if (!text(finding, "Remedy").isEmpty()) {
-      out.line("    " + text(finding, "Remedy"));
+  private void finding(Finding finding) {
+    String subject = finding.subject();
+    out.item((subject.isEmpty() ? "" : subject + ": ") + finding.message());
+    if (!finding.remedy().isEmpty()) {
+      out.line("    " + finding.remedy());
     }
   }
 
-  private void procedures(List<JsonNode> procedures) {
+  private void procedures(List<Procedure> procedures) {
     for (int i = 0; i < procedures.size(); i++) {
-      JsonNode procedure = procedures.get(i);
+      Procedure procedure = procedures.get(i);
       String option = procedures.size() == 1 ? "" : ", option " + (i + 1);
-      out.paragraph("Next steps" + option + ": " + text(procedure, "Title"))
-          .line("  " + text(procedure, "Summary"));
-      steps(2, procedure.path("Steps"));
+      out.paragraph("Next steps" + option + ": " + procedure.title())
+          .line("  " + procedure.summary());
+      steps(2, procedure.steps());
     }
   }
 
-  private void steps(int indent, JsonNode steps) {
+  private void steps(int indent, List<Step> steps) {
     int number = 0;
-    for (JsonNode step : steps) {
-      String host = text(step, "Host");
+    for (Step step : steps) {
+      String host = step.host();
       out.step(
           indent,
           ++number,
-          (host.isEmpty() ? "" : "On " + host + ": ") + text(step, "Text"),
-          step.path("Commands").valueStream().map(JsonNode::asText).toList());
+          (host.isEmpty() ? "" : "On " + host + ": ") + step.text(),
+          step.commands());
     }
   }
 
   private void workerSteps(String from) {
-    String node = text(preview, "NodeID");
+    String node = preview.source().nodeId();
     out.paragraph("Next steps:")
         .step(
             2,
@@ -199,13 +202,5 @@ public final class AdoptionCheckFormatter {
             3,
             "If you drained the node, activate it on a manager.",
             List.of("swarm node update --availability active " + node));
-  }
-
-  private List<JsonNode> list(String field) {
-    return preview.path(field).valueStream().toList();
-  }
-
-  private static String text(JsonNode object, String field) {
-    return object.path(field).asText();
   }
 }

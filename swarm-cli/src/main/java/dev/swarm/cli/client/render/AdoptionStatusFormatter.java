@@ -2,7 +2,9 @@ package dev.swarm.cli.client.render;
 
 import static dev.swarm.cli.client.render.ReportTextBuilder.count;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import dev.swarm.cli.json.AdoptionBodies.Awaited;
+import dev.swarm.cli.json.AdoptionBodies.Phase;
+import dev.swarm.cli.json.AdoptionBodies.Status;
 import dev.swarm.core.text.Printable;
 import java.util.List;
 
@@ -15,21 +17,21 @@ public final class AdoptionStatusFormatter {
   private AdoptionStatusFormatter() {}
 
   /** Returns the output of {@code swarm adopt --status}. */
-  public static String render(JsonNode status) {
-    String phase = text(status, "Phase");
-    if (phase.equals("none")) {
+  public static String render(Status status) {
+    if (status.isIn(Phase.NONE)) {
       return "This node has not been adopted. Run 'swarm adopt --check' to begin.\n";
     }
     ReportTextBuilder out =
         report()
-            .line("Phase:          " + phase)
-            .line("Swarm:          " + text(status, "ClusterID"))
-            .line("Node:           " + text(status, "NodeID") + " (" + text(status, "Role") + ")")
-            .line("Started:        " + text(status, "StartedAt"))
+            .line("Phase:          " + status.phase())
+            .line("Swarm:          " + status.source().clusterId())
+            .line(
+                "Node:           " + status.source().nodeId() + " (" + status.source().role() + ")")
+            .line("Started:        " + status.source().startedAt().orElse(""))
             .line(
                 "Docker's state: "
-                    + (phase.equals("finished") ? "deleted" : text(status, "SetAside")));
-    JsonNode nodes = status.path("Nodes");
+                    + (status.isIn(Phase.FINISHED) ? "deleted" : status.source().setAside()));
+    List<Awaited> nodes = status.nodes();
     if (!nodes.isEmpty()) {
       int back = nodes.size() - missingNames(status).size();
       out.line("Reconnected:    " + back + " of " + count(nodes.size(), "node"));
@@ -37,19 +39,17 @@ public final class AdoptionStatusFormatter {
     if (!missing(status).isEmpty()) {
       out.line("Missing:        " + missing(status));
     }
-    if (status.has("HoldEndsAt")) {
-      out.line("Grace ends:     " + text(status, "HoldEndsAt"));
-    }
-    if (!text(status, "Advice").isEmpty()) {
-      out.line("Note:           " + text(status, "Advice"));
+    status.holdEndsAt().ifPresent(end -> out.line("Grace ends:     " + end));
+    if (!status.advice().isEmpty()) {
+      out.line("Note:           " + status.advice());
     }
     return out.toString();
   }
 
   /** Announces that this node has joined the adopted swarm. */
-  public static String adopted(JsonNode status) {
-    String node = text(status, "NodeID");
-    if (isWorker(status)) {
+  public static String adopted(Status status) {
+    String node = status.source().nodeId();
+    if (status.source().isWorker()) {
       return report()
           .line(
               "Node adopted: this node (%s) is now a worker that runs the Swarm daemon."
@@ -60,29 +60,29 @@ public final class AdoptionStatusFormatter {
         report()
             .line(
                 "Swarm adopted: this node (%s) is now its manager at %s."
-                    .formatted(node, text(status, "Addr")));
+                    .formatted(node, status.source().addr()));
     int missing = missingNames(status).size();
-    if (status.has("HoldEndsAt") && missing > 0) {
+    if (status.holdEndsAt().isPresent() && missing > 0) {
       out.line(
           "Orchestration is paused while %s, at most until %s."
               .formatted(
                   missing == 1 ? "1 node reconnects" : missing + " nodes reconnect",
-                  text(status, "HoldEndsAt")));
+                  status.holdEndsAt().get()));
     }
     return out.toString();
   }
 
   /** Returns the end of the output of {@code swarm adopt}. */
-  public static String outcome(JsonNode status) {
+  public static String outcome(Status status) {
     ReportTextBuilder out = report();
-    boolean engine = status.path("AwaitsEngine").asBoolean();
+    boolean engine = status.awaitsEngine();
     String missing = missing(status);
-    if (text(status, "Phase").equals("waiting")) {
+    if (status.isIn(Phase.WAITING)) {
       out.line(
           missing.isEmpty() && engine
               ? "Orchestration resumes when Docker Engine is running again on this node."
               : "Run 'swarm adopt --status' to see when orchestration resumes.");
-    } else if (!isWorker(status)) {
+    } else if (!status.source().isWorker()) {
       out.line("Orchestration has resumed.");
       if (!missing.isEmpty()) {
         out.line("Nodes that have not reconnected, and are treated as failed: " + missing);
@@ -93,19 +93,19 @@ public final class AdoptionStatusFormatter {
     if (engine) {
       out.step(2, ++step, "Start Docker Engine, now outside any swarm.", List.of(START_DOCKER));
     }
-    if (isWorker(status)) {
+    if (status.source().isWorker()) {
       out.step(
           2,
           ++step,
           "If the managers run the Swarm daemon, you can now promote this node on a manager.",
-          List.of("swarm node promote " + text(status, "NodeID")));
+          List.of("swarm node promote " + status.source().nodeId()));
     } else {
       out.step(
           2,
           ++step,
           "Check the swarm. If something is wrong, 'swarm adopt --revert' returns to Docker.",
           List.of("swarm health", "swarm service ls"));
-      if (!status.path("Nodes").isEmpty()) {
+      if (!status.nodes().isEmpty()) {
         out.step(
                 2,
                 ++step,
@@ -124,57 +124,39 @@ public final class AdoptionStatusFormatter {
             2,
             ++step,
             "When you no longer need to revert, delete Docker's state in "
-                + text(status, "SetAside")
-                + (isWorker(status) ? "." : ", which holds every secret."),
+                + status.source().setAside()
+                + (status.source().isWorker() ? "." : ", which holds every secret."),
             List.of("swarm adopt --finish"))
         .toString();
   }
 
-  public static String beforeFinish(JsonNode status) {
+  public static String beforeFinish(Status status) {
     ReportTextBuilder out = report();
     if (!missing(status).isEmpty()) {
       out.line("Nodes that have not reconnected: " + missing(status));
     }
     return out.line(
             "Without Docker's state in %s, 'swarm adopt --revert' is no longer possible."
-                .formatted(text(status, "SetAside")))
+                .formatted(status.source().setAside()))
         .toString();
   }
 
-  public static String finished(JsonNode status) {
+  public static String finished(Status status) {
     return report()
-        .line("Adoption finished: %s is deleted.".formatted(text(status, "SetAside")))
+        .line("Adoption finished: %s is deleted.".formatted(status.source().setAside()))
         .toString();
   }
 
   /** Names the awaited nodes that have not reconnected, safely for a terminal. Empty if none. */
-  public static String missing(JsonNode status) {
+  public static String missing(Status status) {
     return Printable.of(ReportTextBuilder.names(missingNames(status), NAMES_MAX));
   }
 
-  /** Returns an awaited node's hostname, or its ID if it has none. */
-  public static String name(JsonNode node) {
-    return text(node, text(node, "Hostname").isEmpty() ? "ID" : "Hostname");
-  }
-
-  private static List<String> missingNames(JsonNode status) {
-    return status
-        .path("Nodes")
-        .valueStream()
-        .filter(node -> !node.path("Reconnected").asBoolean())
-        .map(AdoptionStatusFormatter::name)
-        .toList();
-  }
-
-  private static boolean isWorker(JsonNode status) {
-    return text(status, "Role").equals("worker");
+  private static List<String> missingNames(Status status) {
+    return status.nodes().stream().filter(node -> !node.reconnected()).map(Awaited::name).toList();
   }
 
   private static ReportTextBuilder report() {
     return new ReportTextBuilder("swarm adopt --status --format json");
-  }
-
-  private static String text(JsonNode object, String field) {
-    return object.path(field).asText();
   }
 }

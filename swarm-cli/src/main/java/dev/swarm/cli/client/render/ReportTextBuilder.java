@@ -1,6 +1,5 @@
 package dev.swarm.cli.client.render;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.core.text.Printable;
 import java.util.List;
 import java.util.function.Consumer;
@@ -43,8 +42,8 @@ final class ReportTextBuilder {
     return this;
   }
 
-  ReportTextBuilder section(String title, JsonNode texts) {
-    return section(title, texts.valueStream().toList(), text -> item(text.asText()));
+  ReportTextBuilder section(String title, List<String> texts) {
+    return section(title, texts, this::item);
   }
 
   ReportTextBuilder item(String text) {

@@ -13,6 +13,12 @@ import dev.swarm.cli.client.render.AdoptionStatusFormatter;
 import dev.swarm.cli.client.render.InspectOutputFormatter;
 import dev.swarm.cli.client.render.RevertPreviewFormatter;
 import dev.swarm.cli.http.Json;
+import dev.swarm.cli.json.AdoptionBodies.Phase;
+import dev.swarm.cli.json.AdoptionBodies.Preview;
+import dev.swarm.cli.json.AdoptionBodies.Revert;
+import dev.swarm.cli.json.AdoptionBodies.Status;
+import dev.swarm.cli.json.RecordJson;
+import dev.swarm.cli.json.SwarmBodies.State;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.core.text.DurationParser;
 import dev.swarm.core.text.InvalidValueException;
@@ -125,15 +131,18 @@ public final class AdoptCommand {
 
   private int run() throws IOException {
     if (flags.on("check")) {
-      return flags.on("revert")
-          ? report(client.checkRevert(), RevertPreviewFormatter::render, "Allowed")
-          : report(
-              client.check(from()),
-              preview -> AdoptionCheckFormatter.render(preview, flags.has("from")),
-              "Supported");
+      boolean possible =
+          flags.on("revert")
+              ? print(Revert.class, client.checkRevert(), RevertPreviewFormatter::render).allowed()
+              : print(
+                      Preview.class,
+                      client.check(from()),
+                      preview -> AdoptionCheckFormatter.render(preview, flags.has("from")))
+                  .supported();
+      return possible ? 0 : BLOCKED;
     }
     if (flags.on("status")) {
-      print(client.status(), AdoptionStatusFormatter::render);
+      print(Status.class, context.api().get(AdoptionClient.ADOPT), AdoptionStatusFormatter::render);
     } else if (flags.on("finish")) {
       finish();
     } else if (flags.on("revert")) {
@@ -144,19 +153,17 @@ public final class AdoptCommand {
     return 0;
   }
 
-  private int report(JsonNode report, Function<JsonNode, String> text, String verdict) {
-    print(report, text);
-    return report.path(verdict).asBoolean() ? 0 : BLOCKED;
-  }
-
-  private void print(JsonNode report, Function<JsonNode, String> text) {
+  /** With {@code --format}, prints {@code json} itself, to keep the fields of a newer daemon. */
+  private <R extends Record> R print(Class<R> type, JsonNode json, Function<R, String> text) {
+    R report = RecordJson.readResponse(type, json);
     String format = flags.text("format");
     context.print(
         switch (format) {
           case "" -> text.apply(report);
-          case "json" -> Json.text(report) + "\n";
-          default -> InspectOutputFormatter.render(List.of(report), format);
+          case "json" -> Json.text(json) + "\n";
+          default -> InspectOutputFormatter.render(List.of(json), format);
         });
+    return report;
   }
 
   /** The daemon has another working directory, so the client resolves a relative path. */
@@ -164,29 +171,29 @@ public final class AdoptCommand {
     return flags.value("from", text -> Path.of(text).toAbsolutePath());
   }
 
-  private static long graceNanos(String text) {
+  private static Duration grace(String text) {
     long nanos = DurationParser.parseNanos(text);
     if (nanos > GRACE_MAX.toNanos()) {
       throw new InvalidValueException("a duration of at most 24h", text);
     }
-    return nanos;
+    return Duration.ofNanos(nanos);
   }
 
   private void adopt() throws IOException {
-    Optional<Long> grace = flags.value("grace", AdoptCommand::graceNanos);
+    Optional<Duration> grace = flags.value("grace", AdoptCommand::grace);
     Optional<Path> from = from();
-    JsonNode status = client.status();
-    String phase = status.path("Phase").asText();
-    if (phase.equals("finished") && !status.path("LocalNodeState").asText().equals("inactive")) {
+    Status status = client.status();
+    if (status.isIn(Phase.FINISHED) && !status.nodeIs(State.INACTIVE)) {
       context.print(AdoptionStatusFormatter.render(status));
       return;
     }
-    status =
-        switch (phase) {
-          case "none", "interrupted", "finished" -> begin(from, grace);
-          case "waiting", "adopted" -> resume(status, from, grace);
-          default -> throw wrongPhase("adopt", status);
-        };
+    if (status.isIn(Phase.NONE, Phase.INTERRUPTED, Phase.FINISHED)) {
+      status = begin(from, grace);
+    } else if (status.isIn(Phase.WAITING, Phase.ADOPTED)) {
+      status = resume(status, from, grace);
+    } else {
+      throw wrongPhase("adopt", status);
+    }
     context.print(AdoptionStatusFormatter.adopted(status));
     if (!flags.on("detach")) {
       status = new ReconnectionWatcher(context).await(status);
@@ -194,29 +201,26 @@ public final class AdoptCommand {
     context.print(AdoptionStatusFormatter.outcome(status));
   }
 
-  private JsonNode begin(Optional<Path> from, Optional<Long> grace) throws IOException {
-    JsonNode preview = client.check(from);
-    if (!preview.path("Ready").asBoolean()) {
+  private Status begin(Optional<Path> from, Optional<Duration> grace) throws IOException {
+    Preview preview = RecordJson.readResponse(Preview.class, client.check(from));
+    if (!preview.ready()) {
       throw new IOException(AdoptionCheckFormatter.rejection(preview));
     }
     context.print(AdoptionCheckFormatter.summary(preview));
-    confirm(
-        preview.path("Role").asText().equals("worker")
-            ? "Convert this worker?"
-            : "Adopt the swarm?");
+    confirm(preview.source().isWorker() ? "Convert this worker?" : "Adopt the swarm?");
     return client.adopt(from, grace);
   }
 
   /** Continues an adoption that has already made this node a member. */
-  private JsonNode resume(JsonNode current, Optional<Path> from, Optional<Long> grace)
+  private Status resume(Status current, Optional<Path> from, Optional<Duration> grace)
       throws IOException {
     if (from.isPresent() && !isSource(from.get(), current)) {
       throw new IOException(
           "cannot adopt %s: this node has already adopted %s"
-              .formatted(from.get(), current.path("From").asText()));
+              .formatted(from.get(), current.source().from()));
     }
-    JsonNode status = current;
-    if (status.path("LocalNodeState").asText().equals("locked")) {
+    Status status = current;
+    if (status.nodeIs(State.LOCKED)) {
       client.unlock();
       status = client.status();
     }
@@ -224,7 +228,7 @@ public final class AdoptCommand {
       return status; // another request would reset the grace period to its default
     }
     String missing = AdoptionStatusFormatter.missing(status);
-    if (grace.get() == 0 && status.path("Phase").asText().equals("waiting") && !missing.isEmpty()) {
+    if (grace.get().isZero() && status.isIn(Phase.WAITING) && !missing.isEmpty()) {
       context.line("Nodes that have not reconnected: " + missing);
       confirm("Their tasks will be rescheduled, and will run twice if they still run. Continue?");
     }
@@ -232,20 +236,19 @@ public final class AdoptCommand {
   }
 
   /** The daemon reports the directory with the symbolic links in its parent resolved. */
-  private static boolean isSource(Path from, JsonNode status) {
+  private static boolean isSource(Path from, Status status) {
     Path path = from.normalize();
     try {
       path = path.resolveSibling(".").toRealPath().resolve(String.valueOf(path.getFileName()));
     } catch (IOException unreadable) {
       // Only root may enter the engine's data root, so compare the path as it was given.
     }
-    return List.of(status.path("From").asText(), status.path("SetAside").asText())
-        .contains(path.toString());
+    return List.of(status.source().from(), status.source().setAside()).contains(path.toString());
   }
 
   private void revert() throws IOException {
-    JsonNode preview = client.checkRevert();
-    if (!preview.path("Allowed").asBoolean()) {
+    Revert preview = RecordJson.readResponse(Revert.class, client.checkRevert());
+    if (!preview.allowed()) {
       throw new IOException(RevertPreviewFormatter.rejection(preview));
     }
     context.print(RevertPreviewFormatter.losses(preview));
@@ -255,15 +258,13 @@ public final class AdoptCommand {
   }
 
   private void finish() throws IOException {
-    JsonNode status = client.status();
-    switch (status.path("Phase").asText()) {
-      case "adopted", "left", "finishing" -> {
-        context.print(AdoptionStatusFormatter.beforeFinish(status));
-        confirm("Delete Docker's state?");
-        status = client.finish();
-      }
-      case "finished" -> {}
-      default -> throw wrongPhase("finish the adoption", status);
+    Status status = client.status();
+    if (status.isIn(Phase.ADOPTED, Phase.LEFT, Phase.FINISHING)) {
+      context.print(AdoptionStatusFormatter.beforeFinish(status));
+      confirm("Delete Docker's state?");
+      status = client.finish();
+    } else if (!status.isIn(Phase.FINISHED)) {
+      throw wrongPhase("finish the adoption", status);
     }
     context.print(AdoptionStatusFormatter.finished(status));
   }
@@ -283,8 +284,8 @@ public final class AdoptCommand {
     }
   }
 
-  private static IOException wrongPhase(String operation, JsonNode status) {
-    String advice = status.path("Advice").asText();
+  private static IOException wrongPhase(String operation, Status status) {
+    String advice = status.advice();
     return new IOException(
         "cannot %s: %s"
             .formatted(operation, advice.isEmpty() ? "this node has not been adopted" : advice));

@@ -7,9 +7,14 @@ import dev.swarm.cli.client.command.framework.KeyReader;
 import dev.swarm.cli.http.DaemonErrorException;
 import dev.swarm.cli.http.Json;
 import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.json.AdoptionBodies.Request;
+import dev.swarm.cli.json.AdoptionBodies.Status;
+import dev.swarm.cli.json.RecordJson;
+import dev.swarm.cli.json.SwarmBodies;
 import dev.swarm.core.port.Reason;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Optional;
 
 /**
@@ -34,54 +39,52 @@ final class AdoptionClient {
     this.unlockKey = unlockKey;
   }
 
-  JsonNode status() throws IOException {
-    return context.api().get(ADOPT);
+  Status status() throws IOException {
+    return context.get(Status.class, ADOPT);
   }
 
   JsonNode check(Optional<Path> from) throws IOException {
-    return postWithKey(RequestTarget.of("swarm", "adopt", "check"), request(from));
+    return postWithKey(RequestTarget.of("swarm", "adopt", "check"), from, Optional.empty());
   }
 
-  JsonNode adopt(Optional<Path> from, Optional<Long> graceNanos) throws IOException {
-    ObjectNode request = request(from);
-    graceNanos.ifPresent(nanos -> request.put("Grace", nanos));
-    return postWithKey(ADOPT, request);
+  Status adopt(Optional<Path> from, Optional<Duration> grace) throws IOException {
+    return RecordJson.readResponse(Status.class, postWithKey(ADOPT, from, grace));
   }
 
   /** Unlocks an adopted manager whose daemon has restarted. */
   void unlock() throws IOException {
-    post(RequestTarget.of("swarm", "unlock"), Json.object().put("UnlockKey", requireKey()));
+    post(
+        RequestTarget.of("swarm", "unlock"),
+        RecordJson.write(new SwarmBodies.Unlock(requireKey())));
   }
 
   JsonNode checkRevert() throws IOException {
-    return postWithKey(RequestTarget.of("swarm", "adopt", "revert", "check"), Json.object());
+    return postWithKey(
+        RequestTarget.of("swarm", "adopt", "revert", "check"), Optional.empty(), Optional.empty());
   }
 
   void revert() throws IOException {
-    postWithKey(RequestTarget.of("swarm", "adopt", "revert"), Json.object());
+    postWithKey(RequestTarget.of("swarm", "adopt", "revert"), Optional.empty(), Optional.empty());
   }
 
-  JsonNode finish() throws IOException {
-    return post(RequestTarget.of("swarm", "adopt", "finish"), Json.object());
+  Status finish() throws IOException {
+    return RecordJson.readResponse(
+        Status.class, post(RequestTarget.of("swarm", "adopt", "finish"), Json.object()));
   }
 
-  private static ObjectNode request(Optional<Path> from) {
-    ObjectNode request = Json.object();
-    from.ifPresent(directory -> request.put("From", directory.toString()));
-    return request;
-  }
-
-  private JsonNode postWithKey(RequestTarget target, ObjectNode request) throws IOException {
+  private JsonNode postWithKey(RequestTarget target, Optional<Path> from, Optional<Duration> grace)
+      throws IOException {
+    Optional<String> directory = from.map(Path::toString);
     if (unlockKey.isEmpty()) {
       try {
-        return post(target, request);
+        return post(target, RecordJson.write(new Request(directory, grace, Optional.empty())));
       } catch (DaemonErrorException e) {
         if (e.status() != UNAUTHORIZED) {
           throw e;
         }
       }
     }
-    return post(target, request.put("UnlockKey", requireKey()));
+    return post(target, RecordJson.write(new Request(directory, grace, Optional.of(requireKey()))));
   }
 
   private String requireKey() throws IOException {

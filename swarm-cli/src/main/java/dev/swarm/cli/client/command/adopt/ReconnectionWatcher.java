@@ -1,15 +1,20 @@
 package dev.swarm.cli.client.command.adopt;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.framework.DaemonPoller;
 import dev.swarm.cli.client.command.framework.InterruptHook;
 import dev.swarm.cli.client.render.AdoptionStatusFormatter;
+import dev.swarm.cli.json.AdoptionBodies.Awaited;
+import dev.swarm.cli.json.AdoptionBodies.Phase;
+import dev.swarm.cli.json.AdoptionBodies.Status;
+import dev.swarm.cli.json.RecordJson;
+import dev.swarm.cli.json.SwarmBodies.State;
 import dev.swarm.cli.terminal.Sleeper;
 import dev.swarm.core.text.Printable;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 
 /** Polls an adoption while orchestration is paused, and prints the nodes as they reconnect. */
@@ -36,28 +41,26 @@ final class ReconnectionWatcher {
    * Returns the status once orchestration has resumed, or once only the local engine is awaited:
    * the user needs the terminal to start it.
    */
-  JsonNode await(JsonNode first) throws IOException {
-    if (!isWaiting(first)) {
+  Status await(Status first) throws IOException {
+    if (!first.isIn(Phase.WAITING)) {
       return first;
     }
-    JsonNode status = first;
+    Status status = first;
     long reminded = sleeper.nanoTime();
     try (var _ =
         InterruptHook.install(
             context.out(),
             () -> "\nThe daemon continues the adoption; see 'swarm adopt --status'.\n")) {
       while (true) {
-        showReconnected(status.path("Nodes"));
-        if (!isWaiting(status)) {
+        showReconnected(status.nodes());
+        if (!status.isIn(Phase.WAITING)) {
           requireMember(status);
           return status;
         }
         requireRunning(status);
         String missing = AdoptionStatusFormatter.missing(status);
         // A manager that is still starting lists no nodes, and has no HoldEndsAt.
-        if (status.has("HoldEndsAt")
-            && missing.isEmpty()
-            && status.path("AwaitsEngine").asBoolean()) {
+        if (status.holdEndsAt().isPresent() && missing.isEmpty() && status.awaitsEngine()) {
           return status;
         }
         if (!missing.isEmpty() && sleeper.nanoTime() - reminded >= REMINDER_INTERVAL.toNanos()) {
@@ -65,43 +68,34 @@ final class ReconnectionWatcher {
           reminded = sleeper.nanoTime();
         }
         poller.pause();
-        status = poller.get(AdoptionClient.ADOPT);
+        status = RecordJson.readResponse(Status.class, poller.get(AdoptionClient.ADOPT));
       }
     }
   }
 
-  private static boolean isWaiting(JsonNode status) {
-    return status.path("Phase").asText().equals("waiting");
-  }
-
   /** Another client may have reverted the adoption, or made the node leave. */
-  private static void requireMember(JsonNode status) throws IOException {
-    String phase = status.path("Phase").asText();
-    if (!Set.of("adopted", "finishing", "finished").contains(phase)) {
+  private static void requireMember(Status status) throws IOException {
+    if (!status.isIn(Phase.ADOPTED, Phase.FINISHING, Phase.FINISHED)) {
       throw new IOException("the adoption was abandoned; see 'swarm adopt --status'");
     }
   }
 
-  private static void requireRunning(JsonNode status) throws IOException {
-    switch (status.path("LocalNodeState").asText()) {
-      case "locked" ->
-          throw new IOException("this manager was restarted and is locked: run " + AGAIN);
-      case "error" ->
-          throw new IOException("this manager has failed: see the daemon log, then run " + AGAIN);
-      default -> {}
+  private static void requireRunning(Status status) throws IOException {
+    if (status.nodeIs(State.LOCKED)) {
+      throw new IOException("this manager was restarted and is locked: run " + AGAIN);
+    }
+    if (status.nodeIs(State.ERROR)) {
+      throw new IOException("this manager has failed: see the daemon log, then run " + AGAIN);
     }
   }
 
-  private void showReconnected(JsonNode nodes) {
+  private void showReconnected(List<Awaited> nodes) {
     int before = shown.size();
-    for (JsonNode node : nodes) {
-      if (node.path("Reconnected").asBoolean()
-          && shown.add(node.path("ID").asText())
-          && nodes.size() <= NAMED_MAX) {
+    for (Awaited node : nodes) {
+      if (node.reconnected() && shown.add(node.id()) && nodes.size() <= NAMED_MAX) {
         context.line(
             "%s reconnected (%d/%d)"
-                .formatted(
-                    Printable.of(AdoptionStatusFormatter.name(node)), shown.size(), nodes.size()));
+                .formatted(Printable.of(node.name()), shown.size(), nodes.size()));
       }
     }
     if (nodes.size() > NAMED_MAX && shown.size() * 10 / nodes.size() > before * 10 / nodes.size()) {

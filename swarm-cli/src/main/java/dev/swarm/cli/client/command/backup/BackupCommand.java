@@ -7,8 +7,9 @@ import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.framework.KeyReader;
 import dev.swarm.cli.http.FileDownloadResponse;
-import dev.swarm.cli.http.Json;
 import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.json.RecordJson;
+import dev.swarm.cli.json.SwarmBodies;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.core.backup.BackupHead;
 import dev.swarm.core.text.InvalidValueException;
@@ -92,10 +93,11 @@ public final class BackupCommand {
     }
     Path directory =
         file.map(to -> to.resolveSibling(".")).orElseGet(() -> Path.of(parsedFlags.text("to")));
-    ObjectNode request = Json.object();
-    if (keyFile.isPresent() && Files.exists(keyFile.get())) {
-      request.put("Key", KeyReader.read(keyFile.get()));
-    }
+    Optional<String> given =
+        keyFile.isPresent() && Files.exists(keyFile.get())
+            ? Optional.of(KeyReader.read(keyFile.get()))
+            : Optional.empty();
+    ObjectNode request = RecordJson.write(new SwarmBodies.TakeBackup(given));
     try (FileDownloadResponse fileDownloadResponse =
             commandContext.api().download(RequestTarget.of("swarm", "backup"), request);
         BackupFileStore.TemporaryBackup temporaryBackup =

@@ -1,17 +1,20 @@
 package dev.swarm.cli.client.command.backup;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.client.command.cluster.SwarmSpecFlags;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.flag.UsageError;
+import dev.swarm.cli.client.command.framework.ApiObjects;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.framework.ConfirmationPrompt;
 import dev.swarm.cli.client.command.framework.KeyReader;
 import dev.swarm.cli.http.RequestBody;
 import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.json.SwarmBodies.RestoreStatus;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.core.text.Printable;
+import docker.swarmkit.v1.Node;
+import docker.swarmkit.v1.NodeStatus;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -97,7 +100,7 @@ public final class RestoreCommand {
   }
 
   private static void explain(CommandContext commandContext, String id) throws IOException {
-    String address = commandContext.node(id).path("ManagerStatus").path("Addr").asText();
+    String address = ApiObjects.node(commandContext, id).getManagerStatus().getAddr();
     commandContext.print(
         """
         Swarm restored: this node (%s) is now its only manager. Orchestration is paused: no tasks are
@@ -120,11 +123,11 @@ public final class RestoreCommand {
   private static String losses(CommandContext commandContext) throws IOException {
     Map<String, String> names = new HashMap<>();
     List<String> missing = new ArrayList<>();
-    for (JsonNode node : commandContext.api().get(RequestTarget.of("nodes"))) {
-      String id = node.path("ID").asText();
-      String name = node.path("Description").path("Hostname").asText();
+    for (Node node : ApiObjects.nodes(commandContext)) {
+      String id = node.getId();
+      String name = node.getDescription().getHostname();
       names.put(id, name.isEmpty() ? id : name);
-      if (!node.path("Status").path("State").asText().equals("ready")) {
+      if (node.getStatus().getState() != NodeStatus.State.READY) {
         missing.add(name.isEmpty() ? id : name);
       }
     }
@@ -138,15 +141,14 @@ public final class RestoreCommand {
                   + "Their tasks will be rescheduled on other nodes, and will run twice if these"
                   + " nodes are still running.\n");
     }
-    for (JsonNode task :
-        commandContext.api().get(RequestTarget.of("swarm", "restore")).path("UnknownTasks")) {
-      String node = task.path("NodeID").asText();
+    for (RestoreStatus.UnknownTask task :
+        commandContext
+            .get(RestoreStatus.class, RequestTarget.of("swarm", "restore"))
+            .unknownTasks()) {
+      String node = task.nodeId();
       losses.append(
           "A task of %s on %s will be stopped: %s.\n"
-              .formatted(
-                  task.path("Service").asText(),
-                  names.getOrDefault(node, node),
-                  task.path("Reason").asText()));
+              .formatted(task.service(), names.getOrDefault(node, node), task.reason()));
     }
     return Printable.lines(losses.toString());
   }

@@ -1,7 +1,8 @@
 package dev.swarm.cli.client.command.cluster;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.client.command.framework.CommandContext;
+import dev.swarm.cli.json.ApiViews;
+import dev.swarm.cli.json.RecordJson;
 import dev.swarm.core.text.Printable;
 import java.io.IOException;
 
@@ -15,9 +16,10 @@ final class AdoptionHint {
   /** Prints the daemon's warning about the Docker swarm, if it has one. */
   static void print(CommandContext context) {
     try {
-      for (JsonNode warning : context.info().path("Warnings")) {
-        if (warning.asText().contains("swarm adopt --check")) {
-          context.warn(Printable.lines(warning.asText()));
+      for (String warning :
+          RecordJson.readResponse(ApiViews.Info.class, context.info()).warnings()) {
+        if (warning.contains("swarm adopt --check")) {
+          context.warn(Printable.lines(warning));
           return;
         }
       }

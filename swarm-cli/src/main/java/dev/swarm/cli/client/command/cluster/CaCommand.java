@@ -4,19 +4,20 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.flag.UsageError;
+import dev.swarm.cli.client.command.framework.ApiObjects;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.framework.DaemonPoller;
 import dev.swarm.cli.client.command.framework.InterruptHook;
 import dev.swarm.cli.client.command.framework.ProgressDisplay;
 import dev.swarm.cli.client.command.framework.ProgressDisplay.Line;
-import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.json.ApiViews.SwarmView;
 import dev.swarm.cli.json.NodeJsonMappings;
+import dev.swarm.cli.json.RecordJson;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.core.progress.RootRotationProgress;
 import dev.swarm.v1.Progress;
 import docker.swarmkit.v1.CAConfig;
-import docker.swarmkit.v1.Node;
 import docker.swarmkit.v1.NodeTLSInfo;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -115,13 +116,10 @@ public final class CaCommand {
 
   private static Progress pollRotation(CommandContext context, ProgressDisplay display)
       throws IOException {
-    JsonNode swarm = context.swarm();
+    SwarmView swarm = context.swarmView();
     RootRotationProgress rotation =
         new RootRotationProgress(
-            NodeJsonMappings.TLS_INFO.readResponse(NodeTLSInfo.class, swarm.path("TLSInfo")),
-            swarm.path("RootRotationInProgress").asBoolean(),
-            NodeJsonMappings.NODE.readResponses(
-                Node.class, context.api().get(RequestTarget.of("nodes"))));
+            tls(swarm), swarm.rootRotationInProgress(), ApiObjects.nodes(context));
     int total = rotation.nodes().size();
     display.show(
         List.of(
@@ -135,10 +133,15 @@ public final class CaCommand {
   }
 
   private static void showRoot(CommandContext commandContext, JsonNode swarm) throws IOException {
-    String root = swarm.path("TLSInfo").path("TrustRoot").asText().strip();
+    String root =
+        tls(RecordJson.readResponse(SwarmView.class, swarm)).getTrustRoot().toStringUtf8().strip();
     if (root.isEmpty()) {
       throw new IOException("no CA information available");
     }
     commandContext.line(root);
+  }
+
+  private static NodeTLSInfo tls(SwarmView swarm) {
+    return NodeJsonMappings.TLS_INFO.readResponse(NodeTLSInfo.class, swarm.tlsInfo());
   }
 }

@@ -1,12 +1,11 @@
 package dev.swarm.cli.client.command.cluster;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.http.DaemonErrorException;
-import dev.swarm.cli.http.Json;
 import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.json.SwarmBodies.Init;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.core.text.InvalidValueException;
 import dev.swarm.core.text.NumberParser;
@@ -14,6 +13,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 
 /** Implements {@code swarm init}, which creates a swarm. */
 public final class InitCommand {
@@ -98,9 +98,9 @@ public final class InitCommand {
     return 0;
   }
 
-  private static String init(CommandContext commandContext, ObjectNode request) throws IOException {
+  private static String init(CommandContext commandContext, Init request) throws IOException {
     try {
-      return commandContext.api().post(RequestTarget.of("swarm", "init"), request).asText();
+      return commandContext.post(RequestTarget.of("swarm", "init"), request).asText();
     } catch (DaemonErrorException e) {
       AdoptionHint.print(commandContext);
       String message = String.valueOf(e.getMessage());
@@ -113,25 +113,20 @@ public final class InitCommand {
     }
   }
 
-  private static ObjectNode request(ParsedFlags parsedFlags) {
-    ObjectNode request =
-        Json.object()
-            .put("ListenAddr", SwarmSpecFlags.listenAddress(parsedFlags))
-            .put("AdvertiseAddr", parsedFlags.text("advertise-addr"))
-            .put("DataPathAddr", parsedFlags.text("data-path-addr"))
-            .put(
-                "DataPathPort", parsedFlags.value("data-path-port", NumberParser::uint).orElse(0L));
-    List<String> pools = new ArrayList<>();
-    parsedFlags.values("default-addr-pool", InitCommand::cidrs).forEach(pools::addAll);
-    request.set("DefaultAddrPool", Json.strings(pools));
-    request
-        .put("ForceNewCluster", parsedFlags.on("force-new-cluster"))
-        .put("AutoLockManagers", parsedFlags.on("autolock"))
-        .put("Availability", SwarmSpecFlags.availability(parsedFlags))
-        .put(
-            "SubnetSize",
-            parsedFlags.value("default-addr-pool-mask-length", NumberParser::uint).orElse(24L));
-    return request.set("Spec", SwarmSpecFlags.initialSpec(parsedFlags));
+  private static Init request(ParsedFlags parsedFlags) {
+    return new Init(
+        SwarmSpecFlags.listenAddress(parsedFlags),
+        parsedFlags.text("advertise-addr"),
+        parsedFlags.text("data-path-addr"),
+        parsedFlags.value("data-path-port", NumberParser::uint).orElse(0L),
+        parsedFlags.values("default-addr-pool", InitCommand::cidrs).stream()
+            .flatMap(List::stream)
+            .toList(),
+        parsedFlags.on("force-new-cluster"),
+        parsedFlags.on("autolock"),
+        SwarmSpecFlags.availability(parsedFlags),
+        parsedFlags.value("default-addr-pool-mask-length", NumberParser::uint).orElse(24L),
+        Optional.of(SwarmSpecFlags.initialSpec(parsedFlags)));
   }
 
   private static List<String> cidrs(String text) {

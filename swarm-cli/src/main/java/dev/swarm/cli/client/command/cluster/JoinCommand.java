@@ -1,13 +1,13 @@
 package dev.swarm.cli.client.command.cluster;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.flag.UsageError;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.http.DaemonErrorException;
-import dev.swarm.cli.http.Json;
 import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.json.SwarmBodies.Join;
+import dev.swarm.cli.json.SwarmBodies.Rejoin;
 import dev.swarm.cli.terminal.Flag;
 import java.io.IOException;
 import java.util.List;
@@ -55,25 +55,24 @@ public final class JoinCommand {
     if (parsedFlags.on("rejoin")) {
       return rejoin(commandContext, parsedFlags, operands);
     }
-    ObjectNode request =
-        Json.object()
-            .put("ListenAddr", SwarmSpecFlags.listenAddress(parsedFlags))
-            .put("AdvertiseAddr", parsedFlags.text("advertise-addr"))
-            .put("DataPathAddr", parsedFlags.text("data-path-addr"));
-    request.set("RemoteAddrs", Json.strings(operands));
-    request
-        .put("JoinToken", parsedFlags.text("token"))
-        .put("Availability", SwarmSpecFlags.availability(parsedFlags));
+    Join request =
+        new Join(
+            SwarmSpecFlags.listenAddress(parsedFlags),
+            parsedFlags.text("advertise-addr"),
+            parsedFlags.text("data-path-addr"),
+            operands,
+            parsedFlags.text("token"),
+            SwarmSpecFlags.availability(parsedFlags));
     if (commandContext.clientEnvironment().terminal()) {
       commandContext.warn("Joining the swarm at " + operands.getFirst() + " …");
     }
     try {
-      commandContext.api().post(RequestTarget.of("swarm", "join"), request);
+      commandContext.post(RequestTarget.of("swarm", "join"), request);
     } catch (DaemonErrorException e) {
       AdoptionHint.print(commandContext);
       throw PendingJoinErrorRewriter.explained(commandContext, e);
     }
-    boolean manager = commandContext.info().path("Swarm").path("ControlAvailable").asBoolean();
+    boolean manager = commandContext.localNode().controlAvailable();
     commandContext.line("This node joined a swarm as a " + (manager ? "manager." : "worker."));
     AdoptionHint.print(commandContext);
     return 0;
@@ -87,9 +86,8 @@ public final class JoinCommand {
           "--rejoin cannot be combined with any flag except --token: the node keeps its role and"
               + " settings");
     }
-    ObjectNode request = Json.object().put("JoinToken", parsedFlags.text("token"));
-    request.set("RemoteAddrs", Json.strings(operands));
-    commandContext.api().post(RequestTarget.of("swarm", "rejoin"), request);
+    Rejoin request = new Rejoin(parsedFlags.text("token"), operands);
+    commandContext.post(RequestTarget.of("swarm", "rejoin"), request);
     commandContext.line("This node rejoined its swarm. Its tasks were not interrupted.");
     return 0;
   }

@@ -1,8 +1,8 @@
 package dev.swarm.cli.client.command.cluster;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.client.command.framework.ApiObjects;
 import dev.swarm.cli.client.command.framework.CommandContext;
+import dev.swarm.cli.json.ApiViews;
 import docker.swarmkit.v1.ManagerStatus;
 import docker.swarmkit.v1.Node;
 import docker.swarmkit.v1.RaftMemberStatus.Reachability;
@@ -24,12 +24,12 @@ public final class JoinInstructionsPrinter {
    * @param role {@code worker} or {@code manager}
    */
   static void print(CommandContext commandContext, String nodeId, String role) throws IOException {
-    JsonNode tokens = commandContext.swarm().path("JoinTokens");
-    print(
-        commandContext,
-        nodeId,
-        role,
-        tokens.path(role.equals("worker") ? "Worker" : "Manager").asText());
+    print(commandContext, nodeId, role, token(commandContext, role));
+  }
+
+  static String token(CommandContext commandContext, String role) throws IOException {
+    ApiViews.SwarmView.Tokens tokens = commandContext.swarmView().joinTokens();
+    return role.equals("worker") ? tokens.worker() : tokens.manager();
   }
 
   private static void print(CommandContext commandContext, String nodeId, String role, String token)
@@ -57,7 +57,7 @@ public final class JoinInstructionsPrinter {
    * Returns the addresses of the managers that are not marked unreachable, with this node first.
    */
   public static List<String> managers(CommandContext commandContext) throws IOException {
-    String self = commandContext.info().path("Swarm").path("NodeID").asText();
+    String self = commandContext.localNode().nodeId();
     List<String> addresses = new ArrayList<>();
     for (Node node : ApiObjects.nodes(commandContext)) {
       ManagerStatus manager = node.getManagerStatus();

@@ -1,6 +1,5 @@
 package dev.swarm.cli.client.command.cluster;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.flag.UsageError;
 import dev.swarm.cli.client.command.framework.Command;
@@ -64,13 +63,11 @@ public final class JoinTokenCommand {
       }
     }
     if (parsedFlags.on("quiet")) {
-      JsonNode tokens = commandContext.swarm().path("JoinTokens");
-      commandContext.line(tokens.path(worker ? "Worker" : "Manager").asText());
+      commandContext.line(JoinInstructionsPrinter.token(commandContext, role));
       return 0;
     }
     commandContext.swarm();
-    JoinInstructionsPrinter.print(
-        commandContext, commandContext.info().path("Swarm").path("NodeID").asText(), role);
+    JoinInstructionsPrinter.print(commandContext, commandContext.localNode().nodeId(), role);
     return 0;
   }
 }

@@ -1,12 +1,13 @@
 package dev.swarm.cli.client.command.cluster;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.flag.UsageError;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
-import dev.swarm.cli.http.Json;
 import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.json.ApiViews.NewJoinToken;
+import dev.swarm.cli.json.RecordJson;
+import dev.swarm.cli.json.SwarmBodies.CreatedJoinToken;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.core.text.DurationParser;
 import dev.swarm.core.text.InvalidValueException;
@@ -16,6 +17,8 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 
 /**
  * Implements {@code swarm join-token create}, which issues a join token that can expire or have a
@@ -65,10 +68,10 @@ public final class JoinTokenCreateCommand {
       commandContext.print(
           data.render(
               JoinInstructionsPrinter.managers(commandContext),
-              make(commandContext, request(parsedFlags, role))));
+              create(commandContext, request(parsedFlags, role)).token()));
       return 0;
     }
-    String token = make(commandContext, request(parsedFlags, role));
+    String token = create(commandContext, request(parsedFlags, role)).token();
     if (parsedFlags.on("quiet")) {
       commandContext.line(token);
     } else {
@@ -79,48 +82,37 @@ public final class JoinTokenCreateCommand {
 
   /** Creates a token that any number of nodes can use for 24 hours. */
   static String make(CommandContext commandContext, String role) throws IOException {
-    return make(commandContext, request(role, EXPIRES_DEFAULT.toNanos()));
+    var request =
+        new NewJoinToken(role, "active", EXPIRES_DEFAULT, Optional.empty(), Optional.empty());
+    return create(commandContext, request).token();
   }
 
-  /**
-   * Has the daemon create a join token, and returns the token's text, which cannot be retrieved
-   * later.
-   */
-  static String make(CommandContext commandContext, ObjectNode request) throws IOException {
-    return commandContext
-        .api()
-        .post(RequestTarget.of("swarm", "join-tokens"), request)
-        .path("Token")
-        .asText();
+  /** Has the daemon create a join token, whose text cannot be retrieved later. */
+  public static CreatedJoinToken create(CommandContext commandContext, NewJoinToken request)
+      throws IOException {
+    return RecordJson.readResponse(
+        CreatedJoinToken.class,
+        commandContext.post(RequestTarget.of("swarm", "join-tokens"), request));
   }
 
-  public static ObjectNode request(String role, long expiresNanos) {
-    return Json.object()
-        .put("Role", role)
-        .put("Availability", "active")
-        .put("ExpiresAfter", expiresNanos);
+  private static NewJoinToken request(ParsedFlags parsedFlags, String role) {
+    return new NewJoinToken(
+        role,
+        parsedFlags.has("availability") ? parsedFlags.text("availability") : "active",
+        parsedFlags
+            .value("expires", DurationParser::parseNanos)
+            .map(Duration::ofNanos)
+            .orElse(EXPIRES_DEFAULT),
+        parsedFlags.value("uses", JoinTokenCreateCommand::uses),
+        Optional.of(labels(parsedFlags)));
   }
 
-  private static ObjectNode request(ParsedFlags parsedFlags, String role) {
-    long expires =
-        parsedFlags.value("expires", DurationParser::parseNanos).orElse(EXPIRES_DEFAULT.toNanos());
-    ObjectNode request = request(role, expires);
-    parsedFlags
-        .value("uses", JoinTokenCreateCommand::uses)
-        .ifPresent(uses -> request.put("UsesMax", uses));
-    if (parsedFlags.has("availability")) {
-      request.put("Availability", parsedFlags.text("availability"));
-    }
-    putLabels(parsedFlags, request);
-    return request;
-  }
-
-  public static void putLabels(ParsedFlags parsedFlags, ObjectNode request) {
-    ObjectNode labels = request.putObject("Labels");
-    TextSplitter.map(parsedFlags.all("label")).forEach(labels::put);
-    if (labels.has("")) {
+  public static Map<String, String> labels(ParsedFlags parsedFlags) {
+    Map<String, String> labels = TextSplitter.map(parsedFlags.all("label"));
+    if (labels.containsKey("")) {
       throw UsageError.conflict("--label needs a key, as in zone=a");
     }
+    return labels;
   }
 
   private static long uses(String text) {

@@ -1,9 +1,9 @@
 package dev.swarm.cli.client.command.cluster;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.http.DaemonErrorException;
 import dev.swarm.cli.http.DockerCommandHintRewriter;
+import dev.swarm.cli.json.SwarmBodies;
 import java.io.IOException;
 
 /**
@@ -24,11 +24,11 @@ final class PendingJoinErrorRewriter {
     if (!timedOut && !message.contains("already part of a swarm")) {
       return e;
     }
-    JsonNode swarm = commandContext.info().path("Swarm");
-    if (!swarm.path("LocalNodeState").asText().equals("pending")) {
+    SwarmBodies.LocalNode node = commandContext.localNode();
+    if (!node.isIn(SwarmBodies.State.PENDING)) {
       return e;
     }
-    String error = DockerCommandHintRewriter.of(swarm.path("Error").asText());
+    String error = DockerCommandHintRewriter.of(node.error());
     return new IOException(
         (timedOut
                 ? "this node has not joined the swarm yet"

@@ -5,8 +5,8 @@ import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.framework.KeyReader;
 import dev.swarm.cli.http.DaemonErrorException;
-import dev.swarm.cli.http.Json;
 import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.json.SwarmBodies;
 import java.io.IOException;
 import java.util.List;
 
@@ -28,24 +28,23 @@ public final class UnlockCommand {
   private static int run(
       CommandContext commandContext, ParsedFlags parsedFlags, List<String> operands)
       throws IOException {
-    switch (state(commandContext)) {
-      case "locked" -> {}
-      case "inactive" -> throw new IOException("this node is not part of a swarm");
-      default -> throw new IOException("this node is not locked");
-    }
+    requireLocked(commandContext);
     String key = KeyReader.ask(commandContext, "the unlock key");
-    commandContext
-        .api()
-        .post(RequestTarget.of("swarm", "unlock"), Json.object().put("UnlockKey", key));
+    commandContext.post(RequestTarget.of("swarm", "unlock"), new SwarmBodies.Unlock(key));
     return 0;
   }
 
-  private static String state(CommandContext commandContext) throws IOException {
+  private static void requireLocked(CommandContext commandContext) throws IOException {
     try {
-      return commandContext.info().path("Swarm").path("LocalNodeState").asText();
+      SwarmBodies.LocalNode node = commandContext.localNode();
+      if (node.isIn(SwarmBodies.State.INACTIVE)) {
+        throw new IOException("this node is not part of a swarm");
+      }
+      if (!node.isIn(SwarmBodies.State.LOCKED)) {
+        throw new IOException("this node is not locked");
+      }
     } catch (DaemonErrorException engineStopped) {
       // Unlocking needs no engine, and the daemon rejects it if the node is not locked.
-      return "locked";
     }
   }
 }

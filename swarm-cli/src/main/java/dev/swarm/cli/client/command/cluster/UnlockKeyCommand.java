@@ -6,6 +6,7 @@ import dev.swarm.cli.client.command.framework.ApiObjects;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.json.SwarmBodies;
 import dev.swarm.cli.terminal.Flag;
 import java.io.IOException;
 import java.util.List;
@@ -59,10 +60,8 @@ public final class UnlockKeyCommand {
 
   private static String key(CommandContext commandContext) throws IOException {
     return commandContext
-        .api()
-        .get(RequestTarget.of("swarm", "unlockkey"))
-        .path("UnlockKey")
-        .asText();
+        .get(SwarmBodies.Unlock.class, RequestTarget.of("swarm", "unlockkey"))
+        .unlockKey();
   }
 
   static void print(CommandContext commandContext) throws IOException {

@@ -7,9 +7,10 @@ import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.framework.LocalTerminal;
 import dev.swarm.cli.http.ExecFrame;
-import dev.swarm.cli.http.Json;
 import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.http.UpgradedConnection;
+import dev.swarm.cli.json.RecordJson;
+import dev.swarm.cli.json.SwarmBodies;
 import dev.swarm.cli.terminal.Flag;
 import java.io.IOException;
 import java.util.List;
@@ -78,20 +79,23 @@ public final class ExecCommand {
   private static ObjectNode request(
       CommandContext context, ParsedFlags flags, String target, List<String> command)
       throws IOException {
-    ObjectNode request =
-        Json.object()
-            .put("Target", target)
-            .put("AttachStdin", flags.on("interactive"))
-            .put("Tty", flags.on("tty"));
-    request.set("Cmd", Json.strings(command));
-    if (flags.has("node")) {
-      request.put("Node", context.nodeReference(flags.text("node")));
-    }
+    Optional<String> node =
+        flags.has("node")
+            ? Optional.of(context.nodeReference(flags.text("node")))
+            : Optional.empty();
+    Optional<List<Long>> console = Optional.empty();
     if (flags.on("tty")) {
       LocalTerminal.Size size = LocalTerminal.size();
-      request.putArray("ConsoleSize").add(size.rows()).add(size.columns());
+      console = Optional.of(List.of((long) size.rows(), (long) size.columns()));
     }
-    return request;
+    return RecordJson.write(
+        new SwarmBodies.Exec(
+            Optional.of(target),
+            flags.on("interactive"),
+            flags.on("tty"),
+            Optional.of(command),
+            node,
+            console));
   }
 
   private static int attach(

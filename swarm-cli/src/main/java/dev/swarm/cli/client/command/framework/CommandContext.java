@@ -7,6 +7,9 @@ import dev.swarm.cli.http.ApiClient;
 import dev.swarm.cli.http.DaemonErrorException;
 import dev.swarm.cli.http.Json;
 import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.json.ApiViews;
+import dev.swarm.cli.json.RecordJson;
+import dev.swarm.cli.json.SwarmBodies;
 import dev.swarm.cli.terminal.Sleeper;
 import dev.swarm.core.port.Reason;
 import dev.swarm.core.text.InvalidValueException;
@@ -87,6 +90,23 @@ public final class CommandContext {
     return api.get(RequestTarget.of("info"));
   }
 
+  /** Gets a response as a record; see {@link RecordJson}. */
+  public <R extends Record> R get(Class<R> type, RequestTarget target) throws IOException {
+    return RecordJson.readResponse(type, api.get(target));
+  }
+
+  public JsonNode post(RequestTarget target, Record body) throws IOException {
+    return api.post(target, RecordJson.write(body));
+  }
+
+  public SwarmBodies.LocalNode localNode() throws IOException {
+    return RecordJson.readResponse(ApiViews.Info.class, info()).swarm();
+  }
+
+  public ApiViews.SwarmView swarmView() throws IOException {
+    return RecordJson.readResponse(ApiViews.SwarmView.class, swarm());
+  }
+
   public JsonNode swarm() throws IOException {
     return api.get(RequestTarget.of("swarm"));
   }
@@ -106,7 +126,7 @@ public final class CommandContext {
 
   /** Returns the swarm's feature level, which is 0 for Docker's managers. */
   public int featureLevel() throws IOException {
-    return swarm().path("FeatureLevel").asInt();
+    return swarmView().featureLevel();
   }
 
   public JsonNode service(String reference) throws IOException {
@@ -152,7 +172,7 @@ public final class CommandContext {
     if (!reference.equals("self")) {
       return reference;
     }
-    String id = info().path("Swarm").path("NodeID").asText();
+    String id = localNode().nodeId();
     if (id.isEmpty()) {
       // List the nodes so that the daemon returns the same error as for other node commands.
       api.get(RequestTarget.of("nodes"));

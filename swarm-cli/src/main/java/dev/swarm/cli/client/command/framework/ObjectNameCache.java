@@ -1,8 +1,8 @@
 package dev.swarm.cli.client.command.framework;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.http.DaemonErrorException;
 import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.json.ApiViews.Named;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.HashMap;
@@ -40,13 +40,13 @@ public final class ObjectNameCache {
 
   private String ask(String kind, String id) {
     try {
-      JsonNode object = commandContext.api().get(RequestTarget.of(kind, id));
-      String name = object.path("Spec").path("Name").asText();
+      Named object = commandContext.get(Named.class, RequestTarget.of(kind, id));
+      String name = object.spec().name();
       if (name.isEmpty()) {
-        name = object.path("Name").asText();
+        name = object.name();
       }
       if (name.isEmpty()) {
-        name = object.path("Description").path("Hostname").asText();
+        name = object.description().hostname();
       }
       return name.isEmpty() ? id : name;
     } catch (DaemonErrorException e) {

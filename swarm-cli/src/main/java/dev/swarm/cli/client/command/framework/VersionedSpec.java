@@ -2,14 +2,16 @@ package dev.swarm.cli.client.command.framework;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.json.ApiViews;
+import dev.swarm.cli.json.RecordJson;
 
 /**
  * The spec of a service, a node or the swarm as JSON, with the version that an update must name.
  */
 public record VersionedSpec(String id, long version, JsonNode spec) {
   public static VersionedSpec of(JsonNode object) {
-    return new VersionedSpec(
-        object.path("ID").asText(), object.at("/Version/Index").asLong(), object.path("Spec"));
+    ApiViews.Versioned read = RecordJson.readResponse(ApiViews.Versioned.class, object);
+    return new VersionedSpec(read.id(), read.version().index(), read.spec());
   }
 
   /** Returns the update route, such as {@code /nodes/ID/update?version=N} for "nodes". */

@@ -1,7 +1,6 @@
 package dev.swarm.cli.client.command.node;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.cli.client.command.cluster.JoinInstructionsPrinter;
 import dev.swarm.cli.client.command.cluster.JoinTokenCreateCommand;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
@@ -15,6 +14,8 @@ import dev.swarm.cli.doctor.DaemonSwarmStatus;
 import dev.swarm.cli.http.DaemonErrorException;
 import dev.swarm.cli.http.Json;
 import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.json.ApiViews.NewJoinToken;
+import dev.swarm.cli.json.SwarmBodies.CreatedJoinToken;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.core.doctor.ClockChecks;
 import dev.swarm.core.doctor.Finding;
@@ -35,6 +36,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -91,11 +93,10 @@ public final class NodeAddCommand {
   }
 
   private void add(ParsedFlags parsedFlags) throws IOException {
-    ObjectNode token =
-        JoinTokenCreateCommand.request("worker", TOKEN_LIFE.toNanos()).put("UsesMax", 1);
-    JoinTokenCreateCommand.putLabels(parsedFlags, token);
+    var labels = Optional.of(JoinTokenCreateCommand.labels(parsedFlags));
+    var token = new NewJoinToken("worker", "active", TOKEN_LIFE, Optional.of(1L), labels);
     String manager = JoinInstructionsPrinter.managers(commandContext).getFirst();
-    String dataPathPort = commandContext.swarm().path("DataPathPort").asText();
+    String dataPathPort = commandContext.swarmView().dataPathPort().map(String::valueOf).orElse("");
     String subnets =
         DaemonSwarmStatus.overlaySubnets(commandContext.api()).stream()
             .filter(Subnet::isIpv4)
@@ -189,11 +190,11 @@ public final class NodeAddCommand {
     }
   }
 
-  private void join(SshSession there, ObjectNode token, boolean manager) throws IOException {
+  private void join(SshSession there, NewJoinToken token, boolean manager) throws IOException {
     commandContext.line("Joining …");
-    JsonNode made = commandContext.api().post(RequestTarget.of("swarm", "join-tokens"), token);
+    CreatedJoinToken made = JoinTokenCreateCommand.create(commandContext, token);
     try {
-      there.sendLine(made.path("Token").asText());
+      there.sendLine(made.token());
       id = there.expectLine("joined");
       await("ready", node -> node.getStatus().getState() == NodeStatus.State.READY);
       if (manager) {
@@ -201,7 +202,7 @@ public final class NodeAddCommand {
       }
       there.sendLine("done");
     } finally {
-      deleteOrWarn(RequestTarget.of("swarm", "join-tokens", made.path("ID").asText()));
+      deleteOrWarn(RequestTarget.of("swarm", "join-tokens", made.id()));
     }
     String name = ApiObjects.node(commandContext, id).getDescription().getHostname();
     commandContext.line(

@@ -7,6 +7,7 @@ import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.task.TaskListPrinter;
 import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.json.ApiViews;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,7 +37,7 @@ public final class NodePsCommand {
             reference -> {
               JsonNode node = commandContext.node(commandContext.nodeReference(reference));
               ObjectNode filters = CommandContext.filters(parsedFlags);
-              CommandContext.filter(filters, "node", node.path("ID").asText());
+              CommandContext.filter(filters, "node", ApiViews.Named.of(node).id());
               commandContext
                   .api()
                   .get(CommandContext.filtered(RequestTarget.of("tasks"), filters))

@@ -6,6 +6,7 @@ import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.spec.FlagValueParsers;
+import dev.swarm.cli.json.ApiViews;
 import dev.swarm.cli.json.SecretAndConfigJsonMappings;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.core.text.TextSplitter;
@@ -69,7 +70,8 @@ public final class SecretOrConfigCreateCommand {
       spec.getTemplatingBuilder().setName(parsedFlags.text("template-driver"));
     }
     ObjectNode request = SecretAndConfigJsonMappings.SECRET_SPEC.write(spec.build());
-    commandContext.line(commandContext.api().post(kind.creation(), request).path("ID").asText());
+    commandContext.line(
+        ApiViews.Named.of(commandContext.api().post(kind.creation(), request)).id());
     return 0;
   }
 

@@ -7,6 +7,7 @@ import dev.swarm.cli.client.command.spec.ObjectIdResolver;
 import dev.swarm.cli.http.ApiClient;
 import dev.swarm.cli.http.Json;
 import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.json.ApiViews.Named;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -23,7 +24,7 @@ public final class ApiObjectIdResolver implements ObjectIdResolver {
   @Override
   public String networkId(String name) throws IOException {
     JsonNode network = api.get(RequestTarget.of("networks", name).with("scope", "swarm"));
-    return network.path("Id").asText();
+    return Named.of(network).id();
   }
 
   @Override
@@ -41,7 +42,8 @@ public final class ApiObjectIdResolver implements ObjectIdResolver {
     names.forEach(name -> CommandContext.filter(filters, "name", name));
     Map<String, String> ids = new HashMap<>();
     for (JsonNode object : api.get(CommandContext.filtered(RequestTarget.of(kind), filters))) {
-      ids.put(object.path("Spec").path("Name").asText(), object.path("ID").asText());
+      Named named = Named.of(object);
+      ids.put(named.spec().name(), named.id());
     }
     return ids;
   }

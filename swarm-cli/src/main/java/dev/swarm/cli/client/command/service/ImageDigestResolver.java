@@ -4,6 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.http.DaemonErrorException;
 import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.json.ApiViews.Distribution;
+import dev.swarm.cli.json.RecordJson;
 import dev.swarm.core.deploy.ImagePinning;
 import dev.swarm.core.docker.ImageReference;
 import dev.swarm.v1.ImageLookup;
@@ -41,20 +43,21 @@ public final class ImageDigestResolver {
       throws IOException {
     ImageLookup.Builder lookup = ImageLookup.newBuilder();
     try {
-      JsonNode found =
+      JsonNode json =
           commandContext
               .api()
               .get(
                   RequestTarget.of("distribution", image, "json"),
                   credentials(commandContext, image, withAuth));
-      lookup.setDigest(found.path("Descriptor").path("digest").asText());
-      for (JsonNode each : found.path("Platforms")) {
-        String architecture = each.path("architecture").asText();
+      Distribution found = RecordJson.readResponse(Distribution.class, json);
+      lookup.setDigest(found.descriptor().digest());
+      for (Distribution.Platform each : found.platforms()) {
+        String architecture = each.architecture();
         // Placement cannot distinguish ARM variants, so leave the architecture unconstrained.
         lookup
             .addPlatformsBuilder()
             .setArchitecture(architecture.equals("arm") ? "" : architecture)
-            .setOs(each.path("os").asText());
+            .setOs(each.os());
       }
     } catch (DaemonErrorException e) {
       // A manager without a container engine cannot query registries, which needs no warning.

@@ -7,6 +7,8 @@ import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.render.ColumnAligner;
 import dev.swarm.cli.http.Json;
 import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.json.ApiViews;
+import dev.swarm.cli.json.RecordJson;
 import dev.swarm.cli.json.TaskMoveJsonMappings;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.core.text.Printable;
@@ -43,8 +45,7 @@ public final class RebalanceCommand {
     boolean json = parsedFlags.text("format").equals("json");
     boolean dryRun = parsedFlags.on("dry-run");
     boolean waits = !dryRun && !parsedFlags.on("detach");
-    ObjectNode request = Json.object().put("DryRun", dryRun);
-    request.set("Services", Json.strings(operands));
+    ObjectNode request = RecordJson.write(new ApiViews.Rebalance(dryRun, operands));
     List<TaskMove> moves = new ArrayList<>();
     List<String> problems = List.of();
     MovePlan plan;

@@ -7,6 +7,7 @@ import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.spec.ServiceFlags;
 import dev.swarm.cli.client.command.spec.ServiceSpecBuilder;
 import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.json.ApiViews;
 import dev.swarm.cli.json.ServiceJsonMappings;
 import docker.swarmkit.v1.ServiceSpec;
 import java.io.IOException;
@@ -56,7 +57,7 @@ public final class ServiceCreateCommand {
                 headers);
     commandContext.warn(answer);
     unpinned.ifPresent(commandContext::warn);
-    String id = answer.path("ID").asText();
+    String id = ApiViews.Named.of(answer).id();
     commandContext.line(id);
     String name = parsedFlags.has("name") ? parsedFlags.text("name") : id;
     return parsedFlags.on("detach")

@@ -5,6 +5,7 @@ import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.framework.ObjectNameCache;
 import dev.swarm.cli.http.DaemonErrorException;
 import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.json.ApiViews;
 import dev.swarm.core.text.DurationParser;
 import dev.swarm.core.text.InvalidValueException;
 import dev.swarm.core.text.Printable;
@@ -114,7 +115,7 @@ final class ServiceLogFormatter {
   private String slot(String task) throws IOException {
     try {
       return Long.toString(
-          commandContext.api().get(RequestTarget.of("tasks", task)).path("Slot").asLong());
+          commandContext.get(ApiViews.TaskView.class, RequestTarget.of("tasks", task)).slot());
     } catch (DaemonErrorException e) {
       if (e.notFound()) {
         return "?";

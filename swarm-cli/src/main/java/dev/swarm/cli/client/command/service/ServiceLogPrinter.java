@@ -4,6 +4,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.json.ApiViews.ServiceView;
+import dev.swarm.cli.json.ApiViews.TaskView;
+import dev.swarm.cli.json.RecordJson;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.core.docker.LogFrame;
 import java.io.IOException;
@@ -46,8 +49,8 @@ public final class ServiceLogPrinter {
   }
 
   /** Prints the lines of a service or task as they arrive. */
-  void print(String kind, String reference, JsonNode template, long slots) throws IOException {
-    boolean tty = template.path("ContainerSpec").path("TTY").asBoolean();
+  void print(String kind, String reference, TaskView.Spec template, long slots) throws IOException {
+    boolean tty = template.containerSpec().tty();
     if (tty && !parsedFlags.on("raw")) {
       throw new IOException("logs of tasks that use a TTY can only be shown with --raw");
     }
@@ -64,10 +67,10 @@ public final class ServiceLogPrinter {
   public void printStack(String stack, JsonNode services) throws IOException {
     int nameWidth = 0;
     long slots = 1;
-    for (JsonNode service : services) {
-      JsonNode spec = service.path("Spec");
-      nameWidth = Math.max(nameWidth, spec.path("Name").asText().length());
-      slots = Math.max(slots, spec.path("Mode").path("Replicated").path("Replicas").asLong());
+    for (JsonNode json : services) {
+      ServiceView service = RecordJson.readResponse(ServiceView.class, json);
+      nameWidth = Math.max(nameWidth, service.spec().name().length());
+      slots = Math.max(slots, service.slots());
     }
     boolean sorted = !parsedFlags.on("follow");
     try (InputStream stream = open("stacks", stack, sorted || parsedFlags.on("timestamps"))) {

@@ -1,11 +1,13 @@
 package dev.swarm.cli.client.command.service;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.http.DaemonErrorException;
 import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.json.ApiViews.ServiceView;
+import dev.swarm.cli.json.ApiViews.TaskView;
+import dev.swarm.cli.json.RecordJson;
 import java.io.IOException;
 import java.util.List;
 
@@ -28,27 +30,26 @@ public final class ServiceLogsCommand {
       CommandContext commandContext, ParsedFlags parsedFlags, List<String> operands)
       throws IOException {
     String reference = operands.getFirst();
-    JsonNode service;
+    ServiceView service;
     try {
-      service = commandContext.service(reference);
+      service = RecordJson.readResponse(ServiceView.class, commandContext.service(reference));
     } catch (DaemonErrorException e) {
       if (!e.notFound()) {
         throw e;
       }
       return ofTask(commandContext, parsedFlags, reference);
     }
-    JsonNode spec = service.path("Spec");
-    long replicas = spec.path("Mode").path("Replicated").path("Replicas").asLong(1);
+
     new ServiceLogPrinter(commandContext, parsedFlags)
-        .print("services", reference, spec.path("TaskTemplate"), replicas);
+        .print("services", reference, service.spec().taskTemplate(), service.slots());
     return 0;
   }
 
   private static int ofTask(
       CommandContext commandContext, ParsedFlags parsedFlags, String reference) throws IOException {
-    JsonNode task;
+    TaskView task;
     try {
-      task = commandContext.api().get(RequestTarget.of("tasks", reference));
+      task = commandContext.get(TaskView.class, RequestTarget.of("tasks", reference));
     } catch (DaemonErrorException e) {
       if (!e.notFound()) {
         throw e;
@@ -56,7 +57,7 @@ public final class ServiceLogsCommand {
       throw new IOException("no such task or service: " + reference, e);
     }
     new ServiceLogPrinter(commandContext, parsedFlags)
-        .print("tasks", reference, task.path("Spec"), task.path("Slot").asLong());
+        .print("tasks", reference, task.spec(), task.slot());
     return 0;
   }
 }

@@ -8,6 +8,7 @@ import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.task.TaskListPrinter;
 import dev.swarm.cli.http.DaemonErrorException;
 import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.json.ApiViews;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,7 +36,7 @@ public final class ServicePsCommand {
     for (String reference : operands) {
       try {
         CommandContext.filter(
-            filters, "service", commandContext.service(reference).path("ID").asText());
+            filters, "service", ApiViews.Named.of(commandContext.service(reference)).id());
       } catch (DaemonErrorException e) {
         if (!e.notFound()) {
           throw e;

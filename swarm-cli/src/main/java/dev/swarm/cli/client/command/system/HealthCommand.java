@@ -9,12 +9,14 @@ import dev.swarm.cli.client.render.InspectOutputFormatter;
 import dev.swarm.cli.http.DaemonErrorException;
 import dev.swarm.cli.http.Json;
 import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.json.ApiViews;
+import dev.swarm.cli.json.RecordJson;
+import dev.swarm.cli.json.SwarmBodies.LocalNode.Peer;
 import dev.swarm.cli.terminal.ExitCode;
 import dev.swarm.cli.terminal.Flag;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.Collectors;
-import java.util.stream.StreamSupport;
 
 /**
  * Implements {@code swarm health}. Exits with 0 if the swarm is healthy, 1 if it is degraded, 2 if
@@ -56,7 +58,7 @@ public final class HealthCommand {
     } else {
       commandContext.print(InspectOutputFormatter.render(List.of(report), format));
     }
-    int code = STATUSES.indexOf(report.path("Status").asText());
+    int code = STATUSES.indexOf(RecordJson.readResponse(ApiViews.Health.class, report).status());
     return code < 0 ? ExitCode.UNKNOWN : code;
   }
 
@@ -65,13 +67,11 @@ public final class HealthCommand {
    */
   private static void nameManagers(CommandContext commandContext) {
     try {
-      JsonNode managers = commandContext.info().path("Swarm").path("RemoteManagers");
+      List<Peer> managers = commandContext.localNode().remoteManagers();
       if (!managers.isEmpty()) {
         commandContext.warn(
             "Managers known to this node: "
-                + StreamSupport.stream(managers.spliterator(), false)
-                    .map(manager -> manager.path("Addr").asText())
-                    .collect(Collectors.joining(", ")));
+                + managers.stream().map(Peer::addr).collect(Collectors.joining(", ")));
       }
     } catch (IOException e) {
       CommandContext.report(commandContext.err(), e);

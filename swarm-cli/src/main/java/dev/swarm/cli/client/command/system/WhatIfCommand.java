@@ -10,13 +10,18 @@ import dev.swarm.cli.client.render.InspectOutputFormatter;
 import dev.swarm.cli.client.render.PredictionFormatter;
 import dev.swarm.cli.http.Json;
 import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.json.ApiViews;
+import dev.swarm.cli.json.RecordJson;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.core.text.InvalidValueException;
 import dev.swarm.core.text.NumberParser;
 import dev.swarm.core.text.TextSplitter;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** Implements {@code swarm whatif}. Exits with 1 if a task would not run or data would be lost. */
 public final class WhatIfCommand {
@@ -51,23 +56,21 @@ public final class WhatIfCommand {
     } else {
       context.print(InspectOutputFormatter.render(List.of(prediction), format));
     }
-    return prediction.path("Fits").asBoolean() ? 0 : 1;
+    return RecordJson.readResponse(ApiViews.Verdict.class, prediction).fits() ? 0 : 1;
   }
 
   private static ObjectNode request(CommandContext context, ParsedFlags flags) throws IOException {
-    ObjectNode request = Json.object();
-    for (Map.Entry<String, Long> scale : flags.values("scale", WhatIfCommand::scale)) {
-      request.withObjectProperty("Scale").put(scale.getKey(), scale.getValue());
-    }
-    for (String node : flags.all("lose")) {
-      request.withArrayProperty("Lose").add(context.nodeReference(node));
-    }
-    for (String node : flags.all("drain")) {
-      request.withArrayProperty("Drain").add(context.nodeReference(node));
-    }
-    if (flags.on("lose-any")) {
-      request.put("LoseAny", true);
-    }
+    Map<String, Long> scale = new LinkedHashMap<>();
+    flags
+        .values("scale", WhatIfCommand::scale)
+        .forEach(each -> scale.put(each.getKey(), each.getValue()));
+    ObjectNode request =
+        RecordJson.write(
+            new ApiViews.WhatIf(
+                scale.isEmpty() ? Optional.empty() : Optional.of(scale),
+                nodes(context, flags.all("lose")),
+                nodes(context, flags.all("drain")),
+                flags.on("lose-any") ? Optional.of(true) : Optional.empty()));
     if (request.isEmpty()) {
       throw UsageError.conflict("'swarm whatif' needs --lose, --lose-any, --drain or --scale");
     }
@@ -80,5 +83,14 @@ public final class WhatIfCommand {
       throw new InvalidValueException("SERVICE=REPLICAS, as in web=5", text);
     }
     return Map.entry(pair.key(), NumberParser.uint(pair.value()));
+  }
+
+  private static Optional<List<String>> nodes(CommandContext context, List<String> references)
+      throws IOException {
+    List<String> nodes = new ArrayList<>();
+    for (String reference : references) {
+      nodes.add(context.nodeReference(reference));
+    }
+    return nodes.isEmpty() ? Optional.empty() : Optional.of(nodes);
   }
 }

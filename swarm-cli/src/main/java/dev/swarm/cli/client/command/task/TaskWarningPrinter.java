@@ -3,6 +3,8 @@ package dev.swarm.cli.client.command.task;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.framework.ObjectNameCache;
+import dev.swarm.cli.json.ApiViews.TaskView;
+import dev.swarm.cli.json.RecordJson;
 import dev.swarm.core.text.Printable;
 import dev.swarm.core.text.StatusWarnings;
 import java.util.HashSet;
@@ -26,16 +28,17 @@ public final class TaskWarningPrinter {
   }
 
   public void print(Iterable<JsonNode> tasks) {
-    for (JsonNode task : tasks) {
-      if (RETIRED.contains(task.path("DesiredState").asText())) {
+    for (JsonNode json : tasks) {
+      TaskView task = RecordJson.readResponse(TaskView.class, json);
+      if (RETIRED.contains(task.desiredState())) {
         continue;
       }
-      for (String warning : StatusWarnings.in(task.path("Status").path("Message").asText())) {
+      for (String warning : StatusWarnings.in(task.status().message())) {
         String line =
             "Warning: service %s on node %s: %s"
                 .formatted(
-                    objectNameCache.service(task.path("ServiceID").asText()),
-                    objectNameCache.node(task.path("NodeID").asText()),
+                    objectNameCache.service(task.serviceId()),
+                    objectNameCache.node(task.nodeId()),
                     warning);
         if (printed.size() < LINES_MAX && printed.add(line)) {
           commandContext.warn(Printable.of(line));

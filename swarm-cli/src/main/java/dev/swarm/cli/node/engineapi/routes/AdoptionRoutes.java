@@ -1,7 +1,9 @@
 package dev.swarm.cli.node.engineapi.routes;
 
-import dev.swarm.cli.json.JsonValueWithPath.Members;
-import dev.swarm.cli.json.ScalarJsonConverter;
+import dev.swarm.cli.json.AdoptionBodies;
+import dev.swarm.cli.json.InvalidJsonException;
+import dev.swarm.cli.json.RecordJson;
+import dev.swarm.cli.json.SwarmBodies;
 import dev.swarm.cli.node.engineapi.http.ApiErrorException;
 import dev.swarm.cli.node.engineapi.http.ApiExchange;
 import dev.swarm.cli.node.engineapi.json.AdoptionJsonWriter;
@@ -11,7 +13,6 @@ import dev.swarm.node.adopt.AdoptionStatus;
 import java.io.IOException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Optional;
 import org.eclipse.jetty.unixdomain.server.UnixDomainServerConnector;
 
@@ -44,13 +45,13 @@ final class AdoptionRoutes {
 
   void checkRevert(ApiExchange exchange) throws IOException {
     Adoption adoption = adoption(exchange);
-    String key = text(exchange.body().members(), "UnlockKey");
+    String key = unlockKey(exchange);
     exchange.reply(200, AdoptionJsonWriter.revertPreview(adoption.previewRevert(key)));
   }
 
   void revert(ApiExchange exchange) throws IOException {
     Adoption adoption = adoption(exchange);
-    reply(exchange, adoption.revert(text(exchange.body().members(), "UnlockKey")));
+    reply(exchange, adoption.revert(unlockKey(exchange)));
   }
 
   void finish(ApiExchange exchange) throws IOException {
@@ -74,34 +75,36 @@ final class AdoptionRoutes {
   }
 
   private static AdoptRequest request(ApiExchange exchange) throws IOException {
-    Members in = exchange.body().members();
-    Duration grace =
-        in.get("Grace")
-            .map(value -> Duration.ofNanos((Long) ScalarJsonConverter.AMOUNT.read(value)))
-            .orElse(AdoptRequest.DEFAULT_GRACE);
-    return new AdoptRequest(from(in), text(in, "UnlockKey"), grace);
+    AdoptionBodies.Request in = RecordJson.read(AdoptionBodies.Request.class, exchange.body());
+    return new AdoptRequest(
+        from(bounded("From", in.from().orElse(""))),
+        bounded("UnlockKey", in.unlockKey().orElse("")),
+        in.grace().orElse(AdoptRequest.DEFAULT_GRACE));
   }
 
-  private static Optional<Path> from(Members in) {
-    String text = text(in, "From");
+  private static String unlockKey(ApiExchange exchange) throws IOException {
+    return bounded(
+        "UnlockKey", RecordJson.read(SwarmBodies.Unlock.class, exchange.body()).unlockKey());
+  }
+
+  private static Optional<Path> from(String text) {
     if (text.isEmpty()) {
       return Optional.empty();
     }
     if (!text.startsWith("/")) {
-      throw in.bad("From", "must be an absolute path");
+      throw InvalidJsonException.at("From", "must be an absolute path");
     }
     try {
       return Optional.of(Path.of(text));
     } catch (InvalidPathException e) {
-      throw in.bad("From", "is not a valid path: " + e.getReason());
+      throw InvalidJsonException.at("From", "is not a valid path: " + e.getReason());
     }
   }
 
-  private static String text(Members in, String name) {
-    String text =
-        in.get(name).map(value -> (String) ScalarJsonConverter.STRING.read(value)).orElse("");
+  private static String bounded(String name, String text) {
     if (text.length() > TEXT_LENGTH_MAX) {
-      throw in.bad(name, "must be at most " + TEXT_LENGTH_MAX + " characters long");
+      throw InvalidJsonException.at(
+          name, "must be at most " + TEXT_LENGTH_MAX + " characters long");
     }
     return text;
   }

@@ -1,11 +1,9 @@
 package dev.swarm.cli.node.engineapi.routes;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
-import dev.swarm.cli.json.JsonValueWithPath;
-import dev.swarm.cli.json.ScalarJsonConverter;
+import dev.swarm.cli.json.RecordJson;
+import dev.swarm.cli.json.SwarmBodies;
+import dev.swarm.cli.json.SwarmBodies.RestoreStatus;
 import dev.swarm.cli.node.engineapi.http.ApiErrorException;
 import dev.swarm.cli.node.engineapi.http.ApiExchange;
 import dev.swarm.node.Backup;
@@ -15,12 +13,12 @@ import dev.swarm.v1.DescribeRestoreResponse;
 import dev.swarm.v1.FinishRestoreRequest;
 import dev.swarm.v1.RecoveryGrpc;
 import dev.swarm.v1.RecoveryGrpc.RecoveryBlockingStub;
-import dev.swarm.v1.UnknownTask;
 import dev.swarm.worker.address.AddressRules;
 import dev.swarm.worker.api.SwarmException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.util.List;
 
 /**
  * Serves {@code /swarm/backup} and {@code /swarm/restore}. The HTTP body is the backup file. Its
@@ -41,9 +39,8 @@ final class BackupRestoreRoutes {
   }
 
   void backup(ApiExchange apiExchange) throws IOException {
-    JsonValueWithPath.Members in = apiExchange.body().members();
     String given =
-        in.get("Key").map(value -> (String) ScalarJsonConverter.STRING.read(value)).orElse("");
+        RecordJson.read(SwarmBodies.TakeBackup.class, apiExchange.body()).key().orElse("");
     Backup backup = node.backup(given);
     if (given.isEmpty()) {
       apiExchange.setHeader(KEY, backup.key());
@@ -84,17 +81,14 @@ final class BackupRestoreRoutes {
   void describe(ApiExchange apiExchange) throws IOException {
     DescribeRestoreResponse said =
         recovery().describeRestore(DescribeRestoreRequest.getDefaultInstance());
-    ObjectNode out = JsonNodeFactory.instance.objectNode().put("HoldsStill", said.getHoldsStill());
-    ArrayNode unknown = out.putArray("UnknownTasks");
-    for (UnknownTask task : said.getUnknownList()) {
-      unknown
-          .addObject()
-          .put("ID", task.getId())
-          .put("NodeID", task.getNodeId())
-          .put("Service", task.getServiceName())
-          .put("Reason", task.getReason());
-    }
-    apiExchange.reply(200, out);
+    List<RestoreStatus.UnknownTask> unknown =
+        said.getUnknownList().stream()
+            .map(
+                task ->
+                    new RestoreStatus.UnknownTask(
+                        task.getId(), task.getNodeId(), task.getServiceName(), task.getReason()))
+            .toList();
+    apiExchange.reply(200, RecordJson.write(new RestoreStatus(said.getHoldsStill(), unknown)));
   }
 
   void finish(ApiExchange apiExchange) throws IOException {

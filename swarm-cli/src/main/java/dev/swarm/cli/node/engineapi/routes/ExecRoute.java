@@ -1,11 +1,9 @@
 package dev.swarm.cli.node.engineapi.routes;
 
-import static dev.swarm.cli.json.ScalarJsonConverter.BOOL;
-import static dev.swarm.cli.json.ScalarJsonConverter.COUNT;
-import static dev.swarm.cli.json.ScalarJsonConverter.STRING;
-
 import dev.swarm.cli.http.ExecFrame;
-import dev.swarm.cli.json.JsonValueWithPath;
+import dev.swarm.cli.json.InvalidJsonException;
+import dev.swarm.cli.json.RecordJson;
+import dev.swarm.cli.json.SwarmBodies;
 import dev.swarm.cli.node.engineapi.http.ApiClientIdentity;
 import dev.swarm.cli.node.engineapi.http.ApiErrorException;
 import dev.swarm.cli.node.engineapi.http.ApiExchange;
@@ -16,7 +14,6 @@ import io.grpc.Channel;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Supplier;
 import org.eclipse.jetty.http.HttpStatus;
 import org.eclipse.jetty.server.HttpStream;
@@ -27,8 +24,7 @@ final class ExecRoute {
   /** Longer than the leader's own timeout, whose error names the node. */
   private static final Duration START_TIMEOUT = Duration.ofSeconds(45);
 
-  private static final int DEFAULT_ROWS = 24;
-  private static final int DEFAULT_COLUMNS = 80;
+  private static final List<Long> DEFAULT_SIZE = List.of(24L, 80L);
 
   private final LocalSwarmOperations node;
   private final Supplier<Channel> leader;
@@ -40,7 +36,7 @@ final class ExecRoute {
 
   void run(ApiExchange exchange) throws IOException {
     node.requireManager();
-    ExecRequest command = read(exchange.body().members());
+    ExecRequest command = request(RecordJson.read(SwarmBodies.Exec.class, exchange.body()));
     // A web page cannot set this header, so it cannot run commands through a TCP address.
     if (exchange.header("Upgrade").filter(ExecFrame.PROTOCOL::equalsIgnoreCase).isEmpty()) {
       throw ApiErrorException.badRequest(
@@ -71,37 +67,21 @@ final class ExecRoute {
     exchange.reply(HttpStatus.SWITCHING_PROTOCOLS_101);
   }
 
-  private static ExecRequest read(JsonValueWithPath.Members body) {
-    String target = text(body.get("Target").orElseThrow(() -> body.bad("Target", "must be set")));
+  private static ExecRequest request(SwarmBodies.Exec in) {
+    String target = in.target().orElseThrow(() -> InvalidJsonException.at("Target", "must be set"));
     List<String> command =
-        body.get("Cmd").orElseThrow(() -> body.bad("Cmd", "must be set")).elements().stream()
-            .map(ExecRoute::text)
-            .toList();
-    ExecRequest request =
-        ExecRequest.of(target, command).onNode(body.get("Node").map(ExecRoute::text).orElse(""));
-    if (isOn(body, "AttachStdin")) {
+        in.cmd().orElseThrow(() -> InvalidJsonException.at("Cmd", "must be set"));
+    ExecRequest request = ExecRequest.of(target, command).onNode(in.node().orElse(""));
+    if (in.attachStdin()) {
       request = request.withStdin();
     }
-    return isOn(body, "Tty") ? withTerminal(request, body.get("ConsoleSize")) : request;
-  }
-
-  private static ExecRequest withTerminal(ExecRequest request, Optional<JsonValueWithPath> size) {
-    if (size.isEmpty()) {
-      return request.withTerminal(DEFAULT_ROWS, DEFAULT_COLUMNS);
+    if (!in.tty()) {
+      return request;
     }
-    List<JsonValueWithPath> numbers = size.get().elements();
-    if (numbers.size() != 2) {
-      throw size.get().bad("must be [rows, columns]");
+    List<Long> size = in.consoleSize().orElse(DEFAULT_SIZE);
+    if (size.size() != 2) {
+      throw InvalidJsonException.at("ConsoleSize", "must be [rows, columns]");
     }
-    return request.withTerminal(
-        (Integer) COUNT.read(numbers.get(0)), (Integer) COUNT.read(numbers.get(1)));
-  }
-
-  private static String text(JsonValueWithPath value) {
-    return (String) STRING.read(value);
-  }
-
-  private static boolean isOn(JsonValueWithPath.Members body, String name) {
-    return body.get(name).map(value -> (Boolean) BOOL.read(value)).orElse(false);
+    return request.withTerminal(size.get(0).intValue(), size.get(1).intValue());
   }
 }

@@ -3,6 +3,8 @@ package dev.swarm.cli.node.engineapi.routes;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.swarm.cli.json.JoinTokenJsonMappings;
+import dev.swarm.cli.json.RecordJson;
+import dev.swarm.cli.json.SwarmBodies;
 import dev.swarm.cli.node.engineapi.http.ApiExchange;
 import dev.swarm.v1.CreateInvitationRequest;
 import dev.swarm.v1.CreateInvitationResponse;
@@ -34,11 +36,7 @@ final class JoinTokenRoutes {
         apiExchange.body(JoinTokenJsonMappings.REQUEST, CreateInvitationRequest.class);
     CreateInvitationResponse made = invitations().createInvitation(request);
     apiExchange.reply(
-        201,
-        JsonNodeFactory.instance
-            .objectNode()
-            .put("ID", made.getId())
-            .put("Token", made.getToken()));
+        201, RecordJson.write(new SwarmBodies.CreatedJoinToken(made.getId(), made.getToken())));
   }
 
   void remove(ApiExchange apiExchange) throws IOException {

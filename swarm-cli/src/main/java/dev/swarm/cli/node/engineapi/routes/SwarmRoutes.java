@@ -1,13 +1,19 @@
 package dev.swarm.cli.node.engineapi.routes;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import dev.swarm.cli.json.ApiTimeFormatter;
 import dev.swarm.cli.json.ClusterJsonMappings;
 import dev.swarm.cli.json.EnumJsonConverter;
 import dev.swarm.cli.json.JsonValueWithPath;
-import dev.swarm.cli.json.ScalarJsonConverter;
+import dev.swarm.cli.json.RecordJson;
+import dev.swarm.cli.json.SwarmBodies.ChangeAddress;
+import dev.swarm.cli.json.SwarmBodies.Init;
+import dev.swarm.cli.json.SwarmBodies.Join;
+import dev.swarm.cli.json.SwarmBodies.Rejoin;
+import dev.swarm.cli.json.SwarmBodies.Unlock;
 import dev.swarm.cli.node.engineapi.http.ApiErrorException;
 import dev.swarm.cli.node.engineapi.http.ApiExchange;
 import dev.swarm.core.spec.Defaults;
@@ -23,6 +29,7 @@ import docker.swarmkit.v1.UpdateClusterRequest;
 import docker.swarmkit.v1.Version;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Routes under {@code /swarm} for this node's membership (init, join, leave, unlock) and the
@@ -47,35 +54,35 @@ final class SwarmRoutes {
 
   void init(ApiExchange apiExchange) throws IOException {
     JsonValueWithPath body = apiExchange.body();
-    JsonValueWithPath.Members in = body.members();
-    List<String> pool = strings(in, "DefaultAddrPool");
-    int subnetSize = number(in, "SubnetSize", ScalarJsonConverter.COUNT);
+    Init in = read(Init.class, body);
+    List<String> pool = in.defaultAddrPool();
+    int subnetSize = Math.toIntExact(in.subnetSize());
     AddressRules.requirePool(pool, subnetSize);
-    int dataPathPort = number(in, "DataPathPort", ScalarJsonConverter.COUNT);
+    int dataPathPort = Math.toIntExact(in.dataPathPort());
     AddressRules.requireDataPathPort(dataPathPort);
+    Optional<JsonValueWithPath> spec =
+        in.spec().map(json -> new JsonValueWithPath(json, "Spec", body.reading()));
     // Parse the spec now, so that an invalid one fails before anything changes.
-    var _ = settings(in, ClusterSpec.getDefaultInstance());
+    var _ = settings(spec, ClusterSpec.getDefaultInstance());
     String id =
         node.init(
             new InitRequest(
-                AddressRules.require("ListenAddr", text(in, "ListenAddr")),
-                AddressRules.specific(
-                    "AdvertiseAddr", "advertise address", text(in, "AdvertiseAddr")),
-                AddressRules.specific(
-                    "DataPathAddr", "data path address", text(in, "DataPathAddr")),
+                AddressRules.require("ListenAddr", in.listenAddr()),
+                AddressRules.specific("AdvertiseAddr", "advertise address", in.advertiseAddr()),
+                AddressRules.specific("DataPathAddr", "data path address", in.dataPathAddr()),
                 dataPathPort,
-                flag(in, "ForceNewCluster"),
-                defaults -> settings(in, defaults),
-                flag(in, "AutoLockManagers"),
-                availability(in),
+                in.forceNewCluster(),
+                defaults -> settings(spec, defaults),
+                in.autoLockManagers(),
+                availability(in.availability(), body),
                 pool,
                 subnetSize));
     apiExchange.reply(200, TextNode.valueOf(id));
   }
 
-  private static ClusterSpec settings(JsonValueWithPath.Members in, ClusterSpec defaults) {
+  private static ClusterSpec settings(Optional<JsonValueWithPath> in, ClusterSpec defaults) {
     ClusterSpec.Builder spec = defaults.toBuilder();
-    in.get("Spec").ifPresent(json -> ClusterJsonMappings.CLUSTER_SPEC.merge(json, spec));
+    in.ifPresent(json -> ClusterJsonMappings.CLUSTER_SPEC.merge(json, spec));
     return normalized(spec, defaults.getRaft());
   }
 
@@ -120,37 +127,36 @@ final class SwarmRoutes {
   }
 
   void join(ApiExchange apiExchange) throws IOException {
-    JsonValueWithPath.Members in = apiExchange.body().members();
-    List<String> remotes = remotes(in);
-    String token = text(in, "JoinToken");
+    JsonValueWithPath body = apiExchange.body();
+    Join in = read(Join.class, body);
+    List<String> remotes = remotes(in.remoteAddrs());
     node.join(
         new JoinRequest(
-            AddressRules.require("ListenAddr", text(in, "ListenAddr")),
-            AddressRules.specific("AdvertiseAddr", "advertise address", text(in, "AdvertiseAddr")),
-            AddressRules.specific("DataPathAddr", "data path address", text(in, "DataPathAddr")),
+            AddressRules.require("ListenAddr", in.listenAddr()),
+            AddressRules.specific("AdvertiseAddr", "advertise address", in.advertiseAddr()),
+            AddressRules.specific("DataPathAddr", "data path address", in.dataPathAddr()),
             remotes,
-            token,
-            availability(in)));
+            in.joinToken(),
+            availability(in.availability(), body)));
     apiExchange.reply(200);
   }
 
   void rejoin(ApiExchange apiExchange) throws IOException {
-    JsonValueWithPath.Members in = apiExchange.body().members();
-    node.rejoin(remotes(in), text(in, "JoinToken"));
+    Rejoin in = read(Rejoin.class, apiExchange.body());
+    node.rejoin(remotes(in.remoteAddrs()), in.joinToken());
     apiExchange.reply(200);
   }
 
   void changeAddress(ApiExchange apiExchange) throws IOException {
-    JsonValueWithPath.Members in = apiExchange.body().members();
-    String advertise = AddressRules.require("AdvertiseAddr", text(in, "AdvertiseAddr"));
+    ChangeAddress in = read(ChangeAddress.class, apiExchange.body());
+    String advertise = AddressRules.require("AdvertiseAddr", in.advertiseAddr());
     node.changeAddress(
         AddressRules.specific("AdvertiseAddr", "advertise address", advertise),
-        AddressRules.optional("ListenAddr", text(in, "ListenAddr")));
+        AddressRules.optional("ListenAddr", in.listenAddr().orElse("")));
     apiExchange.reply(200);
   }
 
-  private static List<String> remotes(JsonValueWithPath.Members in) {
-    List<String> remotes = strings(in, "RemoteAddrs");
+  private static List<String> remotes(List<String> remotes) {
     if (remotes.isEmpty()) {
       throw ApiErrorException.badRequest("at least 1 RemoteAddr is required to join");
     }
@@ -202,42 +208,26 @@ final class SwarmRoutes {
 
   void unlockKey(ApiExchange apiExchange) throws IOException {
     node.requireManager();
-    apiExchange.reply(
-        200, JsonNodeFactory.instance.objectNode().put("UnlockKey", node.unlockKey()));
+    apiExchange.reply(200, RecordJson.write(new Unlock(node.unlockKey())));
   }
 
   void unlock(ApiExchange apiExchange) throws IOException {
-    node.unlock(text(apiExchange.body().members(), "UnlockKey"));
+    node.unlock(read(Unlock.class, apiExchange.body()).unlockKey());
     apiExchange.reply(200);
   }
 
-  private static NodeSpec.Availability availability(JsonValueWithPath.Members in) {
-    return in.get("Availability")
-        .map(value -> ((EnumValueDescriptor) AVAILABILITIES.read(value)).getNumber())
-        .map(NodeSpec.Availability::forNumber)
-        .orElse(NodeSpec.Availability.ACTIVE);
+  private static NodeSpec.Availability availability(String name, JsonValueWithPath body) {
+    var value = new JsonValueWithPath(TextNode.valueOf(name), "Availability", body.reading());
+    return NodeSpec.Availability.valueOf((EnumValueDescriptor) AVAILABILITIES.read(value));
   }
 
-  private static String text(JsonValueWithPath.Members in, String name) {
-    return in.get(name).map(value -> (String) ScalarJsonConverter.STRING.read(value)).orElse("");
-  }
-
-  private static boolean flag(JsonValueWithPath.Members in, String name) {
-    return in.get(name).map(value -> (Boolean) ScalarJsonConverter.BOOL.read(value)).orElse(false);
-  }
-
-  private static int number(JsonValueWithPath.Members in, String name, ScalarJsonConverter type) {
-    return in.get(name).map(value -> (Integer) type.read(value)).orElse(0);
-  }
-
-  private static List<String> strings(JsonValueWithPath.Members in, String name) {
-    return in.get(name)
-        .map(
-            list ->
-                list.elements().stream()
-                    .filter(each -> !each.isNull())
-                    .map(each -> (String) ScalarJsonConverter.STRING.read(each))
-                    .toList())
-        .orElse(List.of());
+  /** These routes ignore a null in a list of addresses. */
+  private static <R extends Record> R read(Class<R> type, JsonValueWithPath body) {
+    for (JsonNode field : body.node()) {
+      if (field instanceof ArrayNode list) {
+        list.removeNulls();
+      }
+    }
+    return RecordJson.read(type, body);
   }
 }

@@ -5,6 +5,8 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.cli.json.ClusterJsonMappings;
+import dev.swarm.cli.json.RecordJson;
+import dev.swarm.cli.json.SwarmBodies.LocalNode;
 import dev.swarm.cli.node.engineapi.http.ApiErrorException;
 import dev.swarm.cli.node.engineapi.http.ApiExchange;
 import dev.swarm.cli.node.engineapi.http.DaemonVersionAndHostInfo;
@@ -210,13 +212,23 @@ final class SystemRoutes {
   }
 
   private ObjectNode swarmInfo(LocalNodeStatus status) {
-    ObjectNode out = JsonNodeFactory.instance.objectNode();
-    out.put("NodeID", status.nodeId());
-    out.put("NodeAddr", status.nodeAddr());
-    out.put("LocalNodeState", status.state().name().toLowerCase(Locale.ROOT));
-    out.put("ControlAvailable", status.controlAvailable());
-    out.put("Error", status.error());
-    peers(status, out);
+    List<LocalNode.Peer> peers =
+        status.remoteManagers().stream()
+            .map(peer -> new LocalNode.Peer(peer.nodeId(), peer.addr()))
+            .toList();
+    ObjectNode out =
+        RecordJson.write(
+            new LocalNode(
+                status.nodeId(),
+                status.nodeAddr(),
+                status.state().name().toLowerCase(Locale.ROOT),
+                status.controlAvailable(),
+                status.error(),
+                peers,
+                Optional.empty()));
+    if (peers.isEmpty()) {
+      out.putNull("RemoteManagers");
+    }
     if (status.controlAvailable()) {
       try {
         clusterInfo(out);
@@ -227,17 +239,6 @@ final class SystemRoutes {
       }
     }
     return out;
-  }
-
-  private static void peers(LocalNodeStatus status, ObjectNode out) {
-    if (status.remoteManagers().isEmpty()) {
-      out.putNull("RemoteManagers");
-      return;
-    }
-    ArrayNode peers = out.putArray("RemoteManagers");
-    status
-        .remoteManagers()
-        .forEach(peer -> peers.addObject().put("NodeID", peer.nodeId()).put("Addr", peer.addr()));
   }
 
   private void clusterInfo(ObjectNode out) {

@@ -1,0 +1,97 @@
+package dev.swarm.cli.json;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The fields that commands use of bodies that the daemon maps with protobuf or proxies, for {@link
+ * RecordJson}. {@code ApiViewsTest} compares the names with the daemon's mappings.
+ */
+public final class ApiViews {
+  private ApiViews() {}
+
+  /** A node, service, network, secret or config, or the response to its creation. */
+  public record Named(String id, String name, Spec spec, Description description) {
+    public record Spec(String name, Map<String, String> labels) {}
+
+    public record Description(String hostname) {}
+
+    public static Named of(JsonNode json) {
+      return RecordJson.readResponse(Named.class, json);
+    }
+  }
+
+  public record Versioned(String id, Version version, JsonNode spec) {
+    public record Version(long index) {}
+  }
+
+  public record ServiceView(Spec spec) {
+    public record Spec(String name, Mode mode, TaskView.Spec taskTemplate) {}
+
+    public record Mode(Replicated replicated) {}
+
+    public record Replicated(Optional<Long> replicas) {}
+
+    /** Returns 1 for a service that is not replicated. */
+    public long slots() {
+      return spec.mode().replicated().replicas().orElse(1L);
+    }
+  }
+
+  public record TaskView(
+      String serviceId, String nodeId, long slot, String desiredState, Status status, Spec spec) {
+    public record Status(String message) {}
+
+    public record Spec(Container containerSpec) {}
+
+    public record Container(boolean tty) {}
+  }
+
+  public record SwarmView(
+      int featureLevel,
+      Optional<Long> dataPathPort,
+      Tokens joinTokens,
+      JsonNode tlsInfo,
+      boolean rootRotationInProgress) {
+    public record Tokens(String worker, String manager) {}
+  }
+
+  public record Info(
+      SwarmBodies.LocalNode swarm, List<String> securityOptions, List<String> warnings) {}
+
+  public record EngineVersion(String version, List<Named> components) {}
+
+  public record NetworkView(String driver, Ipam ipam) {
+    public record Ipam(List<Pool> config) {}
+
+    public record Pool(String subnet) {}
+  }
+
+  public record Health(String status) {}
+
+  public record Verdict(boolean fits) {}
+
+  public record Distribution(Descriptor descriptor, List<Platform> platforms) {
+    public record Descriptor(String digest) {}
+
+    public record Platform(String architecture, String os) {}
+  }
+
+  public record NewJoinToken(
+      String role,
+      String availability,
+      Duration expiresAfter,
+      Optional<Long> usesMax,
+      Optional<Map<String, String>> labels) {}
+
+  public record Rebalance(boolean dryRun, List<String> services) {}
+
+  public record WhatIf(
+      Optional<Map<String, Long>> scale,
+      Optional<List<String>> lose,
+      Optional<List<String>> drain,
+      Optional<Boolean> loseAny) {}
+}
