@@ -8,7 +8,7 @@ import java.util.Optional;
 
 /**
  * The fields that commands use of bodies that the daemon maps with protobuf or proxies, for {@link
- * RecordJson}. {@code ApiViewsTest} compares the names with the daemon's mappings.
+ * RecordJson}. {@code ApiViewsTest} compares the names with the protobuf mappings.
  */
 public final class ApiViews {
   private ApiViews() {}
@@ -28,8 +28,8 @@ public final class ApiViews {
     public record Version(long index) {}
   }
 
-  public record ServiceView(Spec spec) {
-    public record Spec(String name, Mode mode, TaskView.Spec taskTemplate) {}
+  public record ServiceView(ServiceSpecView spec) {
+    public record ServiceSpecView(String name, Mode mode, TaskView.Template taskTemplate) {}
 
     public record Mode(Replicated replicated) {}
 
@@ -42,10 +42,15 @@ public final class ApiViews {
   }
 
   public record TaskView(
-      String serviceId, String nodeId, long slot, String desiredState, Status status, Spec spec) {
+      String serviceId,
+      String nodeId,
+      long slot,
+      String desiredState,
+      Status status,
+      Template spec) {
     public record Status(String message) {}
 
-    public record Spec(Container containerSpec) {}
+    public record Template(Container containerSpec) {}
 
     public record Container(boolean tty) {}
   }

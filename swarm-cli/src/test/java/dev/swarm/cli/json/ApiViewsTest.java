@@ -69,7 +69,7 @@ class ApiViewsTest {
             2,
             "running",
             new TaskView.Status("started"),
-            new TaskView.Spec(new TaskView.Container(true))),
+            new TaskView.Template(new TaskView.Container(true))),
         RecordJson.readResponse(
             TaskView.class, received(TaskJsonMappings.TASK.write(task.build()))));
   }

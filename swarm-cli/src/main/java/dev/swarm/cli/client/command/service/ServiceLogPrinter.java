@@ -49,7 +49,8 @@ public final class ServiceLogPrinter {
   }
 
   /** Prints the lines of a service or task as they arrive. */
-  void print(String kind, String reference, TaskView.Spec template, long slots) throws IOException {
+  void print(String kind, String reference, TaskView.Template template, long slots)
+      throws IOException {
     boolean tty = template.containerSpec().tty();
     if (tty && !parsedFlags.on("raw")) {
       throw new IOException("logs of tasks that use a TTY can only be shown with --raw");
