@@ -47,7 +47,7 @@ final class DeployBugInjector {
   /** Removes a service of the stack on behalf of the previous deploy. */
   static Plan rollingBackSuperseded(Snapshot now, Key key, Plan plan) {
     return deploy(now, key)
-        .filter(deploy -> deploy.getEarlierIdsCount() > 0 && !DeployReport.isActive(deploy))
+        .filter(deploy -> deploy.getEarlierCount() > 0 && !DeployReport.isActive(deploy))
         .flatMap(deploy -> StackMembers.services(now, deploy.getStack()).stream().findFirst())
         .map(
             service ->

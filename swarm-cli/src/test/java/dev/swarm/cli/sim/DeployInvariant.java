@@ -65,7 +65,9 @@ final class DeployInvariant implements InvariantChecker.Invariant {
 
   private void check(Snapshot before, Deployment old, Snapshot after, Deployment deploy) {
     List<String> begun =
-        Stream.concat(Stream.of(deploy.getId()), deploy.getEarlierIdsList().stream())
+        Stream.concat(
+                Stream.of(deploy.getId()),
+                deploy.getEarlierList().stream().map(Deployment.Outcome::getId))
             .takeWhile(id -> !id.equals(old.getId()))
             .toList();
     begun.forEach(id -> require(started.add(id), "deploy " + id + " was applied twice"));
