@@ -218,7 +218,7 @@ public final class Manager implements AutoCloseable {
             HostProbe::ping,
             blocking,
             this::caughtUp);
-    broker = new LogBroker(logEvents, ids, control::snapshot);
+    broker = new LogBroker(logEvents, clock, ids, control::snapshot);
     control.listen(dispatcher);
     if (measured.isOn()) {
       control.listen(new Failovers(measures, clock, dispatcher.heard()::silence));
