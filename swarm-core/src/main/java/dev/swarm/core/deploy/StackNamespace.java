@@ -1,5 +1,6 @@
 package dev.swarm.core.deploy;
 
+import dev.swarm.core.spec.StackLabel;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -9,7 +10,7 @@ public record StackNamespace(String name) {
   private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9][a-zA-Z0-9_-]*");
 
   /** The label that identifies the objects of a stack. */
-  public static final String LABEL = "com.docker.stack.namespace";
+  public static final String LABEL = StackLabel.KEY;
 
   /** The label that records a service's image as written in the Compose file. */
   public static final String IMAGE_LABEL = "com.docker.stack.image";

@@ -26,7 +26,6 @@ public record PlacementRules(String stack, List<String> conflicts, List<String> 
 
   public static final PlacementRules NONE = new PlacementRules("", List.of(), List.of());
 
-  private static final String STACK_LABEL = "com.docker.stack.namespace";
   private static final int ENTRIES_MAX = 32;
   private static final Pattern GLOB = Pattern.compile("[\\w.*?-]{1,63}");
   private static final Pattern NAME = Pattern.compile("[\\w.-]{1,63}");
@@ -71,7 +70,7 @@ public record PlacementRules(String stack, List<String> conflicts, List<String> 
 
   /** Returns the name of the service's stack; empty if it is in none. */
   public static String stackOf(Annotations service) {
-    return service.getLabelsOrDefault(STACK_LABEL, "");
+    return StackLabel.of(service);
   }
 
   public boolean isEmpty() {

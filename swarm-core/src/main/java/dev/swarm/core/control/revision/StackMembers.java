@@ -1,6 +1,7 @@
 package dev.swarm.core.control.revision;
 
 import dev.swarm.core.model.Service;
+import dev.swarm.core.spec.StackLabel;
 import dev.swarm.core.store.Snapshot;
 import docker.swarmkit.v1.Annotations;
 import docker.swarmkit.v1.ContainerSpec;
@@ -10,13 +11,12 @@ import java.util.List;
 
 /** Finds and compares the services of a stack, which only a label identifies. */
 public final class StackMembers {
-  static final String LABEL = "com.docker.stack.namespace";
 
   private StackMembers() {}
 
   /** Returns the stack of an object; empty text if it belongs to none. */
   public static String stackOf(Annotations annotations) {
-    return annotations.getLabelsOrDefault(LABEL, "");
+    return StackLabel.of(annotations);
   }
 
   /** Returns the stack's services, sorted by name. */

@@ -2,6 +2,7 @@ package dev.swarm.core.control.service;
 
 import dev.swarm.core.control.Networks;
 import dev.swarm.core.network.InterfaceName;
+import dev.swarm.core.spec.StackLabel;
 import docker.swarmkit.v1.Network;
 import docker.swarmkit.v1.NetworkAttachmentConfig;
 import docker.swarmkit.v1.PortConfig;
@@ -15,7 +16,6 @@ import java.util.TreeSet;
 public final class AttachmentWarnings {
   private static final String HOST = "host";
   private static final String OVERLAY = "overlay";
-  private static final String STACK_LABEL = "com.docker.stack.namespace";
 
   private AttachmentWarnings() {}
 
@@ -55,7 +55,7 @@ public final class AttachmentWarnings {
 
   /** Whether the alias is the service's short name, which stack deploy adds on every network. */
   private static boolean isOwnName(String alias, ServiceSpec spec) {
-    String stack = spec.getAnnotations().getLabelsOrDefault(STACK_LABEL, "");
+    String stack = StackLabel.of(spec.getAnnotations());
     return spec.getAnnotations().getName().equals(stack + "_" + alias);
   }
 

@@ -7,6 +7,7 @@ import dev.swarm.core.control.service.ServiceControl;
 import dev.swarm.core.model.Cluster;
 import dev.swarm.core.model.Payload;
 import dev.swarm.core.plan.Decision;
+import dev.swarm.core.spec.StackLabel;
 import dev.swarm.core.store.Change;
 import dev.swarm.v1.ApplyDataRequest;
 import dev.swarm.v1.ApplyDataResponse;
@@ -45,7 +46,7 @@ final class StackFixture {
 
   static ApplyDataRequest.Builder applyRequest(PayloadType type, String name, String data) {
     Annotations.Builder annotations =
-        Annotations.newBuilder().setName(name).putLabels(StackMembers.LABEL, STACK);
+        Annotations.newBuilder().setName(name).putLabels(StackLabel.KEY, STACK);
     ApplyDataRequest.Builder request = ApplyDataRequest.newBuilder();
     if (type == PayloadType.SECRET) {
       request.getSecretBuilder().setAnnotations(annotations).setData(ByteString.copyFromUtf8(data));
@@ -80,7 +81,7 @@ final class StackFixture {
         ControlApiFixture.spec(
             name,
             builder -> {
-              builder.getAnnotationsBuilder().putLabels(StackMembers.LABEL, STACK);
+              builder.getAnnotationsBuilder().putLabels(StackLabel.KEY, STACK);
               edit.accept(builder);
             });
     if (api.snapshot.serviceNamed(name).isEmpty()) {

@@ -1,6 +1,7 @@
 package dev.swarm.worker.engine.docker;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.swarm.core.spec.StackLabel;
 import dev.swarm.core.text.Printable;
 import docker.swarmkit.v1.ContainerSpec;
 import docker.swarmkit.v1.Mount;
@@ -16,7 +17,6 @@ import java.util.stream.Stream;
  * when it creates a volume, and ignores them afterwards without an error.
  */
 record VolumeOptionsMismatchDetector(EngineApi api) {
-  private static final String STACK_LABEL = "com.docker.stack.namespace";
 
   /** Returns a warning for each volume whose driver options differ from {@code spec}. Blocks. */
   List<String> warnings(ContainerSpec spec) {
@@ -36,7 +36,8 @@ record VolumeOptionsMismatchDetector(EngineApi api) {
     Mount.VolumeOptions options = mount.getVolumeOptions();
     return mount.getType() == Mount.Type.VOLUME
         && !mount.getSource().isEmpty()
-        && (options.getDriverConfig().getOptionsCount() > 0 || options.containsLabels(STACK_LABEL));
+        && (options.getDriverConfig().getOptionsCount() > 0
+            || options.containsLabels(StackLabel.KEY));
   }
 
   private static Optional<String> warning(Mount mount, JsonNode volume) {
