@@ -1,18 +1,18 @@
 package dev.swarm.compose;
 
+import static dev.swarm.testing.ComposeFixture.VARIABLES;
+import static dev.swarm.testing.ComposeFixture.project;
+import static dev.swarm.testing.ComposeFixture.spec;
+import static dev.swarm.testing.ComposeFixture.web;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.swarm.v1.StackSpec;
-import docker.swarmkit.v1.ServiceSpec;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,37 +22,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 class ComposeProjectTest {
-  private static final Map<String, String> VARIABLES =
-      Map.of("TAG", "1.27", "EMPTY", "", "HOME", "/root", "COUNT", "4", "YES", "yes");
-
-  private static final String DECLARED =
-      """
-
-      networks: {back: {}, out: {external: true}, named: {name: mine}}
-      volumes:
-        data:
-        nfs: {driver: local, driver_opts: {type: nfs}, labels: {a: b}}
-        out: {external: true, name: real}
-      secrets: {key: {environment: TAG}, pin: {external: {name: pincode}}}
-      configs: {motd: {content: hello}, cred: {content: "{}"}}
-      """;
 
   @TempDir Path folder = Path.of("");
-
-  private static ComposeProject project(String yaml) throws IOException {
-    var in = new ByteArrayInputStream(yaml.getBytes(StandardCharsets.UTF_8));
-    return ComposeProject.load(List.of("-"), in, VARIABLES, true);
-  }
-
-  private static ServiceSpec web(String keys) throws IOException {
-    String image =
-        keys.startsWith("image:") || keys.startsWith("runtime:") ? "" : "    image: nginx\n";
-    return spec("services:\n  web:\n" + image + keys.indent(4) + DECLARED).getServices(0).getSpec();
-  }
-
-  private static StackSpec spec(String yaml) throws IOException {
-    return project(yaml).file().toSpec("app", false);
-  }
 
   private static Arguments c(String keys, String message, String end) {
     return Arguments.of(keys, message, end);
