@@ -62,6 +62,19 @@ class ServiceDependenciesTest {
   }
 
   @Test
+  void longChainDoesNotOverflowTheStack() throws IOException {
+    StringBuilder file = new StringBuilder("services:\n");
+    for (int i = 0; i < 20_000; i++) {
+      file.append("  s%05d: {image: x, depends_on: [s%05d]}\n".formatted(i, i + 1));
+    }
+
+    StackSpec spec = project(file + "  s20000: {image: x}").file().toSpec("app", true);
+
+    assertEquals(
+        20_001, DeployOrder.stages(new StackNamespace("app"), spec.getServicesList()).size());
+  }
+
+  @Test
   void cycleIsAnErrorWithFileAndLine() throws IOException {
     ComposeProject project =
         project(

@@ -9,9 +9,12 @@ import docker.swarmkit.v1.ServiceSpec;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SequencedMap;
+import java.util.SequencedSet;
 import java.util.TreeMap;
 import java.util.function.BinaryOperator;
 import java.util.stream.Collectors;
@@ -67,9 +70,7 @@ public final class DeployOrder {
     DeployOrder order = new DeployOrder(stack, services);
     Map<Integer, List<StackService>> byDepth = new TreeMap<>();
     for (StackService service : services) {
-      byDepth
-          .computeIfAbsent(order.depth(service, new ArrayList<>()), _ -> new ArrayList<>())
-          .add(service);
+      byDepth.computeIfAbsent(order.depth(service), _ -> new ArrayList<>()).add(service);
     }
     return byDepth.values().stream().map(DeployOrder::stage).toList();
   }
@@ -85,23 +86,32 @@ public final class DeployOrder {
     return new Stage(List.copyOf(after.values()), services);
   }
 
-  private int depth(StackService service, List<String> path) {
-    String name = StackParts.name(service);
-    Integer known = depths.get(name);
-    if (known != null) {
-      return known;
+  /** Searches without recursion, because a chain can be as long as the stack is large. */
+  private int depth(StackService root) {
+    SequencedMap<String, Iterator<Dependency>> path = new LinkedHashMap<>();
+    path.put(StackParts.name(root), root.getAfterList().iterator());
+    while (!path.isEmpty()) {
+      Map.Entry<String, Iterator<Dependency>> last = path.lastEntry();
+      if (last.getValue().hasNext()) {
+        Dependency next = last.getValue().next();
+        StackService found = checked(next, path.sequencedKeySet());
+        if (!depths.containsKey(next.getService())) {
+          path.put(next.getService(), found.getAfterList().iterator());
+        }
+      } else {
+        path.remove(last.getKey());
+        depths.put(
+            last.getKey(),
+            services.getOrDefault(last.getKey(), root).getAfterList().stream()
+                .mapToInt(each -> 1 + depths.getOrDefault(each.getService(), 0))
+                .max()
+                .orElse(0));
+      }
     }
-    path.add(name);
-    int depth = 0;
-    for (Dependency each : service.getAfterList()) {
-      depth = Math.max(depth, 1 + depth(checked(each, path), path));
-    }
-    path.removeLast();
-    depths.put(name, depth);
-    return depth;
+    return depths.getOrDefault(StackParts.name(root), 0);
   }
 
-  private StackService checked(Dependency dependency, List<String> path) {
+  private StackService checked(Dependency dependency, SequencedSet<String> path) {
     String name = dependency.getService();
     String shown = stack.descope(name);
     StackService found = services.get(name);
