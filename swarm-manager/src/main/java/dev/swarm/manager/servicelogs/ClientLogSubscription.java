@@ -9,6 +9,7 @@ import dev.swarm.core.store.Snapshot;
 import docker.swarmkit.v1.LogSelector;
 import docker.swarmkit.v1.LogSubscriptionOptions;
 import docker.swarmkit.v1.SubscribeLogsMessage;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -46,6 +47,7 @@ final class ClientLogSubscription {
 
   final LogSelector selector;
   final LogSubscriptionOptions options;
+  final Instant openedAt;
   final SortedMap<NodeId, NodeLogRequest> parts = new TreeMap<>();
   private final ServiceLogReader reader;
   private final Set<String> services;
@@ -61,9 +63,13 @@ final class ClientLogSubscription {
   private record Queued(NodeLogRequest from, SubscribeLogsMessage message) {}
 
   ClientLogSubscription(
-      LogSelector selector, LogSubscriptionOptions options, ServiceLogReader reader) {
+      LogSelector selector,
+      LogSubscriptionOptions options,
+      Instant openedAt,
+      ServiceLogReader reader) {
     this.selector = selector;
     this.options = options;
+    this.openedAt = openedAt;
     this.reader = reader;
     services = new HashSet<>(selector.getServiceIdsList());
     tasks = new HashSet<>(selector.getTaskIdsList());

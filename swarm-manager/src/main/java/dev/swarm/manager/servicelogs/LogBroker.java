@@ -3,6 +3,7 @@ package dev.swarm.manager.servicelogs;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.port.Cancellable;
+import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.EventLoop;
 import dev.swarm.core.port.IdSource;
 import dev.swarm.core.port.StreamReceiver;
@@ -27,11 +28,13 @@ public final class LogBroker implements CommitListener, AutoCloseable {
   private static final int SUBSCRIPTIONS_MAX = 256;
 
   private final EventLoop loop;
+  private final Clock clock;
   private final Supplier<Snapshot> snapshots;
   private final SubscriptionRegistry registry;
 
-  public LogBroker(EventLoop loop, IdSource ids, Supplier<Snapshot> snapshots) {
+  public LogBroker(EventLoop loop, Clock clock, IdSource ids, Supplier<Snapshot> snapshots) {
     this.loop = loop;
+    this.clock = clock;
     this.snapshots = snapshots;
     registry = new SubscriptionRegistry(ids, snapshots);
   }
@@ -77,7 +80,7 @@ public final class LogBroker implements CommitListener, AutoCloseable {
                   .formatted(SUBSCRIPTIONS_MAX)));
     }
     ClientLogSubscription clientLogSubscription =
-        new ClientLogSubscription(selector, options, reader);
+        new ClientLogSubscription(selector, options, clock.now(), reader);
     loop.execute(() -> registry.open(clientLogSubscription));
     return new Handle(clientLogSubscription);
   }

@@ -1,11 +1,9 @@
 package dev.swarm.manager.servicelogs;
 
 import dev.swarm.core.model.NodeId;
-import dev.swarm.core.spec.Durations;
-import docker.swarmkit.v1.LogMessage;
+import dev.swarm.core.wire.LogCursor;
 import docker.swarmkit.v1.LogSubscriptionOptions;
 import docker.swarmkit.v1.SubscriptionMessage;
-import java.time.Instant;
 
 /**
  * The manager's request to one node for its part of a client's service logs. Each attempt gets a
@@ -27,30 +25,19 @@ final class NodeLogRequest {
   /** The size of the node's messages that the client has not received yet. */
   long queuedBytes;
 
-  /** The timestamp of the node's newest log line, or {@link Instant#MIN}. */
-  Instant newest = Instant.MIN;
+  final LogCursor cursor;
 
   NodeLogRequest(ClientLogSubscription clientLogSubscription, NodeId node) {
     this.subscription = clientLogSubscription;
     this.node = node;
+    this.cursor = new LogCursor(subscription.options, subscription.openedAt);
   }
 
-  void saw(LogMessage message) {
-    Instant at = Durations.toJava(message.getTimestamp());
-    if (at.isAfter(newest)) {
-      newest = at;
-    }
-  }
-
-  /**
-   * Builds the request to the agent. A repeated request starts after the newest log line received.
-   */
-  SubscriptionMessage ask() {
-    LogSubscriptionOptions options = subscription.options;
-    if (newest.isAfter(Instant.MIN)) {
-      options =
-          options.toBuilder().setSince(Durations.toWire(newest.plusNanos(1))).clearTail().build();
-    }
+  /** Builds the next request to the agent. A repeated request continues the earlier ones. */
+  SubscriptionMessage ask(String newId) {
+    LogSubscriptionOptions options = id.isEmpty() ? subscription.options : cursor.resume();
+    id = newId;
+    state = State.ASKED;
     return message(options).build();
   }
 

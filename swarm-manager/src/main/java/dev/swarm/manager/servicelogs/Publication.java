@@ -123,13 +123,15 @@ public final class Publication implements AgentLink.LogPublication {
         return refuse(
             new Rejection(Kind.PERMISSION_DENIED, "a node cannot publish logs of another node"));
       }
-      mine.saw(line);
+    }
+    SubscribeLogsMessage.Builder fresh = SubscribeLogsMessage.newBuilder();
+    for (LogMessage line : message.getMessagesList()) {
+      if (mine.cursor.advance(line)) {
+        fresh.addMessages(line);
+      }
     }
     ClientLogSubscription clientLogSubscription = mine.subscription;
-    if (message.getMessagesCount() > 0
-        && !clientLogSubscription.offer(
-            mine,
-            SubscribeLogsMessage.newBuilder().addAllMessages(message.getMessagesList()).build())) {
+    if (fresh.getMessagesCount() > 0 && !clientLogSubscription.offer(mine, fresh.build())) {
       registry.close(clientLogSubscription);
       clientLogSubscription.abort(
           "the log stream was closed because the client reads too slowly and node "

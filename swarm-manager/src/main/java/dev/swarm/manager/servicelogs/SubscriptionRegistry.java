@@ -128,10 +128,9 @@ final class SubscriptionRegistry {
     if (!part.id.isEmpty()) {
       send(part, part.close()); // the agent may still serve the request of an earlier connection
     }
-    part.id = ids.next();
-    part.state = NodeLogRequest.State.ASKED;
+    SubscriptionMessage request = part.ask(ids.next());
     asked.put(part.id, part);
-    send(part, part.ask());
+    send(part, request);
   }
 
   private void send(NodeLogRequest part, SubscriptionMessage message) {

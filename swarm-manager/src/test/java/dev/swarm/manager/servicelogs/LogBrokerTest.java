@@ -11,6 +11,7 @@ import dev.swarm.core.model.TaskState;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Rejection.Kind;
 import dev.swarm.core.sim.VirtualTime;
+import dev.swarm.core.wire.LogCursor;
 import docker.swarmkit.v1.LogSelector;
 import docker.swarmkit.v1.LogSubscriptionOptions;
 import docker.swarmkit.v1.PublishLogsMessage;
@@ -31,7 +32,8 @@ class LogBrokerTest {
 
   private final VirtualTime loop = new VirtualTime();
   private final FakeCluster cluster = new FakeCluster();
-  private final LogBroker broker = new LogBroker(loop, cluster::nextId, () -> cluster.snapshot);
+  private final LogBroker broker =
+      new LogBroker(loop, loop, cluster::nextId, () -> cluster.snapshot);
   private final FakeReader reader = new FakeReader();
 
   @BeforeEach
@@ -177,14 +179,62 @@ class LogBrokerTest {
     assertEquals(before.last().getId(), after.asked.get(0).getId());
     assertFalse(after.last().getId().equals(before.last().getId()));
     assertEquals(
-        Timestamp.newBuilder().setSeconds(100).setNanos(1).build(),
-        after.last().getOptions().getSince());
+        Timestamp.newBuilder().setSeconds(100).build(), after.last().getOptions().getSince());
     assertEquals(0, after.last().getOptions().getTail());
-    publish(after, after.line("two", "n1", 101));
+    publish(after, after.line("one", "n1", 100), after.line("two", "n1", 101));
     lost.send(before.line("late"));
     loop.run();
     assertEquals(List.of("one", "two"), reader.lines);
     assertEquals(Kind.NOT_FOUND, lost.refusal().orElseThrow().kind());
+  }
+
+  @Test
+  void laggingTasksLoseNoLineWhenTheirNodeReconnects() {
+    cluster.task("t1", "web", 1, "n1", TaskState.RUNNING);
+    FakeAgent before = agent("n1");
+    subscribe(WEB, FOLLOW);
+    long opened = loop.now().getEpochSecond();
+    List<Line> logs =
+        List.of(
+            new Line("slow", "s1", opened + 2),
+            new Line("fast", "f1", opened + 9),
+            new Line("slow", "s2", opened + 2),
+            new Line("slow", "s3", opened + 3),
+            new Line("unread", "u1", opened + 1),
+            new Line("fast", "f2", opened + 10));
+    publish(before, logs.get(0).from(before), logs.get(1).from(before));
+
+    FakeAgent after = agent("n1");
+    long since = after.last().getOptions().getSince().getSeconds();
+    publish(
+        after,
+        logs.stream()
+            .filter(line -> line.second() >= since)
+            .map(line -> line.from(after))
+            .toArray(PublishLogsMessage[]::new));
+
+    assertEquals(logs.stream().map(Line::text).toList(), reader.lines);
+  }
+
+  @Test
+  void gapIsReportedAfterAReconnectionAlthoughItsTimestampIsOld() {
+    cluster.task("t1", "web", 1, "n1", TaskState.RUNNING);
+    FakeAgent before = agent("n1");
+    subscribe(WEB, FOLLOW);
+    publish(before, before.line("one", "n1", 100));
+
+    FakeAgent after = agent("n1");
+    publish(after, after.line(LogCursor.GAP_PREFIX, "n1", 1));
+
+    assertEquals(List.of("one", LogCursor.GAP_PREFIX), reader.lines);
+  }
+
+  private record Line(String task, String text, long second) {
+    PublishLogsMessage from(FakeAgent agent) {
+      PublishLogsMessage.Builder message = agent.line(text, agent.node.value(), second).toBuilder();
+      message.getMessagesBuilder(0).getContextBuilder().setTaskId(task);
+      return message.build();
+    }
   }
 
   @Test
@@ -196,7 +246,7 @@ class LogBrokerTest {
     assertTrue(older.closed.isPresent());
     older.disconnect();
     loop.run();
-    publish(newer, newer.line("still heard"));
+    publish(newer, newer.line("still heard", "n1", loop.now().getEpochSecond()));
     assertEquals(List.of("still heard"), reader.lines);
   }
 

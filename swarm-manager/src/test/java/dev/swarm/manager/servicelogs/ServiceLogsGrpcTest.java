@@ -39,7 +39,8 @@ import org.junit.jupiter.api.Test;
 class ServiceLogsGrpcTest {
   private final VirtualTime loop = new VirtualTime();
   private final FakeCluster cluster = new FakeCluster();
-  private final LogBroker broker = new LogBroker(loop, cluster::nextId, () -> cluster.snapshot);
+  private final LogBroker broker =
+      new LogBroker(loop, loop, cluster::nextId, () -> cluster.snapshot);
   private NodeId caller = new NodeId("n1");
   private Server server = start();
   private ManagedChannel channel =

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Timestamp;
 import dev.swarm.core.text.Printable;
 import dev.swarm.core.wire.Excerpt;
+import dev.swarm.core.wire.LogCursor;
 import docker.swarmkit.v1.LogMessage;
 import docker.swarmkit.v1.LogStream;
 
@@ -20,8 +21,7 @@ public final class LogGap {
    * @param at no later than the next line, because a client resumes after the newest line
    */
   public static LogMessage notice(String why, Timestamp at, LogOptions options) {
-    String text =
-        "(some output is missing: " + Excerpt.of(Printable.of(why), REASON_BYTES_MAX) + ")\n";
+    String text = LogCursor.GAP_PREFIX + Excerpt.of(Printable.of(why), REASON_BYTES_MAX) + ")\n";
     return LogMessage.newBuilder()
         .setTimestamp(at)
         .setStream(options.stderr() ? LogStream.LOG_STREAM_STDERR : LogStream.LOG_STREAM_STDOUT)

@@ -120,7 +120,8 @@ final class InProcessLeader implements AutoCloseable {
                     new ClusterKeys(new SystemClock(), new SecureRandom()),
                     new SystemClock()))
             .addService(
-                new LogsService(new LogBroker(events, ids, control::snapshot), Replies::status))
+                new LogsService(
+                    new LogBroker(events, clock, ids, control::snapshot), Replies::status))
             .build()
             .start();
     channel = InProcessChannelBuilder.forName(name).directExecutor().build();
