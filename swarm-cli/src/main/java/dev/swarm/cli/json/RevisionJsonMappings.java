@@ -39,6 +39,7 @@ public final class RevisionJsonMappings {
       ProtobufJsonMapping.of(RollBackStackRequest.getDefaultInstance())
           .field("Revision", "number")
           .field("RerunJobs", "rerun_jobs")
+          .field("Timeout", "timeout")
           .build();
 
   private static final ProtobufJsonMapping PRUNED =
@@ -97,6 +98,7 @@ public final class RevisionJsonMappings {
       ProtobufJsonMapping.of(RollBackStackResponse.getDefaultInstance())
           .always("Revision", "recorded")
           .always("RestoredRevision", "restored")
+          .field("DeployID", "deploy_id")
           .always("Services", "services", OUTCOME)
           .always("Warnings", "warnings")
           .always("Pruned", "pruned", PRUNED)

@@ -18,15 +18,11 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
-import java.util.stream.Stream;
 
-/** Handles the requests that start, preview, report and end the deploy of a stack. */
+/** Handles the requests that start, preview and report the deploy of a stack. */
 public final class DeployControl {
   /** The objects of a larger request are stored in Raft entries of their own. */
   private static final int UPLOAD_BYTES = 256 << 10;
-
-  private static final int EARLIER_IDS_MAX = 32;
 
   private DeployControl() {}
 
@@ -116,14 +112,8 @@ public final class DeployControl {
   }
 
   private static boolean isRepeated(Snapshot snapshot, DeployRequest request) {
-    return ids(snapshot, request.getStack()).anyMatch(request.getId()::equals);
-  }
-
-  private static Stream<String> ids(Snapshot snapshot, String stack) {
-    return StoredDeploys.find(snapshot, stack).stream()
-        .flatMap(
-            deploy ->
-                Stream.concat(Stream.of(deploy.getId()), deploy.getEarlierIdsList().stream()));
+    return !request.getId().isEmpty()
+        && DeployHistory.find(snapshot, request.getStack(), request.getId()).isPresent();
   }
 
   private static Verdict<Started> start(
@@ -134,7 +124,7 @@ public final class DeployControl {
     Deployment deploy =
         run.start(context.now()).toBuilder()
             .setStartVersion(context.index())
-            .addAllEarlierIds(ids(draft, stack).limit(EARLIER_IDS_MAX).toList())
+            .addAllEarlier(DeployHistory.inherited(draft, stack))
             .build();
     StagedCluster cluster = new StagedCluster(stack, draft, context);
     // The controller applies a stack whose changes need several Raft entries.
@@ -155,73 +145,35 @@ public final class DeployControl {
 
   private static Started started(
       Snapshot after, DeployRequest request, List<String> warnings, List<Service> kept) {
-    DeployStatus status =
-        DeployReport.of(current(after, request.getStack(), request.getId()), List.of());
+    // A later request in the same Raft entry may have removed the stack.
+    Deployment deploy =
+        DeployHistory.find(after, request.getStack(), request.getId())
+            .orElseGet(
+                () ->
+                    Deployment.newBuilder()
+                        .setStack(request.getStack())
+                        .setId(request.getId())
+                        .setState(Deployment.State.SUPERSEDED)
+                        .build());
+    DeployStatus status = DeployReport.of(deploy, List.of());
     return new Started(
         DeployResponse.newBuilder().setStatus(status).addAllWarnings(warnings).build(), kept);
-  }
-
-  private static Deployment current(Snapshot snapshot, String stack, String id) {
-    return StoredDeploys.find(snapshot, stack)
-        .filter(deploy -> id.isEmpty() || deploy.getId().equals(id))
-        .orElseGet(
-            () ->
-                Deployment.newBuilder()
-                    .setStack(stack)
-                    .setId(id)
-                    .setState(Deployment.State.SUPERSEDED)
-                    .build());
   }
 
   public static DeployStatus status(Snapshot snapshot, GetDeployRequest request, Instant now)
       throws RejectedException {
     requireLevel(snapshot);
     String stack = request.getStack();
-    if (StoredDeploys.find(snapshot, stack).isEmpty()) {
+    Optional<Deployment> deploy = DeployHistory.find(snapshot, stack, request.getId());
+    if (deploy.isEmpty()) {
       throw new RejectedException(
           Refuse.missing(
-              "stack %s has no deploy: the stack was removed, or was not deployed with 'swarm stack deploy'"
-                  .formatted(stack)));
+              StoredDeploys.find(snapshot, stack).isEmpty()
+                  ? "stack %s has no deploy: the stack was removed, or was not deployed with 'swarm stack deploy'"
+                      .formatted(stack)
+                  : "the outcome of this deploy is no longer stored: run 'swarm stack status %s' for the newest deploy"
+                      .formatted(stack)));
     }
-    return DeployReport.of(current(snapshot, stack, request.getId()), trial(snapshot, stack, now));
-  }
-
-  /** Makes a request that takes over a stack, such as a rollback, supersede its running deploy. */
-  public static <R> Decision<R> superseding(String stack, Decision<R> request) {
-    return andThen(
-        request,
-        draft ->
-            StoredDeploys.find(draft, stack)
-                .filter(DeployReport::isActive)
-                .map(
-                    deploy ->
-                        deploy.toBuilder()
-                            .clearPending()
-                            .setState(Deployment.State.SUPERSEDED)
-                            .build())
-                .map(ended -> StoredDeploys.replace(draft, stack, Optional.of(ended))));
-  }
-
-  /** Makes a request that removes a stack's history also remove its deploy. */
-  public static <R> Decision<R> forgetting(String stack, Decision<R> request) {
-    return andThen(
-        request,
-        draft ->
-            StoredDeploys.find(draft, stack)
-                .map(_ -> StoredDeploys.replace(draft, stack, Optional.empty())));
-  }
-
-  private static <R> Decision<R> andThen(
-      Decision<R> request, Function<Snapshot, Optional<List<Change>>> more) {
-    return (draft, context) -> {
-      Verdict<R> verdict = request.decide(draft, context);
-      return verdict instanceof Verdict.Accepted<R> accepted
-          ? Verdict.accept(
-              Stream.concat(
-                      accepted.changes().stream(), more.apply(draft).orElse(List.of()).stream())
-                  .toList(),
-              accepted.reply())
-          : verdict;
-    };
+    return DeployReport.of(deploy.get(), trial(snapshot, stack, now));
   }
 }

@@ -27,6 +27,11 @@ public final class DeployReport {
     return deploy.getState() == State.RUNNING || deploy.getState() == State.ROLLING_BACK;
   }
 
+  /** Whether the deploy only waits for a rollback that a user requested. */
+  public static boolean isRollback(Deployment deploy) {
+    return deploy.getDoneCount() > 0 && deploy.getDone(0).getKind() == Kind.RESTORE;
+  }
+
   public static DeployStatus of(Deployment deploy, StackCluster cluster) {
     return of(deploy, progress(awaited(deploy), cluster));
   }

@@ -1,5 +1,6 @@
 package dev.swarm.core.deploy;
 
+import com.google.protobuf.Duration;
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Rejection.RejectedException;
@@ -54,11 +55,7 @@ public final class DeployRequests {
     require(
         ID.matcher(request.getId()).matches(),
         "the ID of a deploy must have at most 64 letters, digits and dashes");
-    require(
-        Durations.isValid(request.getTimeout())
-            && request.getTimeout().getSeconds() >= 0
-            && request.getTimeout().getNanos() >= 0,
-        "the timeout of a deploy must not be negative");
+    checkTimeout(request.getTimeout());
     DeployRequest.Builder labelled = request.toBuilder();
     StackSpec.Builder spec = labelled.getSpecBuilder();
     spec.getNetworksBuilderList()
@@ -82,6 +79,12 @@ public final class DeployRequests {
           .putLabels(StackNamespace.IMAGE_LABEL, image);
     }
     return labelled.build();
+  }
+
+  static void checkTimeout(Duration timeout) throws RejectedException {
+    require(
+        Durations.isValid(timeout) && timeout.getSeconds() >= 0 && timeout.getNanos() >= 0,
+        "the timeout must not be negative");
   }
 
   private static void require(boolean condition, String message) throws RejectedException {

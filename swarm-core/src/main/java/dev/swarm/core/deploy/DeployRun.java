@@ -1,6 +1,5 @@
 package dev.swarm.core.deploy;
 
-import dev.swarm.core.model.Service;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.progress.Progresses;
 import dev.swarm.core.spec.Durations;
@@ -18,9 +17,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -35,6 +32,7 @@ public final class DeployRun {
   private final Deployment.Builder deploy;
   private final StackCluster cluster;
   private final StepRunner runner;
+  private final ConcurrentChanges others;
   private final Instant now;
   private List<ServiceProgress> awaited = List.of();
   private Instant wakeAt = Instant.MAX;
@@ -47,6 +45,7 @@ public final class DeployRun {
     this.deploy = deploy.toBuilder();
     this.cluster = cluster;
     this.runner = new StepRunner(cluster, this.deploy, parts);
+    this.others = new ConcurrentChanges(cluster, this.deploy);
     this.now = now;
   }
 
@@ -80,6 +79,7 @@ public final class DeployRun {
       String stack, RollBackStackResponse rollback, Duration timeout) {
     return Deployment.newBuilder()
         .setStack(stack)
+        .setId(rollback.getDeployId())
         .setTimeout(Durations.toWire(timeout))
         .addAllDone(DeploySteps.ofRollback(rollback))
         .addAllWarnings(rollback.getWarningsList())
@@ -102,6 +102,7 @@ public final class DeployRun {
       return false;
     }
     try {
+      others.requireUntouched(next);
       runner.run(next);
       deploy.removePending(0);
       // No task has reacted yet, so the last wait starts with the next run.
@@ -190,6 +191,10 @@ public final class DeployRun {
             service ->
                 deploy.addFailures(
                     service.toBuilder().clearReplicas().clearObstacles().clearWarnings()));
+    if (mayRollBack() && others.hasNewerRevision()) {
+      deploy.clearPending().setState(State.SUPERSEDED);
+      return;
+    }
     List<String> left = pending(Kind.SERVICE).map(DeployStep::getName).limit(NAMES_MAX).toList();
     if (!left.isEmpty() && deploy.getPending(0).getKind() == Kind.WAIT) {
       deploy.addWarnings("Not deployed, because a dependency failed: " + String.join(", ", left));
@@ -215,30 +220,14 @@ public final class DeployRun {
                   + " remove it with 'swarm stack rm %1$s'.")
               .formatted(deploy.getStack()));
     }
-    return changedByAnotherClient()
+    return others
+        .changedService()
         .map(
             service ->
                 ("Stack %1$s was not rolled back, because another client changed service %2$s"
                         + " during the deploy. To undo both changes, run 'swarm stack rollback %1$s"
                         + " %3$d'.")
                     .formatted(deploy.getStack(), service, deploy.getBaseline()));
-  }
-
-  /** Finds a service that was added, removed or given new tasks by something but this deploy. */
-  private Optional<String> changedByAnotherClient() {
-    Map<String, Long> submitted = new TreeMap<>();
-    deploy.getDoneList().stream()
-        .filter(step -> step.getKind() == Kind.SERVICE || step.getKind() == Kind.RELEASE_PORTS)
-        .forEach(step -> submitted.put(step.getName(), step.getSpecVersion()));
-    for (Service service : cluster.services()) {
-      Long own = submitted.remove(service.name());
-      boolean changed = service.specVersion() > (own == null ? deploy.getStartVersion() : own);
-      // An automatic rollback of the service discards its previous spec.
-      if (changed && (own == null || service.previous().isPresent())) {
-        return Optional.of(service.name());
-      }
-    }
-    return submitted.keySet().stream().findFirst();
   }
 
   private void beginRollback(List<ServiceProgress> failures) {

@@ -7,19 +7,21 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.swarm.core.control.revision.StackRevisionControl;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
-import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Rejection.RejectedException;
-import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
 import dev.swarm.v1.DeployRequest;
 import dev.swarm.v1.Deployment.State;
 import dev.swarm.v1.GetDeployRequest;
+import dev.swarm.v1.RecordRevisionRequest;
+import dev.swarm.v1.RollBackStackRequest;
 import dev.swarm.v1.ServiceProgressRequest.Goal;
+import dev.swarm.v1.StackRevision;
 import docker.swarmkit.v1.ServiceSpec;
 import java.util.List;
 import java.util.Set;
@@ -59,9 +61,19 @@ class DeployControlTest {
           Rejection.Kind.UNIMPLEMENTED,
           assertThrows(RejectedException.class, call).rejection().kind());
     }
-    Decision<Boolean> nothing = (_, _) -> Verdict.accept(List.of(), _ -> true);
+    stack.cluster.accept(StackTakeovers.supersede(STACK));
+    stack.cluster.service(
+        WEB.toBuilder()
+            .setAnnotations(WEB.getAnnotations().toBuilder().putLabels(StackNamespace.LABEL, STACK))
+            .build());
     stack.cluster.accept(
-        DeployControl.forgetting(STACK, DeployControl.superseding(STACK, nothing)));
+        StackRevisionControl.record(
+            RecordRevisionRequest.newBuilder()
+                .setStack(STACK)
+                .setCause(StackRevision.Cause.DEPLOY)
+                .build()));
+    var rollback = RollBackStackRequest.newBuilder().setStack(STACK).setNumber(1).build();
+    assertEquals("", stack.cluster.accept(StackTakeovers.rollBack(rollback)).getDeployId());
     assertTrue(stack.snapshot().table(StoredKinds.DEPLOYS).isEmpty());
   }
 

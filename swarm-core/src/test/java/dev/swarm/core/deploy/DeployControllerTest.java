@@ -5,23 +5,33 @@ import static dev.swarm.core.stage.ServiceSpecFixtures.*;
 import static org.junit.jupiter.api.Assertions.*;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.swarm.core.control.revision.StackRevisionControl;
+import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.plan.Plan;
+import dev.swarm.core.plan.Rejection;
+import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.v1.DeployRequest;
+import dev.swarm.v1.DeployStatus;
 import dev.swarm.v1.DeployStep;
+import dev.swarm.v1.Deployment;
 import dev.swarm.v1.Deployment.State;
+import dev.swarm.v1.GetDeployRequest;
+import dev.swarm.v1.Progress;
 import dev.swarm.v1.RemoveRevisionsRequest;
 import dev.swarm.v1.RollBackStackRequest;
+import dev.swarm.v1.RollBackStackResponse;
 import dev.swarm.v1.ServiceProgressRequest.Goal;
+import dev.swarm.v1.StackRevision;
 import docker.swarmkit.v1.ServiceSpec;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -66,16 +76,50 @@ class DeployControllerTest {
   }
 
   @Test
-  void stackRollbackSupersedesTheRunningDeploy() {
+  void stackRollbackSupersedesTheRunningDeployAndSurvivesAnElection() {
     stack.deploy(stack.request(WEB));
-    stack.start(withWebAfterDb(stack.guarded(image(DB, STUCK)), Goal.RUNNING));
-    stack.cluster.accept(
-        DeployControl.superseding(
-            STACK,
-            StackRevisionControl.rollBack(
-                RollBackStackRequest.newBuilder().setStack(STACK).build())));
-    stack.finish(State.SUPERSEDED);
+    DeployRequest.Builder older = stack.guarded(image(WEB, STUCK), DB);
+    stack.start(older);
+    stack.run(Duration.ofSeconds(5));
+
+    String id = rollBack(1, Duration.ZERO).getDeployId();
+
+    assertEquals(Progress.State.WAITING, stack.status(id).getProgress().getState());
+    stack.cluster.failOver();
+    stack.finish(State.SUCCEEDED);
+    stack.run(TIMEOUT.multipliedBy(2));
     assertEquals(Map.of("web", "one"), stack.images());
+    assertEquals(State.SUPERSEDED, stack.status(older.getId()).getDeployment().getState());
+    assertEquals(StackRevision.Status.SUCCEEDED, newestRevision().getStatus());
+  }
+
+  @Test
+  void stackRollbackSaysWhatItWaitsForAndFailsAfterItsTimeout() {
+    stack.start(stack.request(image(WEB, STUCK)));
+    stack.deploy(stack.request(WEB));
+
+    String id = rollBack(1, TIMEOUT).getDeployId();
+    stack.run(Duration.ofSeconds(10));
+
+    assertEquals(
+        "service web: task web.1 on node n1: starting",
+        stack.status(id).getProgress().getMessage());
+    stack.finish(State.FAILED);
+    assertEquals(StackRevision.Status.FAILED, newestRevision().getStatus());
+  }
+
+  private RollBackStackResponse rollBack(long revision, Duration timeout) {
+    return stack.cluster.accept(
+        StackTakeovers.rollBack(
+            RollBackStackRequest.newBuilder()
+                .setStack(STACK)
+                .setNumber(revision)
+                .setTimeout(Durations.toWire(timeout))
+                .build()));
+  }
+
+  private StackRevision newestRevision() {
+    return stack.snapshot().stackRevisions().getOrDefault(STACK, List.of()).getLast();
   }
 
   @Test
@@ -154,6 +198,98 @@ class DeployControllerTest {
   }
 
   @Test
+  void pendingStepDoesNotOverwriteTheUpdateOfAnotherClient() {
+    stack.deploy(stack.request(WEB));
+    stack.start(withWebAfterDb(stack.guarded(DB), Goal.CONVERGED));
+
+    stack.update("web", image(stack.service("web").spec(), "three"));
+
+    stack.finish(State.FAILED);
+    assertEquals(Map.of("web", "three", "db", "one"), stack.images());
+    assertTrue(stack.status("").getProgress().getMessage().contains("another client changed it"));
+  }
+
+  @Test
+  void serviceThatAnotherClientRemovedIsNotRestored() {
+    stack.deploy(stack.request(WEB, DB));
+    stack.start(stack.guarded(image(WEB, STUCK)));
+
+    stack.cluster.apply(new Change.RemoveService(stack.service("db").id()));
+
+    stack.finish(State.FAILED);
+    assertEquals(Map.of("web", STUCK), stack.images());
+  }
+
+  @Test
+  void serviceThatAnotherClientCreatedAgainPreventsTheRollback() {
+    stack.deploy(stack.request(WEB));
+    stack.start(stack.guarded(image(WEB, STUCK)));
+    Service old = stack.service("web");
+
+    stack.cluster.apply(new Change.RemoveService(old.id()));
+    stack.cluster.service(image(old.spec(), "three"));
+
+    stack.finish(State.FAILED);
+    assertEquals(Map.of("web", "three"), stack.images());
+  }
+
+  @Test
+  void scalingByAnotherClientDoesNotPreventTheRollback() {
+    stack.deploy(stack.request(WEB));
+    stack.start(stack.guarded(image(WEB, STUCK)));
+
+    stack.update("web", replicas(stack.service("web").spec(), 2));
+
+    stack.finish(State.ROLLED_BACK);
+  }
+
+  @Test
+  void deployThatAClientRunsIsSupersededByANewerRevision() {
+    stack.deploy(stack.request(WEB));
+    stack.start(stack.guarded(image(WEB, STUCK)));
+    Deployment inClient = stack.stored().toBuilder().clearStartVersion().build();
+    stack.deploy(stack.request(DB));
+
+    Instant late = stack.cluster.now().plus(TIMEOUT);
+    var cluster =
+        new StagedCluster(STACK, stack.snapshot(), StoredDeploys.trial(stack.snapshot(), late));
+    DeployStatus end = DeployRun.advance(inClient, cluster, _ -> Optional.empty(), late).status();
+
+    assertEquals(State.SUPERSEDED, end.getDeployment().getState());
+    assertEquals(List.of(), cluster.changes());
+  }
+
+  @Test
+  void earlierDeploysKeepTheirOutcomes() {
+    DeployRequest.Builder good = stack.request(WEB);
+    stack.deploy(good);
+    DeployRequest.Builder bad = stack.guarded(image(WEB, STUCK));
+    stack.start(bad);
+    stack.finish(State.ROLLED_BACK);
+    Progress failure = stack.status("").getProgress();
+
+    stack.start(stack.request(DB));
+
+    assertEquals(Progress.State.DONE, stack.status(good.getId()).getProgress().getState());
+    assertEquals(State.SUCCEEDED, stack.start(good).getStatus().getDeployment().getState());
+    assertEquals(State.ROLLED_BACK, stack.status(bad.getId()).getDeployment().getState());
+    assertEquals(failure, stack.status(bad.getId()).getProgress());
+  }
+
+  @Test
+  void outcomeThatIsNoLongerStoredIsNotGuessed() {
+    stack.deploy(stack.request(WEB));
+    var request = GetDeployRequest.newBuilder().setStack(STACK).setId("forgotten").build();
+
+    RejectedException error =
+        assertThrows(
+            RejectedException.class,
+            () -> DeployControl.status(stack.snapshot(), request, stack.cluster.now()));
+
+    assertEquals(Rejection.Kind.NOT_FOUND, error.rejection().kind());
+  }
+
+  @Test
   void stepThatSharesARaftEntryWithOtherChangesGetsThatEntrysVersion() {
     stack.start(withWebAfterDb(stack.request(DB), Goal.RUNNING));
     stack.cluster.service(spec("outside", "one"));
@@ -190,10 +326,7 @@ class DeployControllerTest {
   void stackRmForgetsTheRunningDeployAndItsParts() {
     stack.start(withWebAfterDb(stack.guarded(DB), Goal.RUNNING));
     stack.cluster.accept(
-        DeployControl.forgetting(
-            STACK,
-            StackRevisionControl.remove(
-                RemoveRevisionsRequest.newBuilder().setStack(STACK).build())));
+        StackTakeovers.forget(RemoveRevisionsRequest.newBuilder().setStack(STACK).build()));
     assertEquals(0, stack.parts());
     stack.run(TIMEOUT);
     assertEquals(Set.of("db"), stack.images().keySet());

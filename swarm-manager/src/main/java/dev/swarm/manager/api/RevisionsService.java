@@ -3,7 +3,7 @@ package dev.swarm.manager.api;
 import dev.swarm.core.control.NameRules;
 import dev.swarm.core.control.revision.DataVersionControl;
 import dev.swarm.core.control.revision.StackRevisionControl;
-import dev.swarm.core.deploy.DeployControl;
+import dev.swarm.core.deploy.StackTakeovers;
 import dev.swarm.core.plan.Requests;
 import dev.swarm.manager.tls.Caller;
 import dev.swarm.v1.ApplyDataRequest;
@@ -21,7 +21,10 @@ import dev.swarm.v1.RollBackStackRequest;
 import dev.swarm.v1.RollBackStackResponse;
 import dev.swarm.v1.RotateDataRequest;
 import dev.swarm.v1.RotateDataResponse;
+import dev.swarm.v1.StackRevision;
 import io.grpc.stub.StreamObserver;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -75,7 +78,14 @@ public final class RevisionsService extends RevisionsGrpc.RevisionsImplBase {
   @Override
   public void recordRevision(
       RecordRevisionRequest request, StreamObserver<RecordRevisionResponse> observer) {
-    Replies.submit(requests, StackRevisionControl.record(request), observer);
+    // A separate request, because a rejected one changes nothing and the client deploys anyway.
+    CompletionStage<Boolean> superseded =
+        request.getCause() == StackRevision.Cause.BASELINE
+            ? requests.submit(StackTakeovers.supersede(request.getStack()))
+            : CompletableFuture.completedStage(true);
+    Replies.answer(
+        superseded.thenCompose(_ -> requests.submit(StackRevisionControl.record(request))),
+        observer);
   }
 
   @Override
@@ -93,18 +103,12 @@ public final class RevisionsService extends RevisionsGrpc.RevisionsImplBase {
   @Override
   public void removeRevisions(
       RemoveRevisionsRequest request, StreamObserver<RemoveRevisionsResponse> observer) {
-    Replies.submit(
-        requests,
-        DeployControl.forgetting(request.getStack(), StackRevisionControl.remove(request)),
-        observer);
+    Replies.submit(requests, StackTakeovers.forget(request), observer);
   }
 
   @Override
   public void rollBackStack(
       RollBackStackRequest request, StreamObserver<RollBackStackResponse> observer) {
-    Replies.submit(
-        requests,
-        DeployControl.superseding(request.getStack(), StackRevisionControl.rollBack(request)),
-        observer);
+    Replies.submit(requests, StackTakeovers.rollBack(request), observer);
   }
 }

@@ -31,7 +31,9 @@ public final class Stacks {
    * The result of a rollback.
    *
    * @param restored the revision that was restored
-   * @param recorded the revision that describes the result, to pass to {@link Stacks#finish}
+   * @param recorded the revision that describes the result. From feature level 7, the managers
+   *     store its outcome and {@link Stacks#latestDeploy} follows it; otherwise pass it to {@link
+   *     Stacks#finish}.
    * @param rollouts the restored services
    * @param warnings what was not restored, such as jobs and rotated secrets
    */
@@ -100,7 +102,7 @@ public final class Stacks {
   }
 
   /**
-   * Returns a handle for the stack's newest deploy, which may have ended.
+   * Returns a handle for the stack's newest deploy or rollback, which may have ended.
    *
    * @throws NotFoundException if the stack has no deploy
    */

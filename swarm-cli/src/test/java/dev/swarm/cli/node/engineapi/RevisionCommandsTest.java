@@ -9,6 +9,7 @@ import dev.swarm.cli.client.command.CommandDispatcher;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.http.Json;
 import dev.swarm.cli.terminal.Sleeper;
+import dev.swarm.core.deploy.DeployRequests;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -19,6 +20,8 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -146,6 +149,37 @@ class RevisionCommandsTest {
   }
 
   @Test
+  void statusFollowsADetachedRollback() {
+    deploy("one");
+    deploy("two");
+
+    ok("stack rollback -d app");
+
+    String status = ok("stack status -q app");
+    assertTrue(status.startsWith("Rolling back stack app to revision 1\n"), status);
+    assertTrue(status.endsWith("Rollback of stack app: succeeded\n"), status);
+    assertEquals("Succeeded\n".repeat(3), ok("stack history app --format {{.Status}}"));
+  }
+
+  @Test
+  void stackTooLargeForTheManagersSupersedesTheRunningDeploy() {
+    String file = "services: {a: {image: a, deploy: {placement: {constraints: [node.id==x]}}}}\n";
+    String deploy = "stack deploy -d --resolve-image never -c - app";
+    ok(file, deploy);
+    assertTrue(ok("stack status -d app").startsWith("Deploy of stack app: running\n"));
+
+    // The first service is rejected, which spares the test the other requests.
+    String services =
+        IntStream.rangeClosed(1, DeployRequests.OBJECTS_MAX)
+            .mapToObj("  b%d: {image: b}\n"::formatted)
+            .collect(Collectors.joining());
+    Outcome large = run("services:\n  a: {image: a, deploy: {mode: global}}\n" + services, deploy);
+
+    assertTrue(large.err().contains("mode change"), large::toString);
+    assertTrue(run("", "stack status -d app").out().startsWith("Deploy of stack app: superseded"));
+  }
+
+  @Test
   void historyAsJsonHasNoEnvironmentValues() throws IOException {
     deploy("one");
 
@@ -182,10 +216,12 @@ class RevisionCommandsTest {
   }
 
   @Test
-  void invalidOperandsAreRejected() {
+  void invalidOperandsAreRejected() throws IOException {
     deploy("one");
 
     assertTrue(run("", "stack rollback app 0").err().contains("invalid revision \"0\""));
+    assertEquals(
+        400, client.post("/stacks/app/rollback", "{\"Revision\":1,\"Timeout\":-1}").status());
     assertTrue(run("", "stack rollback app 7").err().contains("no revision 7"));
     assertTrue(run("", "stack rollback app").err().contains("no earlier revision"));
     assertTrue(run("x", "secret rotate nope -").err().contains("secret nope not found"));

@@ -40,6 +40,7 @@ import dev.swarm.v1.StackRevision;
 import docker.swarmkit.v1.Endpoint;
 import docker.swarmkit.v1.NetworkSpec;
 import docker.swarmkit.v1.ServiceSpec;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -58,6 +59,7 @@ class RemoteStackCluster implements StackCluster {
   final StackRequests requests;
   private final StackResourceFetcher fetcher;
   private final ObjectNameCache names;
+  private final DaemonPoller poller;
   private final ServiceProgressReader progress;
   private final Set<String> warned;
 
@@ -74,7 +76,8 @@ class RemoteStackCluster implements StackCluster {
     this.requests = new StackRequests(context, stack);
     this.fetcher = new StackResourceFetcher(context, new StackNamespace(stack));
     this.names = new ObjectNameCache(context, true);
-    this.progress = new ServiceProgressReader(context, new DaemonPoller(context, "services"));
+    this.poller = new DaemonPoller(context, "services");
+    this.progress = new ServiceProgressReader(context, poller);
     this.warned = warned;
   }
 
@@ -160,8 +163,7 @@ class RemoteStackCluster implements StackCluster {
   public List<RevisionSummary> history() {
     return RevisionJsonMappings.SUMMARY.readResponses(
         RevisionSummary.class,
-        unchecked(() -> ifFound(() -> context.api().get(requests.revisions())))
-            .orElseGet(Json::array));
+        unchecked(() -> ifFound(() -> poller.get(requests.revisions()))).orElseGet(Json::array));
   }
 
   @Override
@@ -262,7 +264,7 @@ class RemoteStackCluster implements StackCluster {
 
   @Override
   public RollBackStackResponse rollBack(long revision) throws RejectedException {
-    return orRejected(() -> requests.rollBack(revision, false));
+    return orRejected(() -> requests.rollBack(revision, false, Duration.ZERO));
   }
 
   @Override

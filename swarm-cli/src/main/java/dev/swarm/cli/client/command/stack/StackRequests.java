@@ -13,12 +13,14 @@ import dev.swarm.core.deploy.DeployRequests;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.port.Reason;
+import dev.swarm.core.spec.Durations;
 import dev.swarm.v1.DeployRequest;
 import dev.swarm.v1.DeployStatus;
 import dev.swarm.v1.RollBackStackRequest;
 import dev.swarm.v1.RollBackStackResponse;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.Optional;
 
 /** Sends a stack's requests to the daemon, and converts its errors for the code in swarm-core. */
@@ -67,9 +69,14 @@ record StackRequests(CommandContext context, String stack) {
         DeployStatus.class, poller.get(RequestTarget.of("stacks", stack, "deploy").with("id", id)));
   }
 
-  RollBackStackResponse rollBack(long revision, boolean rerunJobs) throws IOException {
+  RollBackStackResponse rollBack(long revision, boolean rerunJobs, Duration timeout)
+      throws IOException {
     var request =
-        RollBackStackRequest.newBuilder().setNumber(revision).setRerunJobs(rerunJobs).build();
+        RollBackStackRequest.newBuilder()
+            .setNumber(revision)
+            .setRerunJobs(rerunJobs)
+            .setTimeout(Durations.toWire(timeout))
+            .build();
     JsonNode reply =
         context
             .api()

@@ -7,6 +7,8 @@ import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.core.deploy.DeployRun;
 import dev.swarm.core.deploy.StackNamespace;
+import dev.swarm.v1.DeployStatus;
+import dev.swarm.v1.Deployment;
 import dev.swarm.v1.RollBackStackResponse;
 import java.io.IOException;
 import java.time.Duration;
@@ -40,12 +42,15 @@ public final class StackRollbackCommand {
     Duration timeout = StackDeployRequest.timeout(parsedFlags);
     RollBackStackResponse rollback =
         new StackRequests(commandContext, stack.name())
-            .rollBack(revision.orElse(0), parsedFlags.on("rerun-jobs"));
-    return new DeployWatcher(commandContext, parsedFlags)
-        .run(
-            DeployRun.awaiting(stack.name(), rollback, timeout),
-            RemoteStackCluster.of(commandContext, stack.name()),
-            _ -> Optional.empty());
+            .rollBack(revision.orElse(0), parsedFlags.on("rerun-jobs"), timeout);
+    Deployment deploy = DeployRun.awaiting(stack.name(), rollback, timeout);
+    DeployWatcher watcher = new DeployWatcher(commandContext, parsedFlags);
+    // Managers below feature level 7 store no deploy, so this client runs it.
+    return deploy.getId().isEmpty()
+        ? watcher.run(
+            deploy, RemoteStackCluster.of(commandContext, stack.name()), _ -> Optional.empty())
+        : watcher.follow(
+            DeployStatus.newBuilder().setDeployment(deploy).setSubmitted(true).build());
   }
 
   /** Parses the optional second operand. */

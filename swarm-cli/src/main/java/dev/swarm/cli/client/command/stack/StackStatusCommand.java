@@ -7,6 +7,7 @@ import dev.swarm.cli.http.DaemonErrorException;
 import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.json.DeployJsonMappings;
 import dev.swarm.cli.terminal.Flag;
+import dev.swarm.core.deploy.DeployReport;
 import dev.swarm.core.text.Printable;
 import dev.swarm.v1.DeployStatus;
 import dev.swarm.v1.Progress;
@@ -36,21 +37,24 @@ public final class StackStatusCommand {
     String stack = StackResourceFetcher.named(operands.getFirst()).name();
     DeployStatus status = latest(context, stack);
     Progress progress = status.getProgress();
+    String title =
+        (DeployReport.isRollback(status.getDeployment()) ? "Rollback" : "Deploy")
+            + " of stack "
+            + stack
+            + ": ";
     if (flags.on("detach")) {
       String state =
           status.getDeployment().getState().name().toLowerCase(Locale.ROOT).replace('_', ' ');
       context.line(
           Printable.lines(
-              "Deploy of stack "
-                  + stack
-                  + ": "
+              title
                   + state
                   + (progress.getMessage().isEmpty() ? "" : "\n" + progress.getMessage())));
       return progress.getState() == Progress.State.FAILED ? 1 : 0;
     }
     int code = new DeployWatcher(context, flags).follow(status);
     if (code == 0) {
-      context.line("Deploy of stack " + stack + ": succeeded");
+      context.line(title + "succeeded");
     }
     return code;
   }
