@@ -75,6 +75,8 @@ public final class ApiViews {
     public record Pool(String subnet) {}
   }
 
+  public record Numbered(long revision) {}
+
   public record Health(String status) {}
 
   public record Verdict(boolean fits) {}

@@ -13,6 +13,7 @@ import dev.swarm.cli.client.command.service.ApiObjectIdResolver;
 import dev.swarm.cli.client.command.service.ServiceProgressReader;
 import dev.swarm.cli.http.Json;
 import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.json.ApiViews.Named;
 import dev.swarm.cli.json.NetworkJsonMappings;
 import dev.swarm.cli.json.NodeJsonMappings;
 import dev.swarm.cli.json.RevisionJsonMappings;
@@ -87,7 +88,7 @@ class RemoteStackCluster implements StackCluster {
 
   @Override
   public int featureLevel() {
-    return unchecked(context::swarm).path("FeatureLevel").asInt();
+    return unchecked(context::featureLevel);
   }
 
   @Override
@@ -127,7 +128,7 @@ class RemoteStackCluster implements StackCluster {
   public boolean hasNetwork(String name) {
     for (JsonNode network : unchecked(() -> fetcher.all("networks"))) {
       if (StackRmCommand.name(network).equals(name)) {
-        networkIds.put(name, network.path("Id").asText());
+        networkIds.put(name, Named.of(network).id());
         return true;
       }
     }
@@ -178,7 +179,7 @@ class RemoteStackCluster implements StackCluster {
             RequestTarget.of("networks", "create"),
             NetworkJsonMappings.CREATE.write(spec).put("CheckDuplicate", true),
             Map.of());
-    networkIds.put(spec.getAnnotations().getName(), created.path("Id").asText());
+    networkIds.put(spec.getAnnotations().getName(), Named.of(created).id());
   }
 
   @Override
@@ -194,7 +195,7 @@ class RemoteStackCluster implements StackCluster {
             ServiceJsonMappings.SERVICE_SPEC.write(spec),
             credentials(spec));
     return Service.create(
-        new ServiceId(created.path("ID").asText()), spec, Endpoint.getDefaultInstance(), 0);
+        new ServiceId(Named.of(created).id()), spec, Endpoint.getDefaultInstance(), 0);
   }
 
   @Override

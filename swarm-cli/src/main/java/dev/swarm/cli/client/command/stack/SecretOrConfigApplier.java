@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.secret.SecretOrConfigKind;
 import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.json.ApiViews.Named;
 import dev.swarm.cli.json.RevisionJsonMappings;
 import dev.swarm.cli.json.SecretAndConfigJsonMappings;
 import dev.swarm.v1.ApplyDataRequest;
@@ -50,9 +51,7 @@ record SecretOrConfigApplier(CommandContext context, ApplyDataRequest request) {
       return result
           .setAction(Action.CREATED)
           .setId(
-              request.getDryRun()
-                  ? ""
-                  : context.api().post(kind.creation(), spec).path("ID").asText());
+              request.getDryRun() ? "" : Named.of(context.api().post(kind.creation(), spec)).id());
     }
     Config old = SecretAndConfigJsonMappings.CONFIG.readResponse(Config.class, found.get());
     if (!request.getDryRun()) {

@@ -5,6 +5,8 @@ import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.render.StackHistoryFormatter;
+import dev.swarm.cli.json.ApiViews.Numbered;
+import dev.swarm.cli.json.RecordJson;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.core.deploy.StackNamespace;
 import java.io.IOException;
@@ -52,7 +54,7 @@ public final class StackHistoryCommand {
       return 0;
     }
     for (JsonNode revision : revisions) {
-      if (revision.path("Revision").asLong() == wanted.getAsLong()) {
+      if (RecordJson.readResponse(Numbered.class, revision).revision() == wanted.getAsLong()) {
         commandContext.print(StackHistoryFormatter.services(revision, format));
         return 0;
       }

@@ -8,6 +8,7 @@ import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.render.StackTableFormatter;
 import dev.swarm.cli.http.Json;
 import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.json.ApiViews.Named;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.core.deploy.StackNamespace;
 import java.io.IOException;
@@ -40,7 +41,7 @@ public final class StackLsCommand {
         commandContext.api().get(CommandContext.filtered(RequestTarget.of("services"), filters));
     Map<String, Integer> stacks = new TreeMap<>();
     for (JsonNode service : services) {
-      String name = service.path("Spec").path("Labels").path(StackNamespace.LABEL).asText();
+      String name = Named.of(service).spec().labels().getOrDefault(StackNamespace.LABEL, "");
       stacks.merge(name, 1, Integer::sum);
     }
     commandContext.print(StackTableFormatter.render(stacks, parsedFlags.text("format")));

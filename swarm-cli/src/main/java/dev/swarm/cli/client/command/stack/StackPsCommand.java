@@ -6,6 +6,9 @@ import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.task.TaskListPrinter;
 import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.json.ApiViews.Named;
+import dev.swarm.cli.json.ApiViews.TaskView;
+import dev.swarm.cli.json.RecordJson;
 import dev.swarm.core.deploy.StackNamespace;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -38,13 +41,13 @@ public final class StackPsCommand {
     Set<String> services = new TreeSet<>();
     for (JsonNode service :
         new StackResourceFetcher(commandContext, stackNamespace).all("services")) {
-      services.add(service.path("ID").asText());
+      services.add(Named.of(service).id());
     }
     // Skip the tasks of removed services: they remain for a while, and their names cannot be
     // resolved.
     List<JsonNode> tasks = new ArrayList<>();
     for (JsonNode task : commandContext.api().get(requestTarget)) {
-      if (services.contains(task.path("ServiceID").asText())) {
+      if (services.contains(RecordJson.readResponse(TaskView.class, task).serviceId())) {
         tasks.add(task);
       }
     }

@@ -43,7 +43,7 @@ record StackRequests(CommandContext context, String stack) {
       if (!e.isUnsupported()) {
         throw e;
       }
-      if (!context.info().path("Swarm").path("ControlAvailable").asBoolean()) {
+      if (!context.localNode().controlAvailable()) {
         throw new IOException(
             "this node is not a swarm manager. Use \"swarm init\" or \"swarm join\" to connect this"
                 + " node to swarm and try again",

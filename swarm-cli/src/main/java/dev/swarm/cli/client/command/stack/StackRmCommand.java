@@ -8,6 +8,7 @@ import dev.swarm.cli.client.command.framework.DaemonPoller;
 import dev.swarm.cli.client.command.framework.ProgressDisplay;
 import dev.swarm.cli.http.DaemonErrorException;
 import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.json.ApiViews.Named;
 import dev.swarm.cli.json.TaskJsonMappings;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.core.deploy.StackNamespace;
@@ -102,8 +103,8 @@ public final class StackRmCommand {
   }
 
   static String name(JsonNode object) {
-    String name = object.path("Spec").path("Name").asText();
-    return name.isEmpty() ? object.path("Name").asText() : name;
+    Named named = Named.of(object);
+    return named.spec().name().isEmpty() ? named.name() : named.spec().name();
   }
 
   /**
@@ -116,7 +117,7 @@ public final class StackRmCommand {
     String noun = kind.substring(0, kind.length() - 1);
     boolean all = true;
     for (JsonNode object : objects) {
-      String id = object.path(kind.equals("networks") ? "Id" : "ID").asText();
+      String id = Named.of(object).id();
       commandContext.line("Removing " + noun + " " + name(object));
       try {
         commandContext.api().delete(RequestTarget.of(kind, id));
@@ -134,7 +135,7 @@ public final class StackRmCommand {
       CommandContext context, StackResourceFetcher selection, List<JsonNode> services)
       throws IOException {
     Set<String> removed =
-        services.stream().map(service -> service.path("ID").asText()).collect(Collectors.toSet());
+        services.stream().map(service -> Named.of(service).id()).collect(Collectors.toSet());
     DaemonPoller poller = new DaemonPoller(context, "tasks to stop");
     ProgressDisplay display = ProgressDisplay.of(context, false);
     var _ =
