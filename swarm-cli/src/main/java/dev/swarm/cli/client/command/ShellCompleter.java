@@ -1,8 +1,9 @@
 package dev.swarm.cli.client.command;
+import dev.swarm.v1.VolumeCopy;
+import dev.swarm.cli.json.VolumeJsonMappings;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.client.command.framework.Command;
-import dev.swarm.cli.client.model.VolumeCopy;
 import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.core.deploy.StackNamespace;
@@ -201,8 +202,8 @@ final class ShellCompleter {
 
   private Stream<String> volumeNames() {
     try {
-      return VolumeCopy.parseList(objectFetcher.get(RequestTarget.of("swarm", "volumes"))).stream()
-          .map(VolumeCopy::name)
+      return VolumeJsonMappings.readList(objectFetcher.get(RequestTarget.of("swarm", "volumes"))).getCopiesList().stream()
+          .map(VolumeCopy::getName)
           .distinct();
     } catch (IOException e) {
       return Stream.empty();
