@@ -153,7 +153,7 @@ public final class VolumeRule {
           .or(() -> inherited(task, source, replica).map(node -> new Home(source, node, true)))
           .ifPresent(homes::add);
     }
-    return homes;
+    return homes.isEmpty() ? VolumeReaders.homes(snapshot, task) : homes;
   }
 
   private Optional<Home> recorded(Task task, Mount mount, String source) {
