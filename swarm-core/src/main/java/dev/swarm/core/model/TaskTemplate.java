@@ -74,6 +74,16 @@ public record TaskTemplate(
         serviceId, specVersion, service, spec, endpoint, policy, iteration, runtimeSpec);
   }
 
+  /**
+   * Returns the slot number that engines and clients see. They count a job's completions from 0.
+   */
+  @PublicApi.Excluded
+  public int slotNumber(Slot slot) {
+    return slot instanceof Slot.Replica(int number)
+        ? number - (jobIteration.isPresent() ? 1 : 0)
+        : 0;
+  }
+
   /** Returns the desired state of a started task: COMPLETE for a job, otherwise RUNNING. */
   public TaskState goal() {
     return jobIteration.isPresent() ? TaskState.COMPLETE : TaskState.RUNNING;

@@ -6,7 +6,6 @@ import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
-import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskId;
 import dev.swarm.core.model.TaskState;
@@ -151,7 +150,7 @@ final class NetworkStateExtractor {
             .setServiceId(task.serviceId().value())
             .setServiceAnnotations(task.template().service())
             .setNodeId(task.node().value())
-            .setSlot(task.slot() instanceof Slot.Replica replica ? replica.number() : 0)
+            .setSlot(task.template().slotNumber(task.slot()))
             .setSpec(task.template().spec());
     told.getStatusBuilder().getContainerBuilder().setContainerId(task.status().run().containerId());
     return TaskDnsNames.of(told.build(), node.description());

@@ -52,7 +52,7 @@ public final class VolumeNames {
         Task.newBuilder()
             .setServiceId(template.serviceId().value())
             .setServiceAnnotations(template.service())
-            .setSlot(slot instanceof Slot.Replica(int number) ? number : 0)
+            .setSlot(template.slotNumber(slot))
             .setNodeId(node == null ? "{{.Node.ID}}" : node.id().value())
             .build();
     TaskContext context =

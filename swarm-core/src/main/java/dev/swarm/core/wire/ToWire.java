@@ -9,7 +9,6 @@ import dev.swarm.core.model.Network;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.Secret;
 import dev.swarm.core.model.Service;
-import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskStatus;
 import dev.swarm.core.spec.Durations;
@@ -231,11 +230,7 @@ public final class ToWire {
             .setDesiredState(state(task.desired()))
             .setEndpoint(task.template().endpoint());
     task.template().jobIteration().ifPresent(run -> wire.setJobIteration(version(run)));
-    if (task.slot() instanceof Slot.Replica replica) {
-      // Engines and clients count the completions of a job from 0.
-      wire.setSlot(
-          task.template().jobIteration().isPresent() ? replica.number() - 1 : replica.number());
-    }
+    wire.setSlot(task.template().slotNumber(task.slot()));
     for (Claim claim : task.claims()) {
       wire.addAssignedGenericResources(claim(claim));
     }
