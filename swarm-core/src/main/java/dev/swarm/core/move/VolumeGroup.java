@@ -59,6 +59,7 @@ final class VolumeGroup {
     for (int known = -1; known < volumes.size(); ) {
       known = volumes.size();
       volumes.stream().flatMap(this::writers).map(Replica::of).forEach(replicas::add);
+      volumes.stream().flatMap(this::users).forEach(replicas::add);
       written.stream().map(NodeVolume::name).filter(this::isNeeded).forEach(volumes::add);
     }
   }
@@ -73,6 +74,14 @@ final class VolumeGroup {
 
   private Stream<VolumeWriter> writers(String name) {
     return Volumes.writers(snapshot, NodeVolume.of(name, source)).stream();
+  }
+
+  /** Includes read-only mounts, which would stay on the old copy. A drain moves those itself. */
+  private Stream<Replica> users(String name) {
+    return Volumes.tasksUsing(snapshot, name, source).stream()
+        .filter(task -> task.isRunnable() && task.slot() instanceof Slot.Replica)
+        .filter(_ -> snapshot.nodes().find(source).filter(Node::isDrained).isEmpty())
+        .map(task -> new Replica(task.template().service().getName(), task.slot()));
   }
 
   private boolean isNeeded(String name) {

@@ -3,6 +3,7 @@ package dev.swarm.core.move;
 import static dev.swarm.core.stage.ServiceSpecFixtures.constraint;
 import static dev.swarm.core.stage.ServiceSpecFixtures.cpus;
 import static dev.swarm.core.stage.ServiceSpecFixtures.global;
+import static dev.swarm.core.stage.ServiceSpecFixtures.job;
 import static dev.swarm.core.stage.ServiceSpecFixtures.replicas;
 import static dev.swarm.core.stage.ServiceSpecFixtures.replicated;
 import static dev.swarm.core.stage.ServiceSpecFixtures.volume;
@@ -186,6 +187,49 @@ class VolumeMoveTest {
     assertEquals(List.of(target), runsOn(db));
     assertEquals(List.of(target), runsOn(archiver));
     assertEquals(List.of(source), runsOn(other));
+  }
+
+  private ServiceId readerOnTheSource(ServiceSpec spec) {
+    ServiceSpec.Builder reader = volume(spec, "data").toBuilder();
+    reader.getTaskBuilder().getContainerBuilder().getMountsBuilder(0).setReadonly(true);
+    cluster.availability(target, Availability.PAUSE);
+    ServiceId id = cluster.running(reader.build());
+    cluster.availability(target, Availability.ACTIVE);
+    return id;
+  }
+
+  @Test
+  void readOnlyTaskReturnsAfterAnExportAndFollowsAMove() {
+    ServiceId reader = readerOnTheSource(replicated("reader", 1));
+    node("idle");
+
+    VolumeOperation export = cluster.accept(data.freezeForExport("export"));
+    cluster.run();
+    assertEquals(List.of(), runsOn(reader));
+    perform(List.of(MoveSteps.of(export).fail("the export has ended")));
+    assertEquals(List.of(source), runsOn(reader));
+
+    perform(stepsOf(cluster.accept(data.move(target))));
+    assertEquals(List.of(target), runsOn(reader));
+  }
+
+  @Test
+  void moveIsRefusedIfAReadOnlyTaskWouldStayOnTheOldCopy() {
+    readerOnTheSource(constraint(replicated("reader", 1), "node.hostname==source"));
+
+    assertRefused(data.move(target), "task reader.1 cannot run on node target");
+  }
+
+  @Test
+  void volumesOfAJobAreRecordedUnderTheNamesThatTheEngineUses() {
+    cluster.availability(target, Availability.PAUSE);
+    cluster.job(volume(job("job", 2, 2), "part-{{.Task.Slot}}"));
+    cluster.run();
+
+    // A job counts from 0, and slot 0 resolves to the node's ID.
+    assertEquals(
+        List.of("data", "part-1", "part-" + source.value()),
+        Volumes.all(cluster.snapshot()).stream().map(NodeVolume::name).toList());
   }
 
   @Test
