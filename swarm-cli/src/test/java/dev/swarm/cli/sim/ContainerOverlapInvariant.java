@@ -52,7 +52,8 @@ final class ContainerOverlapInvariant implements InvariantChecker.Invariant {
 
   private static String writtenVolume(Task task) {
     StatefulSpecGenerator.Kind kind = StatefulSpecGenerator.Kind.of(task.getSpec());
-    if (kind == StatefulSpecGenerator.Kind.OWN_VOLUME) {
+    if (kind == StatefulSpecGenerator.Kind.OWN_VOLUME
+        || kind == StatefulSpecGenerator.Kind.TWO_VOLUMES) {
       return task.getServiceId() + "." + task.getSlot();
     }
     return kind.writes() ? kind.name() : "";

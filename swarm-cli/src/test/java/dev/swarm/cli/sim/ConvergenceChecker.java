@@ -8,6 +8,8 @@ import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
+import dev.swarm.core.model.VolumeOperation;
+import dev.swarm.core.move.VolumeOperations;
 import dev.swarm.core.network.NetworkView;
 import dev.swarm.core.network.ViewChange;
 import dev.swarm.core.placement.Neighbors;
@@ -83,6 +85,9 @@ final class ConvergenceChecker {
         return "task " + task.id() + " " + missing;
       }
     }
+    if (VolumeOperations.all(now).anyMatch(VolumeOperation::isTransferring)) {
+      return "a volume is still being moved or exported";
+    }
     return missingOnHosts(now);
   }
 
@@ -131,7 +136,7 @@ final class ConvergenceChecker {
       }
       for (Task task : wanted) {
         boolean heldByPause = paused && task.desired() == TaskState.READY && wanted.size() > 1;
-        if (task.state() != TaskState.RUNNING && !waits(now, service, task) && !heldByPause) {
+        if (task.state() != task.template().goal() && !waits(now, service, task) && !heldByPause) {
           return "task %s in slot %s is %s, wanted %s, and nothing keeps it"
               .formatted(task.id(), slot.getKey(), task.state(), task.desired());
         }
@@ -141,6 +146,9 @@ final class ConvergenceChecker {
         met++;
         metSlots.add(slot.getKey());
       }
+    }
+    if (service.mode().isJob()) {
+      return ""; // each of its tasks has ended, or waits for a reason
     }
     if (service.mode().isGlobal()) {
       for (Node node : now.nodes().values()) {
@@ -194,7 +202,7 @@ final class ConvergenceChecker {
   }
 
   private static boolean isWanted(Task task) {
-    return task.desired().number() <= TaskState.RUNNING.number() && !task.state().isTerminal();
+    return task.desired().number() <= TaskState.COMPLETE.number() && !task.state().isTerminal();
   }
 
   private static boolean isEligible(Service service, Node node) {
@@ -259,27 +267,29 @@ final class ConvergenceChecker {
   /** Whether the task must take the node if it fits, at the latest when its delay has ended. */
   private static boolean volumesAllow(Snapshot now, Service service, Task task, Node node) {
     VolumeRule rule = new VolumeRule(now);
-    for (VolumeRule.Home home : rule.homes(task)) {
-      Node holder = now.nodes().get(home.node());
-      if (home.node().equals(node.id())) {
-        return true;
-      }
-      if (holder == null
-          || !PlacementInvariant.meets(holder, service.spec().getTask().getPlacement())) {
-        continue;
-      }
-      if (holder.isDrained()) {
-        return holder.drain().filter(Drain::keepVolumes).isEmpty();
-      }
-      Cause cause = task.attempt().cause();
-      boolean endless =
-          StatefulSpecGenerator.rescheduleDelay(service.spec()).equals(StatefulSpecGenerator.NEVER)
-              || cause.equals(new Cause.Drained(holder.id()))
-              || cause.equals(new Cause.DrainDeadline(holder.id()))
-              || (isPaused(service) && task.status().err().contains("previous task"));
-      return !endless && !rule.hasOlderCopy(task, node);
-    }
-    return true;
+    return VolumeRule.hold(now, task, node).isEmpty()
+        && rule.homes(task).stream()
+            .filter(home -> !home.node().equals(node.id()))
+            .flatMap(home -> now.nodes().find(home.node()).stream())
+            .filter(
+                holder -> PlacementInvariant.meets(holder, service.spec().getTask().getPlacement()))
+            .allMatch(
+                holder ->
+                    holder.isDrained()
+                        ? holder.drain().filter(Drain::keepVolumes).isEmpty()
+                        : !waitsWithoutLimit(now, service, task, holder)
+                            && !rule.hasOlderCopy(task, node));
+  }
+
+  private static boolean waitsWithoutLimit(Snapshot now, Service service, Task task, Node holder) {
+    Cause cause = task.attempt().cause();
+    return StatefulSpecGenerator.rescheduleDelay(service.spec(), task)
+            .equals(StatefulSpecGenerator.NEVER)
+        || cause.equals(new Cause.Drained(holder.id()))
+        || cause.equals(new Cause.DrainDeadline(holder.id()))
+        || (isPaused(service) && task.status().err().contains("previous task"))
+        || task.status().err().contains("bring them together")
+        || VolumeRule.hold(now, task, holder).isPresent();
   }
 
   static boolean hasRoom(Snapshot now, Service service, Task waiting, Node node) {

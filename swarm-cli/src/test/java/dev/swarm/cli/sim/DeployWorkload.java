@@ -150,6 +150,9 @@ final class DeployWorkload {
     if (Networks.ingress(simulation.invariants().newest()).isPresent() && simRandom.oneIn(2)) {
       spec.getEndpointBuilder().addPortsBuilder().setTargetPort(80).setPublishedPort(port);
     }
-    return spec.build();
+    return simulation
+        .statefulSpecs()
+        .map(more -> more.deployed(spec.build()))
+        .orElseGet(spec::build);
   }
 }

@@ -49,15 +49,17 @@ final class DrainWorkload {
     } else {
       boolean stateful = simulation.statefulSpecs().isPresent();
       boolean stopPinned = stateful && simRandom.oneIn(2);
+      boolean moveVolumes = simulation.volumeRequests().isPresent() && simRandom.percent(70);
       DrainNodeRequest drain =
           DrainNodeRequest.newBuilder()
               .setNodeId(node.value())
               .setDeadline(Durations.toWire(simRandom.millis(1000, 60_000)))
               .setAllowPending(simRandom.oneIn(3))
               .setStopPinned(stopPinned)
-              .setLeaveVolumes(stateful && !stopPinned)
+              .setLeaveVolumes(stateful && !stopPinned && !moveVolumes)
+              .setMoveVolumes(moveVolumes)
               .build();
-      simulation.note("drains " + node);
+      simulation.note("drains " + node + (moveVolumes ? " with its volumes" : ""));
       simulation.workload().request(DrainControl.start(drain));
     }
     if (simRandom.percent(70)) {

@@ -61,6 +61,8 @@ enum InjectedBug {
   NO_VOLUME_AFFINITY(VolumeAffinityInvariant.LEFT_VOLUME),
   /** A volume's location is forgotten when its service is removed. */
   VOLUME_FORGOTTEN(VolumeAffinityInvariant.LEFT_VOLUME),
+  /** A move does not send what was written during its copy. */
+  NO_LAST_PASS(VolumeAffinityInvariant.LOST_WRITE),
   /** A task that leaves its volume behind does not say so. */
   UNEXPLAINED_MOVE(VolumeAffinityInvariant.UNEXPLAINED),
   /** A node is judged by a new heartbeat period one heartbeat before it receives that period. */
@@ -100,9 +102,32 @@ enum InjectedBug {
     return violation;
   }
 
+  /**
+   * Returns the seed at which the search for this bug starts. An outdated value only costs time,
+   * and the test prints a better one.
+   */
+  int firstSeed() {
+    return switch (this) {
+      case TIMEOUTS_STAY_WIDE -> 3;
+      case SHUTDOWN_WITHOUT_ROOM -> 6;
+      case HASTY_ROTATION, NO_RESCHEDULE_DELAY -> 7;
+      case DOUBLE_RUN, DRAIN_LOST_IN_ELECTION -> 9;
+      case UNEXPLAINED_MOVE -> 12;
+      case NO_VOLUME_AFFINITY -> 14;
+      case JUDGED_BY_NEW_PERIOD -> 20;
+      case UNCONFIRMED_READ -> 22;
+      case NO_FAILOVER -> 23;
+      case DEAD_MANAGER -> 44;
+      default -> 1;
+    };
+  }
+
   Simulation newSimulation(long seed) {
     if (this == DRAIN_LOST_IN_ELECTION || this == DRAIN_UNPACED_AFTER_ELECTION) {
       return Simulation.withDrains(seed, this);
+    }
+    if (this == NO_LAST_PASS) {
+      return Simulation.withVolumeRequests(seed, this);
     }
     if (name().startsWith("DEPLOY_")) {
       return Simulation.withDeploys(seed, this);
@@ -168,6 +193,7 @@ enum InjectedBug {
               (now, key, plan) ->
                   DeployBugInjector.losingUpdates(now, key, plan, Deployment.State.ROLLING_BACK));
       case EARLY_STOP_REPLY,
+          NO_LAST_PASS,
           JUDGED_BY_NEW_PERIOD,
           FIXED_TIMEOUTS,
           TIMEOUTS_STAY_WIDE,

@@ -38,8 +38,8 @@ import java.util.function.Function;
  * A simulated connection between an agent and a manager's dispatcher. Messages arrive in order
  * after a delay, wait during a partition, and are dropped once the connection breaks.
  *
- * <p>In runs with role changes or without worker faults, a follower forwards calls to the leader.
- * In other runs it rejects them, like a follower that cannot reach the leader.
+ * <p>In runs with role changes or without worker faults, and in a drill, a follower forwards calls
+ * to the leader. Otherwise it rejects them, like a follower that cannot reach the leader.
  */
 final class SimAgentLink implements AgentLink {
   private static final String REFUSED = "UNAVAILABLE: this manager does not lead the cluster now";
@@ -232,7 +232,9 @@ final class SimAgentLink implements AgentLink {
   }
 
   private boolean forwardsCalls() {
-    return simulation.faults().rolesChange() || simulation.workersAreFaultFree();
+    return simulation.faults().rolesChange()
+        || simulation.workersAreFaultFree()
+        || simulation.hasBegunDrill();
   }
 
   private boolean isForwarded(SimManager.Process answering) {

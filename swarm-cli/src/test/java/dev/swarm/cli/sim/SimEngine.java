@@ -20,8 +20,10 @@ import docker.swarmkit.v1.Task;
 import docker.swarmkit.v1.TaskSpec;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -41,6 +43,9 @@ final class SimEngine implements Engine {
   private final Resources resources;
   private final boolean namesRuntime;
   private final TreeMap<String, Container> containers = new TreeMap<>();
+
+  /** What the tasks have written to each node-local volume. */
+  private final Map<String, Set<String>> volumes = new HashMap<>();
 
   private enum Phase {
     MAKING,
@@ -126,6 +131,34 @@ final class SimEngine implements Engine {
         .filter(other -> other.getServiceId().equals(task.getServiceId()))
         .filter(other -> other.getSlot() == task.getSlot() && !other.getId().equals(task.getId()))
         .findFirst();
+  }
+
+  Map<String, Set<String>> written() {
+    return volumes;
+  }
+
+  private void write(Task task, String event) {
+    if (StatefulSpecGenerator.Kind.of(task.getSpec()).isLocal()) {
+      mounted(task)
+          .forEach(
+              name ->
+                  volumes
+                      .computeIfAbsent(name, _ -> new HashSet<>())
+                      .add(task.getId() + " " + event));
+    }
+  }
+
+  boolean isInUse(String volume) {
+    return containers.values().stream()
+        .anyMatch(one -> one.phase == Phase.RUNNING && mounted(one.task).contains(volume));
+  }
+
+  /** Returns the sources of the task's mounts, as an engine resolves them. */
+  static List<String> mounted(Task task) {
+    String slot = task.getSlot() == 0 ? task.getNodeId() : Long.toString(task.getSlot());
+    return task.getSpec().getContainer().getMountsList().stream()
+        .map(mount -> mount.getSource().replace("{{.Task.Slot}}", slot))
+        .toList();
   }
 
   void crash() {
@@ -242,7 +275,10 @@ final class SimEngine implements Engine {
           }
           container.phase = Phase.RUNNING;
           checkCapacity();
-          simulation.invariants().volumes().started(task, host);
+          write(task, "start");
+          if (StatefulSpecGenerator.Kind.of(task.getSpec()).isLocal()) {
+            simulation.invariants().volumes().started(task, host);
+          }
           simulation.atMostOneTaskInvariant().ifPresent(law -> law.started(task, host));
           scheduleExit(container);
           return container.unit();
@@ -329,6 +365,9 @@ final class SimEngine implements Engine {
     }
     container.operation++;
     container.stopping = true;
+    if (container.phase == Phase.RUNNING) {
+      write(task, "stop");
+    }
     if (simulation.faults().enginesFail() && simulation.faultsAreOn() && simRandom.oneIn(20)) {
       return later(
           simRandom.millis(1, 500),

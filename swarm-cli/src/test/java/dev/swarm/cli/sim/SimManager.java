@@ -221,6 +221,9 @@ final class SimManager {
       control.listen(dispatcher);
       control.listen(SimHeartbeatAgePoller.create(this, simulation));
       control.listen(dispatcher.heard());
+      if (simulation.volumeRequests().isPresent()) {
+        control.listen(new SimMoveRunner(simulation, this, loop(), simRandom.split()));
+      }
       if (simulation.faults().rolesChange()) {
         RoleKeeper keeper =
             new RoleKeeper(log, control, loop(), log.id(), dispatcher::managersChanged);

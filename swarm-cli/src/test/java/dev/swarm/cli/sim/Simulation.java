@@ -52,6 +52,7 @@ final class Simulation {
   private final Optional<StatefulSpecGenerator> statefulSpecs;
   private final Optional<DrainWorkload> drains;
   private final Optional<DeployWorkload> deploys;
+  private final Optional<VolumeWorkload> volumeRequests;
   private long idsDrawn;
   private boolean calm;
   private boolean drillBegun;
@@ -63,6 +64,7 @@ final class Simulation {
     STATEFUL,
     WITH_DRAINS,
     WITH_DEPLOYS,
+    WITH_VOLUME_REQUESTS,
     LASTING
   }
 
@@ -97,6 +99,14 @@ final class Simulation {
     return new Simulation(seed, set(bugs), Optional.empty(), Kind.WITH_DEPLOYS);
   }
 
+  /**
+   * Creates a run with volumes and every kind of request that can affect them: jobs, mount changes,
+   * deploys, drains, rebalances, and the volume commands.
+   */
+  static Simulation withVolumeRequests(long seed, InjectedBug... bugs) {
+    return new Simulation(seed, set(bugs), Optional.empty(), Kind.WITH_VOLUME_REQUESTS);
+  }
+
   /** Creates a run for {@link #soak}, with most kinds of fault enabled. */
   static Simulation forSoak(long seed) {
     return new Simulation(seed, Set.of(), Optional.empty(), Kind.LASTING);
@@ -111,13 +121,14 @@ final class Simulation {
     this.seed = seed;
     this.bugs = bugs;
     this.exceptionInjector = exceptionInjector;
+    boolean allRequests = kind == Kind.WITH_VOLUME_REQUESTS;
     SimRandom simRandom = SimRandom.of(seed);
     ids = simRandom.split();
     SimRandom drawing = simRandom.split();
     enabledFaults =
         kind == Kind.LASTING
             ? EnabledFaults.draw(drawing, 70, false)
-            : EnabledFaults.draw(drawing, kind == Kind.STATEFUL);
+            : EnabledFaults.draw(drawing, kind == Kind.STATEFUL || allRequests);
     network = new SimNetwork(this, simRandom.split());
     raft = new SimRaftGroup(this, simRandom.split());
     invariants = new InvariantChecker(this);
@@ -130,7 +141,7 @@ final class Simulation {
       managers.add(new SimManager(this, i, raft.join(i), simRandom.split()));
     }
     int workers =
-        kind == Kind.STATEFUL || kind == Kind.WITH_DRAINS
+        kind == Kind.STATEFUL || kind == Kind.WITH_DRAINS || allRequests
             ? 2 + simRandom.below(4)
             : 1 + simRandom.below(5);
     for (int i = 0; i < workers; i++) {
@@ -154,17 +165,19 @@ final class Simulation {
                     this, simRandom.split(), drills[Math.floorMod(seed, drills.length)]))
             : Optional.empty();
     statefulSpecs =
-        drill.isPresent() || (kind == Kind.WITH_DRAINS && seed % 2 == 0)
-            ? Optional.of(new StatefulSpecGenerator(simRandom.split()))
+        drill.isPresent() || allRequests || (kind == Kind.WITH_DRAINS && seed % 2 == 0)
+            ? Optional.of(new StatefulSpecGenerator(simRandom.split(), allRequests))
             : Optional.empty();
     drains =
-        kind == Kind.WITH_DRAINS
+        kind == Kind.WITH_DRAINS || (allRequests && seed % 3 != 0)
             ? Optional.of(new DrainWorkload(this, simRandom.split()))
             : Optional.empty();
     deploys =
-        kind == Kind.WITH_DEPLOYS
+        kind == Kind.WITH_DEPLOYS || (allRequests && seed % 2 == 0)
             ? Optional.of(new DeployWorkload(this, simRandom.split()))
             : Optional.empty();
+    volumeRequests =
+        allRequests ? Optional.of(new VolumeWorkload(this, simRandom.split())) : Optional.empty();
     deploys.ifPresent(workload -> invariants.add(new DeployInvariant(this, workload)));
   }
 
@@ -175,6 +188,10 @@ final class Simulation {
 
   Optional<StatefulSpecGenerator> statefulSpecs() {
     return statefulSpecs;
+  }
+
+  Optional<VolumeWorkload> volumeRequests() {
+    return volumeRequests;
   }
 
   Optional<NetworkSpecGenerator> networks() {
@@ -247,7 +264,11 @@ final class Simulation {
   }
 
   boolean isHost(NodeId id) {
-    return hosts.stream().anyMatch(host -> host.nodeId().equals(id));
+    return host(id).isPresent();
+  }
+
+  Optional<SimWorkerHost> host(NodeId id) {
+    return hosts.stream().filter(host -> host.nodeId().equals(id)).findFirst();
   }
 
   List<SimManager> managers() {
@@ -432,6 +453,7 @@ final class Simulation {
     faultInjector.begin();
     drains.ifPresent(DrainWorkload::begin);
     deploys.ifPresent(DeployWorkload::begin);
+    volumeRequests.ifPresent(VolumeWorkload::begin);
     long until = time.nanoTime() + length.toNanos();
     while (time.nanoTime() < until) {
       events = 0;
@@ -491,22 +513,26 @@ final class Simulation {
   }
 
   private void settle() {
-    long deadline = time.nanoTime() + SETTLE_WITHIN.toNanos();
-    ConvergenceChecker convergenceChecker = new ConvergenceChecker(this, service -> false);
-    String missing = "";
+    // The log's time runs at half speed while the leader's clock is behind it.
+    long deadline =
+        time.nanoTime() + SETTLE_WITHIN.toNanos() * (enabledFaults.clocksJump() ? 2 : 1);
     while (time.nanoTime() < deadline) {
       run(time.nanoTime() + Duration.ofSeconds(2).toNanos());
       hosts.forEach(SimWorkerHost::restartIfManagersUnknown);
-      missing = convergenceChecker.missing();
-      missing = missing.isEmpty() ? firstQuarantined() : missing;
-      missing = missing.isEmpty() ? DeployInvariant.missing(invariants.newest()) : missing;
-      if (missing.isEmpty() && time.nanoTime() - invariants.lastEntryNanos() > QUIET.toNanos()) {
+      if (time.nanoTime() - invariants.lastEntryNanos() > QUIET.toNanos() && missing().isEmpty()) {
         invariants.checkFinalState();
         return;
       }
     }
+    String missing = missing();
     throw new AssertionError(
         missing.isEmpty() ? "the loop is not quiet" : "it does not come to rest: " + missing);
+  }
+
+  private String missing() {
+    String missing = DeployInvariant.missing(invariants.newest());
+    missing = missing.isEmpty() ? firstQuarantined() : missing;
+    return missing.isEmpty() ? new ConvergenceChecker(this, _ -> false).missing() : missing;
   }
 
   void runFor(Duration length) {

@@ -33,6 +33,7 @@ class SimulationTest {
   private static final int WITH_CLIENTS_ONE_IN = 5;
 
   private static final int STATEFUL_SEEDS = 100 / ONE_IN;
+  private static final int VOLUME_SEEDS = 40 / ONE_IN;
   private static final int DRAIN_SEEDS = 30 / ONE_IN;
   private static final int DEPLOY_SEEDS = 20 / ONE_IN;
 
@@ -55,58 +56,43 @@ class SimulationTest {
 
   @Test
   void clusterKeepsInvariantsAndConvergesUnderRandomFaults() {
-    Long only = Long.getLong("sim.seed");
-    if (only != null) {
-      new Simulation(only).simulate();
-      return;
-    }
-    runAll(Integer.getInteger("sim.seeds", SEEDS), Simulation::new);
+    runAll(SEEDS, Simulation::new);
   }
 
   @Test
   void concurrentClientRequestsAreLinearizable() {
-    Long only = Long.getLong("sim.seed");
-    if (only != null) {
-      Simulation.withClients(only).simulate();
-      return;
-    }
-    runAll(Integer.getInteger("sim.seeds", SEEDS) / WITH_CLIENTS_ONE_IN, Simulation::withClients);
+    runAll(SEEDS / WITH_CLIENTS_ONE_IN, Simulation::withClients);
   }
 
   @Test
   void statefulServiceInvariantsHoldDuringFailover() {
-    Long only = Long.getLong("sim.seed");
-    if (only != null) {
-      Simulation.stateful(only).simulate();
-      return;
-    }
-    runAll(Integer.getInteger("sim.seeds", STATEFUL_SEEDS), Simulation::stateful);
+    runAll(STATEFUL_SEEDS, Simulation::stateful);
+  }
+
+  @Test
+  void tasksKeepTheirDataUnderEveryKindOfRequest() {
+    runAll(VOLUME_SEEDS, Simulation::withVolumeRequests);
   }
 
   @Test
   void drainsAndMovesSurviveLeaderChanges() {
-    Long only = Long.getLong("sim.seed");
-    if (only != null) {
-      Simulation.withDrains(only).simulate();
-      return;
-    }
-    runAll(Integer.getInteger("sim.seeds", DRAIN_SEEDS), Simulation::withDrains);
+    runAll(DRAIN_SEEDS, Simulation::withDrains);
   }
 
   @Test
   void concurrentDeploysSurviveLeaderChangesAndLostClients() {
-    Long only = Long.getLong("sim.seed");
-    if (only != null) {
-      Simulation.withDeploys(only).simulate();
-      return;
-    }
-    runAll(Integer.getInteger("sim.seeds", DEPLOY_SEEDS), Simulation::withDeploys);
+    runAll(DEPLOY_SEEDS, Simulation::withDeploys);
   }
 
   private static void runAll(int seeds, LongFunction<Simulation> worlds) {
+    Long only = Long.getLong("sim.seed");
+    if (only != null) {
+      worlds.apply(only).simulate();
+      return;
+    }
     long first = Long.getLong("sim.first", 1);
     List<AssertionError> failures =
-        LongStream.range(first, first + seeds)
+        LongStream.range(first, first + Integer.getInteger("sim.seeds", seeds))
             .parallel()
             .mapToObj(seed -> failureOf(worlds.apply(seed)))
             .flatMap(Optional::stream)
@@ -156,11 +142,15 @@ class SimulationTest {
   @EnumSource(InjectedBug.class)
   void simulationDetectsInjectedBug(InjectedBug injectedBug) {
     boolean found = false;
-    for (long seed = 1; seed <= SEEDS_PER_BUG && !found; seed++) {
+    for (int tried = 0; tried < SEEDS_PER_BUG && !found; tried++) {
+      long seed = (injectedBug.firstSeed() - 1 + tried) % SEEDS_PER_BUG + 1;
       try {
         injectedBug.newSimulation(seed).simulate();
       } catch (AssertionError caught) {
         found = headOf(caught).contains(injectedBug.violation());
+      }
+      if (found && tried > 0) {
+        System.out.println(injectedBug + " is found by seed " + seed);
       }
     }
     assertTrue(found, injectedBug + " was not found");

@@ -162,7 +162,7 @@ final class SingleFaultScenario {
     Duration waited = simulation.faults().clocksJump() ? down.dividedBy(2) : down;
     return wanted.size() == 1
         && service.template().isCurrent(task)
-        && waited.compareTo(StatefulSpecGenerator.rescheduleDelay(service.spec())) >= 0
+        && waited.compareTo(StatefulSpecGenerator.rescheduleDelay(service.spec(), task)) >= 0
         && (OnDisconnect.of(task.template().service()).isPresent()
             || now.nodes().stream()
                 .filter(other -> !new VolumeRule(now).hasOlderCopy(task, other))

@@ -1,6 +1,7 @@
 package dev.swarm.cli.sim;
 
 import dev.swarm.core.store.Change;
+import dev.swarm.core.store.StoredKinds;
 
 final class StateChangeFormatter {
   private StateChangeFormatter() {}
@@ -49,6 +50,9 @@ final class StateChangeFormatter {
                       .map(u -> u.getState() + " " + u.getMessage())
                       .orElse("-"));
       case Change.RemoveService r -> "remove service " + r.id();
+      case Change.Put<?> p
+          when p.kind() != StoredKinds.DEPLOYS && p.kind() != StoredKinds.DEPLOY_PARTS ->
+          "put " + p.object();
       default -> change.getClass().getSimpleName();
     };
   }

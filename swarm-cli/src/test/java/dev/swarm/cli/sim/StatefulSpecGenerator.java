@@ -1,17 +1,21 @@
 package dev.swarm.cli.sim;
 
+import dev.swarm.core.model.Task;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.spec.PlacementRules;
 import docker.swarmkit.v1.Annotations;
 import docker.swarmkit.v1.ContainerSpec;
+import docker.swarmkit.v1.GlobalJob;
 import docker.swarmkit.v1.Mount;
 import docker.swarmkit.v1.PortConfig;
+import docker.swarmkit.v1.RestartPolicy.RestartCondition;
 import docker.swarmkit.v1.ServiceSpec;
 import docker.swarmkit.v1.TaskSpec;
 import docker.swarmkit.v1.UpdateConfig.UpdateOrder;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Adds random mounts and {@code --reschedule-after} settings to the simulated services, and
@@ -30,10 +34,7 @@ final class StatefulSpecGenerator {
   private static final int PROXY_PORT = 8443;
   static final Duration NEVER = Duration.ofDays(10_000);
 
-  /**
-   * The kind of storage that a service mounts. It never changes, and is encoded in the mount's
-   * target.
-   */
+  /** The kind of storage that a task mounts. It is encoded in the first mount's target. */
   enum Kind {
     NO_MOUNT(0),
     SOCKET(0),
@@ -43,7 +44,9 @@ final class StatefulSpecGenerator {
     /** Each slot has a node-local volume of its own. */
     OWN_VOLUME(SWARM_DELAY_SECONDS),
     /** One node-local volume that all such services write. */
-    COMMON_VOLUME(SWARM_DELAY_SECONDS);
+    COMMON_VOLUME(SWARM_DELAY_SECONDS),
+    /** Both of these volumes, which can end up on different nodes. */
+    TWO_VOLUMES(SWARM_DELAY_SECONDS);
 
     private final Duration delay;
 
@@ -57,7 +60,7 @@ final class StatefulSpecGenerator {
     }
 
     boolean isLocal() {
-      return this == OWN_VOLUME || this == COMMON_VOLUME;
+      return this == OWN_VOLUME || this == COMMON_VOLUME || this == TWO_VOLUMES;
     }
 
     boolean writes() {
@@ -67,14 +70,33 @@ final class StatefulSpecGenerator {
 
   private final SimRandom simRandom;
 
-  StatefulSpecGenerator(SimRandom simRandom) {
+  /** Whether there are also jobs, services with two volumes, and updates that change mounts. */
+  private final boolean varied;
+
+  StatefulSpecGenerator(SimRandom simRandom, boolean varied) {
     this.simRandom = simRandom;
+    this.varied = varied;
+  }
+
+  private Kind drawKind() {
+    List<Kind> kinds =
+        Stream.of(Kind.values()).filter(kind -> varied || kind != Kind.TWO_VOLUMES).toList();
+    return simRandom.oneIn(3) ? Kind.OWN_VOLUME : simRandom.of(kinds);
   }
 
   ServiceSpec created(ServiceSpec spec) {
-    Kind kind = simRandom.oneIn(3) ? Kind.OWN_VOLUME : simRandom.of(List.of(Kind.values()));
+    Kind kind = drawKind();
     ServiceSpec.Builder more = spec.toBuilder();
-    if (kind.isLocal() && spec.hasReplicated()) {
+    if (varied && simRandom.oneIn(4)) {
+      if (spec.hasGlobal()) {
+        more.setGlobalJob(GlobalJob.getDefaultInstance());
+      } else {
+        more.getReplicatedJobBuilder()
+            .setTotalCompletions(1 + simRandom.below(3))
+            .setMaxConcurrent(1 + simRandom.below(2));
+      }
+    }
+    if (kind.isLocal() && more.hasReplicated()) {
       if (simRandom.oneIn(4)) {
         more.getUpdateBuilder().setOrder(UpdateOrder.START_FIRST);
         more.getEndpointBuilder()
@@ -92,7 +114,20 @@ final class StatefulSpecGenerator {
   }
 
   ServiceSpec updated(ServiceSpec old, ServiceSpec spec) {
-    return with(spec, Kind.of(old.getTask()), simRandom.oneIn(6));
+    Kind kind = varied && simRandom.oneIn(4) ? drawKind() : Kind.of(old.getTask());
+    return with(spec, kind, simRandom.oneIn(6));
+  }
+
+  ServiceSpec deployed(ServiceSpec spec) {
+    return with(spec, simRandom.oneIn(4) ? drawKind() : Kind.OWN_VOLUME, true);
+  }
+
+  private static void makeJob(ServiceSpec.Builder spec) {
+    spec.clearUpdate().clearRollback();
+    spec.getTaskBuilder().getContainerBuilder().setCommand(0, "finish");
+    if (spec.getTask().getRestart().getCondition() == RestartCondition.ANY) {
+      spec.getTaskBuilder().getRestartBuilder().setCondition(RestartCondition.ON_FAILURE);
+    }
   }
 
   private ServiceSpec with(ServiceSpec plain, Kind kind, boolean relabel) {
@@ -101,6 +136,13 @@ final class StatefulSpecGenerator {
     container.setStopGracePeriod(Durations.toWire(STOP_GRACE));
     mount(kind, plain.getAnnotations().getName())
         .ifPresent(mount -> container.addMounts(mount.setTarget("/" + kind)));
+    if (kind == Kind.TWO_VOLUMES) {
+      mount(Kind.COMMON_VOLUME, "")
+          .ifPresent(mount -> container.addMounts(mount.setTarget("/second")));
+    }
+    if (spec.hasReplicatedJob() || spec.hasGlobalJob()) {
+      makeJob(spec);
+    }
     if (relabel) {
       spec.getAnnotationsBuilder().removeLabels(LABEL);
       if (simRandom.percent(40)) {
@@ -138,15 +180,15 @@ final class StatefulSpecGenerator {
             .putOptions("type", "nfs");
         yield Optional.of(volume.setSource("nfs"));
       }
-      case OWN_VOLUME -> Optional.of(volume.setSource(service + "-{{.Task.Slot}}"));
+      case OWN_VOLUME, TWO_VOLUMES -> Optional.of(volume.setSource(service + "-{{.Task.Slot}}"));
       case COMMON_VOLUME -> Optional.of(volume.setSource("common"));
     };
   }
 
-  static Duration rescheduleDelay(ServiceSpec service) {
+  static Duration rescheduleDelay(ServiceSpec service, Task task) {
     String label = service.getAnnotations().getLabelsOrDefault(LABEL, "");
     return switch (label) {
-      case "" -> Kind.of(service.getTask()).delay;
+      case "" -> Kind.of(task.template().spec()).delay;
       case "never" -> NEVER;
       default -> Duration.parse("PT" + label);
     };

@@ -10,7 +10,11 @@ import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskId;
 import dev.swarm.core.model.TaskState;
+import dev.swarm.core.model.VolumeOperation;
+import dev.swarm.core.model.VolumeWriter;
+import dev.swarm.core.move.VolumeOperations;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.StoredKinds;
 import dev.swarm.core.volume.Volumes;
 import docker.swarmkit.v1.ListTasksRequest;
 import java.time.Duration;
@@ -33,6 +37,9 @@ final class VolumeAffinityInvariant implements InvariantChecker.Invariant {
   static final String LEFT_VOLUME = "although nothing released it from its volume";
   static final String OLDER_COPY = "where a timeout gives it older data";
   static final String UNEXPLAINED = "without saying that its volume stayed behind";
+  static final String LOST_WRITE = "without all that its tasks wrote";
+
+  private static final String NODE = "{{.Node.ID}}";
 
   private final Simulation simulation;
 
@@ -42,19 +49,31 @@ final class VolumeAffinityInvariant implements InvariantChecker.Invariant {
   private final Map<Writer, NodeId> latestData = new HashMap<>();
   private final Map<Writer, Set<NodeId>> anyData = new HashMap<>();
 
+  /** The index of the state on which the operator's last request about each volume was decided. */
+  private final Map<String, Long> decisions = new HashMap<>();
+
   /** A replica, by the service's name, so that it includes a service that is created again. */
-  private record Writer(String service, Slot slot, String volume) {
-    static Optional<Writer> of(Task task) {
-      if (!(task.slot() instanceof Slot.Replica)
+  private record Writer(String service, Slot slot, String source) {
+    static Stream<Writer> of(Task task) {
+      if (!(task.slot() instanceof Slot.Replica(int number))
           || !StatefulSpecGenerator.Kind.of(task.template().spec()).isLocal()) {
-        return Optional.empty();
+        return Stream.empty();
       }
-      String source = task.template().spec().getContainer().getMounts(0).getSource();
-      return Optional.of(
-          new Writer(
-              task.template().service().getName(),
-              task.slot(),
-              source.replace("{{.Task.Slot}}", task.slot().toString())));
+      // A job counts from 0, and slot 0 resolves to the node's ID.
+      int slot = task.template().jobIteration().isPresent() ? number - 1 : number;
+      return task.template().spec().getContainer().getMountsList().stream()
+          .map(mount -> mount.getSource().replace("{{.Task.Slot}}", slot == 0 ? NODE : "" + slot))
+          .map(source -> new Writer(task.template().service().getName(), task.slot(), source));
+    }
+
+    String volumeOn(NodeId node) {
+      return source.replace(NODE, node.value());
+    }
+
+    Optional<VolumeWriter> record(Snapshot state) {
+      return state
+          .table(StoredKinds.VOLUME_WRITERS)
+          .find(VolumeWriter.id(service, ((Slot.Replica) slot).number(), source));
     }
   }
 
@@ -63,9 +82,16 @@ final class VolumeAffinityInvariant implements InvariantChecker.Invariant {
   }
 
   void started(docker.swarmkit.v1.Task task, SimWorkerHost host) {
-    if (StatefulSpecGenerator.Kind.of(task.getSpec()).isLocal()) {
-      started.put(new TaskId(task.getId()), host.nodeId());
-    }
+    started.put(new TaskId(task.getId()), host.nodeId());
+  }
+
+  /** Notes a request that may give up a copy, choose another one, or dismiss a warning. */
+  void operatorDecides(String volume, Snapshot draft) {
+    decisions.put(volume, draft.index());
+  }
+
+  private boolean isDecidedNow(Snapshot before, String volume) {
+    return decisions.getOrDefault(volume, -1L) >= before.index();
   }
 
   @Override
@@ -80,25 +106,79 @@ final class VolumeAffinityInvariant implements InvariantChecker.Invariant {
         Optional<Task> task = after.tasks().find(old.id());
         if (task.map(VolumeAffinityInvariant::hasRun).orElse(true)) {
           Writer.of(old)
-              .ifPresent(writer -> wrote(after, writer, task, node, !changed.add(writer)));
+              .forEach(writer -> wrote(before, after, writer, task, node, !changed.add(writer)));
         }
       }
     }
+    followOperator(before, after);
     for (Task task : after.tasks().values()) {
       if (task.isDispatched()
           && before.tasks().find(task.id()).filter(Task::isDispatched).isEmpty()) {
         Writer.of(task)
             .filter(writer -> !changed.contains(writer))
-            .ifPresent(writer -> checkAssignment(before, after, task, writer));
+            .forEach(writer -> checkAssignment(before, after, task, writer));
       }
     }
+  }
+
+  /** Follows the moves that the entry completes, and the requests about volumes that it holds. */
+  private void followOperator(Snapshot before, Snapshot after) {
+    VolumeOperations.all(after)
+        .filter(
+            move ->
+                hasMoved(move)
+                    && VolumeOperations.find(before, move.id())
+                        .filter(VolumeAffinityInvariant::hasMoved)
+                        .isEmpty())
+        .forEach(
+            move -> move.volumes().forEach(name -> moved(name, move.source(), move.destination())));
+    if (decisions.values().stream().noneMatch(index -> index >= before.index())) {
+      return;
+    }
+    for (Writer writer : anyData.keySet()) {
+      Optional<VolumeWriter> old = writer.record(before);
+      Optional<VolumeWriter> now = writer.record(after);
+      if (!old.equals(now)
+          && Stream.concat(old.stream(), now.stream())
+              .anyMatch(one -> isDecidedNow(before, one.volume()))) {
+        if (now.isEmpty()) {
+          latestData.remove(writer);
+        } else if (now.get().redirected()) {
+          latestData.put(writer, now.get().node());
+        }
+      }
+    }
+  }
+
+  private static boolean hasMoved(VolumeOperation move) {
+    return move.phase() == VolumeOperation.Phase.STARTING
+        || move.phase() == VolumeOperation.Phase.DONE;
+  }
+
+  private void moved(String name, NodeId from, NodeId to) {
+    if (simulation.isHost(to) && !writes(to, name).containsAll(writes(from, name))) {
+      simulation.reportViolation(
+          "volume %s has moved from %s to %s %s".formatted(name, from, to, LOST_WRITE));
+    }
+    latestData.replaceAll(
+        (writer, node) -> node.equals(from) && writer.source().equals(name) ? to : node);
+  }
+
+  private Set<String> writes(NodeId node, String volume) {
+    return simulation.host(node).map(host -> host.engine().written().get(volume)).orElse(Set.of());
   }
 
   private static boolean hasRun(Task task) {
     return task.attempt().hasRun() || task.state() == TaskState.COMPLETE;
   }
 
-  private void wrote(Snapshot now, Writer writer, Optional<Task> task, NodeId node, boolean twice) {
+  private void wrote(
+      Snapshot before,
+      Snapshot now,
+      Writer writer,
+      Optional<Task> task,
+      NodeId node,
+      boolean twice) {
     if (twice || task.filter(Task::isRunnable).isEmpty()) {
       // The order of the changes within the entry decides whose data counts.
       latestData.remove(writer);
@@ -110,7 +190,10 @@ final class VolumeAffinityInvariant implements InvariantChecker.Invariant {
         && !earlier.equals(node)
         && now.nodes().contains(earlier)
         && now.nodes().contains(node)
-        && Volumes.find(now, writer.volume(), node).filter(NodeVolume::isUnresolved).isEmpty()) {
+        && !isDecidedNow(before, writer.volumeOn(node))
+        && Volumes.find(now, writer.volumeOn(node), node)
+            .filter(NodeVolume::isUnresolved)
+            .isEmpty()) {
       simulation.reportViolation("%s runs on %s %s".formatted(writer, node, UNEXPLAINED));
     }
   }
@@ -137,7 +220,9 @@ final class VolumeAffinityInvariant implements InvariantChecker.Invariant {
     String move = "task %s moves from %s to %s ".formatted(task.id(), from, task.node());
     if (!released && !timedOut) {
       simulation.reportViolation(move + LEFT_VOLUME);
-    } else if (!released && anyData.getOrDefault(writer, Set.of()).contains(task.node())) {
+    } else if (!released
+        && anyData.getOrDefault(writer, Set.of()).contains(task.node())
+        && !writes(task.node(), writer.volumeOn(task.node())).isEmpty()) {
       simulation.reportViolation(move + OLDER_COPY);
     } else if (before.nodes().contains(from)
         && after.nodes().contains(from)
@@ -153,7 +238,7 @@ final class VolumeAffinityInvariant implements InvariantChecker.Invariant {
 
   private static boolean hasWaited(
       Snapshot state, Service service, Task task, Node node, Instant now) {
-    Duration delay = StatefulSpecGenerator.rescheduleDelay(service.spec());
+    Duration delay = StatefulSpecGenerator.rescheduleDelay(service.spec(), task);
     Instant since = node.isDown() ? node.status().since() : task.meta().createdAt();
     return (node.lacksItsEngine() || !canTake(state, node.id(), task))
         && (delay.isZero() || !now.isBefore(since.plus(delay)));

@@ -1,0 +1,158 @@
+package dev.swarm.cli.sim;
+
+import dev.swarm.core.model.NodeId;
+import dev.swarm.core.model.VolumeOperation;
+import dev.swarm.core.move.MoveSteps;
+import dev.swarm.core.move.VolumeOperations;
+import dev.swarm.core.plan.Decision;
+import dev.swarm.core.store.Delta;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.manager.loop.CommitListener;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Takes the steps of the leader's MoveRunner, which blocks and therefore cannot be simulated. It
+ * copies the simulated engines' volumes, and can fail before any step.
+ */
+final class SimMoveRunner implements CommitListener {
+  private final Simulation simulation;
+  private final SimManager.Process process;
+  private final SimEventLoop loop;
+  private final SimRandom simRandom;
+  private final Set<String> running = new HashSet<>();
+
+  SimMoveRunner(
+      Simulation simulation, SimManager.Process process, SimEventLoop loop, SimRandom simRandom) {
+    this.simulation = simulation;
+    this.process = process;
+    this.loop = loop;
+    this.simRandom = simRandom;
+  }
+
+  @Override
+  public void leading(boolean begins) {
+    loop.execute(this::startUnattended);
+  }
+
+  @Override
+  public void committed(Snapshot snapshot, List<Delta> deltas) {
+    if (VolumeOperations.all(snapshot).anyMatch(VolumeOperation::isTransferring)) {
+      loop.execute(this::startUnattended);
+    }
+  }
+
+  private void startUnattended() {
+    for (VolumeOperation found : VolumeOperations.all(process.control().snapshot()).toList()) {
+      if (process.leads() && found.isTransferring() && running.add(found.id())) {
+        Attempt first = new Attempt(found);
+        if (found.isExport()) {
+          first.whenQuiet(() -> first.after(3000, first::end));
+        } else {
+          first.submit(first.steps.restart(), move -> new Attempt(move).copy());
+        }
+      }
+    }
+  }
+
+  private final class Attempt {
+    private final VolumeOperation move;
+    private final MoveSteps steps;
+    private final Map<String, Set<String>> staged = new HashMap<>();
+
+    Attempt(VolumeOperation move) {
+      this.move = move;
+      steps = MoveSteps.of(move);
+    }
+
+    void copy() {
+      if (pass(false)) {
+        after(4000, () -> submit(steps.freeze(), _ -> whenQuiet(this::finish)));
+      }
+    }
+
+    private void finish() {
+      if (simulation.hasBug(InjectedBug.NO_LAST_PASS) || pass(true)) {
+        after(500, () -> submit(steps.beginInstall(), _ -> after(200, this::install)));
+      }
+    }
+
+    private boolean pass(boolean last) {
+      SimEngine source = engine(move.source());
+      SimEngine destination = engine(move.destination());
+      for (String name : move.volumes()) {
+        if (source == null
+            || destination == null
+            || !source.written().containsKey(name)
+            || destination.written().containsKey(name)
+            || (last && source.isInUse(name))) {
+          end();
+          return false;
+        }
+        staged.put(name, new HashSet<>(source.written().get(name)));
+      }
+      return true;
+    }
+
+    private void install() {
+      SimEngine destination = engine(move.destination());
+      if (destination == null
+          || move.volumes().stream().anyMatch(destination.written()::containsKey)) {
+        end();
+        return;
+      }
+      destination.written().putAll(staged);
+      after(200, () -> submit(steps.commit(), _ -> end()));
+    }
+
+    private @Nullable SimEngine engine(NodeId node) {
+      return simulation
+          .host(node)
+          .filter(SimWorkerHost::isUp)
+          .map(SimWorkerHost::engine)
+          .orElse(null);
+    }
+
+    void whenQuiet(Runnable next) {
+      if (isOver()) {
+        end();
+      } else if (VolumeOperations.isQuiet(process.control().snapshot(), move)) {
+        next.run();
+      } else {
+        loop.schedule(Duration.ofMillis(250), () -> whenQuiet(next));
+      }
+    }
+
+    private boolean isOver() {
+      return !process.leads() || steps.current(process.control().snapshot()).isEmpty();
+    }
+
+    void after(long millisMax, Runnable next) {
+      boolean fails = simulation.faultsAreOn() && simRandom.oneIn(15);
+      loop.schedule(
+          simRandom.millis(1, millisMax),
+          () -> (fails || isOver() ? (Runnable) this::end : next).run());
+    }
+
+    <R> void submit(Decision<R> step, Consumer<R> next) {
+      process
+          .control()
+          .submit(step)
+          .whenComplete(
+              (reply, error) -> loop.execute(error == null ? () -> next.accept(reply) : this::end));
+    }
+
+    void end() {
+      process
+          .control()
+          .submit(steps.fail("the transfer has ended"))
+          .whenComplete((_, _) -> running.remove(move.id()));
+    }
+  }
+}
