@@ -30,6 +30,7 @@ import dev.swarm.worker.engine.VolumeStore.Volume;
 import dev.swarm.worker.node.WorkerNode;
 import docker.swarmkit.v1.NodeSpec.Availability;
 import io.grpc.StatusRuntimeException;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -118,6 +119,7 @@ class VolumeTransferTest {
     startCluster();
     byte[] archive = exportWithAndWithoutStopping();
     importOnlyCompleteArchivesIntoEmptyVolumes(archive);
+    missingVolumeIsNotFoundOnANamedNode();
     cancelledMoveLeavesNothingBehind();
     moveContinuesUnderANewLeader();
     drainMovesTheVolumeBackOnceItsOldCopyIsRemoved();
@@ -186,17 +188,26 @@ class VolumeTransferTest {
         ArchiveCall.importInto(
             managers.getLast().channel(),
             ImportVolumeRequest.newBuilder().setVolume(volume).build())) {
-      call.output().write(archive, 0, length);
-      call.finishImport();
+      call.upload(new ByteArrayInputStream(archive, 0, length));
     }
   }
 
   private void importOnlyCompleteArchivesIntoEmptyVolumes(byte[] archive) throws IOException {
-    assertThrows(IOException.class, () -> importTo("m1", archive, archive.length / 2));
+    assertRefused(() -> importTo("m1", archive, archive.length / 2), "it is truncated");
+    assertRefused(() -> importTo("m1", archive, 0), "it is truncated");
+    assertRefused(() -> importTo("m1", content, content.length), "not an uncompressed tar archive");
     await("the partial data is gone", () -> on("m1").list().isEmpty());
     importTo("m1", archive, archive.length);
     assertArrayEquals(content, Files.readAllBytes(on("m1").data("restored").resolve("table")));
     assertRefused(() -> importTo("m1", archive, archive.length), "has other data");
+  }
+
+  private void missingVolumeIsNotFoundOnANamedNode() {
+    VolumeReference typo = VolumeReference.newBuilder().setName("dtaa").setNode("w").build();
+    var move = MoveVolumeRequest.newBuilder().setVolume(typo).setDestination("m2").build();
+    var export = ExportVolumeRequest.newBuilder().setVolume(typo).build();
+    assertRefused(() -> volumes().moveVolume(move), "NOT_FOUND");
+    assertRefused(() -> ArchiveCall.export(managers.getLast().channel(), export), "NOT_FOUND");
   }
 
   private static void assertRefused(Executable call, String expected) {

@@ -28,7 +28,6 @@ public final class ArchiveCall implements AutoCloseable {
   private final ClientCall<VolumeFrame, VolumeFrame> call;
   private final VolumeStream stream = new VolumeStream(this::send);
   private final InputStream input = stream.input();
-  private final OutputStream output = stream.output();
   private boolean closed; // guarded by this
   private volatile Status status = Status.CANCELLED;
   private VolumeTransferStarted started = VolumeTransferStarted.getDefaultInstance();
@@ -43,7 +42,7 @@ public final class ArchiveCall implements AutoCloseable {
     return open(managers, VolumesGrpc.getExportVolumeMethod(), first);
   }
 
-  /** Starts an import. Write the archive to {@link #output}, then call {@link #finishImport}. */
+  /** Starts an import. Send the archive with {@link #upload}. */
   public static ArchiveCall importInto(Channel managers, ImportVolumeRequest request) {
     VolumeFrame first = VolumeFrame.newBuilder().setImportRequest(request).build();
     return open(managers, VolumesGrpc.getImportVolumeMethod(), first);
@@ -82,15 +81,23 @@ public final class ArchiveCall implements AutoCloseable {
     return input;
   }
 
-  /** Returns the stream for the archive to import. Do not close it. */
-  public OutputStream output() {
-    return output;
-  }
-
-  /** Ends the archive, and waits until the volume has its data. */
-  public void finishImport() throws IOException {
-    output.close();
-    stream.receive(KindCase.DONE);
+  /**
+   * Sends the archive to import, and waits until the volume has its data.
+   *
+   * @throws io.grpc.StatusRuntimeException if the archive is rejected; the volume is unchanged
+   */
+  public void upload(InputStream archive) throws IOException {
+    OutputStream output = stream.output();
+    try {
+      archive.transferTo(output);
+      output.close();
+      stream.receive(KindCase.DONE);
+    } catch (IOException e) {
+      if (status.getCode() == Status.Code.FAILED_PRECONDITION) {
+        throw status.asRuntimeException();
+      }
+      throw e;
+    }
   }
 
   private synchronized void send(VolumeFrame frame) {

@@ -56,9 +56,8 @@ record ArchiveSession(
       outcome = Replies.status(e);
     } catch (IOException e) {
       String why = transfer.abort(Reason.of(e));
-      outcome =
-          Status.FAILED_PRECONDITION.withDescription(
-              "cannot %s %s: %s".formatted(verb, volume, why));
+      Status kind = transfer.wasInterrupted() ? Status.ABORTED : Status.FAILED_PRECONDITION;
+      outcome = kind.withDescription("cannot %s %s: %s".formatted(verb, volume, why));
     } finally {
       transfer.close();
       client.close(outcome);
@@ -81,7 +80,7 @@ record ArchiveSession(
     if (volume.getNode().isEmpty()) {
       throw new RejectedException(Rejection.invalid("specify the node to import the volume to"));
     }
-    VolumeControl copy = finder.currentCopy(snapshot, volume);
+    VolumeControl copy = finder.onlyCopy(snapshot, volume);
     checkImport(copy, snapshot);
     VolumeStream node = start(copy, VolumeInvitation.newBuilder().setRole(Role.IMPORT));
     TransferBroker.relay(client.frames, node, _ -> {});

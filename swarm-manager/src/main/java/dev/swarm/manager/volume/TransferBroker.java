@@ -46,9 +46,11 @@ public final class TransferBroker implements CommitListener {
   private final Requests state;
   private final AgentRequests agents;
   private final Set<Transfer> transfers = ConcurrentHashMap.newKeySet();
-  private final Map<Invited, PeerStream> invitations = new ConcurrentHashMap<>();
+  private final Map<Invited, Expected> invitations = new ConcurrentHashMap<>();
 
   private record Invited(NodeId node, String transferId) {}
+
+  private record Expected(Transfer transfer, PeerStream stream) {}
 
   public TransferBroker(EventLoop events, IdSource ids, Requests state, AgentRequests agents) {
     this.events = events;
@@ -73,26 +75,34 @@ public final class TransferBroker implements CommitListener {
 
   /** Accepts a stream from an agent in this JVM. The result is thread-safe. */
   public StreamReceiver<VolumeFrame> attach(NodeId node, StreamReceiver<VolumeFrame> receiver) {
-    return DuplexCalls.acceptLocal(events, receiver, peer -> agent(node, peer));
+    return DuplexCalls.acceptLocal(events, receiver, peer -> agent(node, NodeId.NONE, peer));
   }
 
-  /** Accepts a stream from the agent of {@code node}. The result is confined to the event loop. */
-  StreamReceiver<VolumeFrame> agent(NodeId node, StreamPeer<VolumeFrame> peer) {
+  /**
+   * Accepts a stream from the agent of {@code node}. The result is confined to the event loop.
+   *
+   * @param relay the manager that forwards the stream, or {@link NodeId#NONE}
+   */
+  StreamReceiver<VolumeFrame> agent(NodeId node, NodeId relay, StreamPeer<VolumeFrame> peer) {
     return new StreamReceiver<>() {
-      private @Nullable PeerStream stream;
+      private @Nullable Expected attached;
       private boolean closed;
 
       @Override
       public void next(VolumeFrame frame) {
-        if (stream != null) {
-          stream.frames.next(frame);
+        if (attached != null) {
+          if (frame.hasStarted() || frame.hasError()) {
+            attached.transfer().underway = frame.hasStarted();
+          }
+          attached.stream().frames.next(frame);
           return;
         }
-        stream = closed ? null : invitations.remove(new Invited(node, frame.getAttach()));
-        if (stream == null) {
+        attached = closed ? null : invitations.remove(new Invited(node, frame.getAttach()));
+        if (attached == null) {
           closed("no volume transfer is waiting for this node");
         } else {
-          stream.connect(peer);
+          attached.stream().connect(peer);
+          attached.transfer().passesThrough(relay);
         }
       }
 
@@ -100,8 +110,8 @@ public final class TransferBroker implements CommitListener {
       public void closed(String cause) {
         closed = true;
         peer.close(Status.NOT_FOUND.withDescription(cause));
-        if (stream != null) {
-          stream.frames.closed("the connection to the leader ended");
+        if (attached != null) {
+          attached.stream().frames.closed("the connection to the leader ended");
         }
       }
     };
@@ -157,6 +167,21 @@ public final class TransferBroker implements CommitListener {
     private final Set<NodeId> nodes = ConcurrentHashMap.newKeySet();
     private final CompletableFuture<String> ended = new CompletableFuture<>();
 
+    /** Whether a node has started its part, and has not reported an error of its own since. */
+    private volatile boolean underway;
+
+    /** Whether a failure was caused by a lost peer, and not by the request or its data. */
+    boolean wasInterrupted() {
+      return underway;
+    }
+
+    /** Ends the transfer if this manager, which carries one of its streams, goes Down. */
+    void passesThrough(NodeId manager) {
+      if (state.snapshot().nodes().find(manager).filter(node -> !node.isDown()).isPresent()) {
+        nodes.add(manager);
+      }
+    }
+
     /** Asks a node to attach. Nothing may be sent before its first frame, which is started. */
     VolumeStream invite(NodeId node, VolumeInvitation.Builder invitation) {
       Invited invited = new Invited(node, ids.next());
@@ -164,7 +189,7 @@ public final class TransferBroker implements CommitListener {
       PeerStream stream = new PeerStream(events, prefix);
       nodes.add(node);
       abortIfLost(state.snapshot());
-      invitations.put(invited, stream);
+      invitations.put(invited, new Expected(this, stream));
       Cancellable timer =
           events.schedule(
               ATTACH_TIMEOUT,

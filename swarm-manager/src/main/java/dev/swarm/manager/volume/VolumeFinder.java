@@ -93,9 +93,25 @@ record VolumeFinder(Requests state, AgentRequests agents, Clock clock) {
         Volumes.named(snapshot, volume.getName()).stream()
             .filter(copy -> copy.state() == NodeVolume.State.CURRENT)
             .toList();
-    return volume.getNode().isEmpty() && current.size() == 1
-        ? new VolumeControl(volume.getName(), current.getFirst().node())
-        : onlyCopy(snapshot, volume);
+    VolumeControl copy =
+        volume.getNode().isEmpty() && current.size() == 1
+            ? new VolumeControl(volume.getName(), current.getFirst().node())
+            : onlyCopy(snapshot, volume);
+    if (!volume.getNode().isEmpty() && isMissing(snapshot, copy)) {
+      throw new RejectedException(
+          Refuse.missing(
+              "volume %s not found on node %s"
+                  .formatted(copy.name(), snapshot.nodeName(copy.node()))));
+    }
+    return copy;
+  }
+
+  /** Whether the copy is not recorded, and its node reports that it has none. */
+  private boolean isMissing(Snapshot snapshot, VolumeControl copy) throws RejectedException {
+    ListVolumesRequest request =
+        ListVolumesRequest.newBuilder().setName(copy.name()).setNode(copy.node().value()).build();
+    return Volumes.find(snapshot, copy.name(), copy.node()).isEmpty()
+        && list(snapshot, request).equals(ListVolumesResponse.getDefaultInstance());
   }
 
   /** Returns the copy on the given node, which need not exist, or else the only copy. */

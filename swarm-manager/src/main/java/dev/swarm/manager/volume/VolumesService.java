@@ -209,10 +209,13 @@ public final class VolumesService extends VolumesGrpc.VolumesImplBase {
               ARCHIVES_MAX + " volume exports or imports are running; wait for one to end"));
       return in;
     }
+    TransferBroker.Transfer transfer = broker.open();
+    transfer.passesThrough(Caller.currentNode());
+    transfer.passesThrough(Caller.currentRelay());
     threads.execute(
         () -> {
           try {
-            new ArchiveSession(state, finder, moves, ids, broker.open(), client).run(request);
+            new ArchiveSession(state, finder, moves, ids, transfer, client).run(request);
           } finally {
             archives.release();
           }
@@ -223,7 +226,8 @@ public final class VolumesService extends VolumesGrpc.VolumesImplBase {
   @Override
   public StreamObserver<VolumeFrame> attachVolume(StreamObserver<VolumeFrame> out) {
     NodeId node = Caller.currentNode();
-    return DuplexCalls.accept(broker.events(), out, peer -> broker.agent(node, peer));
+    NodeId relay = Caller.currentRelay();
+    return DuplexCalls.accept(broker.events(), out, peer -> broker.agent(node, relay, peer));
   }
 
   private <R> R submit(Decision<R> decision) {

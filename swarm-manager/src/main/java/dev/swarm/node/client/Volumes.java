@@ -19,10 +19,12 @@ import dev.swarm.worker.api.ConflictException;
 import dev.swarm.worker.api.InvalidRequestException;
 import dev.swarm.worker.api.SwarmException;
 import io.grpc.Deadline;
+import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -212,17 +214,20 @@ public final class Volumes {
    * Fills a new or empty volume from a tar archive, on the node that {@link #onNode} selects. Does
    * not close {@code archive}.
    *
-   * @throws InvalidRequestException if no node is selected, or the volume has data
-   * @throws IOException if the archive is invalid or the transfer fails; the volume then has either
-   *     none or all of the data
+   * @throws InvalidRequestException if no node is selected, the volume has data, or the node cannot
+   *     extract the archive
+   * @throws IOException if the transfer fails; the volume then has either none or all of the data
    */
   public void importFrom(String name, InputStream archive) throws IOException {
     ImportVolumeRequest request =
         ImportVolumeRequest.newBuilder().setVolume(reference(name)).build();
     try (ArchiveCall call =
         call(connection, stub -> ArchiveCall.importInto(stub.getChannel(), request))) {
-      archive.transferTo(call.output());
-      call.finishImport();
+      call.upload(archive);
+    } catch (StatusRuntimeException e) {
+      throw new InvalidRequestException(
+          Objects.requireNonNullElse(e.getStatus().getDescription(), "the archive was rejected"),
+          e);
     }
   }
 

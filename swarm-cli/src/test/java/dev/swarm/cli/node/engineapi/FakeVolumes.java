@@ -38,6 +38,9 @@ final class FakeVolumes extends VolumesGrpc.VolumesImplBase {
   /** Whether a transfer fails after all of its data. */
   volatile boolean failsAtEnd;
 
+  /** The status of that failure. */
+  volatile Status failure = Status.ABORTED.withDescription("the node disconnected");
+
   private final Queue<Object> requests;
 
   FakeVolumes(Queue<Object> requests) {
@@ -145,6 +148,6 @@ final class FakeVolumes extends VolumesGrpc.VolumesImplBase {
     if (!failsAtEnd) {
       stream.send(first.hasExportRequest() ? VolumeProtocol.END : VolumeProtocol.DONE);
     }
-    return Status.ABORTED.withDescription("the node disconnected");
+    return failure;
   }
 }

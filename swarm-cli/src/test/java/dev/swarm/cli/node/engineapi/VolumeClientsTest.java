@@ -321,6 +321,18 @@ class VolumeClientsTest {
   }
 
   @Test
+  void archiveThatTheNodeRejectsIsABadRequest() throws IOException {
+    leader.failsAtEnd = true;
+    leader.failure = Status.FAILED_PRECONDITION.withDescription("it is truncated");
+    String request = "POST /swarm/volumes/pg/import?node=b HTTP/1.1\nHost: x\nConnection: close";
+    try (SocketChannel channel = api.send(request)) {
+      String response = new String(RawHttpClient.readAll(channel), UTF_8);
+      assertTrue(response.startsWith("HTTP/1.1 400") && response.contains("truncated"), response);
+    }
+    assertThrows(InvalidRequestException.class, () -> volumes.onNode("b").importFrom("pg", stdin));
+  }
+
+  @Test
   void rejectedImportStopsAnEndlessUpload() {
     stdin =
         new ByteArrayInputStream(archive) {

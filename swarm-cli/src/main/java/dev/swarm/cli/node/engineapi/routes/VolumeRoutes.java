@@ -117,8 +117,7 @@ final class VolumeRoutes {
         ImportVolumeRequest.newBuilder().setVolume(reference(exchange)).build();
     try (ArchiveCall call = ArchiveCall.importInto(swarm.channel(), request);
         InputStream archive = exchange.bodyStream(Long.MAX_VALUE)) {
-      archive.transferTo(call.output());
-      call.finishImport();
+      call.upload(archive);
     } catch (IOException e) {
       throw new ApiErrorException(500, Printable.of(Reason.of(e)));
     }
