@@ -174,6 +174,10 @@ final class NodeVolumes {
       // An archive need not have an entry for its root, and the daemon's umask may be strict.
       Files.setPosixFilePermissions(
           Files.createDirectory(data()), PosixFilePermissions.fromString("rwxr-xr-x"));
+      // With user namespaces, the engine gives a new volume to the containers' root user.
+      for (String owner : List.of("unix:uid", "unix:gid")) {
+        Files.setAttribute(data(), owner, Files.getAttribute(root, owner));
+      }
     }
 
     Path data() {

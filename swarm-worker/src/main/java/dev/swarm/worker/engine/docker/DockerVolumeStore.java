@@ -3,6 +3,7 @@ package dev.swarm.worker.engine.docker;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.worker.engine.VolumeStore;
+import docker.swarmkit.v1.Volume;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -80,7 +81,7 @@ record DockerVolumeStore(EngineApi api) implements VolumeStore {
     ObjectNode filters = EngineApi.JSON.createObjectNode();
     filters.putArray("volume").add(volume);
     filters.putArray("label").add(TASK_LABEL);
-    filters.putArray("status").add("exited").add("dead");
+    filters.putArray("status").add("exited").add("dead").add("created"); // a failed start
     String query = "/containers/json?all=1&filters=" + EngineApi.escape(filters.toString());
     for (JsonNode container : api.get(query)) {
       api.delete("/containers/" + EngineApi.escape(container.path("Id").asText()) + "?v=1");
