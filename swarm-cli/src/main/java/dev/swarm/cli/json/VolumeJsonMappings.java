@@ -1,5 +1,8 @@
 package dev.swarm.cli.json;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.protobuf.Message;
 import dev.swarm.v1.ListVolumesResponse;
 import dev.swarm.v1.MoveVolumeRequest;
 import dev.swarm.v1.RemoveVolumeResponse;
@@ -31,7 +34,7 @@ public final class VolumeJsonMappings {
           .field("StartedAt", "started_at")
           .build();
 
-  private static final ProtobufJsonMapping COPY =
+  public static final ProtobufJsonMapping COPY =
       ProtobufJsonMapping.of(VolumeCopy.getDefaultInstance())
           .always("Name", "name")
           .always("NodeID", "node_id")
@@ -40,13 +43,7 @@ public final class VolumeJsonMappings {
           .always("Driver", "driver")
           .always("Services", "services")
           .always("InUse", "in_use")
-          // A measured size of 0 differs from an unknown size.
-          .written(
-              (from, out) -> {
-                if (from instanceof VolumeCopy copy && copy.hasSizeBytes()) {
-                  out.put("SizeBytes", copy.getSizeBytes());
-                }
-              })
+          .member(new MeasuredSize())
           .field("DataLeftOn", "data_left_on")
           .field("Move", "move", MOVE)
           .build();
@@ -73,4 +70,26 @@ public final class VolumeJsonMappings {
           .build();
 
   private VolumeJsonMappings() {}
+
+  /** Parses the response of {@code GET /swarm/volumes}. */
+  public static ListVolumesResponse readList(JsonNode response) {
+    return LIST.readResponse(ListVolumesResponse.class, response);
+  }
+
+  /** A measured size of 0 differs from an unknown size. */
+  private record MeasuredSize() implements ProtobufJsonMapping.FieldRule {
+    private static final String KEY = "SizeBytes";
+
+    @Override
+    public void read(JsonValueWithPath.Members in, Message.Builder into) {
+      in.get(KEY).ifPresent(size -> ((VolumeCopy.Builder) into).setSizeBytes(size.node().asLong()));
+    }
+
+    @Override
+    public void write(Message from, ObjectNode out) {
+      if (from instanceof VolumeCopy copy && copy.hasSizeBytes()) {
+        out.put(KEY, copy.getSizeBytes());
+      }
+    }
+  }
 }

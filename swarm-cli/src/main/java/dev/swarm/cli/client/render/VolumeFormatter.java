@@ -1,13 +1,13 @@
 package dev.swarm.cli.client.render;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.swarm.cli.client.model.VolumeCopy;
 import dev.swarm.core.progress.MoveProgress;
+import dev.swarm.v1.VolumeCopy;
 import dev.swarm.v1.VolumeMove;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Formats the output of {@code swarm volume ls}, and the progress of moves. */
 public final class VolumeFormatter {
@@ -57,22 +57,29 @@ public final class VolumeFormatter {
   private static JsonNode row(VolumeCopy copy) {
     return ListFormatter.row(
         Map.of(
-            "Name", copy.name(),
-            "Node", copy.node(),
-            "NodeID", copy.nodeId(),
-            "Driver", copy.driver(),
-            "State", TableValueFormatter.capitalize(copy.state().replace('-', ' ')),
-            "Services", String.join(", ", copy.services()),
-            "InUse", copy.inUse(),
-            "Size", copy.sizeBytes().map(HumanReadableUnitFormatter::bytes).orElse("N/A"),
+            "Name", copy.getName(),
+            "Node", copy.getNodeName(),
+            "NodeID", copy.getNodeId(),
+            "Driver", copy.getDriver(),
+            "State",
+                TableValueFormatter.capitalize(
+                    copy.getState().name().toLowerCase(Locale.ROOT).replace('_', ' ')),
+            "Services", String.join(", ", copy.getServicesList()),
+            "InUse", copy.getInUse(),
+            "Size",
+                copy.hasSizeBytes() ? HumanReadableUnitFormatter.bytes(copy.getSizeBytes()) : "N/A",
             "Note", note(copy)));
   }
 
   private static String note(VolumeCopy copy) {
-    return Stream.concat(
-            copy.dataLeftOn().map(node -> "started without the data on " + node).stream(),
-            copy.move().filter(MoveProgress::isRunning).map(VolumeFormatter::moving).stream())
-        .collect(Collectors.joining("; "));
+    List<String> notes = new ArrayList<>();
+    if (!copy.getDataLeftOn().isEmpty()) {
+      notes.add("started without the data on " + copy.getDataLeftOn());
+    }
+    if (copy.hasMove() && MoveProgress.isRunning(copy.getMove())) {
+      notes.add(moving(copy.getMove()));
+    }
+    return String.join("; ", notes);
   }
 
   private static String moving(VolumeMove move) {

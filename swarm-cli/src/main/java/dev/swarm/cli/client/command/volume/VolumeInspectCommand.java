@@ -4,9 +4,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
-import dev.swarm.cli.client.model.VolumeCopy;
 import dev.swarm.cli.client.render.InspectOutputFormatter;
+import dev.swarm.cli.json.VolumeJsonMappings;
 import dev.swarm.cli.terminal.Flag;
+import dev.swarm.v1.VolumeCopy;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,7 +36,7 @@ public final class VolumeInspectCommand {
     List<String> missing = new ArrayList<>();
     for (String name : names) {
       List<VolumeCopy> copies = VolumeRequests.list(context, flags, name);
-      copies.forEach(copy -> found.add(copy.json()));
+      copies.forEach(copy -> found.add(VolumeJsonMappings.COPY.write(copy)));
       if (copies.isEmpty()) {
         missing.add(name);
       }

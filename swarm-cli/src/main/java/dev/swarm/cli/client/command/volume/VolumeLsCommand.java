@@ -3,9 +3,9 @@ package dev.swarm.cli.client.command.volume;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
-import dev.swarm.cli.client.model.VolumeCopy;
 import dev.swarm.cli.client.render.VolumeFormatter;
 import dev.swarm.cli.terminal.Flag;
+import dev.swarm.v1.VolumeCopy;
 import java.io.IOException;
 import java.util.List;
 
@@ -34,7 +34,7 @@ public final class VolumeLsCommand {
     String format = flags.text("format");
     if (flags.on("quiet") && (format.isEmpty() || format.equals("table"))) {
       copies.stream()
-          .map(VolumeCopy::name)
+          .map(VolumeCopy::getName)
           .distinct()
           .forEach(name -> VolumeRequests.print(context, name));
     } else {

@@ -9,12 +9,12 @@ import dev.swarm.cli.client.command.framework.DaemonPoller;
 import dev.swarm.cli.client.command.framework.ProgressDisplay;
 import dev.swarm.cli.client.command.framework.ProgressDisplay.Line;
 import dev.swarm.cli.client.render.VolumeFormatter;
-import dev.swarm.cli.http.Json;
 import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.json.VolumeJsonMappings;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.core.progress.MoveProgress;
 import dev.swarm.core.text.Printable;
+import dev.swarm.v1.MoveVolumeRequest;
 import dev.swarm.v1.Progress;
 import dev.swarm.v1.VolumeMove;
 import java.io.IOException;
@@ -55,7 +55,12 @@ public final class VolumeMoveCommand {
             VolumeRequests.target(operands.getFirst(), cancel ? "cancel-move" : "move"),
             flags.text("from"));
     JsonNode request =
-        cancel ? null : Json.object().put("Destination", context.nodeReference(operands.getLast()));
+        cancel
+            ? null
+            : VolumeJsonMappings.MOVE_REQUEST.write(
+                MoveVolumeRequest.newBuilder()
+                    .setDestination(context.nodeReference(operands.getLast()))
+                    .build());
     VolumeMove move = parse(context.api().post(target, request));
     if (MoveProgress.isRunning(move) && !flags.on("quiet")) {
       VolumeRequests.print(

@@ -1,13 +1,14 @@
 package dev.swarm.cli.client.command.volume;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.framework.CommandContext;
-import dev.swarm.cli.client.model.VolumeCopy;
 import dev.swarm.cli.http.Json;
 import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.json.VolumeJsonMappings;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.core.text.Printable;
+import dev.swarm.v1.ListVolumesResponse;
+import dev.swarm.v1.VolumeCopy;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
@@ -47,9 +48,9 @@ final class VolumeRequests {
     target = flags.on("size") ? target.with("sizes", "1") : target;
     // Measuring can take longer than the usual response timeout.
     try (InputStream body = context.api().stream(target)) {
-      JsonNode response = Json.read(body);
-      context.warn(response);
-      return VolumeCopy.parseList(response);
+      ListVolumesResponse response = VolumeJsonMappings.readList(Json.read(body));
+      response.getWarningsList().forEach(context::warn);
+      return response.getCopiesList();
     }
   }
 

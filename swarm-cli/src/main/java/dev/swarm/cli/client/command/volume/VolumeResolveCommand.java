@@ -4,8 +4,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
-import dev.swarm.cli.http.Json;
+import dev.swarm.cli.json.VolumeJsonMappings;
 import dev.swarm.core.text.Printable;
+import dev.swarm.v1.ResolveVolumeRequest;
+import dev.swarm.v1.ResolveVolumeResponse;
 import java.io.IOException;
 import java.util.List;
 
@@ -30,10 +32,21 @@ public final class VolumeResolveCommand {
 
   private static int run(CommandContext context, ParsedFlags flags, List<String> operands)
       throws IOException {
-    JsonNode request = Json.object().put("KeepNode", context.nodeReference(flags.text("keep")));
+    ResolveVolumeRequest request =
+        ResolveVolumeRequest.newBuilder()
+            .setKeepNode(context.nodeReference(flags.text("keep")))
+            .build();
     JsonNode response =
-        context.api().post(VolumeRequests.target(operands.getFirst(), "resolve"), request);
-    context.line(Printable.lines(response.path("Message").asText()));
+        context
+            .api()
+            .post(
+                VolumeRequests.target(operands.getFirst(), "resolve"),
+                VolumeJsonMappings.RESOLVE_REQUEST.write(request));
+    context.line(
+        Printable.lines(
+            VolumeJsonMappings.RESOLVED
+                .readResponse(ResolveVolumeResponse.class, response)
+                .getMessage()));
     return 0;
   }
 }
