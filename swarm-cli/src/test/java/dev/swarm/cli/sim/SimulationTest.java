@@ -143,7 +143,7 @@ class SimulationTest {
   void simulationDetectsInjectedBug(InjectedBug injectedBug) {
     boolean found = false;
     for (int tried = 0; tried < SEEDS_PER_BUG && !found; tried++) {
-      long seed = (injectedBug.firstSeed() - 1 + tried) % SEEDS_PER_BUG + 1;
+      long seed = (injectedBug.firstSeed() - 1L + tried) % SEEDS_PER_BUG + 1;
       try {
         injectedBug.newSimulation(seed).simulate();
       } catch (AssertionError caught) {

@@ -1,12 +1,12 @@
 package dev.swarm.cli.client.command;
-import dev.swarm.v1.VolumeCopy;
-import dev.swarm.cli.json.VolumeJsonMappings;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.json.VolumeJsonMappings;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.core.deploy.StackNamespace;
+import dev.swarm.v1.VolumeCopy;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -202,7 +202,9 @@ final class ShellCompleter {
 
   private Stream<String> volumeNames() {
     try {
-      return VolumeJsonMappings.readList(objectFetcher.get(RequestTarget.of("swarm", "volumes"))).getCopiesList().stream()
+      return VolumeJsonMappings.readList(objectFetcher.get(RequestTarget.of("swarm", "volumes")))
+          .getCopiesList()
+          .stream()
           .map(VolumeCopy::getName)
           .distinct();
     } catch (IOException e) {
