@@ -2,11 +2,12 @@ package dev.swarm.cli.client.command;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.client.command.framework.Command;
-import dev.swarm.cli.client.model.VolumeCopy;
 import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.json.ApiViews.Named;
+import dev.swarm.cli.json.VolumeJsonMappings;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.core.deploy.StackNamespace;
+import dev.swarm.v1.VolumeCopy;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -202,8 +203,10 @@ final class ShellCompleter {
 
   private Stream<String> volumeNames() {
     try {
-      return VolumeCopy.parseList(objectFetcher.get(RequestTarget.of("swarm", "volumes"))).stream()
-          .map(VolumeCopy::name)
+      return VolumeJsonMappings.readList(objectFetcher.get(RequestTarget.of("swarm", "volumes")))
+          .getCopiesList()
+          .stream()
+          .map(VolumeCopy::getName)
           .distinct();
     } catch (IOException e) {
       return Stream.empty();
