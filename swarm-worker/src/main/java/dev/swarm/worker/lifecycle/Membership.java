@@ -1,4 +1,8 @@
 package dev.swarm.worker.lifecycle;
+import dev.swarm.core.model.NodeCondition;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 import com.google.protobuf.ByteString;
 import dev.swarm.core.model.NodeId;
@@ -55,7 +59,7 @@ public final class Membership implements AutoCloseable {
   private static final Duration LOOP_STOP_TIMEOUT = Duration.ofSeconds(10);
 
   /** The data directory, runtime and settings that a node keeps after it leaves a swarm. */
-  record Host(NodeDirectory directory, NodeRuntime runtime, String hostname, boolean exec) {}
+  record Host(NodeDirectory directory, NodeRuntime runtime, Supplier<String> hostname, boolean exec, Consumer<Membership> followAddresses) {}
 
   private final SystemClock clock = new SystemClock();
   private final ExecutorService blocking = Executors.newVirtualThreadPerTaskExecutor();
@@ -81,6 +85,8 @@ public final class Membership implements AutoCloseable {
   private final NodeCertificateUpdater certificate;
   private final NetworkAttachments attachments;
   private final Worker worker;
+  private final Consumer<Membership> followAddresses;
+  private final AtomicBoolean following = new AtomicBoolean();
   private volatile NodeDirectory.State state;
   private volatile String problem = "";
   private volatile boolean closed;
@@ -89,6 +95,7 @@ public final class Membership implements AutoCloseable {
       throws IOException {
     SecureRandom random = new SecureRandom();
     this.state = state;
+    followAddresses = host.followAddresses();
     kind = startup.kind();
     directory = host.directory();
     files = new MembershipFiles(directory, initial, startup.unlock());
@@ -122,7 +129,7 @@ public final class Membership implements AutoCloseable {
     Worker.Builder agent =
         Worker.builder()
             .nodeId(initial::nodeId)
-            .hostname(host.hostname())
+            .currentHostname(host.hostname()).conditions(this::checkAddresses).instance(directory.root().toString())
             .exec(host.exec())
             .engine(engines.all())
             .disk(disk)
@@ -157,6 +164,11 @@ public final class Membership implements AutoCloseable {
   }
 
   private void startParts() throws IOException {
+    NodeDirectory.State completed = AddressMonitor.now().completed(state);
+    if (!completed.equals(state)) {
+      state = completed;
+      storeState();
+    }
     if (isManager()) {
       manager.start(kind);
     } else {
@@ -172,6 +184,33 @@ public final class Membership implements AutoCloseable {
     }
     Waits.await(worker.start(), AGENT_START_TIMEOUT, "this node's swarm agent did not start");
     certificate.schedule().start();
+  }
+
+  /**
+   * Follows the machine to its new addresses, or returns those that it has lost. A node with other
+   * managers must register first, which shows that it is not a copy of a running machine.
+   */
+  private List<NodeCondition> checkAddresses() {
+    AddressMonitor monitor = AddressMonitor.now();
+    NodeDirectory.State now = state;
+    NodeDirectory.State next = monitor.followed(now, false);
+    boolean alone = isManager() && now.managerAddresses().equals(List.of(now.advertise()));
+    if (!next.equals(now) && (alone || hasRegistered()) && !following.getAndSet(true)) {
+      followAddresses.accept(this);
+    }
+    return monitor.conditions(next);
+  }
+
+  /** Restores {@link #checkAddresses} after a move that did not take place. */
+  void stay() {
+    following.set(false);
+  }
+
+  /** Throws if the managers have refused this machine as a copy of another. */
+  void requireOriginal() {
+    if (problem.contains(AgentLink.COPY_OF_NODE)) {
+      throw new NodeStateException(problem);
+    }
   }
 
   private String advertisedHost() {
@@ -216,8 +255,17 @@ public final class Membership implements AutoCloseable {
     @Override
     public void registered(String sessionId) {
       registered.complete(null);
+      var _ = checkAddresses();
       if (manager.awaitsRole()) {
         Membership.this.renewCertificate();
+      }
+    }
+
+    @Override
+    public void sessionLost(String cause, Duration retryIn) {
+      if (cause.contains(AgentLink.COPY_OF_NODE)) {
+        problem = cause;
+        blocking.execute(manager::close); // it would ask for Raft votes in the original's name
       }
     }
 

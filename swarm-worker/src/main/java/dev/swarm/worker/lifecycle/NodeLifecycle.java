@@ -65,9 +65,10 @@ public final class NodeLifecycle implements AutoCloseable {
       lock.close();
       throw e;
     }
-    Membership.Host host =
-        new Membership.Host(
-            directory, runtime, config.hostname.orElseGet(NodeAddresses::hostname), config.exec);
+    Optional<String> hostname = config.hostname;
+Membership.Host host =
+new Membership.Host(
+directory, runtime, () -> hostname.orElseGet(NodeAddresses::hostname), config.exec, member -> blocking.execute(() -> followAddresses(member)));
     membershipController = new MembershipController(machine, host, managers, clock);
     swarmJoiner =
         new SwarmJoiner(
@@ -259,10 +260,28 @@ public final class NodeLifecycle implements AutoCloseable {
     machine.run(
         () -> {
           Membership now = requireMembership();
+          now.requireOriginal();
           NodeDirectory.State before = now.state();
           String listenText = listen.isEmpty() ? before.listen() : listen;
           restartAt(now, AddressDefaults.change(before, listenText, advertise, ""));
         });
+  }
+
+  private void followAddresses(Membership member) {
+    Lock operation = machine.operationLock();
+    operation.lock();
+    try {
+      NodeDirectory.State after = AddressMonitor.now().followed(member.state(), false);
+      if (membership().equals(Optional.of(member)) && !after.equals(member.state())) {
+        LOG.info("this machine's address has changed: advertising {}, with data path address {}", after.advertise(), after.dataPath());
+        restartAt(member, after);
+      }
+    } catch (SwarmException e) {
+      LOG.warn("the move to this machine's new address is incomplete: {}", e.getMessage());
+    } finally {
+      member.stay();
+      operation.unlock();
+    }
   }
 
   private void restartAt(Membership now, NodeDirectory.State addresses) {

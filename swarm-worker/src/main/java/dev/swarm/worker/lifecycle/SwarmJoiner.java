@@ -133,11 +133,11 @@ final class SwarmJoiner {
       var _ =
           membershipController.create(
               issuedIdentity.identity(),
-              new NodeDirectory.State(
-                  listenText,
-                  advertise,
-                  NodeAddresses.dataPath(request.dataPathAddr(), advertise),
-                  List.of(new LocalNodeStatus.Peer("", issuedIdentity.manager().toString()))),
+              AddressMonitor.now().chosen(new NodeDirectory.State(
+listenText,
+advertise,
+NodeAddresses.dataPath(request.dataPathAddr(), advertise),
+List.of(new LocalNodeStatus.Peer("", issuedIdentity.manager().toString()))), requested, request.dataPathAddr()),
               membershipController.startup(Startup.Kind.JOIN, unlock));
       directory.forgetJoin();
     } catch (IOException e) {
