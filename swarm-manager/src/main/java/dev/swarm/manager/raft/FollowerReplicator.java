@@ -185,8 +185,7 @@ final class FollowerReplicator extends LogAppenderBase {
       case NOT_LEADER -> onFollowerTerm(reply.getTerm());
       case INCONSISTENCY -> {
         if (!entriesUnderWay) {
-          long next = getNextIndexForInconsistency(RaftLog.INVALID_LOG_INDEX, reply.getNextIndex());
-          getFollower().setNextIndex(next);
+          rewind(RaftLog.INVALID_LOG_INDEX, reply.getNextIndex());
         }
       }
       case UNRECOGNIZED ->
@@ -205,20 +204,26 @@ final class FollowerReplicator extends LogAppenderBase {
     switch (reply.getResult()) {
       case SUCCESS -> {
         getLeaderState().onFollowerCommitIndex(getFollower(), reply.getFollowerCommit());
+        getFollower().updateNextIndex(reply.getMatchIndex() + 1);
         if (getFollower().updateMatchIndex(reply.getMatchIndex())) {
-          getFollower().updateNextIndex(reply.getMatchIndex() + 1);
           getLeaderState().onFollowerSuccessAppendEntries(getFollower());
         }
       }
       case NOT_LEADER -> onFollowerTerm(reply.getTerm());
-      case INCONSISTENCY -> {
-        long first = request.getEntries(0).getIndex();
-        getFollower().setNextIndex(getNextIndexForInconsistency(first, reply.getNextIndex()));
-      }
+      case INCONSISTENCY -> rewind(request.getEntries(0).getIndex(), reply.getNextIndex());
       case UNRECOGNIZED ->
           failed(new IllegalStateException("the Raft follower sent an unknown reply type"));
     }
     getLeaderState().onAppendEntriesReply(this, reply);
+  }
+
+  /**
+   * Chooses the next entry to send after the follower rejected the one at {@code sent}. Ratis never
+   * resends acknowledged entries, but a follower that was restored from a disk snapshot lacks some.
+   */
+  private void rewind(long sent, long wanted) {
+    boolean lost = wanted <= getFollower().getMatchIndex() && wanted != sent;
+    getFollower().setNextIndex(lost ? wanted : getNextIndexForInconsistency(sent, wanted));
   }
 
   private void handleSnapshotNotice(InstallSnapshotReplyProto reply) {

@@ -9,11 +9,13 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.swarm.core.port.ReplicatedLog;
 import dev.swarm.core.port.ReplicatedLog.NotLeaderException;
 import dev.swarm.core.port.ReplicatedLog.Peer;
 import dev.swarm.manager.raft.RaftOptions.Start;
 import dev.swarm.manager.raft.RaftTestCluster.Manager;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -343,6 +345,37 @@ class RaftReplicationTest {
       manager.log().ended().toCompletableFuture().get(60, TimeUnit.SECONDS);
     } catch (ExecutionException | InterruptedException | java.util.concurrent.TimeoutException e) {
       throw new AssertionError("did not end", e);
+    }
+  }
+
+  /** The leader believes that the follower has entries, of which it has lost several batches. */
+  @Test
+  void followerRestoredFromAnOldDiskSnapshotCatchesUp() throws IOException {
+    try (RaftTestCluster cluster = new RaftTestCluster(directory.resolve("old"), same -> same)) {
+      Manager leader = cluster.bootstrap("one");
+      cluster.join("two");
+      cluster.join("three");
+      cluster.stop("three");
+      Path home = cluster.home("three");
+      try (var files = Files.walk(home)) {
+        for (Path file : files.toList()) {
+          Files.copy(file, cluster.home("snapshot").resolve(home.relativize(file)));
+        }
+      }
+      Manager follower = cluster.start("three", Start.RESTART);
+      for (int i = 0; i < 3; i++) {
+        cluster.leader().propose("x".repeat(ReplicatedLog.ENTRY_BYTES_MAX / 3 * 2));
+      }
+      cluster.leader().propose("last");
+      follower.stateMachine().awaitEntry("last");
+      cluster.stop("three");
+      Files.move(home, cluster.home("lost"));
+      Files.move(cluster.home("snapshot"), home);
+
+      Manager restored = cluster.start("three", Start.RESTART);
+      restored.stateMachine().awaitEntry("last");
+      assertEquals(
+          leader.stateMachine().entries().size(), restored.stateMachine().entries().size());
     }
   }
 }
