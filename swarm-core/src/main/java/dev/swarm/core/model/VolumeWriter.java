@@ -1,6 +1,8 @@
 package dev.swarm.core.model;
 
+import dev.swarm.core.constraint.Constraint;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Stream;
 
 /**
@@ -11,6 +13,8 @@ import java.util.stream.Stream;
  * @param volume the volume's name on {@code node}
  * @param formerNodes the nodes that have older data of this replica
  * @param redirected whether the operator chose {@code node}, and no task has run there since
+ * @param hostname the node's host name when the replica last started there; empty if it has not
+ * @param address the node's address at that time
  */
 public record VolumeWriter(
     String service,
@@ -20,7 +24,9 @@ public record VolumeWriter(
     String volume,
     NodeId node,
     List<NodeId> formerNodes,
-    boolean redirected) {
+    boolean redirected,
+    String hostname,
+    String address) {
 
   /** Limits the record of a replica that has visited many nodes. */
   private static final int FORMER_NODES_MAX = 32;
@@ -46,11 +52,47 @@ public record VolumeWriter(
             .limit(FORMER_NODES_MAX)
             .toList();
     return new VolumeWriter(
-        service, replica, source, meta, copy.name(), copy.node(), former, byOperator);
+        service, replica, source, meta, copy.name(), copy.node(), former, byOperator, "", "");
+  }
+
+  /** Returns this writer after a start on {@code running}. */
+  public VolumeWriter startedOn(Node running) {
+    return new VolumeWriter(
+        service,
+        replica,
+        source,
+        meta,
+        volume,
+        node,
+        formerNodes,
+        redirected,
+        running.hostname(),
+        running.address());
+  }
+
+  /**
+   * Whether the constraint admitted the node under the host name or address that it had when the
+   * replica started. If it excludes the node now, the machine has changed, not the placement.
+   */
+  public boolean wasAdmittedBy(Constraint constraint) {
+    return switch (constraint.key().toLowerCase(Locale.ROOT)) {
+      case "node.hostname" -> !hostname.isEmpty() && constraint.matchesValue(hostname);
+      case "node.ip" -> !address.isEmpty() && constraint.matchesValue(address);
+      default -> false;
+    };
   }
 
   public VolumeWriter withMeta(Meta newMeta) {
     return new VolumeWriter(
-        service, replica, source, newMeta, volume, node, formerNodes, redirected);
+        service,
+        replica,
+        source,
+        newMeta,
+        volume,
+        node,
+        formerNodes,
+        redirected,
+        hostname,
+        address);
   }
 }

@@ -138,7 +138,7 @@ final class VolumeAffinity {
   }
 
   private Choice decide(Task task) {
-    List<Home> binding = homes(task).stream().filter(this::binds).toList();
+    List<Home> binding = homes(task).stream().filter(home -> binds(task, home)).toList();
     // A replica's own node-local data outranks data that is inherited or that other nodes share.
     int best = binding.stream().mapToInt(this::rank).min().orElse(0);
     List<Home> needed = binding.stream().filter(home -> rank(home) == best).toList();
@@ -161,11 +161,12 @@ final class VolumeAffinity {
   }
 
   /** Whether the operator has made no decision that takes the task away from this node. */
-  private boolean binds(Home home) {
+  private boolean binds(Task task, Home home) {
     Node node = snapshot.nodes().get(home.node());
     return node != null
         && (!node.isDrained() || keepsVolumes(node) || service.isSystem())
-        && needs.policy().constraints().stream().allMatch(constraint -> constraint.matches(node));
+        && needs.policy().constraints().stream()
+            .allMatch(one -> one.matches(node) || rule.wasAdmitted(task, node.id(), one));
   }
 
   private static boolean keepsVolumes(Node node) {

@@ -49,6 +49,8 @@ final class VolumeCodec {
         .setNodeId(writer.node().value())
         .addAllFormerNodeIds(writer.formerNodes().stream().map(NodeId::value).toList())
         .setRedirected(writer.redirected())
+        .setNodeHostname(writer.hostname())
+        .setNodeAddress(writer.address())
         .build();
   }
 
@@ -62,6 +64,8 @@ final class VolumeCodec {
         record.getVolume(),
         new NodeId(record.getNodeId()),
         record.getFormerNodeIdsList().stream().map(NodeId::new).toList(),
-        record.getRedirected());
+        record.getRedirected(),
+        record.getNodeHostname(),
+        record.getNodeAddress());
   }
 }

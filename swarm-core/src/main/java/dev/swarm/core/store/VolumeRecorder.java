@@ -70,24 +70,36 @@ final class VolumeRecorder {
       if (writer == null) {
         boolean missed = copies().contains(NodeVolume.id(name, leftOn));
         put(started(copy, missed ? leftOn : NodeId.NONE, false), service);
-        put(new VolumeWriter(service, replica, source, Meta.NONE, name, id, List.of(), false));
+        put(
+            new VolumeWriter(
+                service,
+                replica,
+                source,
+                Meta.NONE,
+                name,
+                id,
+                List.of(),
+                false,
+                node.hostname(),
+                node.address()));
       } else if (runs && (!writer.redirected() || writer.node().equals(id) || !leftOn.isNone())) {
-        follow(writer, copy);
+        follow(writer, copy, node);
       }
     }
   }
 
   /** Records that a known writer runs on {@code copy}. */
-  private void follow(VolumeWriter writer, NodeVolume copy) {
+  private void follow(VolumeWriter writer, NodeVolume copy, Node node) {
+    VolumeWriter next = writer.at(copy, false).startedOn(node);
     if (writer.copyId().equals(copy.id())) {
-      if (writer.redirected()) {
-        put(writer.at(copy, false));
+      if (!next.equals(writer)) {
+        put(next);
       }
       return;
     }
     boolean returns = copies().contains(copy.id()) && writer.formerNodes().contains(copy.node());
     put(started(copy, writer.node(), returns), writer.service());
-    put(writer.at(copy, false));
+    put(next);
     NodeVolume left = copies().get(writer.copyId());
     if (left == null || store.volumes().writers().contains(left.id())) {
       return;

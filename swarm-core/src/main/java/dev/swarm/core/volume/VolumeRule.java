@@ -1,5 +1,6 @@
 package dev.swarm.core.volume;
 
+import dev.swarm.core.constraint.Constraint;
 import dev.swarm.core.model.Cluster;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Node;
@@ -24,6 +25,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Finds where a task's data is, and which copies the task must not use. */
@@ -69,7 +71,50 @@ public final class VolumeRule {
     return VolumeNames.mounted(task.template(), task.slot(), node).stream()
         .flatMap(name -> hold(snapshot, name, node).stream())
         .findFirst()
+        .or(() -> task.occupiesNode() ? Optional.empty() : renamed(snapshot, task, node))
         .map(why -> VolumeNodes.WAITING + node.name() + ", " + why);
+  }
+
+  /** Returns why the task must wait, if a new host name would give it a new and empty volume. */
+  private static Optional<String> renamed(Snapshot snapshot, Task task, Node node) {
+    for (Mount mount : VolumeNames.written(task.template())) {
+      if (!mount.getSource().contains(".Node.Hostname")) {
+        continue;
+      }
+      String name = VolumeNames.of(mount, task.template(), task.slot(), node);
+      Optional<NodeVolume> former =
+          Volumes.find(snapshot, name, node.id()).isPresent()
+              ? Optional.empty()
+              : underAnotherHostname(snapshot, task, mount, node);
+      if (former.isPresent()) {
+        return Optional.of(
+            ("whose new host name changes volume %1$s to %2$s: to keep the data, mount %1$s by its"
+                    + " name or start the node's daemon with the former --hostname; to start"
+                    + " without it, run 'swarm volume rm %1$s --node %3$s'")
+                .formatted(former.get().name(), name, node.name()));
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static Optional<NodeVolume> underAnotherHostname(
+      Snapshot snapshot, Task task, Mount mount, Node node) {
+    Node anyName = node.withDescription(node.description().toBuilder().setHostname("*").build());
+    String glob = VolumeNames.of(mount, task.template(), task.slot(), anyName);
+    Pattern names = Pattern.compile(Pattern.quote(glob).replace("*", "\\E.+\\Q"));
+    List<String> mounted = VolumeNames.mounted(task.template(), task.slot(), node);
+    return Volumes.on(snapshot, node.id()).stream()
+        .filter(copy -> copy.state() == State.CURRENT && !mounted.contains(copy.name()))
+        .filter(copy -> copy.services().contains(task.template().service().getName()))
+        .filter(copy -> names.matcher(copy.name()).matches())
+        .findFirst();
+  }
+
+  /** Whether the constraint excludes the node only because its host name or address changed. */
+  public boolean wasAdmitted(Task task, NodeId node, Constraint constraint) {
+    return VolumeNames.written(task.template()).stream()
+        .flatMap(mount -> writer(snapshot, task, mount).stream())
+        .anyMatch(writer -> writer.node().equals(node) && writer.wasAdmittedBy(constraint));
   }
 
   /** Whether a task must stop, because its copy is on hold or the operator chose another copy. */

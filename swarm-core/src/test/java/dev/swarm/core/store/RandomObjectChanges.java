@@ -39,7 +39,16 @@ final class RandomObjectChanges {
             .withLoss(new NodeId("n2"), dice.nextBoolean());
     VolumeWriter writer =
         new VolumeWriter(
-            "db", 1, id, Meta.NONE, id, copy.node(), List.of(new NodeId("n2")), dice.nextBoolean());
+            "db",
+            1,
+            id,
+            Meta.NONE,
+            id,
+            copy.node(),
+            List.of(new NodeId("n2")),
+            dice.nextBoolean(),
+            "host",
+            "192.0.2.1");
     VolumeOperation move =
         VolumeOperation.of(id, List.of(id), copy.node(), new NodeId("n2"), Phase.COPYING)
             .nextAttempt()

@@ -345,4 +345,45 @@ class VolumeRuleTest {
     cluster.running(volume(replicated("next", 49), "next-{{.Task.Slot}}"));
     assertEquals(1049, Volumes.all(cluster.snapshot()).size());
   }
+
+  private void rename(NodeId id, String hostname) {
+    Node node = cluster.node(id);
+    var description = node.description().toBuilder().setHostname(hostname).build();
+    cluster.apply(new Change.PutNode(node.withDescription(description)));
+  }
+
+  @Test
+  void renameThatBreaksAConstraintDoesNotReleaseTheVolume() {
+    ServiceId id = start(constraint(DB, "node.hostname==home"));
+    rename(home, "old");
+    rename(SPARE, "home");
+    assertWaits(id, "waiting for node old, which has volume data but cannot run the task");
+    cluster.update(id, constraint(DB, "node.hostname==old"));
+    assertRunsOn(home, id);
+    assertEquals(List.of(), missing());
+    cluster.advanceTime(Duration.ofMinutes(1));
+    cluster.update(id, constraint(DB, "node.hostname==home"));
+    assertRunsOn(SPARE, id);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void renameDoesNotGiveATaskAnEmptyVolumeWithTheNewHostName(boolean global) {
+    ServiceSpec spec =
+        volume(global ? global("db") : replicated("db", 1), "data-{{.Node.Hostname}}");
+    ServiceId id = cluster.running(spec);
+    Task first = current(id);
+    rename(home, "new");
+    assertRunsOn(home, id);
+    assertEquals(first.id(), current(id).id());
+    cluster.report(first.id(), TaskState.FAILED);
+    cluster.advanceTime(Duration.ofMinutes(1));
+    cluster.run();
+    assertEquals(TaskState.PENDING, current(id).state());
+    assertTrue(current(id).status().err().contains("'swarm volume rm data-home --node new'"));
+    apply(VolumeChanges.removed(cluster.snapshot(), "data-home", home));
+    cluster.run();
+    cluster.advanceTime(Duration.ofMinutes(1));
+    assertRunsOn(home, id);
+  }
 }
