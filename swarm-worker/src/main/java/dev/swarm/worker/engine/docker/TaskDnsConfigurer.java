@@ -17,7 +17,6 @@ import java.util.Optional;
 final class TaskDnsConfigurer {
   private final EngineApi api;
   private final DnsDefaults defaults;
-  private volatile String engineRoot = "";
 
   TaskDnsConfigurer(EngineApi api, DnsDefaults defaults) {
     this.api = api;
@@ -76,10 +75,8 @@ final class TaskDnsConfigurer {
         .anyMatch(Optional.of(network.address())::equals);
   }
 
+  /** Not cached: the engine may have been restarted with another data root. */
   private String engineRoot() {
-    if (engineRoot.isEmpty()) {
-      engineRoot = api.get("/info").path("DockerRootDir").asText();
-    }
-    return engineRoot;
+    return api.get("/info").path("DockerRootDir").asText();
   }
 }
