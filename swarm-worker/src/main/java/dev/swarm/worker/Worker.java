@@ -2,6 +2,7 @@ package dev.swarm.worker;
 
 import dev.swarm.core.PublicApi;
 import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.core.model.NodeCondition;
 import dev.swarm.core.port.AgentLink;
 import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.Disk;
@@ -113,6 +114,8 @@ public final class Worker implements AutoCloseable {
   private final Supplier<String> hostname;
   private final Supplier<NodeTLSInfo> tlsInfo;
   private final Supplier<String> dataPathAddr;
+  private final Supplier<List<NodeCondition>> conditions;
+  private final String machine;
   private final String program;
   private final String bootId = BootId.read();
   private final Managers managers;
@@ -129,6 +132,8 @@ public final class Worker implements AutoCloseable {
   private final AtomicBoolean begun = new AtomicBoolean();
   private final AtomicReference<@Nullable CompletableFuture<Void>> leaving =
       new AtomicReference<>();
+  // Templates use the name that the managers know, because they track volumes by it.
+  private volatile String describedHostname;
   private AssignmentSet assigned = AssignmentSet.EMPTY;
   private CompletableFuture<Void> pendingSeek = new CompletableFuture<>();
 
@@ -148,8 +153,10 @@ public final class Worker implements AutoCloseable {
       endLoop = () -> {};
     }
     hostname = need(b.hostname, "hostname");
+    describedHostname = hostname.get();
     Engine plain =
-        new TemplatingEngine(new GuardedEngine(need(b.engine, "engine"), loop), hostname);
+        new TemplatingEngine(
+            new GuardedEngine(need(b.engine, "engine"), loop), () -> describedHostname);
     Supplier<String> nodeId = need(b.nodeId, "nodeId");
     networks =
         Optional.ofNullable(b.dataPlane)
@@ -168,6 +175,9 @@ public final class Worker implements AutoCloseable {
             .orElse(plain);
     tlsInfo = b.tlsInfo;
     dataPathAddr = b.dataPathAddr;
+    conditions = b.conditions;
+    String boot = BootId.withNamespace();
+    machine = boot.isEmpty() ? "" : boot + " " + b.instance.hashCode();
     program = b.program;
     managers = new Managers(b.managers);
     Clock clock = b.clock;
@@ -382,11 +392,19 @@ public final class Worker implements AutoCloseable {
   }
 
   private NodeDescription describe(EngineOffer offer) {
+    String name = hostname.get();
+    if (!name.isEmpty()) {
+      describedHostname = name;
+    }
     return NodeDescription.newBuilder()
-        .setHostname(hostname.get())
+        .setHostname(describedHostname)
         .setPlatform(offer.platform())
         .setResources(offer.resources())
-        .setEngine(offer.withConditions(networkFailureMonitor.conditions()).engine())
+        .setEngine(
+            offer
+                .withConditions(networkFailureMonitor.conditions())
+                .withConditions(conditions.get())
+                .engine())
         .setTlsInfo(tlsInfo.get())
         .setDataPathAddr(dataPathAddr.get())
         .addAllHostNetworks(networks.map(NetworkFollower::hostNetworks).orElse(List.of()))
@@ -445,7 +463,19 @@ public final class Worker implements AutoCloseable {
     }
 
     @Override
+    public String machine() {
+      return machine;
+    }
+
+    @Override
     public void refused(String cause) {
+      if (cause.contains(AgentLink.COPY_OF_NODE)) {
+        // The tasks on this disk run on the original, so they must not restart here.
+        assigned = assigned.newSession();
+        var _ =
+            assignments(
+                AssignmentsMessage.newBuilder().setType(AssignmentsMessage.Type.COMPLETE).build());
+      }
       if (cause.equals(Generation.LEFT_OVER)) {
         pendingSeek.completeExceptionally(new IllegalStateException(cause));
       }
@@ -596,6 +626,8 @@ public final class Worker implements AutoCloseable {
     private @Nullable Hearsay hearsay;
     private Supplier<String> reachedAt = () -> "";
     private Supplier<String> dataPathAddr = () -> "";
+    private Supplier<List<NodeCondition>> conditions = List::of;
+    private String instance = "";
     private String program = "";
     private boolean exec = true;
 
@@ -609,6 +641,27 @@ public final class Worker implements AutoCloseable {
 
     public Builder hostname(String hostname) {
       this.hostname = () -> hostname;
+      return this;
+    }
+
+    /** Sets a host name that may change. It is read at each registration and every 20 s. */
+    public Builder currentHostname(Supplier<String> hostname) {
+      this.hostname = hostname;
+      return this;
+    }
+
+    /** Sets further problems to report. They are read as often as {@link #currentHostname}. */
+    public Builder conditions(Supplier<List<NodeCondition>> conditions) {
+      this.conditions = conditions;
+      return this;
+    }
+
+    /**
+     * Tells this worker from a copy on the same machine, for example by its data directory. The
+     * value must stay the same across restarts.
+     */
+    public Builder instance(String instance) {
+      this.instance = instance;
       return this;
     }
 

@@ -2,6 +2,7 @@ package dev.swarm.core.health;
 
 import dev.swarm.core.health.HealthReport.Quorum;
 import dev.swarm.core.health.HealthReport.Status;
+import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.orchestrator.NodeWaits;
 import java.time.Duration;
@@ -9,6 +10,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 
@@ -69,11 +71,30 @@ public final class HealthRules {
     for (NodeHealth node : facts.nodes()) {
       NodeHealthRules.judge(node, uniqueName.apply(node.name(), node.id()), facts.at(), problems);
     }
+    unreached(facts).ifPresent(problems::add);
     for (NodeWaits.Wait wait : facts.waits()) {
       problems.add(
           DownNodeMessageFormatter.describe(
               wait, uniqueName.apply(wait.nodeName(), wait.node()), facts.at()));
     }
+  }
+
+  /** Workers learn a manager's new address from the other managers, so never a sole manager's. */
+  private static Optional<String> unreached(HealthFacts facts) {
+    if (facts.managers().size() != 1 || !facts.leaderHeard()) {
+      return Optional.empty();
+    }
+    ManagerHealth manager = facts.managers().getFirst();
+    boolean missing =
+        facts.nodes().stream()
+            .anyMatch(
+                node ->
+                    node.state() == Node.State.DOWN && !node.drained() && node.beat().isEmpty());
+    return missing
+        ? Optional.of(
+            "some nodes have not connected since manager %s started at %s: if that address is new, run 'swarm join --rejoin %2$s' on each (Docker Engine must leave and join again); if this manager is a copy of one that still runs, run 'swarm leave --force' here"
+                .formatted(manager.name(), manager.address()))
+        : Optional.empty();
   }
 
   private static void judgeServices(HealthFacts facts, List<String> problems) {
@@ -102,8 +123,8 @@ public final class HealthRules {
           + " tasks:"
           + (silent.size() == 1 ? " start the daemon of " : " start the daemons of ")
           + String.join(", ", silent)
-          + "; if a majority is permanently lost, run 'swarm init --force-new-cluster' on a"
-          + " surviving manager";
+          + "; if a majority is permanently lost or has new IP addresses, run 'swarm init"
+          + " --force-new-cluster' on a surviving manager";
     }
     boolean led = facts.managers().stream().anyMatch(ManagerHealth::leads);
     return led

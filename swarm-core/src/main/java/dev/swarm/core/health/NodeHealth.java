@@ -26,6 +26,7 @@ import java.util.Optional;
  * @param certificateUntil when its newest certificate expires; empty if none is known
  * @param certificateLife the lifetime of certificates in this cluster
  * @param conditions the problems that the node reported about itself
+ * @param address the source address of its last registration; empty if unknown
  */
 @PublicApi
 public record NodeHealth(
@@ -38,9 +39,37 @@ public record NodeHealth(
     Optional<Beat> beat,
     Optional<Instant> certificateUntil,
     Duration certificateLife,
-    List<NodeCondition> conditions) {
+    List<NodeCondition> conditions,
+    String address) {
+
   public NodeHealth {
     conditions = List.copyOf(conditions);
+  }
+
+  /** Creates the health data of a node whose address is unknown. */
+  public NodeHealth(
+      NodeId id,
+      String name,
+      Node.State state,
+      Instant since,
+      boolean drained,
+      boolean engineAway,
+      Optional<Beat> beat,
+      Optional<Instant> certificateUntil,
+      Duration certificateLife,
+      List<NodeCondition> conditions) {
+    this(
+        id,
+        name,
+        state,
+        since,
+        drained,
+        engineAway,
+        beat,
+        certificateUntil,
+        certificateLife,
+        conditions,
+        "");
   }
 
   /** Creates the health data of a node that reports no problems. */
@@ -73,8 +102,18 @@ public record NodeHealth(
    * @param ago the time since the leader received it
    * @param clockAhead how far the node's clock is ahead of the leader's, negative if behind; empty
    *     for Docker Engine nodes
+   * @param copies the addresses of other machines that try to register as this node
    */
-  public record Beat(Duration ago, Optional<Duration> clockAhead) {}
+  public record Beat(Duration ago, Optional<Duration> clockAhead, List<String> copies) {
+    public Beat {
+      copies = List.copyOf(copies);
+    }
+
+    /** Creates the last heartbeat of a node that has no copies. */
+    public Beat(Duration ago, Optional<Duration> clockAhead) {
+      this(ago, clockAhead, List.of());
+    }
+  }
 
   /**
    * Returns the facts of all nodes, sorted by name.
@@ -102,7 +141,8 @@ public record NodeHealth(
         until.equals(Instant.EPOCH) ? Optional.empty() : Optional.of(until),
         life,
         // The last report of a Down node may no longer be true.
-        node.isDown() ? List.of() : NodeCondition.of(node.description().getEngine()));
+        node.isDown() ? List.of() : NodeCondition.of(node.description().getEngine()),
+        node.address());
   }
 
   private static Duration certificateLife(Snapshot state) {

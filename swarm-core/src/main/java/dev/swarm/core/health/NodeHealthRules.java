@@ -30,6 +30,11 @@ final class NodeHealthRules {
           "the daemon of %s was stopped gracefully %s ago: start it again; the node is marked Down a minute after the stop"
               .formatted(who, DurationAndSizeFormatter.time(Duration.between(node.since(), now))));
     }
+    for (String copy : node.beat().map(NodeHealth.Beat::copies).orElse(List.of())) {
+      problems.add(
+          "%s at %s has a copy at %s, such as a cloned disk, which the managers refuse: run 'swarm leave --force' ('docker swarm leave' for Docker Engine) on the copy and join it as a new node; to use the copy instead, shut down the original and restart the copy's daemon"
+              .formatted(who, node.address(), copy));
+    }
     if (node.engineAway() && !down) {
       problems.add(
           "the container engine of %s does not respond, so the node gets no new tasks: run 'systemctl status docker' on the node"
@@ -58,6 +63,9 @@ final class NodeHealthRules {
               .formatted(who, condition.detail(), called, called);
       case NETWORK_FAILED ->
           "%s cannot apply its overlay network configuration (%s), so it gets no new tasks that use an overlay network or the routing mesh: fix the cause, which its daemon log shows in full, or drain the node; the node recovers automatically"
+              .formatted(who, condition.detail());
+      case ADDRESS_GONE ->
+          "%s uses the address %s, which its machine no longer has: run 'swarm update --advertise-addr ADDRESS' on the node, with --listen-addr if it listens on one address"
               .formatted(who, condition.detail());
       case LOW_DISK ->
           "the container engine of %s is low on disk space in %s: run 'docker system df' on the node, then remove unused images ('docker image prune -a') or enlarge the filesystem"

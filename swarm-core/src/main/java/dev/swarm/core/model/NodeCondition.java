@@ -37,7 +37,9 @@ public record NodeCondition(Kind kind, String detail) {
      */
     NETWORK_FAILED,
     /** The engine is low on disk space. The detail is the directory on the affected filesystem. */
-    LOW_DISK;
+    LOW_DISK,
+    /** The machine has lost its advertise or data path address. The detail is that address. */
+    ADDRESS_GONE;
 
     private final String pluginType =
         "Condition/" + name().toLowerCase(Locale.ROOT).replace('_', '-');

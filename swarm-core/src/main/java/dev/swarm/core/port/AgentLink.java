@@ -41,6 +41,9 @@ public interface AgentLink extends AutoCloseable {
   /** SwarmKit's error text with which a manager ends the session of an unknown node. */
   String UNKNOWN_NODE = "node not registered";
 
+  /** Part of the error with which a manager refuses a second machine with a node's identity. */
+  String COPY_OF_NODE = " is a copy of node ";
+
   /** The prefix of the close cause if the manager does not implement a method. */
   String UNIMPLEMENTED = "UNIMPLEMENTED";
 

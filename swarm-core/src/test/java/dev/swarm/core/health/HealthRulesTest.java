@@ -293,4 +293,24 @@ class HealthRulesTest {
     }
     assertEquals(List.of(0, 0, 1, 1, 2, 2, 3), spare);
   }
+
+  @Test
+  void workersThatNeverReachedASoleManagerAreToldItsAddress() {
+    NodeHealth lost =
+        new NodeHealth(
+            new NodeId("id1"),
+            "w1",
+            Node.State.DOWN,
+            NOW,
+            false,
+            false,
+            Optional.empty(),
+            Optional.empty(),
+            LIFE);
+    HealthFacts sole =
+        facts(List.of(manager("m1", WELL)), List.of(lost), List.of(), List.of(), List.of());
+    assertTrue(
+        HealthRules.judge(sole).problems().getLast().contains("'swarm join --rejoin m1:2377'"));
+    assertEquals(1, HealthRules.judge(with(lost)).problems().size());
+  }
 }

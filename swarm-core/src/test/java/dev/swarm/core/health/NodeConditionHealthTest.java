@@ -38,6 +38,7 @@ class NodeConditionHealthTest {
     "LEGACY_NETWORK, blue, in place of overlay network blue, --availability drain w1",
     "NETWORK_FAILED, nft not found, cannot apply its overlay network configuration (nft not found),"
         + " daemon log",
+    "ADDRESS_GONE, 192.0.2.7, uses the address 192.0.2.7, swarm update --advertise-addr",
     "LOW_DISK, /var/lib/docker, low on disk space in /var/lib/docker, docker image prune"
   })
   void conditionIsReportedWithARemedy(Kind kind, String detail, String problem, String remedy) {

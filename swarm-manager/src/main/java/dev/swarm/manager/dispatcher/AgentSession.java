@@ -60,6 +60,12 @@ final class AgentSession {
   /** Whether the agent understands requests in its session stream. */
   boolean acceptsRequests;
 
+  /** The agent's {@code SessionRequest.machine}; empty for Docker Engine and older daemons. */
+  String machine = "";
+
+  /** Whether the agent has closed its stream of session messages. */
+  boolean streamClosed;
+
   /** The unanswered requests by ID; null until the first request. */
   private @Nullable Map<Long, CompletableFuture<AgentAnswer>> requests;
 

@@ -103,6 +103,7 @@ public final class Dispatcher implements CommitListener {
   private final NodeUpdateSender nativeUpdates;
   private final NodeFailureDetector failureDetector;
   private final RegistrationRateLimiter registrations;
+  private final CloneGuard clones;
   private final HeardBeats heard;
   private final AgentRequests requests;
   private Snapshot seen = Snapshot.EMPTY; // on the event loop: the state last sent to agents
@@ -130,7 +131,8 @@ public final class Dispatcher implements CommitListener {
     this.clock = clock;
     this.ids = ids;
     registrations = new RegistrationRateLimiter(clock::nanoTime);
-    heard = new HeardBeats(clock);
+    clones = new CloneGuard(clock::nanoTime);
+    heard = new HeardBeats(clock, clones);
     requests = new AgentRequests(events, sessions, control::snapshot);
     notifier = new AgentNotifier(control, sessions, managers);
     pacer = new UpdatePacer(events, this::flush);
@@ -249,6 +251,7 @@ public final class Dispatcher implements CommitListener {
               // A closed stream does not mean a failed node: only missed heartbeats do.
               AgentSession session = sessions.get(node);
               if (session != null && session.messages == receiver) {
+                session.streamClosed = true;
                 LOG.debug("node {} closed its session with this manager", node);
               }
             });
@@ -265,6 +268,18 @@ public final class Dispatcher implements CommitListener {
       return;
     }
     AgentSession now = sessions.get(node);
+    // This comes before the rate limit, which a copy must not use up.
+    Optional<AgentSession> live = Optional.ofNullable(now).filter(this::isLive);
+    Optional<String> refusal =
+        control
+            .snapshot()
+            .nodes()
+            .find(node)
+            .flatMap(known -> clones.refusal(known, addr, request, live));
+    if (refusal.isPresent()) {
+      receiver.closed(refusal.get());
+      return;
+    }
     boolean goesOn = now != null && now.isOpen() && now.id.equals(request.getSessionId());
     NodeDescription description = request.getDescription();
     if (!registrations.permits(node, goesOn, clock.nanoTime())) {
@@ -294,6 +309,13 @@ public final class Dispatcher implements CommitListener {
                     }));
   }
 
+  private boolean isLive(AgentSession session) {
+    Duration due = session.plan().period().plus(AdaptiveTimeouts.LATE_HEARTBEAT);
+    return !session.streamClosed
+        && session.beats() > 0
+        && heard.silence(session.node).filter(age -> age.compareTo(due) <= 0).isPresent();
+  }
+
   private void open(
       NodeId node,
       String addr,
@@ -312,6 +334,7 @@ public final class Dispatcher implements CommitListener {
         new AgentSession(node, ids.next(), addr, relay, isOurAgent, plan, receiver);
     sessions.open(session);
     session.advertisesPeers = !isOurAgent;
+    session.machine = request.getMachine();
     session.acceptsRequests = request.getAcceptsRequests();
     notifier.nodeChanged(node);
     notifier.sendSession(session, true);

@@ -29,6 +29,7 @@ public final class HeardBeats implements CommitListener {
   private static final int SAMPLES_MIN = 3;
 
   private final Clock clock;
+  private final CloneGuard clones;
   private final Map<NodeId, HeartbeatStats> heard = new ConcurrentHashMap<>();
 
   /**
@@ -56,7 +57,8 @@ public final class HeardBeats implements CommitListener {
     }
   }
 
-  HeardBeats(Clock clock) {
+  HeardBeats(Clock clock, CloneGuard clones) {
+    this.clones = clones;
     this.clock = clock;
   }
 
@@ -74,7 +76,12 @@ public final class HeardBeats implements CommitListener {
    */
   public Map<NodeId, Beat> all() {
     Map<NodeId, Beat> all = new TreeMap<>();
-    heard.forEach((node, last) -> all.put(node, new Beat(ago(last), last.clockAhead())));
+    Map<NodeId, List<String>> copies = clones.copies();
+    heard.forEach(
+        (node, last) ->
+            all.put(
+                node,
+                new Beat(ago(last), last.clockAhead(), copies.getOrDefault(node, List.of()))));
     return all;
   }
 

@@ -162,7 +162,8 @@ public final class Checkup {
               ? Optional.of(Duration.ofMillis(beat.getClockAheadMillis()))
               : Optional.empty();
       beats.put(
-          new NodeId(beat.getNodeId()), new Beat(Duration.ofMillis(beat.getAgoMillis()), ahead));
+          new NodeId(beat.getNodeId()),
+          new Beat(Duration.ofMillis(beat.getAgoMillis()), ahead, beat.getCopiesList()));
     }
     return beats;
   }

@@ -108,7 +108,10 @@ public final class ClusterCheckupService extends ClusterCheckupGrpc.ClusterCheck
 
   private static NodeBeat wire(NodeId node, Beat beat) {
     NodeBeat.Builder wire =
-        NodeBeat.newBuilder().setNodeId(node.value()).setAgoMillis(beat.ago().toMillis());
+        NodeBeat.newBuilder()
+            .setNodeId(node.value())
+            .setAgoMillis(beat.ago().toMillis())
+            .addAllCopies(beat.copies());
     beat.clockAhead()
         .ifPresent(ahead -> wire.setTellsTime(true).setClockAheadMillis(ahead.toMillis()));
     return wire.build();

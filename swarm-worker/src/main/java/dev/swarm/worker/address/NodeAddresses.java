@@ -52,6 +52,29 @@ public final class NodeAddresses {
     }
   }
 
+  /** Whether {@code text} is an interface's name, with an optional port. */
+  public static boolean namesInterface(String text) {
+    return isInterface(parse(text, HostPort.SWARM_PORT).host());
+  }
+
+  /** Returns each interface's addresses, except link-local ones; empty if they cannot be read. */
+  public static Map<String, List<IpAddress>> byInterface() {
+    Map<String, List<IpAddress>> found = new HashMap<>();
+    try {
+      for (NetworkInterface each : NetworkInterface.networkInterfaces().toList()) {
+        found.put(
+            each.getName(),
+            each.inetAddresses()
+                .filter(one -> !one.isLinkLocalAddress())
+                .map(IpAddress::of)
+                .toList());
+      }
+    } catch (SocketException e) {
+      return Map.of();
+    }
+    return found;
+  }
+
   private static boolean isInterface(String name) {
     try {
       return NetworkInterface.getByName(name) != null;

@@ -4,7 +4,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.swarm.core.net.AddressOrigin;
 import dev.swarm.core.net.HostPort;
+import dev.swarm.core.network.IpAddress;
 import dev.swarm.core.pki.NodeIdentity;
 import dev.swarm.host.DurableFiles;
 import dev.swarm.worker.api.JoinRequest;
@@ -18,7 +20,9 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** A node's swarm state files, under {@code swarm/} in its data directory. */
@@ -40,11 +44,25 @@ public final class NodeDirectory {
    * @param listen host:port on which a manager listens
    * @param advertise host:port that other nodes connect to
    * @param dataPath the address for overlay traffic
+   * @param origins where the advertise and data path addresses come from, if they were ever local
    */
   public record State(
-      String listen, String advertise, String dataPath, List<LocalNodeStatus.Peer> managers) {
+      String listen,
+      String advertise,
+      String dataPath,
+      List<LocalNodeStatus.Peer> managers,
+      Map<IpAddress, AddressOrigin> origins) {
+    public State(
+        String listen, String advertise, String dataPath, List<LocalNodeStatus.Peer> managers) {
+      this(listen, advertise, dataPath, managers, Map.of());
+    }
+
+    public State withOrigins(Map<IpAddress, AddressOrigin> known) {
+      return new State(listen, advertise, dataPath, managers, Map.copyOf(known));
+    }
+
     public State withManagers(List<LocalNodeStatus.Peer> peers) {
-      return new State(listen, advertise, dataPath, List.copyOf(peers));
+      return new State(listen, advertise, dataPath, List.copyOf(peers), origins);
     }
 
     public List<String> managerAddresses() {
@@ -110,13 +128,21 @@ public final class NodeDirectory {
       managers.add(
           new LocalNodeStatus.Peer(peer.path("node_id").asText(), peer.path("addr").asText()));
     }
+    Map<IpAddress, AddressOrigin> origins = new HashMap<>();
+    for (JsonNode origin : json.path("origins")) {
+      AddressOrigin read =
+          new AddressOrigin(origin.path("interface").asText(), origin.path("follows").asBoolean());
+      IpAddress.parse(origin.path("addr").asText())
+          .ifPresent(address -> origins.put(address, read));
+    }
     String advertise = json.path("advertise").asText();
     return Optional.of(
         new State(
             json.path("listen").asText(),
             advertise,
             json.path("data_path").asText(HostPort.manager(advertise).host()),
-            managers));
+            managers,
+            origins));
   }
 
   /** The saved request of a join that has not completed. */
@@ -169,6 +195,16 @@ public final class NodeDirectory {
     for (LocalNodeStatus.Peer peer : state.managers()) {
       managers.addObject().put("node_id", peer.nodeId()).put("addr", peer.addr());
     }
+    ArrayNode origins = json.putArray("origins");
+    state
+        .origins()
+        .forEach(
+            (address, origin) ->
+                origins
+                    .addObject()
+                    .put("addr", address.toString())
+                    .put("interface", origin.device())
+                    .put("follows", origin.follows()));
     write("state.json", json);
   }
 

@@ -42,13 +42,16 @@ public record AddressDefaults(String listen, String advertise) {
     String listenText = listenFor(listenAddr);
     String advertised =
         NodeAddresses.advertise(advertiseFor(advertiseAddr), NodeAddresses.listen(listenText));
-    return new NodeDirectory.State(
-        listenText, advertised, NodeAddresses.dataPath(dataPathAddr, advertised), List.of());
+    NodeDirectory.State state =
+        new NodeDirectory.State(
+            listenText, advertised, NodeAddresses.dataPath(dataPathAddr, advertised), List.of());
+    return AddressMonitor.now().chosen(state, advertiseFor(advertiseAddr), dataPathAddr);
   }
 
   /**
    * Returns {@code before} with new addresses. An empty {@code advertiseAddr} keeps the old value.
-   * So does an empty {@code dataPathAddr}, unless the advertise address changes.
+   * So does an empty {@code dataPathAddr}, unless the advertise address changes or the machine has
+   * lost the data path address.
    */
   public static NodeDirectory.State change(
       NodeDirectory.State before, String listenText, String advertiseAddr, String dataPathAddr) {
@@ -58,13 +61,17 @@ public record AddressDefaults(String listen, String advertise) {
         advertiseAddr.isEmpty()
             ? before.advertise()
             : NodeAddresses.advertise(advertiseAddr, listen);
-    return new NodeDirectory.State(
-        listenText,
-        advertise,
-        dataPathAddr.isEmpty() && advertise.equals(before.advertise())
-            ? before.dataPath()
-            : NodeAddresses.dataPath(dataPathAddr, advertise),
-        before.managers());
+    AddressMonitor monitor = AddressMonitor.now();
+    NodeDirectory.State after =
+        new NodeDirectory.State(
+            listenText,
+            advertise,
+            dataPathAddr.isEmpty() && advertise.equals(before.advertise())
+                ? monitor.repairedDataPath(before)
+                : NodeAddresses.dataPath(dataPathAddr, advertise),
+            before.managers(),
+            before.origins());
+    return monitor.changed(after, advertiseAddr, dataPathAddr);
   }
 
   static void requireSpecific(String advertiseAddr, String dataPathAddr) {

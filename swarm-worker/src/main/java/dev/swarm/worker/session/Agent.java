@@ -15,6 +15,7 @@ import docker.swarmkit.v1.IssuanceStatus;
 import docker.swarmkit.v1.Node;
 import docker.swarmkit.v1.NodeDescription;
 import docker.swarmkit.v1.SessionMessage;
+import docker.swarmkit.v1.SessionRequest;
 import docker.swarmkit.v1.SubscriptionMessage;
 import java.time.Duration;
 import java.time.Instant;
@@ -41,6 +42,11 @@ public final class Agent {
   public interface Work {
     /** Returns a reason to reject the manager based on its first message, or empty to accept it. */
     default String refusal(SessionMessage first) {
+      return "";
+    }
+
+    /** Returns the value for {@code SessionRequest.machine}. */
+    default String machine() {
       return "";
     }
 
@@ -114,6 +120,7 @@ public final class Agent {
   private List<EncryptionKey> lastKeys = List.of();
   private Cancellable timer = () -> {};
   private long attempt;
+  private boolean refusedAsCopy;
   private boolean closed;
 
   /**
@@ -290,7 +297,12 @@ public final class Agent {
     session = next;
     boolean hurried =
         !lastSessionId.isEmpty() && silentSince.isEmpty() && managers.hasOtherThan(Set.of(address));
-    next.register(lastSessionId, lastPeriod, SessionTimeouts.firstMessage(lastPeriod, hurried));
+    SessionRequest.Builder caller =
+        SessionRequest.newBuilder()
+            .setSessionId(lastSessionId)
+            .setMachine(work.machine())
+            .setRefusedAsCopy(refusedAsCopy);
+    next.register(caller, lastPeriod, SessionTimeouts.firstMessage(lastPeriod, hurried));
   }
 
   private void retry(String cause) {
@@ -468,6 +480,7 @@ public final class Agent {
       if (session != current) {
         return;
       }
+      refusedAsCopy |= cause.contains(AgentLink.COPY_OF_NODE);
       boolean proven =
           !current.id().isEmpty()
               && clock.nanoTime() - registeredAt >= SessionTimeouts.STABLE_SESSION.toNanos();

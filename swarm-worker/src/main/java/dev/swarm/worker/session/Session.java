@@ -111,11 +111,11 @@ final class Session {
   /**
    * Registers with the manager.
    *
-   * @param previousId the ID of a session to resume, or empty
+   * @param caller identifies the agent and any session to resume
    * @param previousPeriod the heartbeat period of the previous session
    * @param patience the timeout for the manager's first message
    */
-  void register(String previousId, Duration previousPeriod, Duration patience) {
+  void register(SessionRequest.Builder caller, Duration previousPeriod, Duration patience) {
     expectedPeriod = previousPeriod;
     open.add(
         loop.schedule(
@@ -125,12 +125,7 @@ final class Session {
                 fail("the manager did not answer this node's registration request");
               }
             }));
-    SessionRequest request =
-        SessionRequest.newBuilder()
-            .setDescription(description)
-            .setSessionId(previousId)
-            .setAcceptsRequests(true)
-            .build();
+    SessionRequest request = caller.setDescription(description).setAcceptsRequests(true).build();
     stream(
         "the session with the manager ended: ",
         receiver -> link.session(request, receiver),

@@ -2,6 +2,7 @@ package dev.swarm.cli.node.daemon;
 
 import com.sun.management.OperatingSystemMXBean;
 import dev.swarm.cli.node.engineapi.http.DaemonVersionAndHostInfo;
+import dev.swarm.worker.address.NodeAddresses;
 import dev.swarm.worker.api.SwarmVersion;
 import java.lang.management.ManagementFactory;
 
@@ -19,7 +20,7 @@ final class HostInfoReader {
         SwarmVersion.CURRENT,
         DaemonVersionAndHostInfo.API_MINOR_MIN,
         DaemonVersionAndHostInfo.API_MINOR_MAX,
-        hostname,
+        hostname.isEmpty() ? NodeAddresses.hostname() : hostname,
         arch.equals("x86_64") ? "amd64" : arch.equals("aarch64") ? "arm64" : arch,
         Runtime.getRuntime().availableProcessors(),
         memoryBytes);

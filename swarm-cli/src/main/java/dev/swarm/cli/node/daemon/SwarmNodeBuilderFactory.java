@@ -21,11 +21,13 @@ final class SwarmNodeBuilderFactory {
   static SwarmNode.Builder builder(DaemonOptions options, Optional<EnginePlugin> inherited) {
     SwarmNode.Builder node =
         SwarmNode.builder(options.dataDir())
-            .hostname(options.hostname())
             .exec(options.allowsExec())
             .listen(options.listenAddr())
             .advertise(options.defaultAdvertiseAddr())
             .docker(docker(options, inherited));
+    if (!options.hostname().isEmpty()) {
+      node.hostname(options.hostname()); // otherwise the node follows the machine's host name
+    }
     options.processes().map(SwarmNodeBuilderFactory::processEngine).ifPresent(node::engineFactory);
     options.metrics().ifPresent(served -> node.measures(served.nodeMetrics().manager()));
     CertificateTestHooks.certificateValidity().ifPresent(node::certificateValidity);

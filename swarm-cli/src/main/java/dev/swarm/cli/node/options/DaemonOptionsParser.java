@@ -100,7 +100,7 @@ public final class DaemonOptionsParser {
         processes(),
         address("--listen-addr", daemonSettings.text(LISTEN_ADDR)),
         advertised(),
-        hostname.isEmpty() ? NodeAddresses.hostname() : hostname,
+        hostname,
         Optional.of(daemonSettings.text(METRICS_ADDR))
             .filter(address -> !address.isEmpty())
             .map(

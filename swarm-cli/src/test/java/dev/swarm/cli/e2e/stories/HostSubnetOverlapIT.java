@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Tests hosts whose own subnets overlap the swarm's address pool, and service discovery after the
- * only manager fails.
+ * only manager fails. Also tests hosts whose addresses and names change.
  */
 @NeedsHosts
 final class HostSubnetOverlapIT {
@@ -118,6 +118,57 @@ final class HostSubnetOverlapIT {
                   .sorted()
                   .toList()
                   .equals(List.of("stock0", "worker0", "worker1")));
+    }
+  }
+
+  private static void changeAddress(Host host, String to) {
+    host.run(
+            "sh",
+            "-c",
+            "ip -4 address flush dev eth0 && ip address add $0/24 dev eth0 && ip route add default"
+                + " via 10.89.0.254",
+            to)
+        .ok();
+  }
+
+  @Test
+  void nodesFollowTheirMachinesNewAddressesAndNames() {
+    try (TestEnvironment testEnvironment = TestEnvironment.open("new-addresses")) {
+      Host manager = testEnvironment.host("manager0");
+      Host worker = testEnvironment.host("worker0");
+      SwarmDriver swarm = SwarmDriver.init(manager);
+      swarm.join(worker);
+      SharedOverlayFixture.create(manager);
+      SharedOverlayFixture.awaitOnly(manager, worker);
+
+      testEnvironment.journal().step("the only manager returns without its literal address");
+      manager.daemon().stop();
+      changeAddress(manager, "10.89.0.101");
+      manager.daemon().start();
+      String problem = "node manager0 uses the address " + manager.address();
+      Poller.await("health names it", LIMIT, () -> manager.swarm("health").out().contains(problem));
+      manager.swarm("update", "--advertise-addr", "eth0").ok();
+
+      testEnvironment.journal().step("it returns with a new address on the advertised interface");
+      manager.daemon().stop();
+      changeAddress(manager, "10.89.0.102");
+      manager.daemon().start();
+      Poller.await(
+          "it follows",
+          LIMIT,
+          () -> manager.swarm("join-token", "worker").out().contains("10.89.0.102:2377"));
+
+      testEnvironment.journal().step("the worker rejoins, and gets a new name and address");
+      worker.swarm("join", "--rejoin", "10.89.0.102:2377").ok();
+      worker.run("hostname", "renamed").ok();
+      changeAddress(worker, "10.89.0.103");
+      Poller.await(
+          "node ls follows", LIMIT, () -> manager.swarm("node", "ls").out().contains("renamed"));
+      Poller.await("the swarm is healthy", LIMIT, () -> manager.swarm("health").succeeded());
+      Poller.await(
+          "the overlay network uses both new addresses",
+          LIMIT,
+          () -> SharedOverlayFixture.get(worker, "on-manager0", "").line().equals("manager0"));
     }
   }
 }
