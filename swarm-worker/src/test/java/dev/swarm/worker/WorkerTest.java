@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import dev.swarm.core.port.AgentLink;
 import dev.swarm.core.sim.VirtualTime;
 import dev.swarm.worker.scripted.FaultyDisk;
 import dev.swarm.worker.scripted.ScriptedEngine;
@@ -39,6 +40,7 @@ final class WorkerTest {
   private final FaultyDisk disk = new FaultyDisk();
   private final ScriptedManager manager = new ScriptedManager(loop);
   private final RecordingListener recordingListener = new RecordingListener();
+  private String hostname = "host-1";
   private Worker worker = open();
 
   private static final class RecordingListener implements AgentListener {
@@ -71,7 +73,7 @@ final class WorkerTest {
   private Worker open() {
     return Worker.builder()
         .nodeId(() -> "n1")
-        .hostname("host-1")
+        .currentHostname(() -> hostname)
         .engine(engine)
         .disk(disk)
         .eventLoop(loop)
@@ -440,6 +442,29 @@ final class WorkerTest {
     assertEquals("2", manager.registrations.get(1).getDescription().getEngine().getEngineVersion());
     loop.passMillis(60_000);
     assertEquals(2, manager.registrations.size());
+  }
+
+  @Test
+  void newHostNameIsReportedUnlessItIsEmpty() {
+    for (String name : List.of("renamed", "")) {
+      hostname = name;
+      loop.passMillis(21_000);
+      assertEquals("renamed", manager.registrations.getLast().getDescription().getHostname());
+    }
+  }
+
+  @Test
+  void workerThatIsRefusedAsACopyRemovesItsTasksAndTellsLaterLeaders() {
+    manager.assign(task("t1", TaskState.RUNNING));
+    loop.passMillis(1000);
+    manager.refusal = "this" + AgentLink.COPY_OF_NODE + "n1";
+    manager.refusing = true;
+    manager.reset();
+    loop.passMillis(30_000);
+    assertTrue(engine.boxes.isEmpty());
+    manager.refusing = false;
+    loop.passMillis(3000);
+    assertTrue(manager.registrations.getLast().getRefusedAsCopy());
   }
 
   @Test

@@ -92,7 +92,7 @@ public final class HealthRules {
                     node.state() == Node.State.DOWN && !node.drained() && node.beat().isEmpty());
     return missing
         ? Optional.of(
-            "some nodes have not connected since manager %s started at %s: if that address is new, run 'swarm join --rejoin %2$s' on each (Docker Engine must leave and join again); if this manager is a copy of one that still runs, run 'swarm leave --force' here"
+            "some nodes have not connected since manager %s started at %s: if that address is new, run 'swarm join --rejoin %2$s' on each (Docker Engine must leave and join again); if this manager is a copy of one that still runs, stop its daemon"
                 .formatted(manager.name(), manager.address()))
         : Optional.empty();
   }

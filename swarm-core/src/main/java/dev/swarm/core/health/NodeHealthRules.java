@@ -32,7 +32,7 @@ final class NodeHealthRules {
     }
     for (String copy : node.beat().map(NodeHealth.Beat::copies).orElse(List.of())) {
       problems.add(
-          "%s at %s has a copy at %s, such as a cloned disk, which the managers refuse: run 'swarm leave --force' ('docker swarm leave' for Docker Engine) on the copy and join it as a new node; to use the copy instead, shut down the original and restart the copy's daemon"
+          "%s at %s has a copy at %s, such as a cloned disk, which the managers refuse: run 'swarm leave --force' on the copy and join it as a new node; to use the copy instead, shut down the original and restart the copy's daemon"
               .formatted(who, node.address(), copy));
     }
     if (node.engineAway() && !down) {

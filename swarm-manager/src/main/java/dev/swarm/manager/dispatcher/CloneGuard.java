@@ -84,9 +84,8 @@ final class CloneGuard {
     }
     return Optional.of(
         copy
-            + ": run 'swarm leave --force' ('docker swarm leave' for Docker Engine) on the copy and"
-            + " join it as a new node; to use the copy instead, shut down the original and restart"
-            + " the copy's daemon");
+            + ": run 'swarm leave --force' on the copy and join it as a new node; to use the copy"
+            + " instead, shut down the original and restart the copy's daemon");
   }
 
   private static boolean isSameMachine(AgentSession holder, String addr, SessionRequest request) {

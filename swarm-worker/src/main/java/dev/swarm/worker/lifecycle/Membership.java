@@ -1,10 +1,7 @@
 package dev.swarm.worker.lifecycle;
-import dev.swarm.core.model.NodeCondition;
-import java.util.function.Consumer;
-import java.util.function.Supplier;
-import java.util.concurrent.atomic.AtomicBoolean;
 
 import com.google.protobuf.ByteString;
+import dev.swarm.core.model.NodeCondition;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.net.HostPort;
 import dev.swarm.core.pki.IdentityHolder;
@@ -42,6 +39,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -59,7 +59,12 @@ public final class Membership implements AutoCloseable {
   private static final Duration LOOP_STOP_TIMEOUT = Duration.ofSeconds(10);
 
   /** The data directory, runtime and settings that a node keeps after it leaves a swarm. */
-  record Host(NodeDirectory directory, NodeRuntime runtime, Supplier<String> hostname, boolean exec, Consumer<Membership> followAddresses) {}
+  record Host(
+      NodeDirectory directory,
+      NodeRuntime runtime,
+      Supplier<String> hostname,
+      boolean exec,
+      Consumer<Membership> followAddresses) {}
 
   private final SystemClock clock = new SystemClock();
   private final ExecutorService blocking = Executors.newVirtualThreadPerTaskExecutor();
@@ -129,7 +134,9 @@ public final class Membership implements AutoCloseable {
     Worker.Builder agent =
         Worker.builder()
             .nodeId(initial::nodeId)
-            .currentHostname(host.hostname()).conditions(this::checkAddresses).instance(directory.root().toString())
+            .currentHostname(host.hostname())
+            .conditions(this::checkAddresses)
+            .instance(directory.root().toString())
             .exec(host.exec())
             .engine(engines.all())
             .disk(disk)

@@ -66,9 +66,13 @@ public final class NodeLifecycle implements AutoCloseable {
       throw e;
     }
     Optional<String> hostname = config.hostname;
-Membership.Host host =
-new Membership.Host(
-directory, runtime, () -> hostname.orElseGet(NodeAddresses::hostname), config.exec, member -> blocking.execute(() -> followAddresses(member)));
+    Membership.Host host =
+        new Membership.Host(
+            directory,
+            runtime,
+            () -> hostname.orElseGet(NodeAddresses::hostname),
+            config.exec,
+            member -> blocking.execute(() -> followAddresses(member)));
     membershipController = new MembershipController(machine, host, managers, clock);
     swarmJoiner =
         new SwarmJoiner(
@@ -273,7 +277,10 @@ directory, runtime, () -> hostname.orElseGet(NodeAddresses::hostname), config.ex
     try {
       NodeDirectory.State after = AddressMonitor.now().followed(member.state(), false);
       if (membership().equals(Optional.of(member)) && !after.equals(member.state())) {
-        LOG.info("this machine's address has changed: advertising {}, with data path address {}", after.advertise(), after.dataPath());
+        LOG.info(
+            "this machine's address has changed: advertising {}, with data path address {}",
+            after.advertise(),
+            after.dataPath());
         restartAt(member, after);
       }
     } catch (SwarmException e) {

@@ -133,11 +133,16 @@ final class SwarmJoiner {
       var _ =
           membershipController.create(
               issuedIdentity.identity(),
-              AddressMonitor.now().chosen(new NodeDirectory.State(
-listenText,
-advertise,
-NodeAddresses.dataPath(request.dataPathAddr(), advertise),
-List.of(new LocalNodeStatus.Peer("", issuedIdentity.manager().toString()))), requested, request.dataPathAddr()),
+              AddressMonitor.now()
+                  .chosen(
+                      new NodeDirectory.State(
+                          listenText,
+                          advertise,
+                          NodeAddresses.dataPath(request.dataPathAddr(), advertise),
+                          List.of(
+                              new LocalNodeStatus.Peer("", issuedIdentity.manager().toString()))),
+                      requested,
+                      request.dataPathAddr()),
               membershipController.startup(Startup.Kind.JOIN, unlock));
       directory.forgetJoin();
     } catch (IOException e) {

@@ -50,6 +50,7 @@ public final class ScriptedManager {
 
   public boolean freshSilent;
   public boolean refusing;
+  public String refusal = "UNAVAILABLE: connection refused";
   public boolean mute;
 
   /** The address of a manager that hangs while the others respond. */
@@ -158,7 +159,7 @@ public final class ScriptedManager {
     @Override
     public Cancellable session(SessionRequest request, StreamReceiver<SessionMessage> receiver) {
       if (refusing) {
-        receiver.closed("UNAVAILABLE: connection refused");
+        receiver.closed(refusal);
         return () -> {};
       }
       if (standingSilent || mute || address.equals(frozen)) {
