@@ -166,7 +166,11 @@ final class VolumeAffinity {
     return node != null
         && (!node.isDrained() || keepsVolumes(node) || service.isSystem())
         && needs.policy().constraints().stream()
-            .allMatch(one -> one.matches(node) || rule.wasAdmitted(task, node.id(), one));
+            .filter(one -> !one.matches(node))
+            .allMatch(
+                unmet ->
+                    rule.writersOn(task, node.id()).stream()
+                        .anyMatch(writer -> writer.wasAdmittedBy(unmet)));
   }
 
   private static boolean keepsVolumes(Node node) {

@@ -1,6 +1,5 @@
 package dev.swarm.core.volume;
 
-import dev.swarm.core.constraint.Constraint;
 import dev.swarm.core.model.Cluster;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Node;
@@ -110,11 +109,12 @@ public final class VolumeRule {
         .findFirst();
   }
 
-  /** Whether the constraint excludes the node only because its host name or address changed. */
-  public boolean wasAdmitted(Task task, NodeId node, Constraint constraint) {
+  /** Returns the records of the replica's data on the node. */
+  public List<VolumeWriter> writersOn(Task task, NodeId node) {
     return VolumeNames.written(task.template()).stream()
         .flatMap(mount -> writer(snapshot, task, mount).stream())
-        .anyMatch(writer -> writer.node().equals(node) && writer.wasAdmittedBy(constraint));
+        .filter(writer -> writer.node().equals(node))
+        .toList();
   }
 
   /** Whether a task must stop, because its copy is on hold or the operator chose another copy. */

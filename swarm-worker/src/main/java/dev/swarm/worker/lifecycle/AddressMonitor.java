@@ -1,8 +1,8 @@
 package dev.swarm.worker.lifecycle;
 
 import dev.swarm.core.model.NodeCondition;
-import dev.swarm.core.net.AddressOrigin;
 import dev.swarm.core.net.HostPort;
+import dev.swarm.core.network.AddressOrigin;
 import dev.swarm.core.network.IpAddress;
 import dev.swarm.worker.address.NodeAddresses;
 import dev.swarm.worker.identity.NodeDirectory.State;

@@ -1,6 +1,5 @@
-package dev.swarm.core.net;
+package dev.swarm.core.network;
 
-import dev.swarm.core.network.IpAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
