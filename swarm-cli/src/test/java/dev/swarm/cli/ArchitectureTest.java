@@ -182,7 +182,7 @@ class ArchitectureTest {
           Map.entry(
               "maintenance",
               Set.of("drain", "health", "model", "plan", "spec", "store", "whatif", "wire")),
-          Map.entry("image", Set.of("docker", "model", "store", "text")),
+          Map.entry("image", Set.of("docker", "model", "spec", "store", "text")),
           Map.entry("stats", Set.of("model", "plan", "spec", "store", "text")),
           Map.entry(
               "drain",

@@ -59,9 +59,7 @@ final class NodeHealthRules {
       case NETWORK_FAILED ->
           "%s cannot apply its overlay network configuration (%s), so it gets no new tasks that use an overlay network or the routing mesh: fix the cause, which its daemon log shows in full, or drain the node; the node recovers automatically"
               .formatted(who, condition.detail());
-      case LOW_DISK ->
-          "the container engine of %s is low on disk space in %s: run 'docker system df' on the node, then remove unused images ('docker image prune -a') or enlarge the filesystem"
-              .formatted(who, condition.detail());
+      case LOW_DISK -> DiskHealthRules.describe(condition, who, called);
     };
   }
 

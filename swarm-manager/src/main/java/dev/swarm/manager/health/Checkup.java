@@ -1,4 +1,5 @@
 package dev.swarm.manager.health;
+import dev.swarm.core.health.DiskHealthRules;
 
 import dev.swarm.core.health.HealthFacts;
 import dev.swarm.core.health.HealthReport;
@@ -139,6 +140,7 @@ public final class Checkup {
                 NodeHealth.of(now, said.map(Checkup::beats).orElse(Map.of())),
                 said.<List<String>>map(ListBeatsResponse::getSetAsideList).orElse(List.of()),
                 said.isPresent()));
+    report = DiskHealthRules.withAdvice(report, now);
     last = Optional.of(report);
     return report;
   }
