@@ -63,6 +63,8 @@ import dev.swarm.manager.health.Checkup;
 import dev.swarm.manager.health.ClusterCheckupService;
 import dev.swarm.manager.health.ManagerCheckupService;
 import dev.swarm.manager.health.OwnCheckup;
+import dev.swarm.manager.image.ClusterImages;
+import dev.swarm.manager.image.ImagePruner;
 import dev.swarm.manager.image.ImagesService;
 import dev.swarm.manager.image.OutdatedImages;
 import dev.swarm.manager.loop.ControlLoop;
@@ -180,6 +182,8 @@ public final class Manager implements AutoCloseable {
   private final ExecBroker execs;
   private final TransferBroker transfers;
   private final MoveRunner volumeMoves;
+  private final ClusterImages images;
+  private final ImagePruner imagePruner;
   private final StateConditionNotifier stateConditionNotifier;
   private final LeaderChannel leader;
   private final LeaderGate gate;
@@ -260,6 +264,9 @@ public final class Manager implements AutoCloseable {
     control.listen(transfers);
     volumeMoves = new MoveRunner(control, transfers, stateConditionNotifier::when, clock, blocking);
     control.listen(volumeMoves);
+    images = new ClusterImages(control, dispatcher.requests(), clock, blocking);
+    imagePruner = new ImagePruner(images, control::snapshot, memberEvents, blocking);
+    control.listen(imagePruner);
     watch = new WatchService(blocking);
     control.listen(watch);
     String name = "swarm-" + ids.next();
@@ -401,7 +408,9 @@ public final class Manager implements AutoCloseable {
         GrpcService.of(
             new StatsService(control, dispatcher.requests(), clock, blocking), MANAGER, OF_PEOPLE),
         GrpcService.of(
-            new ImagesService(dispatcher.requests(), control::snapshot), MANAGER, OF_PEOPLE),
+            new ImagesService(dispatcher.requests(), control::snapshot, images),
+            MANAGER,
+            OF_PEOPLE),
         GrpcService.of(
             new MaintenanceService(
                 control,
@@ -808,6 +817,7 @@ public final class Manager implements AutoCloseable {
     execs.close();
     transferLeadership();
     volumeMoves.leading(false);
+    imagePruner.leading(false);
     transfers.close();
     leadershipHandler.close();
     links.forEach(link -> link.close(CLOSED));

@@ -1,6 +1,7 @@
 package dev.swarm.core.model;
 
 import dev.swarm.core.PublicApi;
+import dev.swarm.core.spec.ImagePrunePolicy;
 import dev.swarm.core.spec.RescheduleDelay;
 import java.util.Optional;
 
@@ -37,6 +38,14 @@ public record Cluster(String id, Meta meta, docker.swarmkit.v1.Cluster object) {
     return featureLevel() < FeatureLevel.VOLUMES
         ? Optional.empty()
         : RescheduleDelay.configured(object.getSpec().getAnnotations());
+  }
+
+  /** Returns when unused images are removed automatically. */
+  @PublicApi.Excluded
+  public ImagePrunePolicy imagePrunePolicy() {
+    return featureLevel() < FeatureLevel.IMAGE_PRUNING
+        ? ImagePrunePolicy.OFF
+        : ImagePrunePolicy.of(object.getSpec().getAnnotations());
   }
 
   public Cluster withMeta(Meta newMeta) {

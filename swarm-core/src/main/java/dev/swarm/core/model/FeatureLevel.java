@@ -48,6 +48,9 @@ public final class FeatureLevel {
   /** The format version that adds deploys that the managers run. */
   public static final int DEPLOYS = 7;
 
+  /** The format version that adds the settings for automatic image clean-up. */
+  public static final int IMAGE_PRUNING = 7;
+
   private static final int KNOWN = VOLUMES;
 
   private FeatureLevel() {}

@@ -3,6 +3,7 @@ package dev.swarm.core.rebalance;
 import dev.swarm.core.allocator.AddressBook;
 import dev.swarm.core.allocator.TaskNetworks;
 import dev.swarm.core.model.Node;
+import dev.swarm.core.model.NodeCondition;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Task;
@@ -84,6 +85,7 @@ final class ServiceBalancer {
       boolean receives =
           filters.admit(node)
               && !onNode.isFailing(service.id(), service.template().specVersion(), now)
+              && !NodeCondition.Kind.LOW_DISK.isReportedBy(node.description().getEngine())
               && mayReceive.test(node);
       if (receives || !tasks.isEmpty()) {
         // A paused node keeps its tasks, and a --with task keeps its companion.

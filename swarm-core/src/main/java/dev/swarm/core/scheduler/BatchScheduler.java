@@ -3,6 +3,7 @@ package dev.swarm.core.scheduler;
 import dev.swarm.core.allocator.AddressBook;
 import dev.swarm.core.allocator.TaskNetworks;
 import dev.swarm.core.model.Node;
+import dev.swarm.core.model.NodeCondition;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskId;
@@ -81,7 +82,7 @@ final class BatchScheduler {
     if (batch.placed) {
       plan.more(); // the next pass sees the capacity that they used
     } else if (!rest.isEmpty()) {
-      batch.spread(new ArrayDeque<>(rest), Access.ALLOWED);
+      batch.spread(new ArrayDeque<>(rest), Access.ALLOWED, false);
     }
     return batch.placed;
   }
@@ -145,10 +146,15 @@ final class BatchScheduler {
     }
   }
 
-  private void spread(Deque<Task> tasks, Access worst) {
+  /**
+   * Nodes that are low on disk space get a pass of their own after the other nodes. A rank would
+   * lose against spread preferences, and would need every node's description.
+   */
+  private void spread(Deque<Task> tasks, Access worst, boolean onLowDisks) {
     Filters filters = new Filters(needs);
     SpreadTree nodes = new CandidateFinder(snapshot, service, now).find(needs, filters);
     boolean exhausted = false;
+    boolean skippedForDisk = false;
     while (!tasks.isEmpty()) {
       Optional<SpreadTree.Choice> choice = nodes.choose();
       if (choice.isEmpty()) {
@@ -156,6 +162,13 @@ final class BatchScheduler {
       }
       CandidateNode candidateNode = choice.get().candidate();
       if (!candidateNode.fits(filters) || !advanceToAllowed(tasks, candidateNode.node(), worst)) {
+        choice.get().passOver();
+        continue;
+      }
+      // A node on which the service keeps failing is worse than a low disk.
+      if (!onLowDisks
+          && (isLowOnDisk(candidateNode.node()) || (skippedForDisk && candidateNode.isFailing()))) {
+        skippedForDisk = true;
         choice.get().passOver();
         continue;
       }
@@ -174,12 +187,16 @@ final class BatchScheduler {
     if (tasks.isEmpty()) {
       return;
     }
-    if (placed && (networks.isOpen() || skippedForVolumes)) {
+    if (placed && (networks.isOpen() || skippedForVolumes || skippedForDisk)) {
       plan.more(); // the next pass sees the networks and the capacity that are now in use
       return;
     }
+    if (skippedForDisk) {
+      spread(tasks, worst, true);
+      return;
+    }
     if (skippedForVolumes && worst == Access.ALLOWED) {
-      spread(tasks, Access.LAST_CHOICE);
+      spread(tasks, Access.LAST_CHOICE, false);
       return;
     }
     explain(tasks, exhausted ? TaskStatus.NO_ADDRESS : filters.explain(snapshot.nodes().values()));
@@ -226,5 +243,9 @@ final class BatchScheduler {
       return StoppingTasks.explain(snapshot, stopping);
     }
     return skippedForVolumes ? OTHER_COPIES : why;
+  }
+
+  private static boolean isLowOnDisk(Node node) {
+    return NodeCondition.Kind.LOW_DISK.isReportedBy(node.description().getEngine());
   }
 }

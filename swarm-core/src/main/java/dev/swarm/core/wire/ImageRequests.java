@@ -3,6 +3,10 @@ package dev.swarm.core.wire;
 import dev.swarm.v1.ImageLookup;
 import dev.swarm.v1.InspectImagesRequest;
 import dev.swarm.v1.InspectImagesResponse;
+import dev.swarm.v1.ListImagesRequest;
+import dev.swarm.v1.NodeImages;
+import dev.swarm.v1.RemoveImageRequest;
+import dev.swarm.v1.RemoveImageResponse;
 import dev.swarm.v1.ResolveImageRequest;
 
 /** The requests with which the leader asks an agent about container images. */
@@ -13,6 +17,12 @@ public final class ImageRequests {
   public static final AgentMethod<InspectImagesRequest, InspectImagesResponse> INSPECT =
       new AgentMethod<>(
           "inspect-images", InspectImagesRequest.parser(), InspectImagesResponse.parser());
+
+  public static final AgentMethod<ListImagesRequest, NodeImages> LIST =
+      new AgentMethod<>("list-images", ListImagesRequest.parser(), NodeImages.parser());
+
+  public static final AgentMethod<RemoveImageRequest, RemoveImageResponse> REMOVE =
+      new AgentMethod<>("remove-image", RemoveImageRequest.parser(), RemoveImageResponse.parser());
 
   private ImageRequests() {}
 }

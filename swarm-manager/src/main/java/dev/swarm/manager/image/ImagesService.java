@@ -3,6 +3,7 @@ package dev.swarm.manager.image;
 import dev.swarm.core.docker.ImageReference;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
+import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.port.Reason;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.text.Printable;
@@ -13,26 +14,32 @@ import dev.swarm.manager.dispatcher.AgentRequestException;
 import dev.swarm.manager.dispatcher.AgentRequests;
 import dev.swarm.manager.tls.Caller;
 import dev.swarm.v1.ImageLookup;
+import dev.swarm.v1.ImageReport;
 import dev.swarm.v1.ImagesGrpc;
+import dev.swarm.v1.ListImagesRequest;
+import dev.swarm.v1.PruneImagesRequest;
 import dev.swarm.v1.ResolveImageRequest;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /**
- * Looks up an image's digest for a client. Only the agent of the caller's own node is asked,
- * because the request carries registry credentials.
+ * Serves the clients' requests about images. Only the agent of the caller's own node looks up a
+ * digest, because the request carries registry credentials.
  */
 public final class ImagesService extends ImagesGrpc.ImagesImplBase {
   private static final Duration TIMEOUT = Duration.ofSeconds(8);
   private static final int ERROR_BYTES_MAX = 500;
 
   private final AgentRequests agents;
+  private final ClusterImages images;
   private final Supplier<Snapshot> state;
 
-  public ImagesService(AgentRequests agents, Supplier<Snapshot> state) {
+  public ImagesService(AgentRequests agents, Supplier<Snapshot> state, ClusterImages images) {
+    this.images = images;
     this.agents = agents;
     this.state = state;
   }
@@ -40,6 +47,28 @@ public final class ImagesService extends ImagesGrpc.ImagesImplBase {
   @Override
   public void resolveImage(ResolveImageRequest request, StreamObserver<ImageLookup> observer) {
     Replies.answer(resolve(Caller.currentNode(), request), observer);
+  }
+
+  @Override
+  public void listImages(ListImagesRequest request, StreamObserver<ImageReport> observer) {
+    answer(() -> images.list(request), observer);
+  }
+
+  @Override
+  public void pruneImages(PruneImagesRequest request, StreamObserver<ImageReport> observer) {
+    answer(() -> images.prune(request), observer);
+  }
+
+  private interface Call {
+    ImageReport run() throws RejectedException;
+  }
+
+  private static void answer(Call call, StreamObserver<ImageReport> observer) {
+    try {
+      Replies.answer(CompletableFuture.completedStage(call.run()), observer);
+    } catch (RejectedException | CompletionException e) {
+      observer.onError(Replies.status(e).asRuntimeException());
+    }
   }
 
   private CompletionStage<ImageLookup> resolve(NodeId caller, ResolveImageRequest request) {

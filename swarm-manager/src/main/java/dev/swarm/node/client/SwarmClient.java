@@ -137,6 +137,11 @@ public final class SwarmClient {
     return new Volumes(retryingManagerConnection, "");
   }
 
+  /** Returns the operations on the container images of all nodes. */
+  public Images images() {
+    return new Images(this, retryingManagerConnection, "");
+  }
+
   /** Returns the operations on networks. */
   public Networks networks() {
     return new Networks(retryingManagerConnection);

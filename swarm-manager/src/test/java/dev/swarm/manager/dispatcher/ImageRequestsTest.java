@@ -15,6 +15,7 @@ import dev.swarm.core.pki.PeerCertificate;
 import dev.swarm.core.pki.PeerIdentity;
 import dev.swarm.core.port.StreamReceiver;
 import dev.swarm.core.store.Change;
+import dev.swarm.manager.image.ClusterImages;
 import dev.swarm.manager.image.ImagesService;
 import dev.swarm.manager.image.OutdatedImages;
 import dev.swarm.manager.tls.Caller;
@@ -164,7 +165,12 @@ final class ImageRequestsTest {
           public void onCompleted() {}
         };
     var identity = new PeerIdentity("cluster", NodeRole.MANAGER, node.value());
-    ImagesService service = new ImagesService(manager.dispatcher.requests(), manager::snapshot);
+    ImagesService service =
+        new ImagesService(
+            manager.dispatcher.requests(),
+            manager::snapshot,
+            new ClusterImages(
+                manager.control, manager.dispatcher.requests(), manager.time, Runnable::run));
     Context.current()
         .withValue(
             Caller.KEY, new Caller.Node(new PeerCertificate(identity, "1"), NodeRole.MANAGER))

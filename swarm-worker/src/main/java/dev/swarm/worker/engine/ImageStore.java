@@ -4,7 +4,11 @@ import dev.swarm.core.PublicApi;
 import dev.swarm.v1.ImageLookup;
 import dev.swarm.v1.InspectImagesRequest;
 import dev.swarm.v1.InspectImagesResponse;
+import dev.swarm.v1.NodeImages;
+import dev.swarm.v1.RemoveImageRequest;
+import dev.swarm.v1.RemoveImageResponse;
 import dev.swarm.v1.ResolveImageRequest;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** An engine's container images. No method blocks, and stages may complete on any thread. */
@@ -15,4 +19,17 @@ public interface ImageStore {
 
   /** Returns the local images of tags and tasks. Should complete within 1 s. */
   CompletionStage<InspectImagesResponse> inspect(InspectImagesRequest request);
+
+  /**
+   * Returns the engine's images. An answer must be smaller than 1 MiB. By default there are none,
+   * so a clean-up removes nothing.
+   */
+  default CompletionStage<NodeImages> listImages() {
+    return CompletableFuture.completedStage(NodeImages.getDefaultInstance());
+  }
+
+  /** Removes an image if Swarm pulled it, and if no container or starting task uses it. */
+  default CompletionStage<RemoveImageResponse> removeImage(RemoveImageRequest request) {
+    return CompletableFuture.completedStage(RemoveImageResponse.getDefaultInstance());
+  }
 }

@@ -5,6 +5,7 @@ import dev.swarm.core.port.Reason;
 import dev.swarm.worker.api.EngineFactory;
 import dev.swarm.worker.api.SwarmException;
 import dev.swarm.worker.api.SwarmVersion;
+import dev.swarm.worker.disk.FileDisk;
 import dev.swarm.worker.engine.Engine;
 import dev.swarm.worker.engine.Engines;
 import dev.swarm.worker.engine.NoEngine;
@@ -104,7 +105,8 @@ public final class NodeRuntime implements AutoCloseable {
         networks.map(own -> own.plane()::ownAddress),
         docker.pulls(),
         docker.registryConfig().map(dir -> new NodeCredentials(dir, System.getenv())),
-        docker.privileges());
+        docker.privileges(),
+        new FileDisk(directory.root().resolve("images")));
   }
 
   /**

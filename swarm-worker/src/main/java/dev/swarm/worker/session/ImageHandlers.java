@@ -3,8 +3,13 @@ package dev.swarm.worker.session;
 import dev.swarm.core.wire.ImageRequests;
 import dev.swarm.v1.ImageLookup;
 import dev.swarm.v1.InspectImagesResponse;
+import dev.swarm.v1.NodeImages;
+import dev.swarm.v1.RemoveImageResponse;
 import dev.swarm.worker.engine.Engine;
+import dev.swarm.worker.engine.ImageStore;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 
 /** Answers the leader's requests about images. An engine without images gives empty answers. */
 public final class ImageHandlers {
@@ -14,20 +19,28 @@ public final class ImageHandlers {
     requests.register(
         ImageRequests.RESOLVE,
         request ->
-            engine
-                .images()
-                .map(images -> images.resolve(request))
-                .orElseGet(
-                    () -> CompletableFuture.completedFuture(ImageLookup.getDefaultInstance())));
+            ask(engine, images -> images.resolve(request), ImageLookup.getDefaultInstance()));
     requests.register(
         ImageRequests.INSPECT,
         request ->
-            engine
-                .images()
-                .map(images -> images.inspect(request))
-                .orElseGet(
-                    () ->
-                        CompletableFuture.completedFuture(
-                            InspectImagesResponse.getDefaultInstance())));
+            ask(
+                engine,
+                images -> images.inspect(request),
+                InspectImagesResponse.getDefaultInstance()));
+    requests.register(
+        ImageRequests.LIST,
+        _ -> ask(engine, ImageStore::listImages, NodeImages.getDefaultInstance()));
+    requests.register(
+        ImageRequests.REMOVE,
+        request ->
+            ask(
+                engine,
+                images -> images.removeImage(request),
+                RemoveImageResponse.getDefaultInstance()));
+  }
+
+  private static <R> CompletionStage<R> ask(
+      Engine engine, Function<ImageStore, CompletionStage<R>> call, R empty) {
+    return engine.images().map(call).orElseGet(() -> CompletableFuture.completedFuture(empty));
   }
 }

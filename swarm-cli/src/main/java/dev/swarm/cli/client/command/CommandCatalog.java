@@ -16,6 +16,7 @@ import dev.swarm.cli.client.command.cluster.UnlockCommand;
 import dev.swarm.cli.client.command.cluster.UnlockKeyCommand;
 import dev.swarm.cli.client.command.exec.ExecCommand;
 import dev.swarm.cli.client.command.framework.Command;
+import dev.swarm.cli.client.command.image.ImageCommands;
 import dev.swarm.cli.client.command.network.NetworkCreateCommand;
 import dev.swarm.cli.client.command.network.NetworkInspectCommand;
 import dev.swarm.cli.client.command.network.NetworkLsCommand;
@@ -153,6 +154,8 @@ final class CommandCatalog {
           "volume import",
           "volume resolve",
           "volume rm",
+          "image ls",
+          "image prune",
           "stack deploy",
           "stack plan",
           "stack status",
@@ -168,7 +171,7 @@ final class CommandCatalog {
           "completion");
 
   static final List<String> GROUPS =
-      List.of("node", "service", "task", "secret", "config", "network", "volume", "stack");
+      List.of("node", "service", "task", "secret", "config", "network", "volume", "image", "stack");
 
   /**
    * A section of {@code swarm --help}, such as "Backup" with {@code backup} and {@code restore}.
@@ -189,6 +192,7 @@ final class CommandCatalog {
                   "rebalance",
                   "network",
                   "volume",
+                  "image",
                   "secret",
                   "config")),
           new HelpSection("Monitoring", List.of("health", "stats", "whatif", "info", "dashboard")),
@@ -281,6 +285,8 @@ final class CommandCatalog {
           case "volume import" -> VolumeImportCommand.command();
           case "volume resolve" -> VolumeResolveCommand.command();
           case "volume rm", "volume remove" -> VolumeRmCommand.command();
+          case "image ls", "image list" -> ImageCommands.ls();
+          case "image prune" -> ImageCommands.prune();
           case "stack deploy", "stack up" -> StackDeployCommand.command();
           case "stack plan" -> StackPlanCommand.command();
           case "stack status" -> StackStatusCommand.command();

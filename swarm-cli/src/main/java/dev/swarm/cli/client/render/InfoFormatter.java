@@ -2,6 +2,7 @@ package dev.swarm.cli.client.render;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.http.DockerCommandHintRewriter;
+import dev.swarm.core.spec.ImagePrunePolicy.Setting;
 import dev.swarm.core.spec.RescheduleDelay;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -101,6 +102,12 @@ public final class InfoFormatter {
                 .path(RescheduleDelay.LABEL)
                 .asText(RescheduleDelay.LOCAL_VOLUME.toMinutes() + "m")
             + " (tasks with local volumes)");
+    for (Setting setting : Setting.values()) {
+      JsonNode value = spec.path("Labels").path(setting.label());
+      if (value.isTextual()) {
+        line(TableValueFormatter.capitalize(setting.flag().replace('-', ' ')), value.asText());
+      }
+    }
     line("Certificate validity", duration(spec.path("CAConfig").path("NodeCertExpiry")));
     cluster
         .path("Spec")

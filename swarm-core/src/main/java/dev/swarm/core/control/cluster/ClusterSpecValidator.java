@@ -6,6 +6,7 @@ import dev.swarm.core.model.Cluster;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.spec.Defaults;
+import dev.swarm.core.spec.ImagePrunePolicy.Setting;
 import dev.swarm.core.spec.RescheduleDelay;
 import docker.swarmkit.v1.AcceptancePolicy.RoleAdmissionPolicy;
 import docker.swarmkit.v1.Annotations;
@@ -133,22 +134,50 @@ final class ClusterSpecValidator {
     return Checks.refuseIf(
             !old.name().equals(spec.getAnnotations().getName()),
             "modification of cluster name is not allowed: it is '" + old.name() + "'")
-        .or(() -> rescheduleDelay(old, spec.getAnnotations()));
+        .or(() -> rescheduleDelay(old, spec.getAnnotations()))
+        .or(
+            () ->
+                Checks.each(
+                    List.of(Setting.values()), setting -> imagePruning(old, spec, setting)));
+  }
+
+  private static Optional<Rejection> imagePruning(Cluster old, ClusterSpec spec, Setting setting) {
+    return changed(old, spec.getAnnotations(), setting.label())
+        .flatMap(
+            value ->
+                level(old, FeatureLevel.IMAGE_PRUNING, "--" + setting.flag())
+                    .or(
+                        () ->
+                            Checks.refuseIf(
+                                !setting.accepts(value),
+                                "--%s (the label %s) must be %s"
+                                    .formatted(
+                                        setting.flag(), setting.label(), setting.expected()))));
   }
 
   private static Optional<Rejection> rescheduleDelay(Cluster old, Annotations labels) {
-    String value = labels.getLabelsMap().get(RescheduleDelay.LABEL);
-    if (value == null
-        || value.equals(
-            old.object().getSpec().getAnnotations().getLabelsMap().get(RescheduleDelay.LABEL))) {
-      return Checks.OK;
-    }
-    if (old.featureLevel() < FeatureLevel.VOLUMES) {
-      return Optional.of(
-          Refuse.precondition(
-              "a default for --reschedule-after needs feature level %d, but the swarm is at level %d: upgrade all managers"
-                  .formatted(FeatureLevel.VOLUMES, old.featureLevel())));
-    }
-    return Checks.refuseIf(!RescheduleDelay.isValid(labels), RescheduleDelay.REFUSAL);
+    return changed(old, labels, RescheduleDelay.LABEL)
+        .flatMap(
+            _ ->
+                level(old, FeatureLevel.VOLUMES, "a default for --reschedule-after")
+                    .or(
+                        () ->
+                            Checks.refuseIf(
+                                !RescheduleDelay.isValid(labels), RescheduleDelay.REFUSAL)));
+  }
+
+  /** Returns a label's value, if the update sets or changes it. */
+  private static Optional<String> changed(Cluster old, Annotations labels, String label) {
+    String before = old.object().getSpec().getAnnotations().getLabelsMap().get(label);
+    return Optional.ofNullable(labels.getLabelsMap().get(label)).filter(now -> !now.equals(before));
+  }
+
+  private static Optional<Rejection> level(Cluster cluster, int needed, String what) {
+    return cluster.featureLevel() >= needed
+        ? Checks.OK
+        : Optional.of(
+            Refuse.precondition(
+                "%s needs feature level %d, but the swarm is at level %d: upgrade all managers"
+                    .formatted(what, needed, cluster.featureLevel())));
   }
 }

@@ -3,8 +3,10 @@ package dev.swarm.worker.engine.docker;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.core.PublicApi;
 import dev.swarm.core.port.Clock;
+import dev.swarm.core.port.Disk;
 import dev.swarm.core.spec.Privilege;
 import dev.swarm.v1.ExecStart;
+import dev.swarm.worker.disk.MemoryDisk;
 import dev.swarm.worker.engine.Dependencies;
 import dev.swarm.worker.engine.Engine;
 import dev.swarm.worker.engine.EngineException;
@@ -73,6 +75,7 @@ public final class DockerEngine implements Engine {
   private final EngineNetworkManager networks;
   private final boolean spansNodes;
   private final ContainerStateWatcher watch;
+  private final ImageInventory inventory;
   private final ImagePuller puller;
   private final AllowedPrivileges privileges;
   private final ContainerUsageReader usageReader;
@@ -157,6 +160,34 @@ public final class DockerEngine implements Engine {
       ImagePulls pulls,
       Optional<NodeCredentials> nodeCredentials,
       Set<Privilege> privileges) {
+    this(
+        engine,
+        nodeId,
+        secrets,
+        clock,
+        preferLocalImages,
+        addresses,
+        pulls,
+        nodeCredentials,
+        privileges,
+        new MemoryDisk());
+  }
+
+  /**
+   * Creates an engine that records the images that it pulls in {@code pulledImages}, so that a
+   * clean-up can remove them after a restart too. Nothing else may write to that disk.
+   */
+  public DockerEngine(
+      URI engine,
+      Supplier<String> nodeId,
+      SecretFiles secrets,
+      Clock clock,
+      boolean preferLocalImages,
+      Optional<OwnAddresses> addresses,
+      ImagePulls pulls,
+      Optional<NodeCredentials> nodeCredentials,
+      Set<Privilege> privileges,
+      Disk pulledImages) {
     this.privileges = new AllowedPrivileges(privileges);
     this.api = new EngineApi(engine);
     this.nodeId = nodeId;
@@ -171,7 +202,9 @@ public final class DockerEngine implements Engine {
     this.networks =
         new EngineNetworkManager(api, nodeId, addresses.orElse(network -> Optional.empty()));
     this.watch = new ContainerStateWatcher(api, containers, availability, executor);
-    this.puller = new ImagePuller(api, executor, clock, preferLocalImages, pulls, nodeCredentials);
+    this.inventory = new ImageInventory(api, disk, pulledImages, clock);
+    this.puller =
+        new ImagePuller(api, inventory, executor, clock, preferLocalImages, pulls, nodeCredentials);
     this.usageReader = new ContainerUsageReader(api, engineCallRunner, clock, this::find);
     watch.start();
   }
@@ -274,31 +307,31 @@ public final class DockerEngine implements Engine {
   @Override
   public CompletionStage<Unit> prepare(Task task, Dependencies dependencies) {
     TaskHandle taskHandle = handles.computeIfAbsent(task.getId(), id -> new TaskHandle());
-    return async(
-        () -> {
-          Optional<String> conflict = swarmModeConflict();
-          if (conflict.isPresent()) {
-            throw new EngineException(conflict.get());
-          }
-          // Reject an invalid spec before pulling any image.
-          privileges.check(task);
-          ContainerCreateRequest.of(task, List.of(), TaskNetworkMapper.of(task));
-          CompletableFuture<ResolvedTaskImages> pulled = puller.pull(task);
-          CompletableFuture.anyOf(pulled, taskHandle.cancelled).join();
-          ResolvedTaskImages images = pulled.getNow(ResolvedTaskImages.AS_SPECIFIED);
-          List<String> warnings = new ArrayList<>(volumes.warnings(task.getSpec().getContainer()));
-          warnings.addAll(networks.warnings(task));
-          SecretMountPreparer.WrittenFiles writtenFiles =
-              create(images.applyTo(task), dependencies, taskHandle);
-          String id = need(task);
-          files.relabel(writtenFiles, id).ifPresent(warnings::add);
-          warnings.forEach(warning -> LOG.warn("task {}: {}", task.getId(), warning));
-          // The puller has already logged its warnings, once for all tasks.
-          warnings.addAll(images.warnings());
-          taskHandle.warnings = List.copyOf(warnings);
-          return new Unit(
-              ContainerStatus.newBuilder().setContainerId(id).build(), List.of(), warnings);
-        });
+    return async(() -> inventory.keepFor(task, () -> prepareNow(task, dependencies, taskHandle)));
+  }
+
+  private Unit prepareNow(Task task, Dependencies dependencies, TaskHandle taskHandle) {
+    Optional<String> conflict = swarmModeConflict();
+    if (conflict.isPresent()) {
+      throw new EngineException(conflict.get());
+    }
+    // Reject an invalid spec before pulling any image.
+    privileges.check(task);
+    ContainerCreateRequest.of(task, List.of(), TaskNetworkMapper.of(task));
+    CompletableFuture<ResolvedTaskImages> pulled = puller.pull(task);
+    CompletableFuture.anyOf(pulled, taskHandle.cancelled).join();
+    ResolvedTaskImages images = pulled.getNow(ResolvedTaskImages.AS_SPECIFIED);
+    List<String> warnings = new ArrayList<>(volumes.warnings(task.getSpec().getContainer()));
+    warnings.addAll(networks.warnings(task));
+    SecretMountPreparer.WrittenFiles writtenFiles =
+        create(images.applyTo(task), dependencies, taskHandle);
+    String id = need(task);
+    files.relabel(writtenFiles, id).ifPresent(warnings::add);
+    warnings.forEach(warning -> LOG.warn("task {}: {}", task.getId(), warning));
+    // The puller has already logged its warnings, once for all tasks.
+    warnings.addAll(images.warnings());
+    taskHandle.warnings = List.copyOf(warnings);
+    return new Unit(ContainerStatus.newBuilder().setContainerId(id).build(), List.of(), warnings);
   }
 
   private SecretMountPreparer.WrittenFiles create(
@@ -490,7 +523,7 @@ public final class DockerEngine implements Engine {
 
   @Override
   public Optional<ImageStore> images() {
-    return Optional.of(new DockerImageStore(api, containers, engineCallRunner));
+    return Optional.of(new DockerImageStore(api, containers, inventory, engineCallRunner));
   }
 
   @Override

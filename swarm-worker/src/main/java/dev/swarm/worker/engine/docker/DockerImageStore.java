@@ -9,6 +9,9 @@ import dev.swarm.v1.ImageLookup;
 import dev.swarm.v1.InspectImagesRequest;
 import dev.swarm.v1.InspectImagesResponse;
 import dev.swarm.v1.LocalImage;
+import dev.swarm.v1.NodeImages;
+import dev.swarm.v1.RemoveImageRequest;
+import dev.swarm.v1.RemoveImageResponse;
 import dev.swarm.v1.ResolveImageRequest;
 import dev.swarm.worker.engine.ImageStore;
 import java.time.Instant;
@@ -22,8 +25,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Reads facts about images from Docker Engine. */
-record DockerImageStore(EngineApi api, TaskContainerClient containers, EngineCallRunner calls)
+/** Reads facts about images from Docker Engine, and removes images. */
+record DockerImageStore(
+    EngineApi api, TaskContainerClient containers, ImageInventory inventory, EngineCallRunner calls)
     implements ImageStore {
   private static final Pattern BASE64 = Pattern.compile("[\\w+/=-]*");
 
@@ -73,6 +77,16 @@ record DockerImageStore(EngineApi api, TaskContainerClient containers, EngineCal
   @Override
   public CompletionStage<InspectImagesResponse> inspect(InspectImagesRequest request) {
     return calls.run(() -> local(request));
+  }
+
+  @Override
+  public CompletionStage<NodeImages> listImages() {
+    return calls.run(inventory::list);
+  }
+
+  @Override
+  public CompletionStage<RemoveImageResponse> removeImage(RemoveImageRequest request) {
+    return calls.run(() -> inventory.remove(request.getId()));
   }
 
   private InspectImagesResponse local(InspectImagesRequest request) {

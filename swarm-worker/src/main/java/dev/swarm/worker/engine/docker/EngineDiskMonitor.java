@@ -3,10 +3,15 @@ package dev.swarm.worker.engine.docker;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.core.model.NodeCondition;
 import java.io.File;
-import java.util.ArrayList;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Detects that the filesystems on which an engine stores images, containers and volumes are almost
@@ -20,17 +25,26 @@ final class EngineDiskMonitor {
   /** The default location of the containerd image store, which {@code /info} does not name. */
   private static final String CONTAINERD_ROOT = "/var/lib/containerd";
 
+  private static final Path CONTAINERD_CONFIG = Path.of("/etc/containerd/config.toml");
+  private static final Pattern ROOT_SETTING =
+      Pattern.compile("\\s*root\\s*=\\s*[\"'](/[^\"']*)[\"'].*");
+
   /** A filesystem's free and total size; both are 0 if this process cannot see the directory. */
   record Space(long freeBytes, long totalBytes) {}
 
   private final Function<String, Space> measure;
+  private final Path containerdConfig;
   private volatile Set<String> low = Set.of();
+  private volatile String imageDirectory = "";
 
   EngineDiskMonitor() {
-    this(path -> new Space(new File(path).getUsableSpace(), new File(path).getTotalSpace()));
+    this(
+        path -> new Space(new File(path).getUsableSpace(), new File(path).getTotalSpace()),
+        CONTAINERD_CONFIG);
   }
 
-  EngineDiskMonitor(Function<String, Space> measure) {
+  EngineDiskMonitor(Function<String, Space> measure, Path containerdConfig) {
+    this.containerdConfig = containerdConfig;
     this.measure = measure;
   }
 
@@ -41,25 +55,17 @@ final class EngineDiskMonitor {
    * @param info the engine's reply to {@code GET /info}
    */
   List<NodeCondition> conditions(JsonNode info) {
-    List<String> nowLow = directories(info).stream().filter(this::isLow).toList();
+    String root = info.path("DockerRootDir").asText();
+    imageDirectory = storesImagesInSystemContainerd(info) ? containerdRoot() : root;
+    List<String> nowLow =
+        Stream.of(root, imageDirectory)
+            .distinct()
+            .filter(path -> !path.isEmpty() && isLow(path))
+            .toList();
     low = Set.copyOf(nowLow);
     return nowLow.stream()
         .map(directory -> new NodeCondition(NodeCondition.Kind.LOW_DISK, directory))
         .toList();
-  }
-
-  private static List<String> directories(JsonNode info) {
-    List<String> directories = new ArrayList<>();
-    String root = info.path("DockerRootDir").asText();
-    if (!root.isEmpty()) {
-      directories.add(root);
-    }
-    for (JsonNode status : info.path("DriverStatus")) {
-      if (status.path(1).asText().equals("io.containerd.snapshotter.v1")) {
-        directories.add(CONTAINERD_ROOT);
-      }
-    }
-    return directories;
   }
 
   private boolean isLow(String directory) {
@@ -67,5 +73,34 @@ final class EngineDiskMonitor {
     long limit = Math.min(FREE_BYTES_MIN, space.totalBytes() / 10);
     // Recovery needs a margin, or a disk near the limit would make the node register repeatedly.
     return space.freeBytes() < (low.contains(directory) ? limit + limit / 4 : limit);
+  }
+
+  /** Returns how full the filesystem with the images is; 0 if that is unknown. May block. */
+  int imagesUsedPercent() {
+    Space space = measure.apply(imageDirectory);
+    return space.totalBytes() == 0 ? 0 : (int) (100 - 100 * space.freeBytes() / space.totalBytes());
+  }
+
+  /** A containerd that the engine starts itself has another socket, and is under its root. */
+  private static boolean storesImagesInSystemContainerd(JsonNode info) {
+    String socket = info.at("/Containerd/Address").asText("");
+    return (socket.isEmpty() || socket.endsWith("/run/containerd/containerd.sock"))
+        && info.path("DriverStatus")
+            .valueStream()
+            .anyMatch(status -> status.path(1).asText().equals("io.containerd.snapshotter.v1"));
+  }
+
+  private String containerdRoot() {
+    try {
+      return Files.readAllLines(containerdConfig).stream()
+          .takeWhile(line -> !line.strip().startsWith("["))
+          .map(ROOT_SETTING::matcher)
+          .filter(Matcher::matches)
+          .map(setting -> setting.group(1))
+          .findFirst()
+          .orElse(CONTAINERD_ROOT);
+    } catch (IOException _) {
+      return CONTAINERD_ROOT; // the file is optional
+    }
   }
 }

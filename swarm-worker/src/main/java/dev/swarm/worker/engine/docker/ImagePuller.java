@@ -48,6 +48,7 @@ final class ImagePuller {
 
   private final ImagePullClient downloads;
   private final LocalImageFinder local;
+  private final ImageInventory inventory;
   private final Executor executor;
   private final Clock clock;
   private final boolean preferLocal;
@@ -58,6 +59,7 @@ final class ImagePuller {
 
   ImagePuller(
       EngineApi api,
+      ImageInventory inventory,
       Executor executor,
       Clock clock,
       boolean preferLocal,
@@ -65,6 +67,7 @@ final class ImagePuller {
       Optional<NodeCredentials> nodeCredentials) {
     this.downloads = new ImagePullClient(api, executor, clock);
     this.local = new LocalImageFinder(api);
+    this.inventory = inventory;
     this.executor = executor;
     this.clock = clock;
     this.preferLocal = preferLocal;
@@ -149,14 +152,17 @@ final class ImagePuller {
   private Image resolve(Request request) {
     String image = request.image();
     boolean pinned = ImageReference.parse(image).digest().isPresent();
-    if (ImageReference.isId(image) || (pinned && local.has(image))) {
+    if (ImageReference.isId(image) || (pinned && inventory.use(image))) {
       return new Image(image, Optional.empty());
     }
     long start = clock.nanoTime();
     Optional<PullFailure> failure =
-        downloads
-            .pull(image, request.registryAuth())
-            .flatMap(first -> retryWithNodeCredentials(request, first));
+        inventory.track(
+            image,
+            () ->
+                downloads
+                    .pull(image, request.registryAuth())
+                    .flatMap(first -> retryWithNodeCredentials(request, first)));
     pulls.pulled(failure.isEmpty(), clock.nanoTime() - start);
     return failure.isEmpty()
         ? new Image(image, Optional.empty())
@@ -194,7 +200,7 @@ final class ImagePuller {
   private Image fallBack(String image, String reason) {
     Optional<String> digest = ImageReference.parse(image).digest();
     Optional<String> found =
-        local.has(image) ? Optional.of(image) : digest.flatMap(local::withDigest);
+        inventory.use(image) ? Optional.of(image) : digest.flatMap(local::withDigest);
     if (found.isEmpty()) {
       LOG.warn("cannot pull {}: {}", image, reason);
       throw new EngineException("pull failed: " + reason + " (image " + image + ")");

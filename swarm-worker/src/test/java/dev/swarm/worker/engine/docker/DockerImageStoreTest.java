@@ -3,11 +3,13 @@ package dev.swarm.worker.engine.docker;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.swarm.host.SystemClock;
 import dev.swarm.v1.ImageLookup;
 import dev.swarm.v1.InspectImagesRequest;
 import dev.swarm.v1.InspectImagesResponse;
 import dev.swarm.v1.LocalImage;
 import dev.swarm.v1.ResolveImageRequest;
+import dev.swarm.worker.disk.MemoryDisk;
 import dev.swarm.worker.engine.docker.FakeDocker.Reply;
 import docker.swarmkit.v1.Platform;
 import java.io.IOException;
@@ -32,7 +34,10 @@ final class DockerImageStoreTest {
     api = new EngineApi(docker.address());
     images =
         new DockerImageStore(
-            api, new TaskContainerClient(api), new EngineCallRunner(Runnable::run));
+            api,
+            new TaskContainerClient(api),
+            new ImageInventory(api, new EngineDiskMonitor(), new MemoryDisk(), new SystemClock()),
+            new EngineCallRunner(Runnable::run));
   }
 
   @AfterEach

@@ -5,8 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.core.model.NodeCondition;
 import dev.swarm.worker.engine.docker.EngineDiskMonitor.Space;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -15,7 +18,14 @@ import org.junit.jupiter.params.provider.CsvSource;
 class EngineDiskMonitorTest {
   private final ObjectNode info = EngineApi.JSON.createObjectNode().put("DockerRootDir", "/data");
   private Space space = new Space(0, 0);
-  private final EngineDiskMonitor disk = new EngineDiskMonitor(_ -> space);
+  private Path config;
+  private EngineDiskMonitor disk;
+
+  @BeforeEach
+  void open(@TempDir Path directory) {
+    config = directory.resolve("config.toml");
+    disk = new EngineDiskMonitor(_ -> space, config);
+  }
 
   private List<String> lowAt(long freeMiB, long totalMiB) {
     space = new Space(freeMiB << 20, totalMiB << 20);
@@ -42,9 +52,17 @@ class EngineDiskMonitorTest {
   }
 
   @Test
-  void lowSpaceInContainerdImageStoreIsReported() {
+  void lowSpaceInContainerdImageStoreIsReportedWhereverItIs() throws IOException {
     info.putArray("DriverStatus").addArray().add("driver-type").add("io.containerd.snapshotter.v1");
     assertEquals(List.of("/data", "/var/lib/containerd"), lowAt(1, 10_000));
+
+    Files.writeString(
+        config, "#root = '/old'\nroot = \"/big\" # moved\n[plugin]\nroot = '/other'\n");
+    assertEquals(List.of("/data", "/big"), lowAt(1, 10_000));
+
+    info.putObject("Containerd").put("Address", "/var/run/docker/containerd/containerd.sock");
+    assertEquals(List.of("/data"), lowAt(1500, 100_000));
+    assertEquals(99, disk.imagesUsedPercent());
   }
 
   @Test

@@ -16,11 +16,14 @@ import dev.swarm.cli.json.JsonSpecEditor;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.cli.terminal.HelpPageFormatter;
 import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.core.spec.ImagePrunePolicy.Setting;
 import dev.swarm.core.text.InvalidValueException;
 import dev.swarm.core.text.NumberParser;
 import docker.swarmkit.v1.ClusterSpec;
 import java.io.IOException;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
@@ -53,6 +56,16 @@ public final class SwarmUpdateCommand {
             "number",
             "Pin the feature level (the version of the stored data format) so that managers can be"
                 + " downgraded; \"newest\" removes the pin"),
+        Flag.value(
+            Setting.AFTER.flag(),
+            "duration",
+            "Remove images that Swarm pulled once they have been unused for this long (\"168h\", or"
+                + " \"off\", the default)"),
+        Flag.value(
+            Setting.THRESHOLD.flag(),
+            "percent",
+            "Remove unused images that Swarm pulled when a node's disk is this full (\"85\", or"
+                + " \"off\", the default)"),
         Flag.value(
             "listen-addr",
             "address",
@@ -99,6 +112,23 @@ public final class SwarmUpdateCommand {
     return Long.toString(level);
   }
 
+  private static Map<Setting, String> imagePruning(ParsedFlags parsedFlags) {
+    Map<Setting, String> values = new EnumMap<>(Setting.class);
+    for (Setting setting : Setting.values()) {
+      parsedFlags
+          .value(setting.flag(), text -> checked(setting, text))
+          .ifPresent(value -> values.put(setting, value));
+    }
+    return values;
+  }
+
+  private static String checked(Setting setting, String text) {
+    if (!text.equals("off") && !setting.accepts(text)) {
+      throw new InvalidValueException(setting.expected() + ", or off", text);
+    }
+    return text;
+  }
+
   /** Applies {@code edit} to the cluster's spec, and retries after a version conflict. */
   static void change(
       CommandContext commandContext,
@@ -133,6 +163,10 @@ public final class SwarmUpdateCommand {
       commandContext.requireFeatureLevel(
           FeatureLevel.VOLUMES, "set a default for --reschedule-after");
     }
+    Map<Setting, String> pruning = imagePruning(parsedFlags);
+    if (!pruning.values().stream().allMatch("off"::equals)) {
+      commandContext.requireFeatureLevel(FeatureLevel.IMAGE_PRUNING, "turn on image clean-up");
+    }
     JsonNode swarm = commandContext.swarm();
     String root = swarm.path("TLSInfo").path("TrustRoot").asText();
     boolean locked = ApiObjects.isAutolocked(swarm);
@@ -142,6 +176,7 @@ public final class SwarmUpdateCommand {
         spec -> {
           SwarmSpecFlags.apply(parsedFlags, spec, root);
           ServicePolicyFlagApplier.rescheduleAfter(parsedFlags, spec.getAnnotationsBuilder());
+          pruning.forEach((setting, value) -> setting.apply(value, spec.getAnnotationsBuilder()));
         },
         target ->
             parsedFlags

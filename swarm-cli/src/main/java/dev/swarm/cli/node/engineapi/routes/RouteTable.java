@@ -46,6 +46,7 @@ public final class RouteTable {
     NodeRoutes nodes = new NodeRoutes(client, new RoleChangeWaiter(client, clock));
     DrainRoutes drains = new DrainRoutes(client);
     VolumeRoutes volumes = new VolumeRoutes(client);
+    ImageRoutes images = new ImageRoutes(client);
     ServiceRoutes services = new ServiceRoutes(client, ids, advertisedApiVersions.engine());
     TaskMoveRoutes moves = new TaskMoveRoutes(client);
     TaskRoutes tasks = new TaskRoutes(client);
@@ -88,6 +89,8 @@ public final class RouteTable {
         Route.extension("POST", "/swarm/volumes/{name}/cancel-move", volumes::cancelMove),
         Route.extension("POST", "/swarm/volumes/{name}/export", volumes::exportArchive),
         Route.extension("POST", "/swarm/volumes/{name}/import", volumes::importArchive),
+        Route.extension("GET", "/swarm/images", images::list),
+        Route.extension("POST", "/swarm/images/prune", images::prune),
         Route.extension("POST", "/swarm/backup", recovery::backup),
         Route.extension("POST", "/swarm/restore", watched(recovery::restore, swarmEventWatcher)),
         Route.extension("GET", "/swarm/restore", recovery::describe),

@@ -1,0 +1,248 @@
+package dev.swarm.worker.engine.docker;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.Timestamp;
+import dev.swarm.core.docker.ImageReference;
+import dev.swarm.core.image.ImageKeys;
+import dev.swarm.core.port.Clock;
+import dev.swarm.core.port.Disk;
+import dev.swarm.core.wire.AgentMethod;
+import dev.swarm.core.wire.Excerpt;
+import dev.swarm.v1.NodeImage;
+import dev.swarm.v1.NodeImages;
+import dev.swarm.v1.RemoveImageResponse;
+import docker.swarmkit.v1.Task;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Tracks which of Docker Engine's images Swarm pulled and uses, and removes them on request. Calls
+ * block and throw {@link ApiException}. Thread-safe.
+ */
+final class ImageInventory {
+  private static final Logger LOG = LoggerFactory.getLogger(ImageInventory.class);
+
+  /** Leaves room for the other fields of the answer. */
+  private static final int LIST_BYTES_MAX = AgentMethod.ANSWER_BYTES_MAX - 1024;
+
+  private final EngineApi api;
+  private final EngineDiskMonitor disk;
+  private final Clock clock;
+  private final PulledImages pulled;
+
+  /** Held while an image is removed, so that no task begins to rely on that image. */
+  private final ReentrantLock removal = new ReentrantLock(true);
+
+  /** The keys of the images of the tasks whose containers are being prepared. */
+  private final Map<Object, List<String>> starting = new ConcurrentHashMap<>();
+
+  ImageInventory(EngineApi api, EngineDiskMonitor disk, Disk records, Clock clock) {
+    this.api = api;
+    this.disk = disk;
+    this.clock = clock;
+    pulled = new PulledImages(records, clock);
+  }
+
+  /** Keeps a task's images while {@code prepare} pulls them and creates the container. */
+  <T> T keepFor(Task task, Supplier<T> prepare) {
+    Object call = new Object();
+    removal.lock();
+    try {
+      starting.put(call, ImageKeys.of(task.getSpec()).toList());
+    } finally {
+      removal.unlock();
+    }
+    try {
+      return prepare.get();
+    } finally {
+      starting.remove(call);
+    }
+  }
+
+  /** Returns whether the engine has the image, and records the use. */
+  boolean use(String reference) {
+    Optional<String> id = idOf(reference);
+    id.ifPresent(pulled::markUsed);
+    return id.isPresent();
+  }
+
+  /**
+   * Runs a pull, and records its image unless the engine had that image before, under any name. The
+   * pull's own messages cannot tell: they also report a new name as a newer image.
+   */
+  Optional<PullFailure> track(String reference, Supplier<Optional<PullFailure>> pull) {
+    Set<String> recorded = pulled.ids();
+    Optional<Set<String>> before =
+        api.find("/images/json?all=1").map(all -> forgetMissing(recorded, all));
+    Optional<PullFailure> failure = pull.get();
+    if (failure.isEmpty()) {
+      idOf(reference)
+          .filter(
+              id ->
+                  pulled.ids().contains(id) || before.filter(ids -> !ids.contains(id)).isPresent())
+          .ifPresent(id -> pulled.add(id, reference));
+    }
+    return failure;
+  }
+
+  private Optional<String> idOf(String reference) {
+    return api.find("/images/" + reference + "/json").map(ImageInventory::id);
+  }
+
+  /**
+   * Drops the records of the images that someone else removed, and returns the IDs of the images.
+   *
+   * @param recorded read before {@code images}, which may lack the image of a concurrent pull
+   */
+  private Set<String> forgetMissing(Set<String> recorded, JsonNode images) {
+    Set<String> present = images.valueStream().map(ImageInventory::id).collect(Collectors.toSet());
+    recorded.stream().filter(id -> !present.contains(id)).forEach(pulled::forget);
+    return present;
+  }
+
+  NodeImages list() {
+    Set<String> recorded = pulled.ids();
+    JsonNode listed = api.get("/images/json");
+    forgetMissing(recorded, listed);
+    Set<String> used = used();
+    // If the list is cut, successive clean-ups still reach every unused image.
+    List<NodeImage> images =
+        listed
+            .valueStream()
+            .map(image -> describe(image, used))
+            .sorted(
+                Comparator.comparing((NodeImage image) -> !isRemovable(image))
+                    .thenComparingLong(image -> image.getLastUsedAt().getSeconds()))
+            .toList();
+    NodeImages.Builder answer = NodeImages.newBuilder();
+    int bytes = 0;
+    for (NodeImage image : images) {
+      bytes += CodedOutputStream.computeMessageSize(NodeImages.IMAGES_FIELD_NUMBER, image);
+      if (bytes > LIST_BYTES_MAX) {
+        break;
+      }
+      answer.addImages(image);
+    }
+    return answer
+        .setOmitted(images.size() - answer.getImagesCount())
+        .setDiskUsedPercent(disk.imagesUsedPercent())
+        .setNow(timestamp(clock.now()))
+        .build();
+  }
+
+  /** Returns the keys of the images that containers and starting tasks use. */
+  private Set<String> used() {
+    // In this order, because a task has its container before it stops being a starting task.
+    Set<String> used = new HashSet<>();
+    starting.values().forEach(used::addAll);
+    for (JsonNode container : api.get("/containers/json?all=1")) {
+      used.add(ImageKeys.of(container.path("ImageID").asText()));
+      // The engine itself protects only the images that are mounted by ID.
+      for (JsonNode mount : container.path("Mounts")) {
+        if (mount.path("Type").asText().equals("image")) {
+          used.add(ImageKeys.of(mount.path("Name").asText()));
+        }
+      }
+    }
+    return used;
+  }
+
+  private NodeImage describe(JsonNode json, Set<String> used) {
+    // Older engines give an untagged image a placeholder, and the containerd store repeats digests.
+    List<String> names =
+        Stream.concat(json.path("RepoTags").valueStream(), json.path("RepoDigests").valueStream())
+            .map(JsonNode::asText)
+            .filter(name -> !name.startsWith("<none>") && !ImageReference.isId(name))
+            .distinct()
+            .toList();
+    NodeImage.Builder image =
+        NodeImage.newBuilder()
+            .setId(id(json))
+            .addAllNames(names)
+            .setSizeBytes(json.path("Size").asLong());
+    if (ImageKeys.of(image.build()).anyMatch(used::contains)) {
+      image.setInUse(true);
+      pulled.markUsed(image.getId());
+    }
+    pulled
+        .lastUse(image.getId(), names)
+        .ifPresent(at -> image.setPulled(true).setLastUsedAt(timestamp(at)));
+    return image.build();
+  }
+
+  private static boolean isRemovable(NodeImage image) {
+    return image.getPulled() && !image.getInUse();
+  }
+
+  RemoveImageResponse remove(String id) {
+    RemoveImageResponse.Builder answer = RemoveImageResponse.newBuilder();
+    removal.lock();
+    try {
+      answer.setRemoved(pulled.ids().contains(id) && removeNames(id));
+    } catch (ApiException e) {
+      if (e.isUnanswered()) {
+        throw e;
+      }
+      answer.setError(Excerpt.of(e.text(), AgentMethod.ERROR_BYTES_MAX));
+    } finally {
+      removal.unlock();
+    }
+    return answer.setDiskUsedPercent(disk.imagesUsedPercent()).build();
+  }
+
+  /**
+   * The engine deletes an image with its last name. A removal by ID would need force if there are
+   * several names, and would take along a name that a concurrent pull has just added.
+   */
+  private boolean removeNames(String id) {
+    Set<String> used = used();
+    Set<String> deleted = new LinkedHashSet<>();
+    for (Optional<JsonNode> json = inspect(id); json.isPresent(); json = inspect(id)) {
+      NodeImage image = describe(json.get(), used);
+      String name = image.getNamesCount() == 0 ? id : image.getNames(0);
+      if (!isRemovable(image) || !deleted.add(name)) {
+        return false;
+      }
+      api.delete("/images/" + name + "?noprune=1");
+    }
+    pulled.forget(id);
+    if (!deleted.isEmpty()) {
+      LOG.info("removed the unused image {}", String.join(", ", deleted));
+    }
+    return !deleted.isEmpty();
+  }
+
+  private Optional<JsonNode> inspect(String id) {
+    try {
+      return Optional.of(api.get("/images/" + id + "/json"));
+    } catch (ApiException e) {
+      if (e.status() == 404) {
+        return Optional.empty();
+      }
+      throw e;
+    }
+  }
+
+  /** Podman omits the prefix in some responses. */
+  private static String id(JsonNode image) {
+    return ImageKeys.of(image.path("Id").asText());
+  }
+
+  private static Timestamp timestamp(Instant at) {
+    return Timestamp.newBuilder().setSeconds(at.getEpochSecond()).build();
+  }
+}
