@@ -38,7 +38,7 @@ class NodeConditionHealthTest {
     "LEGACY_NETWORK, blue, in place of overlay network blue, --availability drain w1",
     "NETWORK_FAILED, nft not found, cannot apply its overlay network configuration (nft not found),"
         + " daemon log",
-    "LOW_DISK, /var/lib/docker, low on disk space in /var/lib/docker, docker image prune"
+    "LOW_DISK, /var/lib/docker, low on disk space in /var/lib/docker, swarm image prune"
   })
   void conditionIsReportedWithARemedy(Kind kind, String detail, String problem, String remedy) {
     report(new NodeCondition(kind, detail).toPlugin());
