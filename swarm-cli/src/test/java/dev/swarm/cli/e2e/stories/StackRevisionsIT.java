@@ -4,8 +4,10 @@ import static dev.swarm.cli.e2e.lab.SwarmDriver.LIMIT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.errorprone.annotations.FormatMethod;
 import dev.swarm.cli.e2e.lab.CommandResult;
 import dev.swarm.cli.e2e.lab.EngineKind;
+import dev.swarm.cli.e2e.lab.ExternalCommands;
 import dev.swarm.cli.e2e.lab.Host;
 import dev.swarm.cli.e2e.lab.NeedsHosts;
 import dev.swarm.cli.e2e.lab.Poller;
@@ -15,12 +17,17 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Edits, rotates and rolls back a stack's files on a native node and a Docker Engine worker. */
+/**
+ * Edits, rotates and rolls back a stack's files on a native node and a Docker Engine worker, and
+ * then removes the images that no rollback needs.
+ */
 @NeedsHosts
 final class StackRevisionsIT {
+  private static final String IMAGE = "127.0.0.1:5000/app:";
   private static final String STACK =
       """
       version: "3.8"
@@ -93,6 +100,63 @@ final class StackRevisionsIT {
     manager.daemon().docker("stack", "rm", "app").ok();
     assertEquals("", manager.swarm("secret", "ls", "-q", "-f", "name=app_key@").ok());
     assertEquals("", manager.swarm("config", "ls", "-q", "-f", "name=app_site@").ok());
+
+    pruneKeepsWhatARollbackNeeds();
+  }
+
+  private void pruneKeepsWhatARollbackNeeds() throws IOException {
+    environment.journal().step("pull images by digest and by tag");
+    Path log = manager.log("registry");
+    Process registry = manager.start(ExternalCommands.java(RegistryProgram.class), Map.of(), log);
+    Poller.await("the registry", LIMIT, () -> Files.readString(log).contains("listening"));
+    manager.docker("pull", IMAGE + "mine").ok();
+    manager.swarm("update", "--task-history-limit", "1").ok();
+    swarm(
+        "service create --name idle --constraint node.role==manager --update-monitor 1ms"
+            + " --rollback-monitor 1ms --stop-grace-period 0s --mount type=bind,src=%s,dst=/sleep"
+            + " %smine /sleep 1000",
+        environment.directory().resolve("image/bin/busybox"), IMAGE);
+    swarm("service update --image %sdigest idle", IMAGE);
+    swarm("service update --no-resolve-image --image %stag idle", IMAGE);
+    swarm("service update --image %sprevious idle", IMAGE);
+    swarm("service update --image %scurrent idle", IMAGE);
+    registry.children().forEach(ProcessHandle::destroy);
+
+    environment.journal().step("prune after a restart of the daemon");
+    manager.daemon().stop();
+    manager.daemon().start();
+    Poller.await(
+        "two unused images",
+        LIMIT,
+        () -> swarm("image prune --dry-run").endsWith("Would remove 2 images.\n"));
+    CommandResult pruned = manager.swarm("image", "prune");
+    assertTrue(pruned.ok().endsWith("Removed 2 images.\n"), pruned::toString);
+    assertTrue(pruned.err().contains("node stock0: the node runs Docker Engine"), pruned::toString);
+    assertEquals(
+        List.of(
+            "not pulled by Swarm",
+            "not pulled by Swarm",
+            "previous spec of service idle",
+            "service idle"),
+        keptFor());
+    swarm("service rollback idle");
+
+    environment.journal().step("remove the other images automatically");
+    swarm("service rm idle");
+    Poller.await("two unused images", LIMIT, () -> keptFor().subList(0, 2).equals(List.of("", "")));
+    manager.swarm("update", "--image-prune-threshold", "0").assertRejected("from 1 to 99");
+    swarm("update --image-prune-threshold 1");
+    assertTrue(swarm("info").contains("Image prune threshold"));
+    Poller.await("only the operator's images", LIMIT, () -> keptFor().size() == 2);
+  }
+
+  private List<String> keptFor() {
+    return swarm("image ls --node manager0 --format {{.KeptFor}}").lines().sorted().toList();
+  }
+
+  @FormatMethod
+  private String swarm(String line, Object... arguments) {
+    return manager.swarm(line.formatted(arguments).split(" ")).ok();
   }
 
   private Path write(String name, String text) throws IOException {

@@ -1,0 +1,38 @@
+package dev.swarm.core.control.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.swarm.core.model.Cluster;
+import dev.swarm.core.model.Meta;
+import dev.swarm.core.plan.Rejection;
+import dev.swarm.core.spec.ImagePrunePolicy;
+import docker.swarmkit.v1.ClusterSpec;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class ImagePruneSettingsTest {
+  @ParameterizedTest
+  @CsvSource({
+    "7, THRESHOLD, 85, ''",
+    "7, THRESHOLD, 100, from 1 to 99",
+    "7, AFTER, 59s, from 1m",
+    "6, AFTER, 168h, needs feature level 7",
+    "6, AFTER, off, ''"
+  })
+  void valueMustBeValidAndNeedsTheFeatureLevel(
+      int level, ImagePrunePolicy.Setting setting, String value, String error) {
+    Cluster old =
+        new Cluster(
+            "id",
+            Meta.NONE,
+            docker.swarmkit.v1.Cluster.newBuilder().setFeatureLevel(level).build());
+    ClusterSpec.Builder spec = ClusterSpec.newBuilder();
+    setting.apply(value, spec.getAnnotationsBuilder());
+
+    String message =
+        ClusterSpecValidator.checkAgainst(old, spec.build()).map(Rejection::message).orElse("");
+    assertEquals(error.isEmpty(), message.isEmpty(), message);
+    assertTrue(message.contains(error), message);
+  }
+}
