@@ -4,6 +4,7 @@ import com.google.protobuf.Message;
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.control.node.NodeQueries;
 import dev.swarm.core.image.NeededImages;
+import dev.swarm.core.model.Cluster;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.plan.Rejection.RejectedException;
@@ -70,17 +71,21 @@ public final class ClusterImages {
     }
     return request.getDryRun()
         ? visit(snapshot, request.getNode(), "list", NodeVisit::listUnneeded)
-        : visit(snapshot, request.getNode(), "prune", node -> node.prune(Optional.empty()));
+        : visit(snapshot, request.getNode(), "prune", node -> node.prune(false));
   }
 
   /** Removes the images that the swarm's policy selects. */
-  ImageReport prune(ImagePrunePolicy policy) throws RejectedException {
-    return visit(read(), "", "prune", node -> node.prune(Optional.of(policy)));
+  ImageReport pruneByPolicy() throws RejectedException {
+    return visit(read(), "", "prune", node -> node.prune(true));
   }
 
   /** Fails unless this manager knows the latest state. */
   private Snapshot read() {
     return state.read().toCompletableFuture().join();
+  }
+
+  private ImagePrunePolicy policy() {
+    return state.snapshot().cluster().map(Cluster::imagePrunePolicy).orElse(ImagePrunePolicy.OFF);
   }
 
   private NeededImages neededNow() {
@@ -159,15 +164,14 @@ public final class ClusterImages {
       report.addAllImages(neededNow().unneeded(node, images));
     }
 
-    /** Without a policy, removes all images that nothing needs. */
-    void prune(Optional<ImagePrunePolicy> policy) {
+    /** Removes the images that nothing needs, or only those of them that the policy selects. */
+    void prune(boolean byPolicy) {
       NodeImages listed = fetch();
       int percent = listed.getDiskUsedPercent();
       for (NodeImage image : neededNow().unneeded(node, listed.getImagesList())) {
         Duration unused =
             Duration.ofSeconds(listed.getNow().getSeconds() - image.getLastUsedAt().getSeconds());
-        if (policy.isPresent()
-            && !policy.get().removes(unused, listed.getDiskUsedPercent(), percent)) {
+        if (byPolicy && !policy().removes(unused, listed.getDiskUsedPercent(), percent)) {
           return; // the other images were used more recently
         }
         // Removals are slow, and a deploy may have begun since the list was judged.

@@ -82,15 +82,14 @@ public final class ImagePruner implements CommitListener {
   private synchronized void start() {
     runAfter(PERIOD);
     if (leads && policy.isOn()) {
-      ImagePrunePolicy current = policy;
-      blocking.execute(() -> run(current));
+      blocking.execute(this::run);
     }
   }
 
   /** The nodes log their removals. A lasting problem, such as a Down node, is logged once. */
-  private void run(ImagePrunePolicy current) {
+  private void run() {
     try {
-      List<String> warnings = images.prune(current).getWarningsList();
+      List<String> warnings = images.pruneByPolicy().getWarningsList();
       warnings.stream()
           .filter(warning -> !logged.contains(warning))
           .forEach(warning -> LOG.warn("automatic image clean-up: {}", warning));

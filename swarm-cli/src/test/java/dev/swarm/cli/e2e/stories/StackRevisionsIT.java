@@ -121,6 +121,8 @@ final class StackRevisionsIT {
     swarm("service update --image %sprevious idle", IMAGE);
     swarm("service update --image %scurrent idle", IMAGE);
     registry.children().forEach(ProcessHandle::destroy);
+    CommandResult listed = manager.swarm("image", "ls");
+    assertTrue(listed.err().contains("node stock0: the node runs Docker Engine"), listed::toString);
 
     environment.journal().step("prune after a restart of the daemon");
     manager.daemon().stop();
@@ -129,9 +131,7 @@ final class StackRevisionsIT {
         "two unused images",
         LIMIT,
         () -> swarm("image prune --dry-run").endsWith("Would remove 2 images.\n"));
-    CommandResult pruned = manager.swarm("image", "prune");
-    assertTrue(pruned.ok().endsWith("Removed 2 images.\n"), pruned::toString);
-    assertTrue(pruned.err().contains("node stock0: the node runs Docker Engine"), pruned::toString);
+    assertTrue(swarm("image prune").endsWith("Removed 2 images.\n"));
     assertEquals(
         List.of(
             "not pulled by Swarm",

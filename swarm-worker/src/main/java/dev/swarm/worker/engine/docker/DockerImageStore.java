@@ -148,7 +148,7 @@ record DockerImageStore(
     }
   }
 
-  private static String inPath(String reference) {
+  static String inPath(String reference) {
     return EngineApi.escape(reference).replace("%2F", "/").replace("%3A", ":");
   }
 }

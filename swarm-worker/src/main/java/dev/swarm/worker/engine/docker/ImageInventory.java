@@ -100,7 +100,8 @@ final class ImageInventory {
   }
 
   private Optional<String> idOf(String reference) {
-    return api.find("/images/" + reference + "/json").map(ImageInventory::id);
+    return api.find("/images/" + DockerImageStore.inPath(reference) + "/json")
+        .map(ImageInventory::id);
   }
 
   /**
@@ -217,7 +218,7 @@ final class ImageInventory {
       if (!isRemovable(image) || !deleted.add(name)) {
         return false;
       }
-      api.delete("/images/" + name + "?noprune=1");
+      api.delete("/images/" + DockerImageStore.inPath(name) + "?noprune=1");
     }
     pulled.forget(id);
     if (!deleted.isEmpty()) {
