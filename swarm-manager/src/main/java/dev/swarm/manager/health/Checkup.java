@@ -1,6 +1,6 @@
 package dev.swarm.manager.health;
-import dev.swarm.core.health.DiskHealthRules;
 
+import dev.swarm.core.health.DiskHealthRules;
 import dev.swarm.core.health.HealthFacts;
 import dev.swarm.core.health.HealthReport;
 import dev.swarm.core.health.HealthRules;

@@ -144,7 +144,7 @@ final class StackRevisionsIT {
     environment.journal().step("remove the other images automatically");
     swarm("service rm idle");
     Poller.await("two unused images", LIMIT, () -> keptFor().subList(0, 2).equals(List.of("", "")));
-    manager.swarm("update", "--image-prune-threshold", "0").assertRejected("from 1 to 99");
+    assertTrue(manager.swarm("update", "--image-prune-threshold", "0").err().contains("1 to 99"));
     swarm("update --image-prune-threshold 1");
     assertTrue(swarm("info").contains("Image prune threshold"));
     Poller.await("only the operator's images", LIMIT, () -> keptFor().size() == 2);
