@@ -60,6 +60,8 @@ class ApiAuthorizationTest {
           POST /swarm/volumes/{name}/cancel-move
           POST /swarm/volumes/{name}/export
           POST /swarm/volumes/{name}/import
+          GET /swarm/images
+          POST /swarm/images/prune
           POST /swarm/backup
           GET /swarm/restore
           POST /swarm/restore/finish
