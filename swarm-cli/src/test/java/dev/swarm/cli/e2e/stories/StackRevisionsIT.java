@@ -133,12 +133,7 @@ final class StackRevisionsIT {
         () -> swarm("image prune --dry-run").endsWith("Would remove 2 images.\n"));
     assertTrue(swarm("image prune").endsWith("Removed 2 images.\n"));
     assertEquals(
-        List.of(
-            "not pulled by Swarm",
-            "not pulled by Swarm",
-            "previous spec of service idle",
-            "service idle"),
-        keptFor());
+        List.of("not pulled by Swarm", "previous spec of service idle", "service idle"), keptFor());
     swarm("service rollback idle");
 
     environment.journal().step("remove the other images automatically");
@@ -147,11 +142,17 @@ final class StackRevisionsIT {
     assertTrue(manager.swarm("update", "--image-prune-threshold", "0").err().contains("1 to 99"));
     swarm("update --image-prune-threshold 1");
     assertTrue(swarm("info").contains("Image prune threshold"));
-    Poller.await("only the operator's images", LIMIT, () -> keptFor().size() == 2);
+    Poller.await(
+        "only the operator's image", LIMIT, () -> keptFor().equals(List.of("not pulled by Swarm")));
   }
 
   private List<String> keptFor() {
-    return swarm("image ls --node manager0 --format {{.KeptFor}}").lines().sorted().toList();
+    return swarm("image ls --node manager0 --format {{.Image}}={{.KeptFor}}")
+        .lines()
+        .filter(line -> !line.startsWith("busybox"))
+        .map(line -> line.substring(line.indexOf('=') + 1))
+        .sorted()
+        .toList();
   }
 
   @FormatMethod

@@ -53,6 +53,8 @@ class BadRequestsTest {
       POST /swarm/volumes/{name}/cancel-move | /swarm/volumes/%20/cancel-move | | 400 | volume
       POST /swarm/volumes/{name}/export | /swarm/volumes/pg/export?stop=maybe | | 400 | invalid value for stop
       POST /swarm/volumes/{name}/import | /swarm/volumes/%20/import | | 400 | volume
+      GET /swarm/images | /v1.9/swarm/images | | 400 | client version 1.9 is too old
+      POST /swarm/images/prune | /swarm/images/prune?dryRun=maybe | | 400 | invalid value for dryRun
       GET /swarm/join-tokens | /v1.9/swarm/join-tokens | | 400 | client version 1.9 is too old
       POST /swarm/join-tokens | /swarm/join-tokens | {"Availability":"active"} | 400 | Role: must be set
       POST /swarm/join-tokens | /swarm/join-tokens | {"Role":"worker","Availability":"active","UsesMax":-1} | 400 | UsesMax
