@@ -67,9 +67,7 @@ final class NodeHealthRules {
       case ADDRESS_GONE ->
           "%s uses the address %s, which its machine no longer has: run 'swarm update --advertise-addr ADDRESS' on the node, with --listen-addr if it listens on one address"
               .formatted(who, condition.detail());
-      case LOW_DISK ->
-          "the container engine of %s is low on disk space in %s: run 'docker system df' on the node, then remove unused images ('docker image prune -a') or enlarge the filesystem"
-              .formatted(who, condition.detail());
+      case LOW_DISK -> DiskHealthRules.describe(condition, who, called);
     };
   }
 
