@@ -100,6 +100,7 @@ public final class Dispatcher implements CommitListener {
   private final UpdatePacer pacer;
   private final AssignmentQueue assignmentQueue;
   private final AgentNotifier notifier;
+  private final DockerEngineRestarts engineRestarts;
   private final NodeUpdateSender nativeUpdates;
   private final NodeFailureDetector failureDetector;
   private final RegistrationRateLimiter registrations;
@@ -134,6 +135,7 @@ public final class Dispatcher implements CommitListener {
     requests = new AgentRequests(events, sessions, control::snapshot);
     notifier = new AgentNotifier(control, sessions, managers);
     pacer = new UpdatePacer(events, this::flush);
+    engineRestarts = new DockerEngineRestarts(events);
     assignmentQueue = new AssignmentQueue(events, this::sendAssignments);
     nativeUpdates = new NodeUpdateSender(events, pacer::request);
     failureDetector =
@@ -276,6 +278,7 @@ public final class Dispatcher implements CommitListener {
       return;
     }
     failureDetector.registers(node);
+    engineRestarts.registers(control.snapshot(), node, request);
     if (request.getSessionId().isEmpty() && MaintenanceRecord.watches(control.snapshot(), node)) {
       var _ = control.submit(MaintenanceRecord.agentStarted(node));
     }
@@ -579,7 +582,7 @@ public final class Dispatcher implements CommitListener {
         return rejected(
             Rejection.Kind.PERMISSION_DENIED, "task " + id + " is not assigned to this node");
       }
-      TaskStatus status = Reported.status(update.getStatus(), now);
+      TaskStatus status = engineRestarts.corrected(task, Reported.status(update.getStatus(), now));
       statuses.merge(id, status, TaskStatus::after);
       news |= !task.status().after(status).equals(task.status());
     }
