@@ -154,6 +154,47 @@ final class DockerEngineIT {
   }
 
   @Test
+  void exitCodeZeroIsACompletionOnlyIfTheTaskChoseToExit() throws Exception {
+    Task stopped = server("t12");
+    host.engine().docker("stop", containerOf(stopped)).ok();
+    assertEquals(
+        "the task did not finish: its container was stopped from outside the swarm",
+        get(engine.await(stopped)).failure());
+
+    Task finished = server("t13");
+    Task unwatched = server("t14");
+    String container = containerOf(finished);
+    engine.close();
+    host.engine().docker("kill", "--signal", "USR1", container).ok();
+    host.engine().docker("wait", container).ok();
+    engine = open();
+    assertEquals("", get(engine.await(finished)).failure());
+
+    CompletionStage<Exit> watched = engine.await(server("t15"));
+    host.engine().stop();
+    host.engine().startAgain();
+    for (Exit exit : List.of(get(watched), get(engine.await(unwatched)))) {
+      assertEquals(0, exit.unit().container().getExitCode());
+      assertEquals("the task did not finish: Docker Engine stopped", exit.failure());
+    }
+  }
+
+  /** Starts a task that exits with 0 on SIGTERM and on SIGUSR1. */
+  private Task server(String id) throws Exception {
+    Task task = task(id, "sh", "-c", "trap 'exit 0' TERM USR1; echo up; sleep 1000 & wait");
+    get(engine.prepare(task, AssignmentSet.EMPTY));
+    get(engine.start(task));
+    assertEquals("up\n", firstLine(task, true));
+    return task;
+  }
+
+  private String containerOf(Task task) {
+    return host.engine()
+        .docker("ps", "-q", "-f", "label=com.docker.swarm.task.id=" + task.getId())
+        .line();
+  }
+
+  @Test
   void containerReadsSecretAndAMissingSecretIsRejected() throws Exception {
     Task task = task("t4", "sh", "-c", "test \"$(cat /run/secrets/key)\" = hush");
     SecretReference reference =

@@ -13,6 +13,7 @@ import dev.swarm.cli.e2e.lab.TestEnvironment;
 import java.math.BigInteger;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -49,6 +50,9 @@ final class DockerEngineWorkerIT {
       testEnvironment.journal().step("kill -9 of our manager");
       restart(manager, stock, swarm);
 
+      testEnvironment.journal().step("restart of the engine");
+      restartEngine(manager, stock, swarm);
+
       testEnvironment.journal().step("drain");
       swarm.availability(manager, "active");
       swarm.availability(stock, "drain");
@@ -82,6 +86,32 @@ final class DockerEngineWorkerIT {
     assertEquals(
         "Used up 1/1",
         manager.swarm("join-token", "ls", "--format", "{{.State}} {{.Uses}}").line());
+  }
+
+  /** The restarted engine reports its server's exit code 0 as a completion. */
+  private static void restartEngine(Host manager, Host stock, SwarmDriver swarm) {
+    String create =
+        "service create -d --name server --restart-condition on-failure --restart-delay 0s busybox"
+            + " sh -c";
+    List<String> words = new ArrayList<>(List.of(create.split(" ")));
+    words.add("trap 'exit 0' TERM; sleep 1000 & wait");
+    manager.swarm(words.toArray(String[]::new)).ok();
+    swarm.awaitReplicas("server", 1);
+
+    stock.engine().stop();
+    stock.engine().startAgain();
+
+    Poller.await(
+        "the task has failed",
+        LIMIT,
+        () ->
+            manager
+                .swarm("service", "ps", "--no-trunc", "server")
+                .ok()
+                .contains("Docker Engine stopped"));
+    swarm.awaitReplicas("server", 1);
+    manager.swarm("service", "rm", "server").ok();
+    swarm.awaitReplicas("idle", 2);
   }
 
   private static void logs(Host manager, SwarmDriver swarm) {

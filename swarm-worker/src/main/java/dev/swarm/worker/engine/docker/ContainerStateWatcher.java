@@ -28,6 +28,7 @@ final class ContainerStateWatcher implements AutoCloseable {
           + "\"event\":[\"die\",\"destroy\",\"health_status\"]}";
 
   private final TaskContainerClient containers;
+  private final InterruptionDetector interruptions;
   private final Executor executor;
   private final List<Waiter> waiters = new CopyOnWriteArrayList<>();
   private final EngineEventReader events;
@@ -52,6 +53,7 @@ final class ContainerStateWatcher implements AutoCloseable {
       EngineAvailability presence,
       Executor executor) {
     this.containers = containers;
+    this.interruptions = new InterruptionDetector(api);
     this.executor = executor;
     events =
         new EngineEventReader(
@@ -130,8 +132,9 @@ final class ContainerStateWatcher implements AutoCloseable {
     try {
       InspectedContainer inspectedContainer = containers.inspect(waiter.containerId);
       waiter.hasHealth = inspectedContainer.hasHealth();
-      if (waiter.reached.test(inspectedContainer) && waiters.remove(waiter)) {
-        waiter.future.complete(inspectedContainer);
+      if (waiter.reached.test(inspectedContainer)) {
+        waiter.future.complete(interruptions.explain(inspectedContainer));
+        waiters.remove(waiter);
       }
     } catch (ApiException e) {
       if (e.status() == 404 && waiters.remove(waiter)) {

@@ -2,6 +2,7 @@ package dev.swarm.worker.engine.docker;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.core.model.HealthCheckError;
+import dev.swarm.core.model.Interruption;
 import dev.swarm.core.text.Printable;
 import dev.swarm.core.wire.Excerpt;
 import dev.swarm.worker.engine.Exit;
@@ -9,13 +10,22 @@ import dev.swarm.worker.engine.Unit;
 import docker.swarmkit.v1.ContainerStatus;
 import docker.swarmkit.v1.Task;
 import java.util.List;
+import java.util.Optional;
 
-/** The parsed result of inspecting a container. */
-record InspectedContainer(JsonNode inspected) {
+/**
+ * The parsed result of inspecting a container.
+ *
+ * @param interruption why the container exited with code 0, if it did not choose to
+ */
+record InspectedContainer(JsonNode inspected, Optional<Interruption> interruption) {
   private static final int HEALTH_RETRIES_DEFAULT = 3;
   private static final int HEALTH_OUTPUT_BYTES_MAX = 300;
   private static final List<String> LOG_ATTRIBUTES =
       List.of("labels", "labels-regex", "env", "env-regex", "tag");
+
+  InspectedContainer(JsonNode inspected) {
+    this(inspected, Optional.empty());
+  }
 
   String id() {
     return inspected.path("Id").asText();
@@ -32,6 +42,14 @@ record InspectedContainer(JsonNode inspected) {
   /** Whether the container was never started. */
   boolean isNew() {
     return state().path("Status").asText().equals("created");
+  }
+
+  boolean exitedWithZero() {
+    return !isRunning() && !isNew() && state().path("ExitCode").asInt() == 0;
+  }
+
+  String finishedAt() {
+    return state().path("FinishedAt").asText();
   }
 
   boolean hasHealth() {
@@ -93,6 +111,8 @@ record InspectedContainer(JsonNode inspected) {
   }
 
   Exit exit(Task task) {
-    return Exit.of(unit(task), state().path("Error").asText());
+    return interruption
+        .map(cause -> new Exit(unit(task), cause.error()))
+        .orElseGet(() -> Exit.of(unit(task), state().path("Error").asText()));
   }
 }

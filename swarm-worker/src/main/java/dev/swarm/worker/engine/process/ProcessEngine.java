@@ -1,5 +1,6 @@
 package dev.swarm.worker.engine.process;
 
+import dev.swarm.core.model.Interruption;
 import dev.swarm.core.port.Clock;
 import dev.swarm.worker.engine.Dependencies;
 import dev.swarm.worker.engine.Engine;
@@ -132,7 +133,10 @@ public final class ProcessEngine implements Engine {
   private static Exit settle(Task task, TaskProcessController process) {
     try {
       String guess = process.settle();
-      return Exit.of(unit(task, process.directory()), guess);
+      Exit exit = Exit.of(unit(task, process.directory()), guess);
+      return exit.failure().isEmpty() && process.directory().wasTerminated()
+          ? new Exit(exit.unit(), Interruption.HOST_SHUTDOWN.error())
+          : exit;
     } catch (IOException e) {
       throw new EngineException(
           "cannot determine the exit status of the task's process: " + e.getMessage(), e);

@@ -59,9 +59,11 @@ final class SupervisorScriptRunner {
           + NAP_SECONDS
           + "; i=$((i+1)); done; @rm@ -f \"$d/$1.$((n-2))\"; done; @rm@ -f \"$d/$1.$n\"; }; ";
   // $1 is the task's directory, $2 and $3 the supervisors' and the task's cgroups, $4 is CHILD.
-  // Unlike an ignored signal, a trap with a command is reset in child processes.
+  // Unlike an ignored signal, a trap with a command is reset in child processes. The daemon never
+  // sends SIGTERM to the supervisor, but a host that shuts down sends it to every process.
   private static final String SHIM =
-      "umask 077; trap : HUP INT TERM; d=$1; [ -z \"$2\" ] || echo $$ >\"$2\"; "
+      "umask 077; trap : HUP INT; d=$1; trap 'true >\"$d/terminated\"' TERM; [ -z \"$2\" ] || echo"
+          + " $$ >\"$2\"; "
           + PRINT_IDENTITY
           + " >\"$d/shim.tmp\"; @mv@ \"$d/shim.tmp\" \"$d/shim\"; "
           + KEEP

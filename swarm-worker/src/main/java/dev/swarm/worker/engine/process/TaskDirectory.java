@@ -122,6 +122,11 @@ record TaskDirectory(Path path) {
     return read("exit").filter(code -> CODE.matcher(code).matches()).map(Integer::parseInt);
   }
 
+  /** Whether the supervisor received SIGTERM. */
+  boolean wasTerminated() {
+    return Files.exists(path.resolve("terminated"));
+  }
+
   /** Records an exit code for a task whose supervisor died without writing one. */
   void writeExit(int code) throws IOException {
     write("exit", Integer.toString(code));

@@ -93,6 +93,23 @@ final class ProcessEngineTest {
   }
 
   @Test
+  void exitAfterTheHostsShutdownSignalIsNotACompletion() throws Exception {
+    ProcessTaskDriver driver = new ProcessTaskDriver(engine);
+    Task task =
+        ProcessTaskDriver.shell(
+            "h", "trap 'exit 0' TERM; echo ready; while :; do sleep 0.05; done");
+    ProcessHandle process = ProcessHandle.of(driver.start(task)).orElseThrow();
+    assertEquals("ready", driver.follow(task).line());
+
+    process.parent().orElseThrow().destroy();
+    process.destroy();
+
+    Exit exit = get(engine.await(task));
+    assertEquals(0, exit.unit().container().getExitCode());
+    assertEquals("the task did not finish: its host shut down", exit.failure());
+  }
+
+  @Test
   void stopSendsConfiguredSignal() throws Exception {
     Task task =
         task(
