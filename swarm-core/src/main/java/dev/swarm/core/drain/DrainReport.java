@@ -79,7 +79,8 @@ public final class DrainReport {
     Map<Replica, TaskId> replicas = new TreeMap<>(Replica.ORDER);
     snapshot
         .tasksOnInOrder(node.id())
-        .filter(task -> task.slot() instanceof Slot.Replica && (runsHere(task) || wasDrained(task)))
+        .filter(task -> task.slot() instanceof Slot.Replica || isJob(task))
+        .filter(task -> runsHere(task) || leftDuringTheDrain(task))
         .sorted(Comparator.comparing(this::runsHere).thenComparing(task -> task.meta().createdAt()))
         .forEach(
             task ->
@@ -114,6 +115,20 @@ public final class DrainReport {
     return task.occupiesNode() && (task.isRunnable() || !node.isDown());
   }
 
+  private static boolean isJob(Task task) {
+    return task.template().jobIteration().isPresent();
+  }
+
+  private static boolean isCompletedJob(Task task) {
+    return isJob(task) && task.isRunnable() && task.state() == TaskState.COMPLETE;
+  }
+
+  private boolean leftDuringTheDrain(Task task) {
+    return isCompletedJob(task)
+        ? drain.filter(found -> !task.endedAt().isBefore(found.startedAt())).isPresent()
+        : wasDrained(task);
+  }
+
   private boolean wasDrained(Task task) {
     Cause cause = task.attempt().cause();
     return !task.isRunnable()
@@ -146,10 +161,14 @@ public final class DrainReport {
       report
           .setState(State.valueOf(moving.get().phase().name()))
           .setMessage(moving.get().waitingFor());
+    } else if (old.filter(DrainReport::isCompletedJob).isPresent()) {
+      report.setDone(true).setState(State.STOPPED).setMessage("completed");
     } else if (old.filter(this::runsHere).isEmpty()) {
       describeOutcome(replacement, report.setDone(true));
     } else if (old.get().isRunnable()) {
-      report.setState(State.QUEUED).setMessage("waiting to be moved");
+      report
+          .setState(State.QUEUED)
+          .setMessage(isJob(old.get()) ? "waiting for the job to finish" : "waiting to be moved");
     } else {
       report.setState(State.STOPPING).setMessage("waiting for the old task to stop");
     }

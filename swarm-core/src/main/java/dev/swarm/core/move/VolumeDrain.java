@@ -66,10 +66,15 @@ public record VolumeDrain(Snapshot snapshot, NodeId node) {
         .filter(VolumeOperation::isUnsuccessful)
         .forEach(m -> left.removeAll(m.volumes()));
     Plan failure = Plan.NOTHING;
+    boolean awaitsJob = false;
     // A group that fits nowhere goes last, because it may have to follow another one.
     while (!left.isEmpty()) {
       VolumeGroup group = new VolumeGroup(snapshot, List.of(left.getFirst()), node);
       left.removeAll(group.volumes());
+      if (group.tasks().anyMatch(DrainPolicy::isRunningJob)) {
+        awaitsJob = true; // the move would stop it
+        continue;
+      }
       List<NodeId> candidates = group.obstacle().isPresent() ? List.of() : group.candidates(now);
       Optional<NodeId> destination =
           candidates.stream().filter(one -> group.obstacle(one).isEmpty()).findFirst();
@@ -84,7 +89,7 @@ public record VolumeDrain(Snapshot snapshot, NodeId node) {
     boolean expectsNode =
         snapshot.nodes().stream()
             .anyMatch(one -> !one.isReady() && !one.isDown() && !one.hostname().isEmpty());
-    return expectsNode ? Plan.NOTHING : failure;
+    return expectsNode || awaitsJob ? Plan.NOTHING : failure;
   }
 
   private static String explain(VolumeGroup group, List<NodeId> candidates) {

@@ -63,7 +63,8 @@ public final class VolumeMoveController implements Controller<SourceKey> {
     if (!delta.of(StoredKinds.VOLUME_OPERATIONS).isEmpty()
         || !delta.of(StoredKinds.VOLUMES).isEmpty()
         || !delta.services().isEmpty()
-        || delta.nodes().stream().anyMatch(Delta::concernsTasks)) {
+        || delta.nodes().stream().anyMatch(Delta::concernsTasks)
+        || delta.tasks().stream().anyMatch(task -> DrainPolicy.endsAwaitedJob(now, task))) {
       all(now).forEach(wake);
     } else if (!delta.tasks().isEmpty() && !now.table(StoredKinds.VOLUME_OPERATIONS).isEmpty()) {
       VolumeOperations.all(now)

@@ -21,8 +21,9 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Decides when each task leaves a drained node. Replicas that can move go first, then replicas that
- * fit on no other node, then global tasks, because each group may depend on the later ones.
+ * Decides when each task leaves a drained node. Running jobs finish and replicas that can move go
+ * first, then replicas that fit on no other node, then global tasks, because each group may depend
+ * on the later ones.
  */
 public final class DrainPolicy {
   private DrainPolicy() {}
@@ -46,6 +47,20 @@ public final class DrainPolicy {
     return of(node).filter(Drain::moveVolumes).isPresent();
   }
 
+  /** Whether the task is a job's and has started, so that stopping it would lose its work. */
+  public static boolean isRunningJob(Task task) {
+    return task.template().jobIteration().isPresent()
+        && task.isRunnable()
+        && (task.state() == TaskState.STARTING || task.state() == TaskState.RUNNING);
+  }
+
+  /** Whether the change ended a job's task that a drain may have waited for. */
+  public static boolean endsAwaitedJob(Snapshot now, Changed<Task> changed) {
+    return changed.before().filter(DrainPolicy::isRunningJob).isPresent()
+        && changed.after().filter(DrainPolicy::isRunningJob).isEmpty()
+        && of(now, changed.latest().node()).isPresent();
+  }
+
   /** Whether the drain leaves the task to the move of its volumes. */
   private static boolean leavesWithVolumes(Snapshot snapshot, Task task, Node node) {
     return movesVolumes(node)
@@ -66,33 +81,42 @@ public final class DrainPolicy {
     if (drain.get().isOverdue(now)) {
       return new TaskReplacementVerdict.Evicted(new Cause.DrainDeadline(node.id()));
     }
-    return task.slot() instanceof Slot.Replica && !leavesWithVolumes(snapshot, task, node)
+    return task.slot() instanceof Slot.Replica
+            && !service.isJob()
+            && !leavesWithVolumes(snapshot, task, node)
         ? new TaskReplacementVerdict.Draining(drain.get().deadline())
         : new TaskReplacementVerdict.Held(drain.get().deadline());
   }
 
   private static boolean mayWait(
       Snapshot snapshot, Task task, Service service, Node node, Drain drain) {
-    if (node.isDown() || task.state() != TaskState.RUNNING || service.mode().isJob()) {
+    if (service.isJob()) {
+      return drain.paced() && !node.isDown() && isRunningJob(task);
+    }
+    if (node.isDown() || task.state() != TaskState.RUNNING) {
       return false;
     }
     if (task.slot() instanceof Slot.OnNode) {
       // An update cannot place a new task here, so the old one must not keep the update waiting.
       return drain.paced()
           && TaskMoves.isOnlyRunnable(snapshot, task)
-          && runsReplicas(snapshot, node.id());
+          && runsReplicasOrJobs(snapshot, node.id());
     }
     return drain.paced()
         || TaskMover.startsFirst(service, task)
         || TaskMoves.moveOf(snapshot, task).filter(Move::isDrain).isPresent();
   }
 
-  private static boolean runsReplicas(Snapshot snapshot, NodeId node) {
+  private static boolean runsReplicasOrJobs(Snapshot snapshot, NodeId node) {
     return snapshot.tasksOn(node).load().perService().keys().stream()
-        .anyMatch(service -> !service.isNone() && !snapshot.globals().contains(service));
+        .filter(service -> !service.isNone())
+        .anyMatch(
+            id ->
+                !snapshot.globals().contains(id)
+                    || snapshot.services().find(id).filter(Service::isJob).isPresent());
   }
 
-  /** Whether the change ended the last replica on a node whose global tasks waited for that. */
+  /** Whether the change ended the last task that a node's global tasks waited for. */
   static boolean releasesGlobalTasks(Snapshot now, Changed<Task> changed) {
     Task task = changed.latest();
     boolean stillCounts =
@@ -100,7 +124,7 @@ public final class DrainPolicy {
     return !stillCounts
         && changed.before().filter(Task::isRunnable).isPresent()
         && of(now, task.node()).filter(Drain::paced).isPresent()
-        && !runsReplicas(now, task.node());
+        && !runsReplicasOrJobs(now, task.node());
   }
 
   /**
@@ -111,6 +135,9 @@ public final class DrainPolicy {
     Set<ServiceId> blocked = new HashSet<>();
     Set<ServiceId> queued = new HashSet<>();
     for (Task task : snapshot.tasksOnInOrder(node).toList()) {
+      if (isRunningJob(task)) {
+        return false;
+      }
       Optional<MovingSlot> moving =
           MovingSlot.of(snapshot, task).filter(slot -> slot.move().isDrain());
       if (moving.isEmpty() || !moving.get().move().started()) {
@@ -126,13 +153,14 @@ public final class DrainPolicy {
     return blocked.containsAll(queued);
   }
 
-  /**
-   * Returns the services for which a change to {@code task} can change {@link
-   * #onlyUnplaceableLeft}.
-   */
-  static Stream<ServiceId> servicesWaitingFor(Snapshot now, Task task) {
-    return now.slot(task.serviceId(), task.slot()).move().stream()
-        .map(Move::from)
+  /** Returns the services for which a task's change can change {@link #onlyUnplaceableLeft}. */
+  static Stream<ServiceId> servicesWaitingFor(Snapshot now, Changed<Task> changed) {
+    Task task = changed.latest();
+    Optional<NodeId> drained =
+        endsAwaitedJob(now, changed)
+            ? Optional.of(task.node())
+            : now.slot(task.serviceId(), task.slot()).move().map(Move::from);
+    return drained.stream()
         .filter(node -> of(now, node).filter(Drain::stopUnplaceable).isPresent())
         .flatMap(node -> now.tasksOn(node).load().perService().keys().stream().sorted());
   }

@@ -86,11 +86,13 @@ public final class ServiceController implements Controller<ServiceKey> {
     for (Changed<Task> changed : delta.tasks()) {
       // The slot controller removes the tasks of a removed service.
       Service service = now.services().get(changed.latest().serviceId());
-      if (service != null && !now.tasksOf(service.id()).moves().isEmpty()) {
-        wake.accept(new ServiceKey(service.id()));
-        DrainPolicy.servicesWaitingFor(now, changed.latest()).map(ServiceKey::new).forEach(wake);
-      } else if (service != null
-          && (service.isUpdating()
+      boolean moves = service != null && !now.tasksOf(service.id()).moves().isEmpty();
+      if (moves || DrainPolicy.endsAwaitedJob(now, changed)) {
+        DrainPolicy.servicesWaitingFor(now, changed).map(ServiceKey::new).forEach(wake);
+      }
+      if (service != null
+          && (moves
+              || service.isUpdating()
               || mayStartAnother(changed)
               || leftItsSlotVacant(now, service, changed))) {
         wake.accept(new ServiceKey(service.id()));

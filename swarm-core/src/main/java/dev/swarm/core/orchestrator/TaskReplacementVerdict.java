@@ -24,7 +24,8 @@ sealed interface TaskReplacementVerdict {
 
   /**
    * The task stays for now. Either its node is Down, and its reschedule delay or a mass-failure
-   * hold has not ended; or it is a global task on a draining node that still runs replicas.
+   * hold has not ended; or its node is draining, and it is a running job or a global task that must
+   * outlast the replicas.
    */
   record Held(Instant until) implements TaskReplacementVerdict {}
 

@@ -3,10 +3,13 @@ package dev.swarm.core.drain;
 import static dev.swarm.core.stage.ServiceSpecFixtures.constraint;
 import static dev.swarm.core.stage.ServiceSpecFixtures.cpus;
 import static dev.swarm.core.stage.ServiceSpecFixtures.global;
+import static dev.swarm.core.stage.ServiceSpecFixtures.globalJob;
 import static dev.swarm.core.stage.ServiceSpecFixtures.image;
+import static dev.swarm.core.stage.ServiceSpecFixtures.job;
 import static dev.swarm.core.stage.ServiceSpecFixtures.label;
 import static dev.swarm.core.stage.ServiceSpecFixtures.replicas;
 import static dev.swarm.core.stage.ServiceSpecFixtures.replicated;
+import static dev.swarm.core.stage.ServiceSpecFixtures.restart;
 import static dev.swarm.core.stage.ServiceSpecFixtures.update;
 import static dev.swarm.core.stage.ServiceSpecFixtures.volume;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -16,6 +19,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.swarm.core.control.node.NodeControl;
 import dev.swarm.core.control.node.Voters;
 import dev.swarm.core.model.Cause;
+import dev.swarm.core.model.Drain;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
@@ -35,6 +39,7 @@ import dev.swarm.v1.DrainStatus;
 import dev.swarm.v1.DrainedTask;
 import dev.swarm.v1.DrainedTask.State;
 import docker.swarmkit.v1.NodeSpec.Availability;
+import docker.swarmkit.v1.RestartPolicy.RestartCondition;
 import docker.swarmkit.v1.ServiceSpec;
 import docker.swarmkit.v1.UpdateConfig.UpdateOrder;
 import docker.swarmkit.v1.UpdateNodeRequest;
@@ -404,5 +409,94 @@ class GracefulDrainTest {
 
     assertFalse(cluster.snapshot().tasks().contains(old));
     assertEquals(List.of(State.STARTING), states());
+  }
+
+  private TaskId runningJob(ServiceSpec spec) {
+    ServiceId job = cluster.job(restart(spec, RestartCondition.NONE, Duration.ZERO));
+    cluster.run();
+    return cluster.only(cluster.liveTasks(job)).id();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void drainWaitsForARunningJobWhichIsNotRunAgain(boolean global) {
+    ServiceId agent = cluster.running(global("agent"));
+    TaskId job = runningJob(global ? globalJob("job") : job("job", 1, 1));
+    cluster.node("b");
+
+    drain(request());
+    cluster.failOver();
+    cluster.advanceTime(Duration.ofMinutes(4));
+    cluster.run();
+    assertTrue(cluster.task(job).isRunnable());
+    assertEquals("waiting for the job to finish", status().getTasks(0).getMessage());
+    assertFalse(status().getComplete());
+    assertEquals(List.of(a, b), nodesOf(agent));
+
+    cluster.report(job, TaskState.COMPLETE);
+    cluster.run();
+    assertEquals("completed", status().getTasks(0).getMessage());
+    assertTrue(status().getComplete());
+    assertEquals(List.of(b), nodesOf(agent));
+    assertEquals(
+        1,
+        cluster.snapshot().tasksIn(cluster.task(job).serviceId(), cluster.task(job).slot()).size());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void deadlineStopsARunningJob(boolean global) {
+    TaskId job = runningJob(global ? globalJob("job") : job("job", 1, 1));
+    cluster.node("b");
+
+    drain(request());
+    cluster.advanceTime(Drain.DEFAULT_DEADLINE);
+    cluster.run();
+
+    assertEquals(new Cause.DrainDeadline(a), cluster.task(job).attempt().cause());
+    assertTrue(status().getComplete());
+    assertTrue(status().getTasks(0).getForced());
+  }
+
+  @Test
+  void nodeUpdateStopsARunningJobImmediately() {
+    TaskId job = runningJob(job("job", 1, 1));
+
+    setAvailability(Availability.DRAIN);
+
+    assertFalse(cluster.task(job).isRunnable());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void pinnedTaskStopsWhenTheLastJobHasFinished(boolean global) {
+    ServiceId db = cluster.running(volume(replicated("db", 1), "data"));
+    TaskId job = runningJob(global ? globalJob("job") : job("job", 1, 1));
+    cluster.node("b");
+
+    drain(request().setStopPinned(true));
+    cluster.run();
+    assertEquals(List.of(a, NodeId.NONE), nodesOf(db));
+
+    cluster.report(job, TaskState.COMPLETE);
+    cluster.run();
+    assertEquals(List.of(NodeId.NONE), nodesOf(db));
+    assertTrue(status().getComplete());
+  }
+
+  @Test
+  void volumeOfARunningJobMovesAfterTheJobHasFinished() {
+    cluster.runtimes(a, "container");
+    TaskId job = runningJob(volume(job("backup", 1, 1), "data"));
+    cluster.running(volume(replicated("db", 1), "data"));
+    cluster.runtimes(cluster.node("b"), "container");
+
+    drain(request().setMoveVolumes(true));
+    cluster.run();
+    assertEquals(0, status().getVolumeMovesCount());
+
+    cluster.report(job, TaskState.COMPLETE);
+    cluster.run();
+    assertEquals("b", status().getVolumeMoves(0).getDestinationNodeName());
   }
 }
