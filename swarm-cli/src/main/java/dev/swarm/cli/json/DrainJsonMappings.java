@@ -8,7 +8,7 @@ import dev.swarm.v1.DrainedTask;
 public final class DrainJsonMappings {
   public static final ProtobufJsonMapping REQUEST =
       ProtobufJsonMapping.of(DrainNodeRequest.getDefaultInstance())
-          .field("Deadline", "deadline")
+          .field("Deadline", "deadline", ScalarJsonConverter.DURATION_OR_ABSENT)
           .field("AllowPending", "allow_pending")
           .field("LeaveVolumes", "leave_volumes")
           .field("MoveVolumes", "move_volumes")

@@ -6,7 +6,6 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.Descriptors.FieldDescriptor;
-import com.google.protobuf.Descriptors.FieldDescriptor.JavaType;
 import com.google.protobuf.MapEntry;
 import com.google.protobuf.Message;
 import java.util.List;
@@ -44,9 +43,7 @@ final class JsonFieldMapping implements ProtobufJsonMapping.FieldRule {
     this.absence = absence;
     isMap = proto.isMapField();
     isRepeated = proto.isRepeated();
-    hasPresence =
-        !isRepeated
-            && (proto.getJavaType() == JavaType.MESSAGE || proto.getContainingOneof() != null);
+    hasPresence = proto.hasPresence();
   }
 
   @Override

@@ -4,6 +4,7 @@ import dev.swarm.v1.AdvanceMaintenanceRequest;
 import dev.swarm.v1.CommandReport;
 import dev.swarm.v1.MaintenanceOptions;
 import dev.swarm.v1.MaintenanceStatus;
+import dev.swarm.v1.ReachedHost;
 import dev.swarm.v1.ResumeMaintenanceRequest;
 import dev.swarm.v1.StartMaintenanceRequest;
 
@@ -14,15 +15,19 @@ public final class MaintenanceJsonMappings {
       new ScalarJsonConverter(
           ScalarJsonConverter.BOOL.reader(), ScalarJsonConverter.BOOL.writer(), _ -> false);
 
-  private static final ProtobufJsonMapping OPTIONS =
-      ProtobufJsonMapping.of(MaintenanceOptions.getDefaultInstance())
-          .always("Reboot", "reboot", SWITCH)
-          .always("AllowQuorumLoss", "allow_quorum_loss", SWITCH)
-          .always("AllowPending", "allow_pending", SWITCH)
-          .field("DrainDeadline", "drain_deadline", ScalarJsonConverter.DURATION_OR_ABSENT)
-          .field("Timeout", "timeout", ScalarJsonConverter.DURATION_OR_ABSENT)
-          .field("Monitor", "monitor", ScalarJsonConverter.DURATION_OR_ABSENT)
-          .build();
+  private static final ProtobufJsonMapping GIVEN_OPTIONS =
+      withDurations(
+          ProtobufJsonMapping.of(MaintenanceOptions.getDefaultInstance())
+              .field("Reboot", "reboot", SWITCH)
+              .field("AllowQuorumLoss", "allow_quorum_loss", SWITCH)
+              .field("AllowPending", "allow_pending", SWITCH));
+
+  private static final ProtobufJsonMapping STORED_OPTIONS =
+      withDurations(
+          ProtobufJsonMapping.of(MaintenanceOptions.getDefaultInstance())
+              .always("Reboot", "reboot")
+              .always("AllowQuorumLoss", "allow_quorum_loss")
+              .always("AllowPending", "allow_pending"));
 
   private static final ProtobufJsonMapping REPORT =
       ProtobufJsonMapping.of(CommandReport.getDefaultInstance())
@@ -45,7 +50,7 @@ public final class MaintenanceJsonMappings {
       ProtobufJsonMapping.of(StartMaintenanceRequest.getDefaultInstance())
           .field("All", "all")
           .field("Nodes", "node_ids")
-          .field("Options", "options", OPTIONS)
+          .field("Options", "options", GIVEN_OPTIONS)
           .build();
 
   public static final ProtobufJsonMapping ADVANCE =
@@ -54,11 +59,15 @@ public final class MaintenanceJsonMappings {
           .field("Report", "report", REPORT)
           .field("ReadsBootID", "reads_boot_id")
           .field("BootID", "boot_id")
+          .field(
+              "ReachedHost",
+              "reached_host",
+              ProtobufJsonMapping.conventional(ReachedHost.getDefaultInstance()))
           .build();
 
   public static final ProtobufJsonMapping RESUME =
       ProtobufJsonMapping.of(ResumeMaintenanceRequest.getDefaultInstance())
-          .field("Options", "options", OPTIONS)
+          .field("Options", "options", GIVEN_OPTIONS)
           .field("SkipNodeID", "skip_node_id")
           .build();
 
@@ -66,7 +75,7 @@ public final class MaintenanceJsonMappings {
       ProtobufJsonMapping.of(MaintenanceStatus.getDefaultInstance())
           .always("State", "state")
           .field("StartedAt", "started_at")
-          .field("Options", "options", OPTIONS)
+          .field("Options", "options", STORED_OPTIONS)
           .always("Nodes", "nodes", ENTRY)
           .field("Current", "current", ENTRY)
           .always("Message", "message")
@@ -76,4 +85,12 @@ public final class MaintenanceJsonMappings {
           .build();
 
   private MaintenanceJsonMappings() {}
+
+  private static ProtobufJsonMapping withDurations(ProtobufJsonMapping.Builder options) {
+    return options
+        .field("DrainDeadline", "drain_deadline", ScalarJsonConverter.DURATION_OR_ABSENT)
+        .field("Timeout", "timeout", ScalarJsonConverter.DURATION_OR_ABSENT)
+        .field("Monitor", "monitor", ScalarJsonConverter.DURATION_OR_ABSENT)
+        .build();
+  }
 }

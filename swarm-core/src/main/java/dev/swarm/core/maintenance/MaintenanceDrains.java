@@ -5,6 +5,7 @@ import dev.swarm.core.drain.DrainReport;
 import dev.swarm.core.drain.DrainRisks;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
+import dev.swarm.core.orchestrator.DrainPolicy;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.whatif.WhatIf;
@@ -51,14 +52,35 @@ final class MaintenanceDrains {
         .toList();
   }
 
+  /** Returns the tasks that had neither finished nor a running replacement at the deadline. */
+  static List<String> forced(Snapshot state, Node node, Instant now) {
+    return DrainReport.of(state, node, now).getTasksList().stream()
+        .filter(DrainedTask::getForced)
+        .map(DrainedTask::getName)
+        .toList();
+  }
+
   /** Returns what the drain is waiting for; empty once the host can be shut down. */
   static Optional<String> obstacle(Snapshot state, Node node, Instant now) {
+    return runningJob(state, node)
+        .or(() -> movingTask(state, node, now))
+        .or(() -> stoppingTask(state, node));
+  }
+
+  private static Optional<String> runningJob(Snapshot state, Node node) {
+    return state
+        .tasksOnInOrder(node.id())
+        .filter(DrainPolicy::isRunningJob)
+        .findFirst()
+        .map(task -> "job " + task.template().service().getName() + " has not finished");
+  }
+
+  private static Optional<String> movingTask(Snapshot state, Node node, Instant now) {
     return DrainReport.of(state, node, now).getTasksList().stream()
         .filter(task -> !task.getDone())
         // Pinned tasks stay pending until the others have moved, so name the most advanced task.
         .max(Comparator.comparing(DrainedTask::getState))
-        .map(task -> task.getName() + ": " + task.getMessage())
-        .or(() -> stoppingTask(state, node));
+        .map(task -> task.getName() + ": " + task.getMessage());
   }
 
   /** A drain does not wait for global tasks, but they too should get their grace period. */

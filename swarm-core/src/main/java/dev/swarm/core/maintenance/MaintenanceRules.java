@@ -129,16 +129,27 @@ public record MaintenanceRules(Snapshot state, MaintenanceFacts facts, Instant n
     return MaintenanceStep.to(run.build());
   }
 
-  private static Phase resumedPhase(MaintenanceRun run) {
+  private Phase resumedPhase(MaintenanceRun run) {
     NodeMaintenance step = run.getCurrent();
     boolean stopped = run.getState() == State.STOPPED;
     boolean interrupted = step.getPhase() == Phase.COMMAND && !stopped && step.getReboot();
     if (interrupted || (step.getPhase() == Phase.REBOOTING && stopped)) {
       return Phase.RESUMING;
     }
+    if (step.getPhase() == Phase.DRAINING && !stopped && missedDeadline(step)) {
+      return Phase.DRAINING; // a new drain would hide the missed deadline from the operator
+    }
     return step.getPhase() == Phase.COMMAND || step.getPhase() == Phase.DRAINING
         ? Phase.CHECKING
         : step.getPhase();
+  }
+
+  private boolean missedDeadline(NodeMaintenance step) {
+    return state
+        .nodes()
+        .find(new NodeId(step.getNodeId()))
+        .filter(node -> !MaintenanceDrains.forced(state, node, now).isEmpty())
+        .isPresent();
   }
 
   /** Ends the run. A node whose command has started stays drained, because it may be broken. */

@@ -58,7 +58,8 @@ record NodeMaintainer(
       return await("the node to be Ready");
     }
     Optional<String> refusal =
-        QuorumGuard.refusal(node, options(), facts)
+        HostIdentity.mismatch(node, request.getReachedHost())
+            .or(() -> QuorumGuard.refusal(node, options(), facts))
             .or(() -> MaintenanceDrains.refusal(state, run, now));
     if (refusal.isPresent()) {
       return stop(refusal.get());
@@ -76,6 +77,12 @@ record NodeMaintainer(
   private MaintenanceStep awaitDrain() {
     if (!node.isDrained()) {
       return stop("another client changed the node's availability during the drain");
+    }
+    List<String> forced = MaintenanceDrains.forced(state, node, now);
+    if (!forced.isEmpty()) {
+      return stop(
+          "the drain's deadline passed before %s had moved or finished, so the command has not run. Check 'swarm service ps': resuming runs the command even if tasks are missing"
+              .formatted(summary(forced)));
     }
     Optional<String> obstacle = MaintenanceDrains.obstacle(state, node, now);
     if (obstacle.isPresent()) {

@@ -3,6 +3,7 @@ package dev.swarm.core.maintenance;
 import static dev.swarm.core.stage.ServiceSpecFixtures.bind;
 import static dev.swarm.core.stage.ServiceSpecFixtures.constraint;
 import static dev.swarm.core.stage.ServiceSpecFixtures.cpus;
+import static dev.swarm.core.stage.ServiceSpecFixtures.globalJob;
 import static dev.swarm.core.stage.ServiceSpecFixtures.replicated;
 import static dev.swarm.core.stage.ServiceSpecFixtures.with;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -33,6 +34,9 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class MaintenanceRulesTest {
   private static final NodeId W1 = new NodeId("w1");
@@ -381,6 +385,64 @@ final class MaintenanceRulesTest {
     assertRejected("feature level 6", () -> maintenance.start("w1"));
     maintenance.options.setTimeout(Durations.toWire(Duration.ZERO));
     assertRejected("timeout of maintenance must be", () -> maintenance.start("w1"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void missedDrainDeadlineStopsTheRunBeforeTheCommand(boolean clientWasAway) throws Exception {
+    ServiceId web = cluster.running(replicated("web", 1));
+    maintenance.start(runningOn(web).getFirst().value());
+    maintenance.advanceTo(Phase.DRAINING);
+    cluster.advanceTime(Duration.ofMinutes(5)); // the replacement never starts
+    if (clientWasAway) {
+      maintenance.resume();
+    }
+
+    maintenance.advance(3);
+
+    assertStopped("deadline passed before web.1");
+    assertFalse(maintenance.run().getCurrent().getCommandStarted());
+    maintenance.resume();
+    maintenance.advanceTo(Phase.COMMAND);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "boot1, boot1, renamed, ''",
+    "boot1, boot2, w1, whose boot ID is not",
+    "'', boot2, w1, ''",
+    "'', boot2, gateway, whose hostname is not"
+  })
+  void hostThatIsNotTheNodeStopsTheRunBeforeTheDrain(
+      String nodeBootId, String hostBootId, String hostname, String error) throws Exception {
+    maintenance.bootId("w1", nodeBootId);
+    maintenance.start("w1");
+    maintenance
+        .request
+        .getReachedHostBuilder()
+        .setNodeId("w1")
+        .setBootId(hostBootId)
+        .setHostname(hostname);
+
+    maintenance.advance();
+
+    assertEquals(error.isEmpty(), cluster.node(W1).isDrained());
+    if (!error.isEmpty()) {
+      assertStopped(error);
+    }
+  }
+
+  @Test
+  void runWaitsForAJobAndNamesItRatherThanThePinnedTask() throws Exception {
+    pinnedTo(W1);
+    ServiceId job = cluster.job(globalJob("backup"));
+    maintenance.start("w1");
+
+    maintenance.advance(5);
+    assertEquals("the drain (job backup has not finished)", maintenance.waitingFor);
+
+    cluster.liveTasks(job).forEach(task -> cluster.report(task.id(), TaskState.COMPLETE));
+    maintenance.advanceTo(Phase.COMMAND);
   }
 
   private ServiceId pinnedTo(NodeId node) {

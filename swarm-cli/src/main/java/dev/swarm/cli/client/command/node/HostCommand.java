@@ -36,22 +36,30 @@ final class HostCommand {
           "SWARM_NODE_LABELS");
 
   /**
-   * Reads one line for each variable, and then the command, from standard input. A command survives
-   * a lost connection, so a lock on the home directory keeps a resumed run from starting a second
-   * copy. The script is one line without single quotes, which every login shell passes on
-   * unchanged.
+   * Runs the command {@code $c}. A command can outlive its client, so a lock on the home directory
+   * keeps a resumed run from starting a second copy. The trap keeps the lock until the command
+   * ends.
+   */
+  private static final String RUN_LOCKED =
+      """
+      if command -v flock >/dev/null && [ -r "$HOME" ]; then exec 9<"$HOME"; \
+      flock -n 9 || { echo "waiting for an earlier command to end"; flock 9 || exit; }; fi; \
+      trap : HUP INT TERM; sh -c "$c" </dev/null 9<&-; exit $?\
+      """;
+
+  /**
+   * Reads one line for each variable, and then the command, from standard input. The script is one
+   * line without single quotes, which every login shell passes on unchanged.
    */
   static final String REMOTE_SCRIPT =
       """
       exec sh -c 'for v in %s; do IFS= read -r "$v"; export "$v"; done; c=$(cat); \
-      echo "%s$(cat /proc/sys/kernel/random/boot_id 2>/dev/null)"; [ -n "$c" ] || exit 0; \
-      if command -v flock >/dev/null && [ -r "$HOME" ]; then exec 9<"$HOME"; \
-      flock -n 9 || { echo "waiting for an earlier command to end"; flock 9; }; fi; \
-      sh -c "$c" </dev/null 9<&-; exit $?'\
+      echo "%s$(cat /proc/sys/kernel/random/boot_id 2>/dev/null) $(uname -n)"; \
+      [ -n "$c" ] || exit 0; %s'\
       """
-          .formatted(String.join(" ", VARIABLES), STARTED_LINE);
+          .formatted(String.join(" ", VARIABLES), STARTED_LINE, RUN_LOCKED);
 
-  /** The command that only tests the connection and reads the boot ID. */
+  /** The command that only tests the connection and identifies the host. */
   static final String PROBE = "";
 
   private static final int LINE_BYTES_MAX = 64 << 10;
@@ -71,9 +79,10 @@ final class HostCommand {
    *
    * @param started false if ssh did not get as far as the command
    * @param bootId the host's boot ID before the command; empty if unknown
+   * @param hostname the remote host's name; empty if unknown
    * @param reboot whether the command announced a reboot
    */
-  record Progress(boolean started, String bootId, boolean reboot) {}
+  record Progress(boolean started, String bootId, String hostname, boolean reboot) {}
 
   record Result(Progress progress, int exitCode) {}
 
@@ -105,17 +114,17 @@ final class HostCommand {
   Result run(Node node, String command, Consumer<String> output, Consumer<Progress> changes)
       throws IOException, InterruptedException {
     Process process = ssh.isPresent() ? remote(ssh.get(), node, command) : local(node, command);
-    Progress[] progress = {new Progress(ssh.isEmpty(), "", false)};
+    Progress[] progress = {new Progress(ssh.isEmpty(), "", "", false)};
     try {
       readLines(
           process,
           line -> {
             Progress before = progress[0];
             if (!before.started() && line.contains(STARTED_LINE)) {
-              String id = line.substring(line.indexOf(STARTED_LINE) + STARTED_LINE.length());
-              progress[0] = new Progress(true, id.matches("[\\w-]{1,64}") ? id : "", false);
+              progress[0] =
+                  started(line.substring(line.indexOf(STARTED_LINE) + STARTED_LINE.length()));
             } else if (before.started() && line.strip().equals(REBOOT_LINE)) {
-              progress[0] = new Progress(true, before.bootId(), true);
+              progress[0] = new Progress(true, before.bootId(), before.hostname(), true);
             } else {
               output.accept(line);
             }
@@ -129,8 +138,16 @@ final class HostCommand {
     }
   }
 
+  private static Progress started(String bootIdAndHostname) {
+    String[] words = bootIdAndHostname.split(" ", 2);
+    String bootId = words[0].matches("[\\w-]{1,64}") ? words[0] : "";
+    return new Progress(true, bootId, words.length > 1 ? words[1] : "", false);
+  }
+
   private Process local(Node node, String command) throws IOException {
-    ProcessBuilder builder = new ProcessBuilder("sh", "-c", command).redirectErrorStream(true);
+    ProcessBuilder builder =
+        new ProcessBuilder("sh", "-c", "c=$1; " + RUN_LOCKED, "sh", command)
+            .redirectErrorStream(true);
     builder.environment().clear();
     builder.environment().putAll(environment);
     builder.environment().putAll(variables(node));

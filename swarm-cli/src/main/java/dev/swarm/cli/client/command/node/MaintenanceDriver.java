@@ -87,7 +87,15 @@ final class MaintenanceDriver {
     if (phase == Phase.CHECKING && host.isRemote() && !tested.equals(id)) {
       // A wrong key or user must not cost a drain, which stops the node's pinned tasks.
       tested = id;
-      if (!execute(id, HostCommand.PROBE, this::showOutput, _ -> {}).progress().started()) {
+      HostCommand.Progress probe =
+          execute(id, HostCommand.PROBE, this::showOutput, _ -> {}).progress();
+      if (probe.started()) {
+        request
+            .getReachedHostBuilder()
+            .setNodeId(id)
+            .setHostname(probe.hostname())
+            .setBootId(probe.bootId());
+      } else {
         request.setReport(CommandReport.newBuilder().setNodeId(id).setResult(Result.NOT_STARTED));
       }
     } else if (phase == Phase.COMMAND && !request.getReport().getNodeId().equals(id)) {
@@ -108,7 +116,7 @@ final class MaintenanceDriver {
       return host.run(node, script, output, changes);
     } catch (IOException e) {
       output.accept(Reason.of(e));
-      return new HostCommand.Result(new HostCommand.Progress(false, "", false), 0);
+      return new HostCommand.Result(new HostCommand.Progress(false, "", "", false), 0);
     }
   }
 

@@ -1,7 +1,6 @@
 package dev.swarm.cli.client.command.node;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.flag.UsageError;
 import dev.swarm.cli.client.command.framework.Command;
@@ -11,11 +10,14 @@ import dev.swarm.cli.client.render.InspectOutputFormatter;
 import dev.swarm.cli.client.render.OutputTemplate;
 import dev.swarm.cli.http.Json;
 import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.json.ApiTimeFormatter;
+import dev.swarm.cli.json.DrainJsonMappings;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.text.DurationParser;
 import dev.swarm.core.text.Printable;
+import dev.swarm.v1.DrainNodeRequest;
 import dev.swarm.v1.DrainStatus;
 import dev.swarm.v1.DrainedTask;
 import java.io.IOException;
@@ -54,8 +56,8 @@ public final class NodeDrainCommand {
 
   private static int run(CommandContext context, ParsedFlags flags, List<String> operands)
       throws IOException {
-    ObjectNode request = request(flags);
-    if (flags.on("status") && !request.isEmpty()) {
+    DrainNodeRequest request = request(flags);
+    if (flags.on("status") && !request.equals(DrainNodeRequest.getDefaultInstance())) {
       throw UsageError.conflict(
           "--status does not start a drain, so it can be combined only with --wait and --format");
     }
@@ -63,13 +65,15 @@ public final class NodeDrainCommand {
     if (!format.isEmpty() && !format.equals("json")) {
       var _ = OutputTemplate.parse(format); // an invalid template must fail before the drain starts
     }
-    if (flags.on("move-volumes")) {
+    if (request.getMoveVolumes()) {
       context.requireFeatureLevel(FeatureLevel.VOLUMES, "move volumes");
     }
     RequestTarget target = NodeDrainWatcher.target(context.nodeReference(operands.getFirst()));
     JsonNode status =
-        flags.on("status") ? context.api().get(target) : context.api().post(target, request);
-    context.warn(status);
+        flags.on("status")
+            ? context.api().get(target)
+            : context.api().post(target, DrainJsonMappings.REQUEST.write(request));
+    NodeDrainWatcher.parse(status).getWarningsList().forEach(context::warn);
 
     if (format.isEmpty()) {
       status = follow(context, status, flags.on("wait"));
@@ -85,7 +89,7 @@ public final class NodeDrainCommand {
             .filter(DrainedTask::getForced)
             .map(DrainedTask::getName)
             .toList();
-    boolean immediate = request.path("Deadline").asLong(-1) == 0;
+    boolean immediate = request.hasDeadline() && Durations.toJava(request.getDeadline()).isZero();
     if (flags.on("wait") && !forced.isEmpty() && !immediate) {
       throw new IOException(
           "the deadline passed before these tasks had a running replacement: %s. Run 'swarm service ps' for the cause"
@@ -94,24 +98,18 @@ public final class NodeDrainCommand {
     return 0;
   }
 
-  private static ObjectNode request(ParsedFlags flags) {
-    ObjectNode request = Json.object();
+  private static DrainNodeRequest request(ParsedFlags flags) {
+    DrainNodeRequest.Builder request =
+        DrainNodeRequest.newBuilder()
+            .setAllowPending(flags.on("allow-pending"))
+            .setLeaveVolumes(flags.on("leave-volumes"))
+            .setMoveVolumes(flags.on("move-volumes"))
+            .setStopPinned(flags.on("stop-pinned"));
     flags
         .value("deadline", DurationParser::parseNanos)
-        .ifPresent(nanos -> request.put("Deadline", nanos));
-    if (flags.on("allow-pending")) {
-      request.put("AllowPending", true);
-    }
-    if (flags.on("leave-volumes")) {
-      request.put("LeaveVolumes", true);
-    }
-    if (flags.on("move-volumes")) {
-      request.put("MoveVolumes", true);
-    }
-    if (flags.on("stop-pinned")) {
-      request.put("StopPinned", true);
-    }
-    return request;
+        .map(ApiTimeFormatter::duration)
+        .ifPresent(request::setDeadline);
+    return request.build();
   }
 
   /** Prints the drain's progress, and returns the last status. */

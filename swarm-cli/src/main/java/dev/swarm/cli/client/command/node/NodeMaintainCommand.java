@@ -1,8 +1,7 @@
 package dev.swarm.cli.client.command.node;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.protobuf.Duration;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.flag.UsageError;
 import dev.swarm.cli.client.command.framework.Command;
@@ -10,11 +9,16 @@ import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.render.MaintenanceFormatter;
 import dev.swarm.cli.http.Json;
 import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.json.ApiTimeFormatter;
+import dev.swarm.cli.json.MaintenanceJsonMappings;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.core.text.DurationParser;
 import dev.swarm.core.text.InvalidValueException;
+import dev.swarm.v1.MaintenanceOptions;
 import dev.swarm.v1.MaintenanceRun;
 import dev.swarm.v1.MaintenanceStatus;
+import dev.swarm.v1.ResumeMaintenanceRequest;
+import dev.swarm.v1.StartMaintenanceRequest;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.List;
@@ -97,9 +101,8 @@ public final class NodeMaintainCommand {
       throw UsageError.conflict("--skip needs --resume");
     }
     HostCommand host = new HostCommand(ssh(), commandContext.clientEnvironment().environment());
-    ObjectNode body = Json.object();
-    body.set("Options", options());
-    return drive(host, flags.on("resume") ? resume(body) : start(body, nodes));
+    MaintenanceOptions options = options();
+    return drive(host, flags.on("resume") ? resume(options) : start(options, nodes));
   }
 
   private int report(String mode) throws IOException {
@@ -119,21 +122,29 @@ public final class NodeMaintainCommand {
     return 0;
   }
 
-  private JsonNode start(ObjectNode body, List<String> nodes) throws IOException {
-    ArrayNode references = body.put("All", flags.on("all")).putArray("Nodes");
+  private JsonNode start(MaintenanceOptions options, List<String> nodes) throws IOException {
+    StartMaintenanceRequest.Builder request =
+        StartMaintenanceRequest.newBuilder().setAll(flags.on("all")).setOptions(options);
     for (String node : nodes) {
-      references.add(commandContext.nodeReference(node));
+      request.addNodeIds(commandContext.nodeReference(node));
     }
-    return commandContext.api().post(MAINTENANCE, body);
+    return commandContext
+        .api()
+        .post(MAINTENANCE, MaintenanceJsonMappings.START.write(request.build()));
   }
 
-  private JsonNode resume(ObjectNode body) throws IOException {
+  private JsonNode resume(MaintenanceOptions options) throws IOException {
+    ResumeMaintenanceRequest.Builder request =
+        ResumeMaintenanceRequest.newBuilder().setOptions(options);
     if (flags.on("skip")) {
-      body.put(
-          "SkipNodeID",
+      request.setSkipNodeId(
           MaintenanceDriver.read(commandContext.api().get(MAINTENANCE)).getCurrent().getId());
     }
-    return commandContext.api().post(RequestTarget.of("swarm", "maintenance", "resume"), body);
+    return commandContext
+        .api()
+        .post(
+            RequestTarget.of("swarm", "maintenance", "resume"),
+            MaintenanceJsonMappings.RESUME.write(request.build()));
   }
 
   private int drive(HostCommand host, JsonNode first) throws IOException {
@@ -191,25 +202,23 @@ public final class NodeMaintainCommand {
   }
 
   /** Includes only the given flags, so that a resumed run keeps its other settings. */
-  private ObjectNode options() {
-    ObjectNode options = Json.object();
-    putSwitch(options, "Reboot", "reboot");
-    putSwitch(options, "AllowQuorumLoss", "allow-quorum-loss");
-    putSwitch(options, "AllowPending", "allow-pending");
-    putDuration(options, "DrainDeadline", "deadline");
-    putDuration(options, "Timeout", "timeout");
-    putDuration(options, "Monitor", "monitor");
-    return options;
+  private MaintenanceOptions options() {
+    MaintenanceOptions.Builder options = MaintenanceOptions.newBuilder();
+    toggle("reboot").ifPresent(options::setReboot);
+    toggle("allow-quorum-loss").ifPresent(options::setAllowQuorumLoss);
+    toggle("allow-pending").ifPresent(options::setAllowPending);
+    duration("deadline").ifPresent(options::setDrainDeadline);
+    duration("timeout").ifPresent(options::setTimeout);
+    duration("monitor").ifPresent(options::setMonitor);
+    return options.build();
   }
 
-  private void putSwitch(ObjectNode options, String field, String flag) {
-    if (flags.has(flag)) {
-      options.put(field, flags.on(flag));
-    }
+  private Optional<Boolean> toggle(String flag) {
+    return flags.has(flag) ? Optional.of(flags.on(flag)) : Optional.empty();
   }
 
-  private void putDuration(ObjectNode options, String field, String flag) {
-    flags.value(flag, DurationParser::parseNanos).ifPresent(nanos -> options.put(field, nanos));
+  private Optional<Duration> duration(String flag) {
+    return flags.value(flag, DurationParser::parseNanos).map(ApiTimeFormatter::duration);
   }
 
   private boolean isJson() {

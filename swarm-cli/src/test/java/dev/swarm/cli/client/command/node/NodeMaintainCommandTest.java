@@ -21,7 +21,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -89,6 +95,18 @@ final class NodeMaintainCommandTest {
     assertTrue(outcome.out().endsWith("w1: done\nMaintained 1 node.\n"), outcome.out());
     assertTrue(outcome.changes().contains("\"Result\":\"exited\",\"ExitCode\":7"));
     assertFalse(outcome.requests().toString().contains("s3cret"));
+  }
+
+  @Test
+  void resumeSendsOnlyTheGivenOptions() throws IOException {
+    Outcome outcome =
+        run(
+            List.of(COMPLETED),
+            "node maintain --resume --reboot=false --monitor 0 --local --run true".split(" "));
+
+    assertTrue(
+        outcome.changes().contains("{\"Options\":{\"Reboot\":false,\"Monitor\":0}}"),
+        outcome::changes);
   }
 
   @Test
@@ -197,6 +215,27 @@ final class NodeMaintainCommandTest {
       assertEquals(List.of(3, 0), List.of(first.waitFor(), second.waitFor()));
     } finally {
       first.descendants().forEach(ProcessHandle::destroy);
+    }
+  }
+
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void secondLocalCommandWaitsForTheFirst() throws Exception {
+    HostCommand host = new HostCommand(Optional.empty(), Map.of("HOME", folder.toString()));
+    BlockingQueue<String> lines = new LinkedBlockingQueue<>();
+    try (ExecutorService clients = Executors.newVirtualThreadPerTaskExecutor()) {
+      Function<String, Future<HostCommand.Result>> start =
+          command -> clients.submit(() -> host.run(typedNode(), command, lines::add, _ -> {}));
+      var first = start.apply("echo locked; until [ -e ~/go ]; do sleep 0.02; done; exit 3");
+      Future<HostCommand.Result> second;
+      try {
+        assertEquals("locked", lines.take());
+        second = start.apply("echo running; [ -e ~/go ]");
+        assertEquals("waiting for an earlier command to end", lines.take());
+      } finally {
+        Files.createFile(folder.resolve("go"));
+      }
+      assertEquals(List.of(3, 0), List.of(first.get().exitCode(), second.get().exitCode()));
     }
   }
 
