@@ -71,6 +71,16 @@ final class SystemdUnitsIT {
           .assertRejected("through the swarm daemon's socket");
       Poller.await("it is up", LIMIT, () -> isBack(system, "0"));
 
+      scenarioLog.step("the engine is stopped, and its socket is not");
+      system.run("systemctl", "stop", "docker.service").ok();
+      system.run("swarm", "node", "ls").ok();
+      Poller.assertStaysTrue(
+          "the engine stays stopped",
+          Duration.ofSeconds(4), // two attempts to read the engine's events
+          () -> state(system, "docker.service").equals("inactive"));
+      system.run("systemctl", "start", "docker.service").ok();
+      system.run("swarm", "network", "ls").ok();
+
       scenarioLog.step("purge");
       system.run("swarm", "service", "rm", "a").ok();
       system.run("swarm", "leave", "--force").ok();

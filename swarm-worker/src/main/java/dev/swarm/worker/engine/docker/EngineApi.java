@@ -52,6 +52,7 @@ public final class EngineApi implements AutoCloseable {
   private final DockerHttpClient client;
   private final URI address;
   private final Duration callTimeout;
+  private final SocketActivationGuard activation;
 
   /** Runs calls on separate threads, so that they can be interrupted after a timeout. */
   private final ExecutorService callers = Executors.newVirtualThreadPerTaskExecutor();
@@ -70,6 +71,7 @@ public final class EngineApi implements AutoCloseable {
             .connectionTimeout(CONNECT_TIMEOUT)
             .build();
     this.address = engine;
+    this.activation = new SocketActivationGuard(engine);
     this.callTimeout = callTimeout;
   }
 
@@ -253,6 +255,9 @@ public final class EngineApi implements AutoCloseable {
   }
 
   private Response execute(Request request) {
+    if (activation.wouldStartEngine()) {
+      throw ApiException.unanswered("the engine cannot be reached", SocketActivationGuard.STOPPED);
+    }
     try {
       return client.execute(request);
     } catch (RuntimeException e) {
