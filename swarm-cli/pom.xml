@@ -427,6 +427,16 @@
                   </mapper>
                 </data>
                 <data>
+                  <type>file</type>
+                  <src>${project.basedir}/src/dist/needrestart.conf</src>
+                  <dst>swarm.conf</dst>
+                  <conffile>true</conffile>
+                  <mapper>
+                    <type>perm</type>
+                    <prefix>/etc/needrestart/conf.d</prefix>
+                  </mapper>
+                </data>
+                <data>
                   <type>template</type>
                   <paths>
                     <path>/etc/swarm/daemon.d</path>

@@ -169,6 +169,10 @@ final class Assemble {
     Jars.slim(home.resolve("lib/daemon"));
     launcher(source.resolve("swarm"), home);
     units(source.resolve("systemd"), home.resolve("systemd"));
+    Files.copy(
+        source.resolve("needrestart.conf"),
+        home.resolve("needrestart.conf"),
+        StandardCopyOption.REPLACE_EXISTING);
     Documents.write(manual(home), home.resolve("bin/swarm"), home.resolve("share"));
     Documents.changelog(
         source.resolve("deb/changelog"), arguments[3], time, home.resolve("share/doc/swarm"));

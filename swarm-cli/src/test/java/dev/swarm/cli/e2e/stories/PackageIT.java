@@ -164,6 +164,21 @@ final class PackageIT {
   }
 
   @Test
+  void packageInstallsNoEngineAndIsExemptFromNeedrestart() throws IOException {
+    String inspect =
+        """
+        dpkg-deb --field "$1" Depends Recommends | grep -c docker
+        dpkg-deb --fsys-tarfile "$1" | tar -xO ./etc/needrestart/conf.d/swarm.conf |
+          perl -0777 -ne 'eval; print $nrconf{override_rc}{$_} for grep { "swarm.service" =~ $_ } keys %{$nrconf{override_rc}}'
+        """;
+    assertEquals(
+        "0\n0",
+        ExternalCommands.run(
+                List.of("sh", "-c", inspect, "inspect", DebianPackage.file().toString()))
+            .ok());
+  }
+
+  @Test
   void packageIncludesNoticesForBundledLibraries() throws IOException {
     String extract =
         "dpkg-deb --fsys-tarfile \"$1\" | tar -xO ./usr/share/doc/swarm/THIRD-PARTY-NOTICES";

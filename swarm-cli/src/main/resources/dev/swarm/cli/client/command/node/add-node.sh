@@ -29,6 +29,7 @@ undo() {
   if [ -d /run/systemd/system ]; then
     systemctl disable --now swarm.service swarm.socket
     rm -f /etc/systemd/system/swarm.service /etc/systemd/system/swarm.socket
+    rm -f /etc/needrestart/conf.d/swarm.conf
     systemctl daemon-reload
     systemctl reset-failed swarm.service swarm.socket
   elif [ -n "$daemon" ]; then
@@ -88,6 +89,7 @@ read -r word && [ "$word" = start ] || exit 1
 
 if [ -d /run/systemd/system ]; then
   cp /opt/swarm/systemd/swarm.service /opt/swarm/systemd/swarm.socket /etc/systemd/system/
+  [ ! -d /etc/needrestart/conf.d ] || cp /opt/swarm/needrestart.conf /etc/needrestart/conf.d/swarm.conf
   systemctl daemon-reload
   why=$(systemctl enable --now swarm.socket swarm.service 2>&1) ||
     fail "systemd failed to start the service: $why"
