@@ -17,9 +17,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
 /**
- * Corrects the reports of restarted Docker Engine nodes. In swarm mode, an engine stops its agent
- * and then all containers, and its next agent reports each exit code 0 as a completion.
- * Thread-safe.
+ * Corrects the reports of restarted Docker Engine nodes. An engine that shuts down gracefully
+ * removes its tasks' containers, and later reports failures. After a crash, it stops the containers
+ * when it starts again, and reports each exit code 0 as a completion. Thread-safe.
  */
 final class DockerEngineRestarts {
   /** An agent can also restart alone, and its tasks then complete later by themselves. */

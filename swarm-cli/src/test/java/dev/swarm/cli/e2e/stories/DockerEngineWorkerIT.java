@@ -50,7 +50,7 @@ final class DockerEngineWorkerIT {
       testEnvironment.journal().step("kill -9 of our manager");
       restart(manager, stock, swarm);
 
-      testEnvironment.journal().step("restart of the engine");
+      testEnvironment.journal().step("kill -9 of the engine");
       restartEngine(manager, stock, swarm);
 
       testEnvironment.journal().step("drain");
@@ -88,7 +88,7 @@ final class DockerEngineWorkerIT {
         manager.swarm("join-token", "ls", "--format", "{{.State}} {{.Uses}}").line());
   }
 
-  /** The restarted engine reports its server's exit code 0 as a completion. */
+  /** After a crash, the engine stops its containers, and reports exit code 0 as a completion. */
   private static void restartEngine(Host manager, Host stock, SwarmDriver swarm) {
     String create =
         "service create -d --name server --restart-condition on-failure --restart-delay 0s busybox"
@@ -98,7 +98,7 @@ final class DockerEngineWorkerIT {
     manager.swarm(words.toArray(String[]::new)).ok();
     swarm.awaitReplicas("server", 1);
 
-    stock.engine().stop();
+    stock.engine().kill();
     stock.engine().startAgain();
 
     Poller.await(

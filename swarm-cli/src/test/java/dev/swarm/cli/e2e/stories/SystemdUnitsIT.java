@@ -72,8 +72,19 @@ final class SystemdUnitsIT {
       Poller.await("it is up", LIMIT, () -> isBack(system, "0"));
 
       scenarioLog.step("the engine is stopped, and its socket is not");
-      system.run("systemctl", "stop", "docker.service").ok();
-      system.run("swarm", "node", "ls").ok();
+      // A call that is under way when the stop begins still starts the engine again.
+      Poller.await(
+          "the engine has stopped",
+          LIMIT,
+          () ->
+              system
+                  .run(
+                      "sh",
+                      "-c",
+                      "systemctl stop docker.service; swarm info; systemctl is-active"
+                          + " docker.service")
+                  .out()
+                  .endsWith("inactive\n"));
       Poller.assertStaysTrue(
           "the engine stays stopped",
           Duration.ofSeconds(4), // two attempts to read the engine's events

@@ -43,7 +43,7 @@ final class HostCommand {
   private static final String RUN_LOCKED =
       """
       if command -v flock >/dev/null && [ -r "$HOME" ]; then exec 9<"$HOME"; \
-      flock -n 9 || { echo "waiting for an earlier command to end"; flock 9 || exit; }; fi; \
+      flock -n 9 || { echo "waiting for an earlier command to end"; flock 9; }; fi; \
       trap : HUP INT TERM; sh -c "$c" </dev/null 9<&-; exit $?\
       """;
 
