@@ -50,6 +50,11 @@ public final class DrainReport {
     return new DrainReport(snapshot, node, now).status();
   }
 
+  /** Returns one of the jobs' tasks that a drain of the node waits for. */
+  public static Optional<Task> runningJob(Snapshot snapshot, Node node) {
+    return snapshot.tasksOnInOrder(node.id()).filter(DrainPolicy::isRunningJob).findFirst();
+  }
+
   private DrainStatus status() {
     DrainStatus.Builder status =
         DrainStatus.newBuilder()

@@ -5,7 +5,6 @@ import dev.swarm.core.drain.DrainReport;
 import dev.swarm.core.drain.DrainRisks;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
-import dev.swarm.core.orchestrator.DrainPolicy;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.whatif.WhatIf;
@@ -68,10 +67,7 @@ final class MaintenanceDrains {
   }
 
   private static Optional<String> runningJob(Snapshot state, Node node) {
-    return state
-        .tasksOnInOrder(node.id())
-        .filter(DrainPolicy::isRunningJob)
-        .findFirst()
+    return DrainReport.runningJob(state, node)
         .map(task -> "job " + task.template().service().getName() + " has not finished");
   }
 

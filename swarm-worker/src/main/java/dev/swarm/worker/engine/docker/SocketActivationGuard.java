@@ -1,5 +1,7 @@
 package dev.swarm.worker.engine.docker;
 
+import dev.swarm.core.port.Clock;
+import dev.swarm.host.SystemClock;
 import dev.swarm.host.exec.ExternalCommand;
 import java.io.IOException;
 import java.net.URI;
@@ -33,9 +35,10 @@ final class SocketActivationGuard {
           "docker.service");
 
   private final URI engine;
+  private final Clock clock = new SystemClock();
   private final ReentrantLock lock = new ReentrantLock();
   // Guarded by lock:
-  private long askedAt = System.nanoTime() - ANSWER_VALID.toNanos();
+  private long askedAt = clock.nanoTime() - ANSWER_VALID.toNanos();
   private boolean stopped;
 
   SocketActivationGuard(URI engine) {
@@ -46,11 +49,11 @@ final class SocketActivationGuard {
     if (!usesSystemdSocket()) {
       return false;
     }
-    long calledAt = System.nanoTime();
+    long calledAt = clock.nanoTime();
     lock.lock();
     try {
       if (calledAt - askedAt >= ANSWER_VALID.toNanos()) {
-        askedAt = System.nanoTime();
+        askedAt = clock.nanoTime();
         stopped = ask();
       }
       return stopped;
