@@ -1,5 +1,6 @@
 package dev.swarm.core.network;
 
+import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.TaskId;
 import dev.swarm.core.store.Table;
@@ -20,9 +21,9 @@ import java.util.TreeMap;
  *
  * <p>The endpoint of a running task also disappears while its node is Down, and may return after a
  * partition. A missing task therefore counts as ended only if it was shutting down, has been
- * replaced, or stays missing for two consecutive periodic checks ({@link #age}). A tombstone lasts
- * until its address is used again or newer tombstones exceed the per-network limit. Not
- * thread-safe.
+ * replaced, was on a node that the managers have removed, or stays missing for two consecutive
+ * periodic checks ({@link #age}). A tombstone lasts until its address is used again or newer
+ * tombstones exceed the per-network limit. Not thread-safe.
  */
 public final class Tombstones {
   /** The maximum number of tombstones per network; the oldest are dropped. */
@@ -117,12 +118,25 @@ public final class Tombstones {
       input.endpoints().stream()
           .filter(endpoint -> !state.endpoints().contains(endpoint.task()))
           .forEach(endpoint -> missing.put(endpoint.task(), endpoint));
+      missing.values().stream()
+          .filter(old -> isRemoved(old.node(), state))
+          .toList()
+          .forEach(this::end);
       input = state;
       if (!missing.isEmpty() || !ended.isEmpty()) {
         forgetReused();
         endReplaced();
       }
       return rebuild();
+    }
+
+    /**
+     * Whether the managers have just taken a node off the network. They keep a Down node on it. A
+     * peer that is known only from gossip has no address of its own, and vanishes in any partition.
+     */
+    private boolean isRemoved(NodeId node, NetworkState later) {
+      return !later.nodes().contains(node)
+          && input.nodes().find(node).flatMap(NetworkNode::address).isPresent();
     }
 
     private void forgetReused() {

@@ -40,6 +40,8 @@ class DeadPeerMonitorTest {
   private final Plane plane = new Plane();
   private final Set<String> dead = new HashSet<>();
   private final List<Target> probed = new ArrayList<>();
+  private final Set<String> removed = new HashSet<>();
+  private boolean gossiped;
   private NetworkFollower follower = start();
 
   private final class Plane implements DataPlane {
@@ -101,12 +103,15 @@ class DeadPeerMonitorTest {
     Table.Builder<NodeId, NetworkNode> nodes = Table.<NodeId, NetworkNode>empty().edit();
     for (int i = 0; i < 3; i++) {
       NodeId id = new NodeId("abc".substring(i, i + 1));
+      if (removed.contains(id.value())) {
+        continue;
+      }
       nodes.put(
           id,
           new NetworkNode(
               id,
               Ipv4.of("192.168.0." + (i + 1)),
-              Optional.of(Ipv4.of("10.0.1." + (200 + i))),
+              Optional.of(Ipv4.of("10.0.1." + (200 + i))).filter(_ -> !gossiped),
               i == 2));
     }
     Table.Builder<TaskId, NetworkEndpoint> endpoints =
@@ -239,5 +244,26 @@ class DeadPeerMonitorTest {
     follower = start();
     managersReport(LOCAL, task("web.3.other", "b", 8));
     assertEquals(Set.of("remote"), tombstones());
+  }
+
+  @Test
+  void tasksOfARemovedNodeEndImmediatelyWithoutAReplacement() {
+    NetworkEndpoint stock = task("web.3.stock", "c", 7);
+    managersReport(LOCAL, REMOTE, stock);
+    managersReport(LOCAL, stock);
+    assertEquals(Set.of(), tombstones(), "a Down node may return");
+
+    removed.addAll(List.of("b", "c"));
+    managersReport(LOCAL);
+    assertEquals(Set.of("remote", "stock"), tombstones());
+  }
+
+  @Test
+  void tasksOfAPeerThatDisappearsFromGossipMayReturn() {
+    gossiped = true;
+    managersReport(LOCAL, REMOTE);
+    removed.add("b");
+    managersReport(LOCAL);
+    assertEquals(Set.of(), tombstones());
   }
 }
