@@ -38,7 +38,7 @@ public final class AttachmentControl {
   private AttachmentControl() {}
 
   /**
-   * Allocates an address and creates the attachment task.
+   * Creates the attachment task, with an address if the network is an overlay.
    *
    * @param node the caller, as identified by its certificate
    */
@@ -62,13 +62,18 @@ public final class AttachmentControl {
                 return Verdict.reject(Refuse.notFound("network", target));
               }
               Network network = found.get();
-              if (!network.object().getSpec().getAttachable() || !network.spansNodes()) {
+              if (!network.object().getSpec().getAttachable()) {
                 return Verdict.reject(
                     Refuse.denied("network %s not manually attachable".formatted(network.name())));
               }
               Optional<Node> asking = draft.nodes().find(node);
               if (asking.isEmpty()) {
                 return Verdict.reject(Refuse.notFound("node", node.value()));
+              }
+              if (!network.spansNodes()) {
+                // The node's engine allocates the address.
+                Attachment place = new Attachment(network.id(), List.of());
+                return accept(node, request, place, new TaskId(context.ids().next()), List.of());
               }
               if (!TaskNetworks.reach(draft, network, asking.get())) {
                 return Verdict.reject(Refuse.precondition(outOfReach(network, asking.get())));
@@ -125,13 +130,21 @@ public final class AttachmentControl {
                   ? "network %s has no address left".formatted(network.name())
                   : addressUnavailable(config.getAddresses(0), network, book)));
     }
+    return accept(
+        node.id(),
+        request,
+        new Attachment(network.id(), List.of(address.get())),
+        id,
+        reached.filter(now -> now != node).<Change>map(Change.PutNode::new).stream().toList());
+  }
+
+  private static Verdict<AttachNetworkResponse> accept(
+      NodeId node, AttachNetworkRequest request, Attachment place, TaskId id, List<Change> before) {
     TaskSpec.Builder spec = TaskSpec.newBuilder();
     spec.getAttachmentBuilder().setContainerId(request.getContainerId());
-    spec.addNetworks(config.toBuilder().setTarget(network.id()));
-    Attachment place = new Attachment(network.id(), List.of(address.get()));
-    List<Change> changes = new ArrayList<>();
-    reached.filter(now -> now != node).ifPresent(now -> changes.add(new Change.PutNode(now)));
-    changes.add(new Change.AttachTask(id, node.id(), spec.build(), List.of(place)));
+    spec.addNetworks(request.getConfig().toBuilder().setTarget(place.network()));
+    List<Change> changes = new ArrayList<>(before);
+    changes.add(new Change.AttachTask(id, node, spec.build(), List.of(place)));
     return Verdict.accept(
         changes,
         snapshot -> AttachNetworkResponse.newBuilder().setAttachmentId(id.value()).build());

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.core.control.ControlApiFixture;
 import dev.swarm.core.control.task.TaskControl;
+import dev.swarm.core.model.Attachment;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Task;
@@ -21,6 +22,7 @@ import docker.swarmkit.v1.ListTasksRequest;
 import docker.swarmkit.v1.Network;
 import docker.swarmkit.v1.NodeRole;
 import docker.swarmkit.v1.RemoveNetworkRequest;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class AttachmentControlTest {
@@ -140,6 +142,29 @@ class AttachmentControlTest {
             + " encrypt traffic; run 'swarm doctor' for the reason",
         controlApiFixture.reject(AttachmentControl.attach(other, request("vault"))).message());
     attach(request("vault"));
+  }
+
+  @Test
+  void attachmentToANodeLocalNetworkNeedsNeitherAnAddressNorOverlaySupport() {
+    CreateNetworkRequest.Builder create = CreateNetworkRequest.newBuilder();
+    create.getSpecBuilder().getAnnotationsBuilder().setName("closed");
+    create.getSpecBuilder().getDriverConfigBuilder().setName("bridge");
+    controlApiFixture.accept(NetworkControl.create(create.build()));
+    create.getSpecBuilder().setAttachable(true).getAnnotationsBuilder().setName("back");
+    String back =
+        controlApiFixture.accept(NetworkControl.create(create.build())).getNetwork().getId();
+
+    String id =
+        controlApiFixture
+            .accept(AttachmentControl.attach(other, request("back")))
+            .getAttachmentId();
+
+    assertEquals(
+        List.of(new Attachment(back, List.of())),
+        controlApiFixture.snapshot.tasks().find(new TaskId(id)).orElseThrow().networks());
+    assertEquals(
+        Kind.PERMISSION_DENIED,
+        controlApiFixture.reject(AttachmentControl.attach(other, request("closed"))).kind());
   }
 
   @Test

@@ -12,7 +12,6 @@ import dev.swarm.worker.engine.EngineOffer;
 import dev.swarm.worker.engine.Exit;
 import dev.swarm.worker.engine.Unit;
 import dev.swarm.worker.network.Latecomers;
-import dev.swarm.worker.network.plugin.NetworkPlugin;
 import docker.swarmkit.v1.EngineDescription;
 import docker.swarmkit.v1.Platform;
 import docker.swarmkit.v1.Resources;
@@ -30,7 +29,8 @@ import java.util.function.Supplier;
 
 /**
  * Runs network attachment tasks, which reserve a swarm network address for a standalone container.
- * Such a task has no process: it lasts while a container uses the address. Thread-safe.
+ * Such a task has no process: it lasts while a container uses the address. On a node-local network
+ * it has no address, and lasts while any standalone container is on the network. Thread-safe.
  */
 @PublicApi
 public final class AttachmentEngine implements Engine {
@@ -137,19 +137,24 @@ public final class AttachmentEngine implements Engine {
     mine.awaited = Optional.of(task);
     executor.execute(() -> check(mine, task));
     CompletableFuture.delayedExecutor(CLAIMED_WITHIN.toMillis(), TimeUnit.MILLISECONDS, executor)
-        .execute(
-            () -> {
-              mine.expired = true;
-              check(mine, task);
-            });
+        .execute(() -> expire(task.getId()));
     return mine.over;
+  }
+
+  /** Ends an attachment's wait for its container. */
+  void expire(String taskId) {
+    AttachmentState mine = held.get(taskId);
+    if (mine != null) {
+      mine.expired = true;
+      mine.awaited.ifPresent(task -> check(mine, task));
+    }
   }
 
   private void onEvent(JsonNode event) {
     JsonNode about = event.at("/Actor/Attributes");
     if (!event.path("Action").asText().equals("connect")) {
       checkAll();
-    } else if (!held.isEmpty() && about.path("type").asText().equals(NetworkPlugin.DRIVER)) {
+    } else if (!held.isEmpty()) {
       // The event precedes the change in container lists, but an inspect waits for the change.
       var _ =
           async(() -> inspect(about.path("container").asText()))
@@ -182,7 +187,13 @@ public final class AttachmentEngine implements Engine {
     try {
       ContainerNetwork place = networks.attachments(task).getFirst();
       Optional<String> holder = holder(place);
-      if (holder.isPresent()) {
+      if (holder.isPresent() && place.address().isEmpty()) {
+        mine.claimed = true;
+        // Otherwise one long-lived container would keep the attachments of all that came and went.
+        if (mine.expired && isRedundant(task)) {
+          end(mine, task);
+        }
+      } else if (holder.isPresent()) {
         mine.claimed = true;
         networks.endReservation(task.getId());
         synchronized (mine) { // keeps notifications in the order of the inspections
@@ -190,15 +201,29 @@ public final class AttachmentEngine implements Engine {
               late -> notifyLateContainer(late, task, place, inspect(holder.get())));
         }
       } else if (due) {
-        networks.endReservation(task.getId());
-        latecomers.ifPresent(late -> late.isGone(task.getId()));
-        mine.over.complete(Exit.of(Unit.NONE, ""));
+        end(mine, task);
       } else if (mine.claimed) {
         check(mine, task); // another check saw the container; list again to resolve the race
       }
     } catch (ApiException e) {
       // The engine is unreachable or returned an error. A later event or reconnect checks again.
     }
+  }
+
+  private void end(AttachmentState mine, Task task) {
+    networks.endReservation(task.getId());
+    latecomers.ifPresent(late -> late.isGone(task.getId()));
+    mine.over.complete(Exit.of(Unit.NONE, ""));
+  }
+
+  /** Whether an attachment with a lower ID keeps the task's network in use on this node. */
+  private boolean isRedundant(Task task) {
+    String network = task.getNetworks(0).getNetwork().getId();
+    return held.values().stream()
+        .filter(other -> !other.over.isDone())
+        .flatMap(other -> other.awaited.stream())
+        .filter(other -> other.getId().compareTo(task.getId()) < 0)
+        .anyMatch(other -> other.getNetworks(0).getNetwork().getId().equals(network));
   }
 
   private static void notifyLateContainer(
@@ -214,16 +239,26 @@ public final class AttachmentEngine implements Engine {
     }
   }
 
-  /** Returns the ID of the container that uses the attachment's address. */
+  /**
+   * Returns the ID of the container that uses the attachment's address or, on a node-local network,
+   * of any standalone container.
+   */
   private Optional<String> holder(ContainerNetwork place) {
-    for (JsonNode container : networks.containers(place.network())) {
-      for (JsonNode endpoint : container.path("NetworkSettings").path("Networks")) {
-        if (endpoint.path("IPAMConfig").path("IPv4Address").asText().equals(place.address())) {
-          return Optional.of(container.path("Id").asText());
-        }
-      }
-    }
-    return Optional.empty();
+    return networks
+        .containers(place.network())
+        .valueStream()
+        .filter(container -> holds(container, place.address()))
+        .map(container -> container.path("Id").asText())
+        .findFirst();
+  }
+
+  private static boolean holds(JsonNode container, String address) {
+    return address.isEmpty()
+        ? !container.path("Labels").has(ContainerCreateRequest.LABEL + "task.id")
+        : container
+            .at("/NetworkSettings/Networks")
+            .valueStream()
+            .anyMatch(endpoint -> endpoint.at("/IPAMConfig/IPv4Address").asText().equals(address));
   }
 
   @Override
@@ -232,6 +267,7 @@ public final class AttachmentEngine implements Engine {
     return async(
         () -> {
           findPlace(task)
+              .filter(place -> !place.address().isEmpty())
               .ifPresent(
                   place -> holder(place).ifPresent(container -> disconnect(container, place)));
           return Unit.NONE;

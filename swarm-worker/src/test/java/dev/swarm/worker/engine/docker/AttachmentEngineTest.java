@@ -124,6 +124,43 @@ class AttachmentEngineTest {
     var _ = done(places.await(attachment()));
   }
 
+  private static Task bridgeAttachment(String id) {
+    Task.Builder task = attachment().toBuilder().setId(id);
+    task.getNetworksBuilder(0)
+        .clearAddresses()
+        .getNetworkBuilder()
+        .getDriverStateBuilder()
+        .setName("bridge");
+    return task.build();
+  }
+
+  private void listContainers(String list) {
+    docker.answer =
+        request ->
+            request.is("GET", "/containers/json") ? Optional.of(Reply.ok(list)) : answer(request);
+  }
+
+  @Test
+  void stoppingABridgeAttachmentDisconnectsNoContainer() {
+    listContainers("[{\"Id\": \"c2\", \"NetworkSettings\": {\"Networks\": {\"x\": {}}}}]");
+    var _ = done(places.stop(bridgeAttachment("t1")));
+    assertFalse(docker.requests.stream().anyMatch(request -> request.is("POST", "/networks/")));
+  }
+
+  @Test
+  void oneContainerKeepsOnlyOneBridgeAttachment() {
+    listContainers(HOLDER);
+    CompletableFuture<?> first = places.await(bridgeAttachment("t1")).toCompletableFuture();
+    CompletableFuture<?> second = places.await(bridgeAttachment("t2")).toCompletableFuture();
+    places.expire("t1");
+    places.expire("t2");
+    second.join();
+    assertFalse(first.isDone());
+
+    listContainers("[{\"Id\": \"c2\", \"Labels\": {\"com.docker.swarm.task.id\": \"web\"}}]");
+    var _ = done(places.await(bridgeAttachment("t1")));
+  }
+
   /** Triggers enough further checks that earlier replies have been processed. */
   private void lookAgain(CompletableFuture<?> over) {
     var answer = docker.answer;

@@ -227,7 +227,9 @@ final class NetworkAttachmentRoutes {
   private static void configureEndpoint(ObjectNode endpoint, ContainerAttachment place) {
     // Clients that recreate a container copy the swarm's id from it, which the engine cannot find.
     endpoint.remove("NetworkID");
-    object(endpoint, "IPAMConfig").put("IPv4Address", place.address());
+    if (!place.address().isEmpty()) {
+      object(endpoint, "IPAMConfig").put("IPv4Address", place.address());
+    }
     if (place.resolver().isPresent()) {
       ContainerAliasRewriter.hide(endpoint);
     }
