@@ -13,6 +13,7 @@ import java.util.OptionalInt;
  */
 public record Link(
     Kind kind, int mtu, Optional<MacAddress> mac, String master, Port port, boolean up) {
+  public static final int MTU_MAX = 65535;
 
   /** A device's type, with the attributes that cannot change after creation. */
   public sealed interface Kind {}

@@ -67,6 +67,19 @@ class ContainerNetworkAttachmentTest {
   }
 
   @Test
+  void swarmNetworkNameWinsOverALocalNetworksIdPrefix() throws Exception {
+    try (SocketChannel client =
+        post("/containers/create", "{\"HostConfig\":{\"NetworkMode\":\"attachable\"}}")) {
+      apiServerFixture.engine.reply("/networks?", "[]");
+      reply(200, "{\"Name\":\"mine\",\"Id\":\"attachable0123456789\"}");
+      try (FakeEngine.Call call = apiServerFixture.engine.next()) {
+        assertEquals("attachable-here", json(call).at("/HostConfig/NetworkMode").asText());
+      }
+      assertTrue(client.isOpen());
+    }
+  }
+
+  @Test
   void failedContainerCreateReleasesTheAttachment() throws Exception {
     String body = "{\"Image\":\"b\",\"HostConfig\":{\"NetworkMode\":\"attachable\"}}";
     try (SocketChannel client = post("/containers/create", body)) {

@@ -1,6 +1,7 @@
 package dev.swarm.cli.node.engineapi;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -142,7 +143,7 @@ class MergedEngineAndSwarmResponsesTest {
     assertTrue(
         answered("back", "[{\"Name\":\"back\"}]")
             .contains("network back is ambiguous (2 matches found based on name)"));
-    assertTrue(answered("swarmn", "{}").contains("\"Name\":\"back\""));
+    assertTrue(answered("swarmn", "[]", "{}").contains("\"Name\":\"back\""));
     // The network's local instance is not a name conflict, and supplies the container list.
     String standIn = "{\"Name\":\"back\"," + label + ",\"Containers\":{\"c1\":{}}}";
     assertTrue(
@@ -156,6 +157,61 @@ class MergedEngineAndSwarmResponsesTest {
           FakeEngine.Call call = apiServerFixture.engine.next()) {
         assertTrue(call.head().startsWith(request + " HTTP/1.1"), call.head());
         assertTrue(client.isOpen());
+      }
+    }
+  }
+
+  @Test
+  void localNetworkNameWinsOverASwarmNetworksIdPrefix() throws Exception {
+    apiServerFixture.engine.json.remove("/networks?");
+    apiServerFixture.engine.reply("/networks", "[{\"Id\":\"aa\",\"Name\":\"swarm\"}]");
+    try (SocketChannel client = apiServerFixture.send("DELETE /networks/swarm HTTP/1.1\nHost: x");
+        FakeEngine.Call call = apiServerFixture.engine.next()) {
+      assertTrue(call.head().startsWith("DELETE /networks/swarm "), call.head());
+      assertTrue(client.isOpen());
+    }
+    assertTrue(apiServerFixture.leader.networks.containsKey("swarmnet"));
+    apiServerFixture.engine.honoursConnectionClose = true;
+    // The docker CLI looks up a service's networks in this way.
+    assertFalse(
+        apiServerFixture.client.get("/networks/swarm?scope=swarm").text().contains("swarmnet"));
+
+    apiServerFixture.engine.json.remove("/networks");
+    apiServerFixture.engine.reply("/networks/swarm", "{\"Id\":\"aa\",\"Name\":\"swarm\"}");
+    String service =
+        "{\"Name\":\"w\",\"TaskTemplate\":{\"ContainerSpec\":{},\"Networks\":[{\"Target\":\"swarm\"}]}}";
+    assertEquals(403, apiServerFixture.client.post("/services/create", service).status());
+  }
+
+  @Test
+  void idPrefixOfASwarmNetworkAndALocalNetworkIsAmbiguous() throws Exception {
+    assertTrue(
+        answered("sw", "[{\"Id\":\"sw1\",\"Name\":\"mine\"}]")
+            .contains("network sw is ambiguous (2 matches found based on ID prefix)"));
+  }
+
+  @Test
+  void swarmNetworkWithoutIpv4IsRejected() throws IOException {
+    RawHttpClient.Reply reply =
+        apiServerFixture.client.post(
+            "/networks/create", "{\"Name\":\"x\",\"Driver\":\"overlay\",\"EnableIPv4\":false}");
+    assertEquals(400, reply.status());
+    assertTrue(reply.message().startsWith("IPv4 cannot be disabled"), reply::message);
+  }
+
+  @Test
+  void configOnlyNetworkIsCreatedInTheEngineWhateverItsDriver() throws Exception {
+    String body = "{\"Name\":\"x\",\"Driver\":\"overlay\",\"ConfigOnly\":true}";
+    String head =
+        "POST /v1.41/networks/create HTTP/1.1\n"
+            + "Host: x\n"
+            + "Content-Type: application/json\n"
+            + "Content-Length: ";
+    try (SocketChannel client = apiServerFixture.send(head + body.length())) {
+      ApiServerFixture.write(client, body);
+      try (FakeEngine.Call call = apiServerFixture.engine.next()) {
+        String sent = "{\"Name\":\"x\",\"ConfigOnly\":true}";
+        assertEquals(sent, call.read(sent.length()));
       }
     }
   }

@@ -1,12 +1,15 @@
 package dev.swarm.core.control.network;
 
 import dev.swarm.core.allocator.NetworkPlan;
+import dev.swarm.core.kernel.Link;
 import dev.swarm.core.model.Network;
 import dev.swarm.core.net.Subnet;
+import docker.swarmkit.v1.Driver;
 import docker.swarmkit.v1.IPAMConfig;
 import docker.swarmkit.v1.NetworkSpec;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -16,14 +19,23 @@ public final class NetworkWarnings {
 
   /** Options that the engine applies for every node-local driver. */
   private static final Set<String> ENGINE_OPTIONS =
-      Set.of(PREFIX + "advertise_addr_nmsgs", PREFIX + "advertise_addr_ms");
+      Set.of(PREFIX + "advertise_addr_nmsgs", PREFIX + "advertise_addr_ms", PREFIX + "enable_ipv4");
 
   private static final Set<String> BRIDGE_OPTIONS =
       Set.of(
           Network.MTU_OPTION,
           PREFIX + "container_iface_prefix",
           PREFIX + "host_ipv4",
-          PREFIX + "host_ipv6");
+          PREFIX + "host_ipv6",
+          PREFIX + "bridge.name",
+          PREFIX + "bridge.default_bridge",
+          PREFIX + "bridge.enable_icc",
+          PREFIX + "bridge.enable_ip_masquerade",
+          PREFIX + "bridge.gateway_mode_ipv4",
+          PREFIX + "bridge.gateway_mode_ipv6",
+          PREFIX + "bridge.host_binding_ipv4",
+          PREFIX + "bridge.inhibit_ipv4",
+          PREFIX + "bridge.trusted_host_interfaces");
 
   private NetworkWarnings() {}
 
@@ -40,6 +52,11 @@ public final class NetworkWarnings {
           : List.of();
     }
     List<String> warnings = new ArrayList<>(overlay ? overlay(spec) : List.of());
+    for (IPAMConfig config : spec.getIpam().getConfigsList()) {
+      Subnet.parse(config.getSubnet())
+          .flatMap(subnet -> subnet(subnet, overlay || spec.getIpv6Enabled()))
+          .ifPresent(warnings::add);
+    }
     for (String option : new TreeSet<>(spec.getDriverConfig().getOptionsMap().keySet())) {
       if (!isApplied(driver, option)) {
         warnings.add("--opt %s has no effect with the %s driver".formatted(option, driver));
@@ -51,6 +68,17 @@ public final class NetworkWarnings {
       }
     }
     return warnings;
+  }
+
+  private static Optional<String> subnet(Subnet subnet, boolean mayBeIpv6) {
+    if (!subnet.isIpv4() && !mayBeIpv6) {
+      return Optional.of("--subnet %s has no effect without --ipv6".formatted(subnet.text()));
+    }
+    return subnet.prefix().equals(subnet.text())
+        ? Optional.empty()
+        : Optional.of(
+            "--subnet %s means %s: use --gateway or --ip-range to choose addresses"
+                .formatted(subnet.text(), subnet.prefix()));
   }
 
   private static boolean hasOwnConfig(NetworkSpec spec) {
@@ -84,6 +112,25 @@ public final class NetworkWarnings {
           "--internal does not isolate the ingress network: tasks on 'swarm daemon' nodes"
               + " use it as their default route");
     }
+    warnings.addAll(overlayValues(spec.getDriverConfig(), Math.max(1, subnets.size())));
+    return warnings;
+  }
+
+  private static List<String> overlayValues(Driver driver, int subnets) {
+    List<String> warnings = new ArrayList<>();
+    String encrypted = driver.getOptionsOrDefault("encrypted", "");
+    if (encrypted.matches("(?i)false|f|no|off|0")) {
+      warnings.add(
+          "--opt encrypted=%s enables encryption, as in Docker: omit the option to disable it"
+              .formatted(encrypted));
+    }
+    if (Network.mtu(driver.getOptionsOrDefault(Network.MTU_OPTION, "")).orElse(0) > Link.MTU_MAX) {
+      warnings.add("the MTU is limited to %d bytes".formatted(Link.MTU_MAX));
+    }
+    if (Network.vxlanIds(driver.getOptionsOrDefault(Network.VXLAN_IDS, "")).size() > subnets) {
+      warnings.add(
+          "only the first %d of the VXLAN IDs are used, one per subnet".formatted(subnets));
+    }
     return warnings;
   }
 
@@ -91,10 +138,7 @@ public final class NetworkWarnings {
     return switch (driver) {
       case NetworkPlan.OVERLAY ->
           Set.of(Network.MTU_OPTION, Network.VXLAN_IDS, "encrypted").contains(option);
-      case "bridge" ->
-          option.startsWith(PREFIX + "bridge.")
-              || BRIDGE_OPTIONS.contains(option)
-              || ENGINE_OPTIONS.contains(option);
+      case "bridge" -> BRIDGE_OPTIONS.contains(option) || ENGINE_OPTIONS.contains(option);
       case "macvlan" ->
           Set.of("parent", "macvlan_mode").contains(option) || ENGINE_OPTIONS.contains(option);
       case "ipvlan" ->

@@ -71,6 +71,26 @@ class IgnoredNetworkOptionWarningTest {
   }
 
   @Test
+  void optionsThatDoNotDoWhatTheySayCauseWarnings() {
+    NetworkSpec.Builder overlay = network("overlay");
+    overlay
+        .getDriverConfigBuilder()
+        .putOptions("encrypted", "false")
+        .putOptions("com.docker.network.driver.mtu", "70000")
+        .putOptions("com.docker.network.driver.overlay.vxlanid_list", "5000,5001");
+    assertWarns(
+        overlay, "--opt encrypted=false enables", "the MTU is limited", "only the first 1 ");
+    assertWarns(network("bridge", "com.docker.network.bridge.enable_ic"), "--opt com.docker");
+    assertWarns(network("bridge", "com.docker.network.enable_ipv4"));
+
+    NetworkSpec.Builder bridge = network("bridge");
+    bridge.getIpamBuilder().addConfigsBuilder().setSubnet("192.0.2.7/24");
+    bridge.getIpamBuilder().addConfigsBuilder().setSubnet("fd00::/64");
+    assertWarns(
+        bridge, "--subnet 192.0.2.7/24 means 192.0.2.0/24", "--subnet fd00::/64 has no effect");
+  }
+
+  @Test
   void ipv6AndConfigFromHaveNoEffectOnAnOverlay() {
     assertWarns(
         network("overlay").setIpv6Enabled(true).setNetwork("base"), "IPv6", "--config-from");

@@ -3,6 +3,7 @@ package dev.swarm.worker.engine.docker;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.swarm.core.net.Subnet;
 import docker.swarmkit.v1.IPAMConfig;
 import docker.swarmkit.v1.NetworkSpec;
 import java.util.List;
@@ -45,7 +46,9 @@ final class LocalNetworkRequestBuilder {
 
   static ObjectNode subnet(IPAMConfig config) {
     ObjectNode subnet = EngineApi.JSON.createObjectNode();
-    subnet.put("Subnet", config.getSubnet());
+    // Docker Engine 25 and later reject a subnet with host bits.
+    String given = config.getSubnet();
+    subnet.put("Subnet", Subnet.parse(given).map(Subnet::prefix).orElse(given));
     ContainerCreateRequest.text(subnet, "Gateway", config.getGateway());
     ContainerCreateRequest.text(subnet, "IPRange", config.getRange());
     return subnet;

@@ -129,10 +129,12 @@ class NetworkOptionsTest {
   }
 
   @Test
-  void auxiliaryAddressesOfANodeLocalNetworkAreReserved() {
+  void nodeLocalNetworkGetsItsAuxiliaryAddressesAndASubnetWithoutHostBits() {
     var ipam = attach("back", "bridge").getNetworkBuilder().getSpecBuilder().getIpamBuilder();
-    ipam.addConfigsBuilder().setSubnet("192.0.2.0/24").putReserved("router", "192.0.2.2");
+    ipam.addConfigsBuilder().setSubnet("192.0.2.1/24").putReserved("router", "192.0.2.2");
     create();
+    assertEquals(
+        "192.0.2.0/24", posted("/networks/create").getFirst().at("/IPAM/Config/0/Subnet").asText());
     assertEquals(
         "192.0.2.2",
         posted("/networks/create")

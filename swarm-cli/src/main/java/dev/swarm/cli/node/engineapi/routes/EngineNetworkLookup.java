@@ -50,19 +50,37 @@ final class EngineNetworkLookup {
     return out;
   }
 
-  /** Finds an engine network by its name, its engine ID or its swarm network's ID. */
+  /**
+   * Finds an engine network by its name, its engine ID or its swarm network's ID. Ignores ID
+   * prefixes that are short enough to be the name of a swarm network that the engine lacks.
+   */
   Optional<JsonNode> find(String name) {
+    return inspect(name)
+        .filter(local -> !isShortPrefix(name, local))
+        .or(
+            () ->
+                swarmInstances().stream()
+                    .filter(local -> swarmId(local).filter(id -> isId(name, id)).isPresent())
+                    .findFirst()
+                    .map(local -> engine.get("/networks/" + escaped(local.path("Name").asText()))));
+  }
+
+  /** Returns the engine's match for a name or ID prefix; empty if it has none or several. */
+  private Optional<JsonNode> inspect(String name) {
     try {
       return Optional.of(engine.get("/networks/" + escaped(name)));
     } catch (ApiErrorException e) {
-      if (e.status() != 404) {
-        throw e;
+      if (e.status() == 404 || (e.status() == 400 && e.message().contains("ID prefix"))) {
+        return Optional.empty();
       }
-      return swarmInstances().stream()
-          .filter(local -> swarmId(local).filter(id -> isId(name, id)).isPresent())
-          .findFirst()
-          .map(local -> engine.get("/networks/" + escaped(local.path("Name").asText())));
+      throw e;
     }
+  }
+
+  private static boolean isShortPrefix(String text, JsonNode local) {
+    return text.length() < SHORT_ID
+        && local.path("Id").asText().startsWith(text)
+        && !local.path("Name").asText().equals(text);
   }
 
   /** Whether {@code text} is the full or the short form of a swarm network's id. */

@@ -11,6 +11,10 @@ import dev.swarm.cli.node.engineapi.http.ApiErrorException;
 import dev.swarm.cli.node.engineapi.http.ApiExchange;
 import dev.swarm.cli.node.engineapi.json.VerboseNetworkInspectBuilder;
 import dev.swarm.cli.node.engineapi.proxy.LocalEngineClient;
+import dev.swarm.core.control.network.NetworkReferences;
+import dev.swarm.core.control.network.NetworkReferences.Candidate;
+import dev.swarm.core.control.network.NetworkRequestFields;
+import dev.swarm.core.plan.Rejection;
 import dev.swarm.worker.api.LocalNodeStatus;
 import docker.swarmkit.v1.CreateNetworkRequest;
 import docker.swarmkit.v1.ListNetworksRequest;
@@ -30,12 +34,17 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Lists, inspects, creates and removes swarm networks under {@code /networks}. Requests for local
  * networks go to the container engine.
  */
 final class NetworkRoutes {
+  private static final Logger LOG = LoggerFactory.getLogger(NetworkRoutes.class);
+
   /** From API 1.44, names must be unique even without {@code CheckDuplicate}. */
   private static final int UNIQUE_NAMES_SINCE = 44;
 
@@ -167,59 +176,60 @@ final class NetworkRoutes {
     // "bridge" and "host" mean the engine's networks, unless the scope is swarm.
     boolean swarms = apiExchange.parameter("scope").isPresent();
     List<Network> all = all().stream().filter(network -> swarms || !isPredefined(network)).toList();
-    return all.stream()
-        .filter(network -> network.getId().equals(name))
-        .findFirst()
-        .or(() -> byName(all, name, swarms))
-        .or(() -> byPrefix(all, name));
-  }
-
-  /**
-   * Finds a swarm network by name.
-   *
-   * @param oneScope if false, fails when a local network has that name too
-   */
-  private Optional<Network> byName(List<Network> all, String name, boolean oneScope) {
-    Optional<Network> found = all.stream().filter(network -> isNamed(network, name)).findFirst();
-    if (found.isPresent() && !oneScope && engine.isPresent()) {
-      long local = 0;
-      for (JsonNode each : engine.get().get("/networks")) {
-        local += isLocalNetworkNamed(each, name) ? 1 : 0;
-      }
-      if (local > 0) {
-        throw ApiErrorException.badRequest(
-            "network %s is ambiguous (%d matches found based on name)".formatted(name, local + 1));
-      }
+    List<Candidate> matches =
+        NetworkReferences.matches(name, all.stream().map(NetworkRoutes::candidate).toList());
+    if (matches.isEmpty()) {
+      return Optional.empty();
     }
-    return found;
+    // Even in the swarm scope, the name of a local network is no ID prefix.
+    Candidate best = matches.getFirst();
+    if (!best.id().equals(name) && !(swarms && best.name().equals(name))) {
+      Stream<Candidate> local = localNetworks().filter(each -> !swarms || each.name().equals(name));
+      matches = NetworkReferences.matches(name, Stream.concat(matches.stream(), local).toList());
+    }
+    if (matches.size() > 1) {
+      throw ApiErrorException.badRequest(NetworkReferences.ambiguous(name, matches));
+    }
+    String id = matches.getFirst().id();
+    return all.stream().filter(network -> network.getId().equals(id)).findFirst();
   }
 
-  private static boolean isLocalNetworkNamed(JsonNode local, String name) {
-    return local.path("Name").asText().equals(name) && EngineNetworkLookup.swarmId(local).isEmpty();
+  private static Candidate candidate(Network network) {
+    return new Candidate(network.getId(), network.getSpec().getAnnotations().getName());
+  }
+
+  /** Lists the container engine's networks, except those that implement a swarm network. */
+  private Stream<Candidate> localNetworks() {
+    return engine.stream()
+        .flatMap(inner -> inner.get("/networks").valueStream())
+        .filter(local -> EngineNetworkLookup.swarmId(local).isEmpty())
+        .map(local -> new Candidate(local.path("Id").asText(), local.path("Name").asText()));
   }
 
   private static boolean isNamed(Network network, String name) {
     return network.getSpec().getAnnotations().getName().equals(name);
   }
 
-  private static Optional<Network> byPrefix(List<Network> all, String prefix) {
-    List<Network> found =
-        all.stream().filter(network -> network.getId().startsWith(prefix)).toList();
-    return found.size() == 1 ? Optional.of(found.getFirst()) : Optional.empty();
-  }
-
   void create(ApiExchange apiExchange) throws IOException {
     JsonValueWithPath body = apiExchange.body();
-    boolean ours = isSwarmScoped(body.members());
-    if (ours && text(body.members(), "Scope").equals("local")) {
-      throw new ApiErrorException(
-          403, "an overlay network cannot have local scope: omit the scope or set it to swarm");
+    NetworkRequestFields fields = fields(body.members());
+    boolean ours = fields.isSwarmScoped();
+    Optional<Rejection> wrong = fields.check();
+    if (wrong.isPresent()) {
+      int status = wrong.get().kind() == Rejection.Kind.INVALID ? 400 : 403;
+      throw new ApiErrorException(status, wrong.get().message());
     }
     if (apiExchange.apiMinor() >= UNIQUE_NAMES_SINCE || flag(body.members(), "CheckDuplicate")) {
       requireUnused(text(body.members(), "Name"), ours);
     }
+    if (fields.configOnly() && engine.isPresent()) {
+      // Such a network has no driver, but an engine outside swarm mode rejects the name "overlay".
+      ObjectNode request = (ObjectNode) apiExchange.cachedBody();
+      apiExchange.proxyToEngine(apiExchange.target(), request.without("Driver"));
+      return;
+    }
     if (!ours) {
-      createLocal(apiExchange, text(body.members(), "Driver"));
+      createLocal(apiExchange, fields.driver());
       return;
     }
     NetworkSpec spec = NetworkJsonMappings.CREATE.readAs(NetworkSpec.class, body);
@@ -234,12 +244,15 @@ final class NetworkRoutes {
             .createNetwork(CreateNetworkRequest.newBuilder().setSpec(spec).build())
             .getNetwork()
             .getId();
+    List<String> warnings = fields.warnings(spec);
+    // The docker CLI does not print them.
+    warnings.forEach(text -> LOG.warn("network {}: {}", name, text));
     apiExchange.reply(
         201,
         JsonNodeFactory.instance
             .objectNode()
             .put("Id", id)
-            .put("Warning", NetworkCreateWarningBuilder.report(body.members(), spec)));
+            .put("Warning", String.join("\n", warnings)));
   }
 
   /**
@@ -284,12 +297,7 @@ final class NetworkRoutes {
         throw e;
       }
     }
-    if (!used && ours && engine.isPresent()) {
-      for (JsonNode each : engine.get().get("/networks")) {
-        used |= isLocalNetworkNamed(each, name);
-      }
-    }
-    if (used) {
+    if (used || (ours && localNetworks().anyMatch(each -> each.name().equals(name)))) {
       throw ApiErrorException.conflict("network with name " + name + " already exists");
     }
   }
@@ -306,10 +314,13 @@ final class NetworkRoutes {
     }
   }
 
-  private static boolean isSwarmScoped(JsonValueWithPath.Members in) {
-    return text(in, "Driver").equals("overlay")
-        || text(in, "Scope").equals("swarm")
-        || flag(in, "Ingress");
+  private static NetworkRequestFields fields(JsonValueWithPath.Members in) {
+    return new NetworkRequestFields(
+        text(in, "Driver"),
+        text(in, "Scope"),
+        flag(in, "Ingress"),
+        flag(in, "ConfigOnly"),
+        in.get("EnableIPv4").isEmpty() || flag(in, "EnableIPv4"));
   }
 
   private static boolean flag(JsonValueWithPath.Members in, String name) {

@@ -274,17 +274,30 @@ final class ServiceRoutes {
   }
 
   private Network network(String name) {
+    Network found;
     try {
-      return swarm.network(name);
+      found = swarm.network(name);
     } catch (ApiErrorException e) {
-      if (e.status() == 404
-          && engine.flatMap(inner -> new EngineNetworkLookup(inner).find(name)).isPresent()) {
-        throw new ApiErrorException(
-            403,
-            "network %s is local to this node: a service requires a swarm-scoped network, such as an overlay network"
-                .formatted(name));
+      if (e.status() == 404) {
+        requireNotLocal(name);
       }
       throw e;
+    }
+    // A local network's name wins over a swarm network's ID prefix.
+    if (found.getId().startsWith(name)
+        && !EngineNetworkLookup.isId(name, found.getId())
+        && !found.getSpec().getAnnotations().getName().equals(name)) {
+      requireNotLocal(name);
+    }
+    return found;
+  }
+
+  private void requireNotLocal(String name) {
+    if (engine.flatMap(inner -> new EngineNetworkLookup(inner).find(name)).isPresent()) {
+      throw new ApiErrorException(
+          403,
+          "network %s is local to this node: a service requires a swarm-scoped network, such as an overlay network"
+              .formatted(name));
     }
   }
 }
