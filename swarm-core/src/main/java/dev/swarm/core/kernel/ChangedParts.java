@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * A node's overlay networks before and after a change, without the endpoints and services that the
@@ -53,7 +54,7 @@ public record ChangedParts(NetworkView before, NetworkView after) {
           }
           NetworkState old = before.networks().get(id);
           NetworkState state = after.networks().get(id);
-          if (old != null && state != null) {
+          if (old != null && state != null && !changesStockNode(change, old, state)) {
             ChangeImpactFilter changeImpactFilter =
                 new ChangeImpactFilter(
                     List.of(old, state), change, had.replugged(id, has), had.portsRetaken(has));
@@ -64,6 +65,15 @@ public record ChangedParts(NetworkView before, NetworkView after) {
         });
     return new ChangedParts(
         new NetworkView(before.index(), earlier), new NetworkView(after.index(), later));
+  }
+
+  /** Whether a Docker Engine node came or went, which can change the whole network's MTU. */
+  private static boolean changesStockNode(
+      NetworkChange change, NetworkState old, NetworkState state) {
+    return change.nodes().keySet().stream()
+        .flatMap(
+            id -> Stream.concat(old.nodes().find(id).stream(), state.nodes().find(id).stream()))
+        .anyMatch(NetworkNode::stock);
   }
 
   /**

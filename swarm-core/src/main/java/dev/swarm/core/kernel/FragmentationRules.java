@@ -4,40 +4,40 @@ import dev.swarm.core.network.MacAddress;
 import java.util.List;
 
 /**
- * Builds nftables rules that fragment the packets of containers whose MTU is too large for their
- * overlay network.
+ * Builds nftables rules that let containers with different MTUs share an overlay network.
  *
- * <p>Earlier releases used a network's MTU option as the containers' MTU, without subtracting the
- * VXLAN headers. Such containers survive an upgrade, on this node or on others. A bridge silently
- * drops their full-size packets, so the rules readdress them to the bridge's own MAC address. The
- * kernel then routes and fragments them.
+ * <p>A container keeps the MTU that it started with, although the host's MTU or the release may
+ * change, and Docker Engine ignores the host's MTU. A bridge silently drops packets that are too
+ * large for their receiver. The rules therefore readdress them to the bridge's own MAC address, so
+ * that the kernel routes and fragments them.
  */
 final class FragmentationRules {
   private static final NftTable.Hook HOOK = new NftTable.Hook("filter", "prerouting", -310);
+  private static final int TCP_AND_IP_BYTES = 40;
 
   private FragmentationRules() {}
 
   /**
-   * Returns an nftables bridge table that makes the kernel route and fragment packets larger than
-   * {@code mtu}, up to {@code oldMtu}.
+   * Returns an nftables bridge table that keeps packets within {@code mtu}.
    *
-   * @param oldMtu the MTU of containers that an earlier release started
    * @param router the MAC address of the bridge
    */
-  static NftTable table(int mtu, int oldMtu, MacAddress router) {
-    // Longer packets are GSO packets, which the kernel segments later.
-    String oversized = "ip length " + (mtu + 1) + "-" + oldMtu;
+  static NftTable table(int mtu, MacAddress router) {
+    String route = " meta pkttype other ether daddr set " + router + " meta pkttype set host";
     NftTableBuilder table = new NftTableBuilder();
     table.chain(
         "oversized",
         HOOK,
         List.of(
+            // The kernel only ever lowers this value.
+            "tcp flags & syn == syn tcp option maxseg size set " + (mtu - TCP_AND_IP_BYTES),
+            // Both ends agreed on a segment size. Longer packets are segmented later (GSO).
+            "ip protocol tcp accept",
             // Clears the "don't fragment" flag.
-            oversized + " ip frag-off 0x4000 ip frag-off set 0",
-            oversized
-                + " meta pkttype other ether daddr set "
-                + router
-                + " meta pkttype set host"));
+            "ip length > " + mtu + " ip frag-off 0x4000 ip frag-off set 0",
+            "ip length > " + mtu + route,
+            // A datagram's small last fragment must follow the others, or reassembly fails.
+            "ip frag-off & 0x3fff != 0" + route));
     return table.build();
   }
 }

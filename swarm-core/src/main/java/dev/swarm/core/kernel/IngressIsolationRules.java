@@ -42,6 +42,8 @@ final class IngressIsolationRules {
             "ct state established,related accept",
             "ct status dnat accept",
             "oifname \"up0\" accept",
+            // A large ping between tasks is routed, not bridged.
+            "iifname \"br0\" ip protocol icmp accept",
             // The entry node has already translated the destination.
             FROM_TUNNEL + " ip daddr . meta l4proto . th dport @targets accept",
             "counter drop"));

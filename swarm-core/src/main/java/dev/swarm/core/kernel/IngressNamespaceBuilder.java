@@ -223,6 +223,7 @@ final class IngressNamespaceBuilder {
         .own()
         .ifPresent(
             own -> rules.add("oifname \"br0\" ip daddr @stock ct status dnat snat to " + own));
+    members.own().ifPresent(own -> rules.addAll(localClients(own)));
     for (Ipv4Prefix subnet : members.state().shape().subnets()) {
       members
           .own()
@@ -240,6 +241,24 @@ final class IngressNamespaceBuilder {
               + " ct direction original snat to "
               + IngressVethConfig.INNER_ADDRESS);
     }
+    return rules;
+  }
+
+  /**
+   * Returns source NAT rules for clients in a subnet of a local task's node-local networks, such as
+   * the LAN of a macvlan network. The task would reply to them through that network.
+   */
+  private List<String> localClients(Ipv4 own) {
+    List<String> rules = new ArrayList<>();
+    facts
+        .localSubnets()
+        .forEach(
+            (task, subnets) ->
+                subnets.forEach(
+                    subnet ->
+                        rules.add(
+                            "oifname \"br0\" ip daddr %s ip saddr %s snat to %s"
+                                .formatted(task, subnet.subnet(), own))));
     return rules;
   }
 

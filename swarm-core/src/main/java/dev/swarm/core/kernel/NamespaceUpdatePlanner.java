@@ -69,6 +69,21 @@ record NamespaceUpdatePlanner(
         || now.up() != as.up()
         || !now.master().equals(as.master())) {
       into.accept(new SetLink(name, link, now, as));
+      if (as.kind() instanceof Link.Vxlan) {
+        restoreBridgeMtu(as);
+      }
+    }
+  }
+
+  /**
+   * Sets the bridge's MTU again after a change to the VXLAN device, which is the last port by name.
+   * A bridge takes on its ports' MTU until its own has been changed once.
+   */
+  private void restoreBridgeMtu(Link port) {
+    Link as = want.links().get(port.master());
+    if (as != null) {
+      Link raised = new Link(as.kind(), port.mtu(), as.mac(), as.master(), as.port(), as.up());
+      into.accept(new SetLink(name, port.master(), raised, as));
     }
   }
 

@@ -3,7 +3,10 @@ package dev.swarm.core.kernel;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.network.IpAddress;
 import dev.swarm.core.network.Ipv4;
+import dev.swarm.core.network.Ipv4Prefix;
+import dev.swarm.core.network.NetworkNode;
 import dev.swarm.core.network.NetworkShape;
+import dev.swarm.core.network.NetworkState;
 import dev.swarm.core.network.PublishedPort;
 import java.util.Collections;
 import java.util.HashSet;
@@ -26,6 +29,8 @@ import java.util.TreeMap;
  * @param heldPorts the published ports that this node could not bind
  * @param tellsStock whether this node gossips; if not, Docker Engine tasks could not reply, so they
  *     get no traffic
+ * @param lowestMtu the lowest MTU that the underlay has now, or had when a container was attached
+ * @param localSubnets the subnets of containers' node-local networks, by their ingress address
  */
 public record NodeFacts(
     NodeId node,
@@ -37,7 +42,12 @@ public record NodeFacts(
     SortedMap<String, SortedMap<Ipv4, String>> ports,
     Set<LocalPort> localPorts,
     Set<PublishedPort> heldPorts,
-    boolean tellsStock) {
+    boolean tellsStock,
+    int lowestMtu,
+    SortedMap<Ipv4, List<Ipv4Prefix>> localSubnets) {
+  /** The underlay MTU that Docker Engine assumes, whatever its host has. */
+  private static final int DOCKER_MTU = 1500;
+
   private static final int VXLAN_IPV4_OVERHEAD = 50;
   private static final int VXLAN_IPV6_OVERHEAD = 70;
   private static final int IPV4_MTU_MIN = 68;
@@ -49,6 +59,34 @@ public record NodeFacts(
     ports = Collections.unmodifiableSortedMap(ports);
     localPorts = Set.copyOf(localPorts);
     heldPorts = Set.copyOf(heldPorts);
+    localSubnets = Collections.unmodifiableSortedMap(localSubnets);
+  }
+
+  /** Describes a node whose MTU never changed, and whose containers are only on overlays. */
+  public NodeFacts(
+      NodeId node,
+      IpAddress dataPath,
+      IpAddress localAddress,
+      int vxlanPort,
+      int mtu,
+      Set<String> settings,
+      SortedMap<String, SortedMap<Ipv4, String>> ports,
+      Set<LocalPort> localPorts,
+      Set<PublishedPort> heldPorts,
+      boolean tellsStock) {
+    this(
+        node,
+        dataPath,
+        localAddress,
+        vxlanPort,
+        mtu,
+        settings,
+        ports,
+        localPorts,
+        heldPorts,
+        tellsStock,
+        mtu,
+        new TreeMap<>());
   }
 
   /** Describes a node that is not behind NAT. */
@@ -107,12 +145,25 @@ public record NodeFacts(
   }
 
   /**
-   * Returns the MTU for containers on an overlay network: the network's MTU option, or else the
+   * Returns the MTU for new containers on an overlay network: the network's MTU option, or else the
    * host's MTU, minus the VXLAN and IPsec headers, as in Docker.
    */
   public int mtuOf(NetworkShape shape) {
+    return mtuOf(shape, mtu);
+  }
+
+  /**
+   * Returns the size of the largest packet that fits the tunnel, every local container on the
+   * network, and its Docker Engine nodes.
+   */
+  int commonMtuOf(NetworkState state) {
+    boolean mixed = state.nodes().stream().anyMatch(NetworkNode::stock);
+    return mtuOf(state.shape(), mixed ? Math.min(lowestMtu, DOCKER_MTU) : lowestMtu);
+  }
+
+  private int mtuOf(NetworkShape shape, int underlay) {
     int overhead = dataPath instanceof Ipv4 ? VXLAN_IPV4_OVERHEAD : VXLAN_IPV6_OVERHEAD;
-    int plain = shape.mtu().orElse(mtu) - overhead;
+    int plain = Math.min(shape.mtu().orElse(underlay), Link.MTU_MAX) - overhead;
     return Math.max(IPV4_MTU_MIN, shape.encrypted() ? Ipsec.mtu(plain) : plain);
   }
 
@@ -140,6 +191,7 @@ public record NodeFacts(
         && localAddress.equals(later.localAddress)
         && vxlanPort == later.vxlanPort
         && mtu == later.mtu
+        && lowestMtu == later.lowestMtu
         && settings.equals(later.settings)
         && tellsStock == later.tellsStock;
   }
@@ -183,6 +235,8 @@ public record NodeFacts(
         new TreeMap<>(plugged),
         localPorts,
         heldPorts,
-        tellsStock);
+        tellsStock,
+        lowestMtu,
+        localSubnets);
   }
 }

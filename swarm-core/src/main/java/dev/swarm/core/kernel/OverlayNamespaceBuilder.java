@@ -16,14 +16,18 @@ import java.util.OptionalInt;
  * and connects the containers' veth pairs and a VXLAN device. All forwarding entries are static.
  */
 final class OverlayNamespaceBuilder {
+  /** A bridge port passes any packet, because its sender may have any MTU. */
+  private static final int PORT_MTU = Link.MTU_MAX;
 
   private final SortedNetworkMembers members;
   private final NodeFacts facts;
+  private final int commonMtu;
   private final Namespace.Builder into = new Namespace.Builder();
 
   private OverlayNamespaceBuilder(NetworkState state, NodeFacts facts) {
     this.members = SortedNetworkMembers.of(state, facts.node());
     this.facts = facts;
+    this.commonMtu = facts.commonMtuOf(state);
   }
 
   static Namespace of(NetworkState state, NodeFacts facts) {
@@ -35,7 +39,7 @@ final class OverlayNamespaceBuilder {
     made.addresses(shape);
     made.others();
     made.ports(shape);
-    made.oversizedPackets(shape);
+    made.oversizedPackets();
     if (shape.ingress()) {
       IngressNamespaceBuilder.add(made.members, facts, made.into);
     } else {
@@ -44,34 +48,21 @@ final class OverlayNamespaceBuilder {
     return made.into.build();
   }
 
-  private int mtu(NetworkShape shape) {
-    return facts.mtuOf(shape);
-  }
-
-  /**
-   * Returns the MTU for the bridge's end of a container's veth pair: the network's MTU option, if
-   * set. Containers that earlier releases started send packets of that size.
-   */
-  private int portMtu(NetworkShape shape) {
-    return shape.mtu().orElse(mtu(shape));
-  }
-
-  private void oversizedPackets(NetworkShape shape) {
-    if (portMtu(shape) > mtu(shape) && members.own().isPresent()) {
-      into.tables.put(
-          KernelNames.BRIDGE_TABLE,
-          FragmentationRules.table(mtu(shape), portMtu(shape), MacAddress.of(members.own().get())));
-    }
+  private void oversizedPackets() {
+    members
+        .own()
+        .map(own -> FragmentationRules.table(commonMtu, MacAddress.of(own)))
+        .ifPresent(table -> into.tables.put(KernelNames.BRIDGE_TABLE, table));
   }
 
   private void links(NetworkShape shape) {
-    Link bridge = Link.of(new Link.Bridge(), mtu(shape));
+    Link bridge = Link.of(new Link.Bridge(), commonMtu);
     into.links.put(
         KernelNames.BRIDGE,
         members.own().map(own -> bridge.withMac(MacAddress.of(own))).orElse(bridge));
     into.links.put(
         KernelNames.TUNNEL,
-        Link.of(new Link.Vxlan(shape.vxlan(), facts.localAddress(), facts.vxlanPort()), mtu(shape))
+        Link.of(new Link.Vxlan(shape.vxlan(), facts.localAddress(), facts.vxlanPort()), PORT_MTU)
             .withMaster(KernelNames.BRIDGE)
             .withPort(Link.Port.TUNNEL));
   }
@@ -131,8 +122,8 @@ final class OverlayNamespaceBuilder {
                   name,
                   Link.of(
                           new Link.Veth(
-                              KernelNames.PEER_PREFIX + suffix, OptionalInt.of(mtu(shape))),
-                          portMtu(shape))
+                              KernelNames.PEER_PREFIX + suffix, OptionalInt.of(facts.mtuOf(shape))),
+                          PORT_MTU)
                       .withMaster(KernelNames.BRIDGE)
                       .withPort(Link.Port.CONTAINER));
               into.neighbours.remove(new Neighbour(KernelNames.TUNNEL, address));

@@ -66,28 +66,28 @@ class OverlayNamespaceBuilderTest {
     List<String> commands = commands("198.51.100.1", "172.31.0.1", OptionalInt.empty());
 
     assertEquals(
-        1, count(commands, "vxlan0 mtu 1450 netns ns type vxlan id 4097 local 172.31.0.1 "));
+        1, count(commands, "vxlan0 mtu 65535 netns ns type vxlan id 4097 local 172.31.0.1 "));
     assertEquals(1, count(commands, "dst 198.51.100.9"));
     assertEquals(0, count(commands, "dst fd00::9"));
-    assertEquals(0, count(commands, "oversized"));
   }
 
   @Test
   void ipv6DataPathLowersMtuByTwentyBytesAndSkipsIpv4Peers() {
     List<String> commands = commands("fd00::1", "fd00::1", OptionalInt.empty());
 
-    assertEquals(1, count(commands, "vxlan0 mtu 1430 netns ns type vxlan id 4097 local fd00::1 "));
+    assertEquals(1, count(commands, "type vxlan id 4097 local fd00::1 "));
+    assertEquals(1, count(commands, "swc1 mtu 1430"));
     assertEquals(1, count(commands, "dst fd00::9"));
     assertEquals(0, count(commands, "dst 198.51.100.9"));
   }
 
   @Test
-  void mtuOptionOf1400GivesContainers1350AndBridgePorts1400() {
+  void mtuOptionOf1400GivesContainers1350AndFragmentsLargerPackets() {
     List<String> commands = commands("192.0.2.1", "192.0.2.1", OptionalInt.of(1400));
 
-    assertEquals(1, count(commands, "link add vxlan0 mtu 1350"));
+    assertEquals(1, count(commands, "link set dev br0 mtu 1350"));
     assertTrue(
-        commands.contains("link add swp1 mtu 1400 netns ns type veth peer name swc1 mtu 1350"));
-    assertEquals(2, count(commands, "ip length 1351-1400"));
+        commands.contains("link add swp1 mtu 65535 netns ns type veth peer name swc1 mtu 1350"));
+    assertEquals(2, count(commands, "ip length > 1350"));
   }
 }

@@ -9,15 +9,14 @@ import dev.swarm.core.network.Ipv4;
 public interface Cables {
   /**
    * Creates a veth pair from the network's bridge to the host's namespace, where the free end is
-   * named {@link dev.swarm.core.kernel.KernelNames#PEER_PREFIX} plus {@code suffix}. Blocks until
-   * it exists, usually for a few seconds at most. Idempotent.
+   * named {@link dev.swarm.core.kernel.KernelNames#PEER_PREFIX} plus the suffix. Blocks until it
+   * exists, usually for a few seconds at most. Idempotent.
    *
-   * @param network the network's ID in the swarm
-   * @param address the container's address on the network
-   * @param suffix up to nine letters and digits, unique on this node
+   * @param outlet has a suffix of up to nine letters and digits, unique on this node
+   * @return the host's MTU, from which the container's MTU was derived
    * @throws KernelException if this node is not attached to the network, or the kernel change fails
    */
-  void plug(String network, Ipv4 address, String suffix) throws KernelException;
+  int plug(Outlet outlet) throws KernelException;
 
   /** Deletes the veth pair, if it exists. Does not block. */
   void unplug(String network, Ipv4 address, String suffix);

@@ -1,6 +1,7 @@
 package dev.swarm.worker.network;
 
 import dev.swarm.core.network.Ipv4;
+import dev.swarm.core.network.Ipv4Prefix;
 import dev.swarm.core.network.PublishedPort;
 import java.util.List;
 
@@ -11,9 +12,22 @@ import java.util.List;
  * @param address the container's address on the network
  * @param suffix the unique suffix of its veth pair's names
  * @param ports the host ports that the daemon publishes for it; empty if the engine publishes them
+ * @param localSubnets the subnets of the container's node-local networks; set only on ingress
+ * @param underlayMtu the host's MTU when the veth pair was created; 0 if unknown
  */
-public record Outlet(String network, Ipv4 address, String suffix, List<PublishedPort> ports) {
+public record Outlet(
+    String network,
+    Ipv4 address,
+    String suffix,
+    List<PublishedPort> ports,
+    List<Ipv4Prefix> localSubnets,
+    int underlayMtu) {
   public Outlet {
     ports = List.copyOf(ports);
+    localSubnets = List.copyOf(localSubnets);
+  }
+
+  Outlet withUnderlayMtu(int mtu) {
+    return new Outlet(network, address, suffix, ports, localSubnets, mtu);
   }
 }

@@ -49,7 +49,7 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
   private final OverlayEncryption encryption;
   private final NetworkStateFile file;
   private final Set<String> settings;
-  private final SortedMap<String, SortedMap<Ipv4, String>> cables = new TreeMap<>();
+  private final AttachedContainers cables = new AttachedContainers();
   private final Watcher watcher;
   private final PortReserver holder = new PortReserver();
   private final SortedMap<Ipv4, List<PublishedPort>> locals = new TreeMap<>();
@@ -106,11 +106,10 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
    * @param connect connects the network plugin and returns its existing attachments
    */
   public synchronized void serve(Supplier<List<Outlet>> connect) {
+    int mtu = findUnderlay(dataPath()).mtu();
     // Concurrent plugin calls wait for this method's lock.
     for (Outlet outlet : connect.get()) {
-      cables
-          .computeIfAbsent(outlet.network(), _ -> new TreeMap<>())
-          .put(outlet.address(), outlet.suffix());
+      var _ = cables.add(outlet, mtu);
       if (!outlet.ports().isEmpty()) {
         locals.put(outlet.address(), outlet.ports());
       }
@@ -290,8 +289,6 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
   public synchronized NodeFacts facts() {
     IpAddress dataPath = dataPath();
     Underlay underlay = findUnderlay(dataPath);
-    SortedMap<String, SortedMap<Ipv4, String>> ports = new TreeMap<>();
-    cables.forEach((network, plugged) -> ports.put(network, new TreeMap<>(plugged)));
     Set<LocalPort> local = new HashSet<>();
     locals.forEach(
         (address, published) -> published.forEach(port -> local.add(new LocalPort(port, address))));
@@ -302,10 +299,12 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
         now.vxlanPort(),
         underlay.mtu(),
         settings,
-        ports,
+        cables.ports(),
         local,
         taken,
-        toldStock);
+        toldStock,
+        cables.lowestMtu(underlay.mtu()),
+        cables.localSubnets());
   }
 
   private Underlay findUnderlay(IpAddress dataPath) {
@@ -336,14 +335,17 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
   }
 
   @Override
-  public void plug(String network, Ipv4 address, String suffix) throws KernelException {
+  public int plug(Outlet outlet) throws KernelException {
+    String network = outlet.network();
+    String suffix = outlet.suffix();
+    int mtu;
     CompletableFuture<Void> there;
     synchronized (this) {
       if (!now.view().networks().containsKey(network)) {
         throw new KernelException(
             "this node is not attached to network " + network + ", according to the managers");
       }
-      cables.computeIfAbsent(network, _ -> new TreeMap<>()).put(address, suffix);
+      mtu = cables.add(outlet, findUnderlay(dataPath()).mtu());
       there = follow().toCompletableFuture();
     }
     try {
@@ -351,9 +353,10 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
           there,
           "the veth interface " + KernelNames.PEER_PREFIX + suffix + " was not created in time");
     } catch (KernelException e) {
-      unplug(network, address, suffix);
+      unplug(network, outlet.address(), suffix);
       throw e;
     }
+    return mtu;
   }
 
   private void await(CompletableFuture<Void> there, String otherwise) throws KernelException {
@@ -369,11 +372,7 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
 
   @Override
   public synchronized void unplug(String network, Ipv4 address, String suffix) {
-    SortedMap<Ipv4, String> plugged = cables.getOrDefault(network, new TreeMap<>());
-    if (plugged.remove(address, suffix)) {
-      if (plugged.isEmpty()) {
-        cables.remove(network);
-      }
+    if (cables.remove(network, address, suffix)) {
       var _ = follow();
     }
   }

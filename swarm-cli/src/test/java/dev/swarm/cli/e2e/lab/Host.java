@@ -176,6 +176,12 @@ public final class Host {
     testEnvironment.onSwitch("ip", "link", "delete", port());
   }
 
+  /** Sets the MTU of this host's interface and of its switch port. */
+  public void mtu(int bytes) {
+    testEnvironment.onSwitch("ip", "link", "set", port(), "mtu", Integer.toString(bytes)).ok();
+    run("ip", "link", "set", "eth0", "mtu", Integer.toString(bytes)).ok();
+  }
+
   public void partition() {
     testEnvironment.unplug(port());
   }

@@ -5,6 +5,7 @@ import dev.swarm.core.network.PublishedPort;
 import dev.swarm.worker.network.Cables;
 import dev.swarm.worker.network.HostPorts;
 import dev.swarm.worker.network.KernelException;
+import dev.swarm.worker.network.Outlet;
 import dev.swarm.worker.runtime.EnginePlugin;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -29,8 +30,9 @@ final class BridgePluginProgram implements Cables, HostPorts {
   }
 
   @Override
-  public synchronized void plug(String network, Ipv4 address, String suffix)
-      throws KernelException {
+  public synchronized int plug(Outlet outlet) throws KernelException {
+    String network = outlet.network();
+    String suffix = outlet.suffix();
     if (!runs("ip -n %s link show br0".formatted(network))) {
       run("ip netns add " + network);
       run("ip -n %s link add br0 type bridge".formatted(network));
@@ -42,6 +44,7 @@ final class BridgePluginProgram implements Cables, HostPorts {
               .formatted(suffix, suffix, network));
       run("ip -n %s link set swp%s master br0 up".formatted(network, suffix));
     }
+    return 1500;
   }
 
   @Override

@@ -62,6 +62,13 @@ record EchoClient(Function<List<String>, CommandResult> place) {
     return bash(LINE, "udp", address, Integer.toString(port));
   }
 
+  /** Sends one datagram of the given size and reads the reply. */
+  CommandResult udp(String address, int port, int bytes) {
+    String script =
+        "exec 3<>/dev/udp/$0/$1 && dd if=/dev/zero bs=$2 count=1 >&3 && timeout 1 head -n 1 <&3";
+    return bash(script, address, Integer.toString(port), Integer.toString(bytes));
+  }
+
   /** Connects several times in a row, and returns the distinct replies. */
   Set<String> replies(String protocol, String address, int port, int times) {
     String script = "for i in $(seq $3); do (" + LINE + ") || exit; done";

@@ -4,7 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.cli.e2e.lab.CommandResult;
+import dev.swarm.cli.e2e.lab.Concurrently;
 import dev.swarm.cli.e2e.lab.EngineKind;
+import dev.swarm.cli.e2e.lab.ExternalCommands;
 import dev.swarm.cli.e2e.lab.Host;
 import dev.swarm.cli.e2e.lab.NeedsHosts;
 import dev.swarm.cli.e2e.lab.Poller;
@@ -16,15 +18,17 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Overlay networks on hosts with IPv6 addresses, behind NAT, or with a broken nftables. */
+/** Overlay networks on hosts with IPv6 addresses, NAT, another MTU or a broken nftables. */
 @NeedsHosts
 final class HostNetworkingIT {
   private static final int PORT = 8080;
+  private static final int ECHO_PORT = 81;
   private static final int ICMP_HEADERS = 28;
   private static final String NFT = "/usr/sbin/nft";
   private static final String REQUEST =
@@ -85,6 +89,76 @@ final class HostNetworkingIT {
     aNodeWhoseNftCrashesGetsNoOverlayTasks();
     // Last, because the engine cannot start containers without its own iptables chains.
     portsReturnAfterAFlush();
+  }
+
+  @Test
+  void largePacketsPassBetweenContainersWithDifferentMtus() {
+    List<Host> all = List.of(manager, worker, third);
+    all.forEach(host -> host.mtu(9001));
+    formSwarm(host -> host.address() + ":2377");
+    cli("network", "create", "-d", "overlay", "back");
+    createWeb();
+    assertFullSizePacketsPass(8951);
+
+    testEnvironment.journal().step("a Docker Engine node joins on jumbo frames");
+    swarm.joinDockerEngine(third);
+    swarm.awaitReplicas("web", 3);
+    Concurrently.forEach(all, HostNetworkingIT::startEchoServer);
+    assertLargePacketsPass(manager, third);
+    assertLargePacketsPass(manager, worker);
+
+    testEnvironment.journal().step("the MTU falls while tasks run");
+    all.forEach(host -> host.mtu(1400));
+    replaceTask(manager, 1350);
+    assertLargePacketsPass(manager, third);
+    assertLargePacketsPass(manager, worker);
+    assertLargePacketsPass(worker, third);
+
+    testEnvironment.journal().step("the MTU rises again, and a daemon restarts");
+    all.forEach(host -> host.mtu(9001));
+    manager.daemon().stop();
+    manager.daemon().start();
+    replaceTask(worker, 8951);
+    assertLargePacketsPass(manager, worker);
+  }
+
+  private void replaceTask(Host node, int mtu) {
+    node.docker("kill", container(node)).ok();
+    Poller.await("the task is replaced", SwarmDriver.LIMIT, () -> !container(node).isEmpty());
+    String link = inTask(node, "ip", "link", "show", device(node)).ok();
+    assertTrue(link.contains(" mtu " + mtu + " "), link);
+    startEchoServer(node);
+  }
+
+  private static void startEchoServer(Host node) {
+    List<String> command = new ArrayList<>(List.of("nsenter", "-t", pid(node), "--net", "--"));
+    command.addAll(ExternalCommands.java(AddressEchoServer.class));
+    command.addAll(List.of(node.name(), Integer.toString(ECHO_PORT)));
+    node.start(command, Map.of(), node.log("echo"));
+    EchoClient local = EchoClient.from(node, Long.parseLong(pid(node)));
+    Poller.await(
+        "the server listens",
+        SwarmDriver.LIMIT,
+        () -> local.udp("127.0.0.1", ECHO_PORT).succeeded());
+  }
+
+  private static void assertLargePacketsPass(Host one, Host other) {
+    Concurrently.run(() -> sendLargePackets(one, other), () -> sendLargePackets(other, one));
+  }
+
+  private static void sendLargePackets(Host from, Host to) {
+    awaitPing(from, to, 20_000);
+    EchoClient client = EchoClient.from(from, Long.parseLong(pid(from)));
+    String target = address(to);
+    for (int bytes : List.of(1400, 3000)) {
+      // A sender can lose one datagram while it learns the path's MTU.
+      Poller.await(
+          "a datagram of %d bytes gets from %s to %s".formatted(bytes, from, to),
+          SwarmDriver.LIMIT,
+          () -> client.udp(target, ECHO_PORT, bytes).succeeded());
+      assertEquals(bytes, client.bulk(target, ECHO_PORT, bytes));
+    }
+    assertEquals(1 << 20, client.bulk(target, ECHO_PORT, 1 << 20));
   }
 
   /** The third host becomes the default gateway and maps one public address to each node. */
@@ -214,9 +288,12 @@ final class HostNetworkingIT {
     return node.docker("ps", "-q", "--filter", "name=web").line();
   }
 
+  private static String pid(Host node) {
+    return node.docker("inspect", "-f", "{{.State.Pid}}", container(node)).line();
+  }
+
   private static CommandResult inTask(Host node, String... command) {
-    String pid = node.docker("inspect", "-f", "{{.State.Pid}}", container(node)).line();
-    List<String> words = new ArrayList<>(List.of("nsenter", "-t", pid, "--net", "--"));
+    List<String> words = new ArrayList<>(List.of("nsenter", "-t", pid(node), "--net", "--"));
     words.addAll(List.of(command));
     return node.run(words.toArray(String[]::new));
   }

@@ -39,11 +39,13 @@ final class NetworkOptionsIT {
     newer.engine().of(EngineKind.NEWER);
     SwarmDriver swarm = SwarmSetup.start(manager, newer);
     for (Host node : nodes) {
-      node.run(words("ip link add lan0 up type veth peer name lan1")).ok();
-      node.docker(words("network create --config-only --subnet 192.0.2.0/24 -o parent=lan0 base"))
-          .ok();
+      // The macvlan network shares the LAN of the nodes and the client.
+      String range = node == manager ? "10.89.0.64/28" : "10.89.0.80/28";
+      String config =
+          "--subnet 10.89.0.0/24 --gateway 10.89.0.254 -o parent=eth0 --ip-range " + range;
+      node.daemon().docker(words("network create --config-only " + config + " base")).ok();
     }
-    docker("network create -d macvlan --scope swarm --config-from base campus").ok();
+    docker("network create -d macvlan --scope swarm --attachable --config-from base campus").ok();
     docker("network create -d bridge --scope swarm back").ok();
     docker("network create -d overlay --attachable mesh").ok();
     docker("network create -d overlay front").ok();
@@ -99,14 +101,39 @@ final class NetworkOptionsIT {
   void theDefaultRouteStaysOnIngressNextToAMacvlanOrABridge() {
     for (Host node : nodes) {
       String routes = inTask(node, "web", "busybox ip route");
-      assertTrue(routes.contains("192.0.2.0/24"), routes);
+      assertTrue(routes.contains("10.89.0.0/24"), routes);
       for (String service : List.of("web", "db")) {
         String gateway = inTask(node, service, "busybox ip route | busybox grep default");
         assertTrue(gateway.startsWith("default via 10."), gateway);
       }
-      awaitAnswer(client, node.address(), 8080);
       awaitAnswer(client, node.address(), 8081);
     }
+  }
+
+  @Test
+  void tasksOnTheClientsLanAnswerOnTheirPublishedPort() {
+    for (Host node : nodes) {
+      awaitAnswer(client, node.address(), 8080);
+      // Each connection picks one of the two tasks at random.
+      for (int i = 0; i < 8; i++) {
+        assertTrue(answers(i % 2 == 0 ? client : node, node.address(), 8080), node::toString);
+      }
+    }
+  }
+
+  @Test
+  void aContainerRunsOnAttachableBridgeAndMacvlanNetworks() {
+    docker("network create -d bridge --scope swarm --attachable --subnet 192.0.2.0/24 spare").ok();
+    Concurrently.forEach(
+        nodes,
+        node -> {
+          String run = "run --rm --network %s busybox busybox ip -o -4 addr";
+          String bridged = node.daemon().docker(words(run.formatted("spare --ip 192.0.2.9"))).ok();
+          assertTrue(bridged.contains(" 192.0.2.9/24 "), bridged);
+          String onLan = node.daemon().docker(words(run.formatted("campus"))).ok();
+          assertTrue(onLan.contains(" 10.89.0."), onLan);
+        });
+    Poller.await("the network is unused", LIMIT, () -> docker("network rm spare").succeeded());
   }
 
   @Test

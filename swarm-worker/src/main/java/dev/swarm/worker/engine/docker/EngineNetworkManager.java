@@ -5,8 +5,10 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.network.InterfaceName;
+import dev.swarm.core.network.Ipv4Prefix;
 import dev.swarm.worker.engine.EngineException;
 import dev.swarm.worker.network.Places;
+import dev.swarm.worker.network.plugin.EngineEndpoint;
 import dev.swarm.worker.network.plugin.EngineNetwork;
 import dev.swarm.worker.network.plugin.NetworkPlugin;
 import docker.swarmkit.v1.Driver;
@@ -79,10 +81,38 @@ final class EngineNetworkManager {
     Lock lock = use.readLock();
     lock.lock();
     try {
-      return join.apply(resolve(task, network -> ensure(network, needsFirstName(network, task))));
+      return join.apply(
+          withLocalSubnets(
+              task, resolve(task, network -> ensure(network, needsFirstName(network, task)))));
     } finally {
       lock.unlock();
     }
+  }
+
+  /**
+   * Adds the subnets of the task's node-local networks to its ingress attachment. Only the engine
+   * knows them all, because each node can have its own.
+   */
+  private List<ContainerNetwork> withLocalSubnets(Task task, List<ContainerNetwork> places) {
+    if (!PortBindingConverter.isOnIngress(task)) {
+      return places;
+    }
+    List<Ipv4Prefix> subnets =
+        places.stream()
+            .filter(place -> place.address().isEmpty() && !place.predefined())
+            .map(place -> api.get("/networks/" + EngineApi.escape(place.network())))
+            .flatMap(network -> network.at("/IPAM/Config").valueStream())
+            .flatMap(config -> Ipv4Prefix.parse(config.path("Subnet").asText()).stream())
+            .toList();
+    List<ContainerNetwork> all = new ArrayList<>(places);
+    for (int i = 0; i < all.size(); i++) {
+      if (task.getNetworks(i).getNetwork().getSpec().getIngress()) {
+        Map<String, String> options = new TreeMap<>(all.get(i).driverOptions());
+        options.putAll(EngineEndpoint.localSubnetsOption(subnets));
+        all.set(i, all.get(i).withOptions(options));
+      }
+    }
+    return all;
   }
 
   /**

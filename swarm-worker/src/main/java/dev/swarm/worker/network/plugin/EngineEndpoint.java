@@ -4,14 +4,18 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.swarm.core.network.InterfaceName;
 import dev.swarm.core.network.Ipv4;
+import dev.swarm.core.network.Ipv4Prefix;
 import dev.swarm.core.network.PublishedPort;
 import dev.swarm.core.network.PublishedPort.Transport;
 import dev.swarm.worker.network.Outlet;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -23,6 +27,8 @@ import java.util.stream.Stream;
  * @param ports the host ports that the daemon publishes for it; empty if the engine publishes them
  * @param nameservers the IP addresses of the container's configured DNS servers
  * @param interfaceName the name requested for the container's interface; empty for the default
+ * @param localSubnets the subnets of the container's node-local networks; set only on ingress
+ * @param underlayMtu the host's MTU when the container joined; 0 if unknown
  */
 public record EngineEndpoint(
     String network,
@@ -31,14 +37,19 @@ public record EngineEndpoint(
     List<PublishedPort> ports,
     List<String> nameservers,
     String interfaceName,
-    Sandbox sandbox) {
+    Sandbox sandbox,
+    List<Ipv4Prefix> localSubnets,
+    int underlayMtu) {
   private static final String NAMESERVERS = "dev.swarm.nameservers";
   private static final int NAMESERVERS_MAX = 3; // resolvers ignore further servers
+  private static final String LOCAL_SUBNETS = "dev.swarm.local-subnets";
+  private static final int LOCAL_SUBNETS_MAX = 13; // as many as fit into one option
   private static final int SUFFIX_LENGTH = 9;
 
   public EngineEndpoint {
     ports = List.copyOf(ports);
     nameservers = List.copyOf(nameservers);
+    localSubnets = List.copyOf(localSubnets);
   }
 
   public EngineEndpoint(
@@ -47,13 +58,38 @@ public record EngineEndpoint(
       String suffix,
       List<PublishedPort> ports,
       List<String> nameservers) {
-    this(network, address, suffix, ports, nameservers, "", Sandbox.NONE);
+    this(network, address, suffix, ports, nameservers, "", Sandbox.NONE, List.of(), 0);
   }
 
   /** Creates an endpoint whose veth names end with a prefix of {@code id}, Docker's endpoint ID. */
-  static EngineEndpoint of(String id, String network, Ipv4 address, List<String> nameservers) {
+  static EngineEndpoint of(String id, String network, Ipv4 address, PluginRequest call) {
+    JsonNode options = call.fields().path("Options");
     return new EngineEndpoint(
-        network, address, id.substring(0, SUFFIX_LENGTH), List.of(), nameservers);
+        network,
+        address,
+        id.substring(0, SUFFIX_LENGTH),
+        List.of(),
+        nameservers(options),
+        options.path(InterfaceName.OPTION).asText(),
+        Sandbox.created(call),
+        subnets(PluginRequest.text(options, LOCAL_SUBNETS)),
+        0);
+  }
+
+  /** Returns the driver option that passes a container's node-local subnets to this plugin. */
+  public static Map<String, String> localSubnetsOption(List<Ipv4Prefix> subnets) {
+    return subnets.isEmpty() ? Map.of() : Map.of(LOCAL_SUBNETS, text(subnets));
+  }
+
+  private static String text(List<Ipv4Prefix> subnets) {
+    return subnets.stream()
+        .limit(LOCAL_SUBNETS_MAX)
+        .map(Ipv4Prefix::toString)
+        .collect(Collectors.joining(","));
+  }
+
+  private static List<Ipv4Prefix> subnets(String list) {
+    return Stream.of(list.split(",")).flatMap(text -> Ipv4Prefix.parse(text).stream()).toList();
   }
 
   /**
@@ -86,19 +122,38 @@ public record EngineEndpoint(
   }
 
   Outlet outlet() {
-    return new Outlet(network, address, suffix, ports);
+    return new Outlet(network, address, suffix, ports, localSubnets, underlayMtu);
   }
 
   EngineEndpoint withPorts(List<PublishedPort> next) {
-    return new EngineEndpoint(network, address, suffix, next, nameservers, interfaceName, sandbox);
+    return new EngineEndpoint(
+        network,
+        address,
+        suffix,
+        next,
+        nameservers,
+        interfaceName,
+        sandbox,
+        localSubnets,
+        underlayMtu);
   }
 
-  EngineEndpoint withInterfaceName(String name) {
-    return new EngineEndpoint(network, address, suffix, ports, nameservers, name, sandbox);
+  EngineEndpoint withUnderlayMtu(int mtu) {
+    return new EngineEndpoint(
+        network, address, suffix, ports, nameservers, interfaceName, sandbox, localSubnets, mtu);
   }
 
   EngineEndpoint withSandbox(Sandbox next) {
-    return new EngineEndpoint(network, address, suffix, ports, nameservers, interfaceName, next);
+    return new EngineEndpoint(
+        network,
+        address,
+        suffix,
+        ports,
+        nameservers,
+        interfaceName,
+        next,
+        localSubnets,
+        underlayMtu);
   }
 
   JsonNode write() {
@@ -108,7 +163,9 @@ public record EngineEndpoint(
             .put("network", network)
             .put("address", address.toString())
             .put("suffix", suffix)
-            .put("interfaceName", interfaceName);
+            .put("interfaceName", interfaceName)
+            .put("localSubnets", text(localSubnets))
+            .put("underlayMtu", underlayMtu);
     ArrayNode list = json.putArray("ports");
     for (PublishedPort port : ports) {
       // Older versions fail on the field's absence, instead of opening the port on every address.
@@ -146,6 +203,8 @@ public record EngineEndpoint(
         ports,
         nameservers,
         json.path("interfaceName").asText(),
-        Sandbox.read(json.path("sandbox")));
+        Sandbox.read(json.path("sandbox")),
+        subnets(json.path("localSubnets").asText()),
+        json.path("underlayMtu").asInt());
   }
 }

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.core.kernel.KernelNames;
-import dev.swarm.core.network.InterfaceName;
 import dev.swarm.core.network.Ipv4;
 import dev.swarm.core.network.Ipv4Prefix;
 import dev.swarm.core.network.MacAddress;
@@ -78,17 +77,11 @@ final class NetworkDriver {
       throw new PluginCallException(
           "on a swarm network, this container's MAC address must be " + mac + ", not " + given);
     }
-    EngineEndpoint endpoint =
-        EngineEndpoint.of(
-                id,
-                network.network(),
-                address.address(),
-                EngineEndpoint.nameservers(call.fields().path("Options")))
-            .withSandbox(Sandbox.created(call))
-            .withInterfaceName(call.fields().path("Options").path(InterfaceName.OPTION).asText());
+    EngineEndpoint endpoint = EngineEndpoint.of(id, network.network(), address.address(), call);
     endpoints
         .put(id, endpoint)
-        .filter(before -> !before.withSandbox(endpoint.sandbox()).equals(endpoint))
+        .filter(
+            before -> !before.withSandbox(endpoint.sandbox()).withUnderlayMtu(0).equals(endpoint))
         .ifPresent(this::unplug);
     ObjectNode answer = JsonNodeFactory.instance.objectNode();
     ObjectNode device = answer.putObject("Interface");
@@ -125,9 +118,11 @@ final class NetworkDriver {
     String id = call.id("EndpointID");
     EngineNetwork network = networkOf(call);
     EngineEndpoint endpoint = endpointOf(call);
-    pluginDataPlaneAdapter.plug(endpoint.network(), endpoint.address(), endpoint.suffix());
+    int mtu = pluginDataPlaneAdapter.plug(endpoint.outlet());
     // The engine may have restarted and deleted the endpoint during the wait.
-    if (endpoints.change(id, now -> now.withSandbox(now.sandbox().joined(call))).isEmpty()) {
+    if (endpoints
+        .change(id, now -> now.withSandbox(now.sandbox().joined(call)).withUnderlayMtu(mtu))
+        .isEmpty()) {
       pluginDataPlaneAdapter.unplug(endpoint.network(), endpoint.address(), endpoint.suffix());
       throw unknown("endpoint", id);
     }

@@ -5,6 +5,7 @@ import dev.swarm.core.network.PublishedPort;
 import dev.swarm.worker.network.Cables;
 import dev.swarm.worker.network.HostPorts;
 import dev.swarm.worker.network.KernelException;
+import dev.swarm.worker.network.Outlet;
 import java.util.List;
 
 /**
@@ -26,8 +27,8 @@ final class PluginDataPlaneAdapter implements Cables, HostPorts {
   }
 
   @Override
-  public void plug(String network, Ipv4 address, String suffix) throws KernelException {
-    networks.await().cables().plug(network, address, suffix);
+  public int plug(Outlet outlet) throws KernelException {
+    return networks.await().cables().plug(outlet);
   }
 
   @Override

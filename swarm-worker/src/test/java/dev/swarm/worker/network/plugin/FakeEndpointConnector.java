@@ -4,6 +4,7 @@ import dev.swarm.core.network.Ipv4;
 import dev.swarm.core.network.PublishedPort;
 import dev.swarm.worker.network.Cables;
 import dev.swarm.worker.network.HostPorts;
+import dev.swarm.worker.network.Outlet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -15,8 +16,9 @@ final class FakeEndpointConnector implements Cables, HostPorts {
   final Map<String, List<PublishedPort>> ports = new TreeMap<>();
 
   @Override
-  public synchronized void plug(String network, Ipv4 address, String suffix) {
-    cables.add(network + " " + address + " " + suffix);
+  public synchronized int plug(Outlet outlet) {
+    cables.add(outlet.network() + " " + outlet.address() + " " + outlet.suffix());
+    return 1500;
   }
 
   @Override

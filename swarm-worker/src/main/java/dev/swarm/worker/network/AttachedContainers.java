@@ -1,0 +1,61 @@
+package dev.swarm.worker.network;
+
+import dev.swarm.core.network.Ipv4;
+import dev.swarm.core.network.Ipv4Prefix;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** The containers that are attached to this node's overlay networks. Not thread-safe. */
+final class AttachedContainers {
+  private record Key(String network, Ipv4 address) {}
+
+  private final Map<Key, Outlet> outlets = new HashMap<>();
+
+  /**
+   * Records an attachment, and returns the host's MTU from which its container's MTU derives.
+   *
+   * @param currentMtu applies unless the outlet has a value of its own
+   */
+  int add(Outlet outlet, int currentMtu) {
+    int mtu = outlet.underlayMtu() > 0 ? outlet.underlayMtu() : currentMtu;
+    outlets.put(new Key(outlet.network(), outlet.address()), outlet.withUnderlayMtu(mtu));
+    return mtu;
+  }
+
+  /** Removes an attachment, unless another has taken its address. Returns whether it existed. */
+  boolean remove(String network, Ipv4 address, String suffix) {
+    Key key = new Key(network, address);
+    Outlet known = outlets.get(key);
+    return known != null && known.suffix().equals(suffix) && outlets.remove(key, known);
+  }
+
+  void clear() {
+    outlets.clear();
+  }
+
+  /** Returns the veth name suffixes, by network and address. */
+  SortedMap<String, SortedMap<Ipv4, String>> ports() {
+    SortedMap<String, SortedMap<Ipv4, String>> ports = new TreeMap<>();
+    for (Outlet outlet : outlets.values()) {
+      ports
+          .computeIfAbsent(outlet.network(), _ -> new TreeMap<>())
+          .put(outlet.address(), outlet.suffix());
+    }
+    return ports;
+  }
+
+  int lowestMtu(int currentMtu) {
+    return outlets.values().stream().mapToInt(Outlet::underlayMtu).reduce(currentMtu, Math::min);
+  }
+
+  SortedMap<Ipv4, List<Ipv4Prefix>> localSubnets() {
+    SortedMap<Ipv4, List<Ipv4Prefix>> subnets = new TreeMap<>();
+    outlets.values().stream()
+        .filter(outlet -> !outlet.localSubnets().isEmpty())
+        .forEach(outlet -> subnets.put(outlet.address(), outlet.localSubnets()));
+    return subnets;
+  }
+}
