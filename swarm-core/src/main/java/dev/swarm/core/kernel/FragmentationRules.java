@@ -1,5 +1,6 @@
 package dev.swarm.core.kernel;
 
+import dev.swarm.core.network.Ipv4Prefix;
 import dev.swarm.core.network.MacAddress;
 import java.util.List;
 
@@ -20,9 +21,10 @@ final class FragmentationRules {
   /**
    * Returns an nftables bridge table that keeps packets within {@code mtu}.
    *
-   * @param router the MAC address of the bridge
+   * @param own the address and subnet of the bridge
    */
-  static NftTable table(int mtu, MacAddress router) {
+  static NftTable table(int mtu, Ipv4Prefix own) {
+    MacAddress router = MacAddress.of(own.address());
     String route = " meta pkttype other ether daddr set " + router + " meta pkttype set host";
     NftTableBuilder table = new NftTableBuilder();
     table.chain(
@@ -33,6 +35,8 @@ final class FragmentationRules {
             "tcp flags & syn == syn tcp option maxseg size set " + (mtu - TCP_AND_IP_BYTES),
             // Both ends agreed on a segment size. Longer packets are segmented later (GSO).
             "ip protocol tcp accept",
+            // The bridge has no route to an address behind a container that acts as a gateway.
+            "ip daddr != " + own.subnet() + " accept",
             // Clears the "don't fragment" flag.
             "ip length > " + mtu + " ip frag-off 0x4000 ip frag-off set 0",
             "ip length > " + mtu + route,

@@ -39,7 +39,7 @@ final class OverlayNamespaceBuilder {
     made.addresses(shape);
     made.others();
     made.ports(shape);
-    made.oversizedPackets();
+    made.oversizedPackets(shape);
     if (shape.ingress()) {
       IngressNamespaceBuilder.add(made.members, facts, made.into);
     } else {
@@ -48,10 +48,10 @@ final class OverlayNamespaceBuilder {
     return made.into.build();
   }
 
-  private void oversizedPackets() {
+  private void oversizedPackets(NetworkShape shape) {
     members
         .own()
-        .map(own -> FragmentationRules.table(commonMtu, MacAddress.of(own)))
+        .map(own -> FragmentationRules.table(commonMtu, shape.withLength(own)))
         .ifPresent(table -> into.tables.put(KernelNames.BRIDGE_TABLE, table));
   }
 

@@ -34,6 +34,7 @@ import java.util.Optional;
  */
 public final class AttachmentControl {
   private static final int ID_CHARS_MAX = 256;
+  private static final int LOCAL_NETWORKS_LEVEL = 7;
 
   private AttachmentControl() {}
 
@@ -71,9 +72,8 @@ public final class AttachmentControl {
                 return Verdict.reject(Refuse.notFound("node", node.value()));
               }
               if (!network.spansNodes()) {
-                // The node's engine allocates the address.
-                Attachment place = new Attachment(network.id(), List.of());
-                return accept(node, request, place, new TaskId(context.ids().next()), List.of());
+                return attachLocally(
+                    asking.get(), request, network, new TaskId(context.ids().next()));
               }
               if (!TaskNetworks.reach(draft, network, asking.get())) {
                 return Verdict.reject(Refuse.precondition(outOfReach(network, asking.get())));
@@ -85,6 +85,20 @@ public final class AttachmentControl {
               return attach(
                   asking.get(), request, network, draft, new TaskId(context.ids().next()));
             });
+  }
+
+  /** Attaches a container to a node-local network, on which the engine allocates the address. */
+  private static Verdict<AttachNetworkResponse> attachLocally(
+      Node node, AttachNetworkRequest request, Network network, TaskId id) {
+    int level = node.description().getFeatureLevel();
+    // An older daemon would take a service's container for the attached one, and disconnect it.
+    if ((level > 0 || node.carriesOverlaysAsTold()) && level < LOCAL_NETWORKS_LEVEL) {
+      return Verdict.reject(
+          Refuse.precondition(
+              "cannot attach to node-local network %s: upgrade the Swarm daemon on this node"
+                  .formatted(network.name())));
+    }
+    return accept(node.id(), request, new Attachment(network.id(), List.of()), id, List.of());
   }
 
   private static String addressUnavailable(String address, Network network, AddressBook book) {

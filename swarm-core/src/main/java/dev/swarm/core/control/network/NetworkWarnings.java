@@ -103,6 +103,11 @@ public final class NetworkWarnings {
     if (ipv4 == 0 && !subnets.isEmpty()) {
       warnings.add("tasks cannot start on this network: create it with an IPv4 --subnet");
     }
+    if (ipv4 > 1) {
+      warnings.add(
+          "containers on 'swarm daemon' nodes reach only their own subnet of an overlay network:"
+              + " use one larger --subnet");
+    }
     if (!spec.getNetwork().isEmpty()) {
       warnings.add(
           "--config-from has no effect on an overlay network: use --subnet and --opt instead");

@@ -13,6 +13,7 @@ import dev.swarm.core.model.TaskId;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Rejection.Kind;
+import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.wire.ToWire;
 import docker.swarmkit.v1.AttachNetworkRequest;
@@ -165,6 +166,14 @@ class AttachmentControlTest {
     assertEquals(
         Kind.PERMISSION_DENIED,
         controlApiFixture.reject(AttachmentControl.attach(other, request("closed"))).kind());
+
+    Node current = controlApiFixture.snapshot.nodes().find(other).orElseThrow();
+    controlApiFixture.apply(
+        new Change.PutNode(
+            current.withDescription(current.description().toBuilder().setFeatureLevel(6).build())));
+    assertEquals(
+        "cannot attach to node-local network back: upgrade the Swarm daemon on this node",
+        controlApiFixture.reject(AttachmentControl.attach(other, request("back"))).message());
   }
 
   @Test

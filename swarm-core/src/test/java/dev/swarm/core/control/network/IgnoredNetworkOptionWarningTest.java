@@ -83,6 +83,11 @@ class IgnoredNetworkOptionWarningTest {
     assertWarns(network("bridge", "com.docker.network.bridge.enable_ic"), "--opt com.docker");
     assertWarns(network("bridge", "com.docker.network.enable_ipv4"));
 
+    NetworkSpec.Builder split = network("overlay");
+    split.getIpamBuilder().addConfigsBuilder().setSubnet("10.1.0.0/24");
+    split.getIpamBuilder().addConfigsBuilder().setSubnet("10.2.0.0/24");
+    assertWarns(split, "containers on 'swarm daemon' nodes reach only their own subnet");
+
     NetworkSpec.Builder bridge = network("bridge");
     bridge.getIpamBuilder().addConfigsBuilder().setSubnet("192.0.2.7/24");
     bridge.getIpamBuilder().addConfigsBuilder().setSubnet("fd00::/64");
