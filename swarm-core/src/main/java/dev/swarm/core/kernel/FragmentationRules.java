@@ -10,7 +10,8 @@ import java.util.List;
  * <p>A container keeps the MTU that it started with, although the host's MTU or the release may
  * change, and Docker Engine ignores the host's MTU. A bridge silently drops packets that are too
  * large for their receiver. The rules therefore readdress them to the bridge's own MAC address, so
- * that the kernel routes and fragments them.
+ * that the kernel routes and fragments them. They miss packets to a VIP, which br_netfilter keeps
+ * on the bridge.
  */
 final class FragmentationRules {
   private static final NftTable.Hook HOOK = new NftTable.Hook("filter", "prerouting", -310);
@@ -37,7 +38,8 @@ final class FragmentationRules {
             "ip protocol tcp accept",
             // The bridge has no route to an address behind a container that acts as a gateway.
             "ip daddr != " + own.subnet() + " accept",
-            // Clears the "don't fragment" flag.
+            // Clears the "don't fragment" flag. A kernel that forbids this tells the sender the
+            // MTU.
             "ip length > " + mtu + " ip frag-off 0x4000 ip frag-off set 0",
             "ip length > " + mtu + route,
             // A datagram's small last fragment must follow the others, or reassembly fails.

@@ -11,6 +11,7 @@ import dev.swarm.core.network.PublishedPort;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -29,7 +30,8 @@ import java.util.TreeMap;
  * @param heldPorts the published ports that this node could not bind
  * @param tellsStock whether this node gossips; if not, Docker Engine tasks could not reply, so they
  *     get no traffic
- * @param lowestMtu the lowest MTU that the underlay has now, or had when a container was attached
+ * @param lowerMtus by network, the lowest underlay MTU for which a container was set up, if that is
+ *     below {@code mtu}
  * @param localSubnets the subnets of containers' node-local networks, by their ingress address
  */
 public record NodeFacts(
@@ -43,7 +45,7 @@ public record NodeFacts(
     Set<LocalPort> localPorts,
     Set<PublishedPort> heldPorts,
     boolean tellsStock,
-    int lowestMtu,
+    Map<String, Integer> lowerMtus,
     SortedMap<Ipv4, List<Ipv4Prefix>> localSubnets) {
   /** The underlay MTU that Docker Engine assumes, whatever its host has. */
   private static final int DOCKER_MTU = 1500;
@@ -59,6 +61,7 @@ public record NodeFacts(
     ports = Collections.unmodifiableSortedMap(ports);
     localPorts = Set.copyOf(localPorts);
     heldPorts = Set.copyOf(heldPorts);
+    lowerMtus = Map.copyOf(lowerMtus);
     localSubnets = Collections.unmodifiableSortedMap(localSubnets);
   }
 
@@ -85,7 +88,7 @@ public record NodeFacts(
         localPorts,
         heldPorts,
         tellsStock,
-        mtu,
+        Map.of(),
         new TreeMap<>());
   }
 
@@ -145,8 +148,8 @@ public record NodeFacts(
   }
 
   /**
-   * Returns the MTU for new containers on an overlay network: the network's MTU option, or else the
-   * host's MTU, minus the VXLAN and IPsec headers, as in Docker.
+   * Returns the highest MTU for containers on an overlay network: the network's MTU option, or else
+   * the host's MTU, minus the VXLAN and IPsec headers, as in Docker.
    */
   public int mtuOf(NetworkShape shape) {
     return mtuOf(shape, mtu);
@@ -157,8 +160,19 @@ public record NodeFacts(
    * network, and its Docker Engine nodes.
    */
   int commonMtuOf(NetworkState state) {
-    boolean mixed = state.nodes().stream().anyMatch(NetworkNode::stock);
-    return mtuOf(state.shape(), mixed ? Math.min(lowestMtu, DOCKER_MTU) : lowestMtu);
+    int lowest = lowerMtus.getOrDefault(state.shape().id(), mtu);
+    return mtuOf(state.shape(), underlayMtu(state, lowest));
+  }
+
+  int newContainerMtuOf(NetworkState state) {
+    return mtuOf(state.shape(), underlayMtu(state, mtu));
+  }
+
+  /** Returns how much of the host's MTU a network can use. Docker Engine nodes limit it. */
+  public static int underlayMtu(NetworkState state, int hostMtu) {
+    return hostMtu > DOCKER_MTU && state.nodes().stream().anyMatch(NetworkNode::stock)
+        ? DOCKER_MTU
+        : hostMtu;
   }
 
   private int mtuOf(NetworkShape shape, int underlay) {
@@ -191,7 +205,7 @@ public record NodeFacts(
         && localAddress.equals(later.localAddress)
         && vxlanPort == later.vxlanPort
         && mtu == later.mtu
-        && lowestMtu == later.lowestMtu
+        && lowerMtus.equals(later.lowerMtus)
         && settings.equals(later.settings)
         && tellsStock == later.tellsStock;
   }
@@ -236,7 +250,7 @@ public record NodeFacts(
         localPorts,
         heldPorts,
         tellsStock,
-        lowestMtu,
+        lowerMtus,
         localSubnets);
   }
 }

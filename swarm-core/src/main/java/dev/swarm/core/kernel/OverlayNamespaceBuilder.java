@@ -112,6 +112,7 @@ final class OverlayNamespaceBuilder {
    * entries replace remote ones.
    */
   private void ports(NetworkShape shape) {
+    int containerMtu = facts.newContainerMtuOf(members.state());
     facts
         .portsOn(shape.id())
         .forEach(
@@ -122,7 +123,7 @@ final class OverlayNamespaceBuilder {
                   name,
                   Link.of(
                           new Link.Veth(
-                              KernelNames.PEER_PREFIX + suffix, OptionalInt.of(facts.mtuOf(shape))),
+                              KernelNames.PEER_PREFIX + suffix, OptionalInt.of(containerMtu)),
                           PORT_MTU)
                       .withMaster(KernelNames.BRIDGE)
                       .withPort(Link.Port.CONTAINER));

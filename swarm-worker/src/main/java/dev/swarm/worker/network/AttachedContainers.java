@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /** The containers that are attached to this node's overlay networks. Not thread-safe. */
 final class AttachedContainers {
@@ -15,7 +16,7 @@ final class AttachedContainers {
   private final Map<Key, Outlet> outlets = new HashMap<>();
 
   /**
-   * Records an attachment, and returns the host's MTU from which its container's MTU derives.
+   * Records an attachment, and returns the underlay MTU from which its container's MTU derives.
    *
    * @param currentMtu applies unless the outlet has a value of its own
    */
@@ -47,8 +48,10 @@ final class AttachedContainers {
     return ports;
   }
 
-  int lowestMtu(int currentMtu) {
-    return outlets.values().stream().mapToInt(Outlet::underlayMtu).reduce(currentMtu, Math::min);
+  Map<String, Integer> mtusBelow(int currentMtu) {
+    return outlets.values().stream()
+        .filter(outlet -> outlet.underlayMtu() < currentMtu)
+        .collect(Collectors.toMap(Outlet::network, Outlet::underlayMtu, Math::min));
   }
 
   SortedMap<Ipv4, List<Ipv4Prefix>> localSubnets() {

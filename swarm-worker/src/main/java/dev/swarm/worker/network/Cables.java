@@ -13,7 +13,7 @@ public interface Cables {
    * exists, usually for a few seconds at most. Idempotent.
    *
    * @param outlet has a suffix of up to nine letters and digits, unique on this node
-   * @return the host's MTU, from which the container's MTU was derived
+   * @return the underlay MTU from which the container's MTU was derived
    * @throws KernelException if this node is not attached to the network, or the kernel change fails
    */
   int plug(Outlet outlet) throws KernelException;

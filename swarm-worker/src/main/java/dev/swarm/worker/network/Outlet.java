@@ -13,7 +13,7 @@ import java.util.List;
  * @param suffix the unique suffix of its veth pair's names
  * @param ports the host ports that the daemon publishes for it; empty if the engine publishes them
  * @param localSubnets the subnets of the container's node-local networks; set only on ingress
- * @param underlayMtu the host's MTU when the veth pair was created; 0 if unknown
+ * @param underlayMtu the underlay MTU for which the veth pair was created; 0 if unknown
  */
 public record Outlet(
     String network,

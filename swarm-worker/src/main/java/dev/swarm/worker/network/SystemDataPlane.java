@@ -7,6 +7,7 @@ import dev.swarm.core.model.NodeId;
 import dev.swarm.core.network.IpAddress;
 import dev.swarm.core.network.Ipv4;
 import dev.swarm.core.network.NetworkNode;
+import dev.swarm.core.network.NetworkState;
 import dev.swarm.core.network.NetworkView;
 import dev.swarm.core.network.PublishedPort;
 import dev.swarm.core.port.EventLoop;
@@ -303,7 +304,7 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
         local,
         taken,
         toldStock,
-        cables.lowestMtu(underlay.mtu()),
+        cables.mtusBelow(underlay.mtu()),
         cables.localSubnets());
   }
 
@@ -341,11 +342,12 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
     int mtu;
     CompletableFuture<Void> there;
     synchronized (this) {
-      if (!now.view().networks().containsKey(network)) {
+      NetworkState state = now.view().networks().get(network);
+      if (state == null) {
         throw new KernelException(
             "this node is not attached to network " + network + ", according to the managers");
       }
-      mtu = cables.add(outlet, findUnderlay(dataPath()).mtu());
+      mtu = cables.add(outlet, NodeFacts.underlayMtu(state, findUnderlay(dataPath()).mtu()));
       there = follow().toCompletableFuture();
     }
     try {

@@ -65,7 +65,7 @@ record EchoClient(Function<List<String>, CommandResult> place) {
   /** Sends one datagram of the given size and reads the reply. */
   CommandResult udp(String address, int port, int bytes) {
     String script =
-        "exec 3<>/dev/udp/$0/$1 && dd if=/dev/zero bs=$2 count=1 >&3 && timeout 1 head -n 1 <&3";
+        "exec 3<>/dev/udp/$0/$1 && dd if=/dev/zero bs=$2 count=1 >&3 && timeout 3 head -n 1 <&3";
     return bash(script, address, Integer.toString(port), Integer.toString(bytes));
   }
 

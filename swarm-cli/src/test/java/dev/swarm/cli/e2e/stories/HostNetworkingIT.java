@@ -105,7 +105,15 @@ final class HostNetworkingIT {
     swarm.awaitReplicas("web", 3);
     Concurrently.forEach(all, HostNetworkingIT::startEchoServer);
     assertLargePacketsPass(manager, third);
+    replaceTask(manager, 1450);
     assertLargePacketsPass(manager, worker);
+    String format = "{{(index .Endpoint.VirtualIPs 1).Addr}}";
+    String vip = cli("service", "inspect", "-f", format, "web").split("/", -1)[0];
+    EchoClient client = EchoClient.from(manager, Long.parseLong(pid(manager)));
+    awaitPing(third, manager, 1450);
+    for (int i = 0; i < 10; i++) {
+      client.udp(vip, ECHO_PORT, 5000).ok();
+    }
 
     testEnvironment.journal().step("the MTU falls while tasks run");
     all.forEach(host -> host.mtu(1400));
@@ -118,7 +126,7 @@ final class HostNetworkingIT {
     all.forEach(host -> host.mtu(9001));
     manager.daemon().stop();
     manager.daemon().start();
-    replaceTask(worker, 8951);
+    replaceTask(worker, 1450);
     assertLargePacketsPass(manager, worker);
   }
 

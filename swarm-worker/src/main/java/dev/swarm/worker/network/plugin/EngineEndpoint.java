@@ -28,7 +28,7 @@ import java.util.stream.Stream;
  * @param nameservers the IP addresses of the container's configured DNS servers
  * @param interfaceName the name requested for the container's interface; empty for the default
  * @param localSubnets the subnets of the container's node-local networks; set only on ingress
- * @param underlayMtu the host's MTU when the container joined; 0 if unknown
+ * @param underlayMtu the underlay MTU for which the veth pair was created; 0 if unknown
  */
 public record EngineEndpoint(
     String network,
