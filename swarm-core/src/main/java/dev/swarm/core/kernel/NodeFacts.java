@@ -3,11 +3,15 @@ package dev.swarm.core.kernel;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.network.IpAddress;
 import dev.swarm.core.network.Ipv4;
+import dev.swarm.core.network.Ipv4Prefix;
+import dev.swarm.core.network.NetworkNode;
 import dev.swarm.core.network.NetworkShape;
+import dev.swarm.core.network.NetworkState;
 import dev.swarm.core.network.PublishedPort;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -26,6 +30,9 @@ import java.util.TreeMap;
  * @param heldPorts the published ports that this node could not bind
  * @param tellsStock whether this node gossips; if not, Docker Engine tasks could not reply, so they
  *     get no traffic
+ * @param lowerMtus by network, the lowest underlay MTU for which a container was set up, if that is
+ *     below {@code mtu}
+ * @param localSubnets the subnets of containers' node-local networks, by their ingress address
  */
 public record NodeFacts(
     NodeId node,
@@ -37,7 +44,12 @@ public record NodeFacts(
     SortedMap<String, SortedMap<Ipv4, String>> ports,
     Set<LocalPort> localPorts,
     Set<PublishedPort> heldPorts,
-    boolean tellsStock) {
+    boolean tellsStock,
+    Map<String, Integer> lowerMtus,
+    SortedMap<Ipv4, List<Ipv4Prefix>> localSubnets) {
+  /** The underlay MTU that Docker Engine assumes, whatever its host has. */
+  private static final int DOCKER_MTU = 1500;
+
   private static final int VXLAN_IPV4_OVERHEAD = 50;
   private static final int VXLAN_IPV6_OVERHEAD = 70;
   private static final int IPV4_MTU_MIN = 68;
@@ -49,6 +61,35 @@ public record NodeFacts(
     ports = Collections.unmodifiableSortedMap(ports);
     localPorts = Set.copyOf(localPorts);
     heldPorts = Set.copyOf(heldPorts);
+    lowerMtus = Map.copyOf(lowerMtus);
+    localSubnets = Collections.unmodifiableSortedMap(localSubnets);
+  }
+
+  /** Describes a node whose MTU never changed, and whose containers are only on overlays. */
+  public NodeFacts(
+      NodeId node,
+      IpAddress dataPath,
+      IpAddress localAddress,
+      int vxlanPort,
+      int mtu,
+      Set<String> settings,
+      SortedMap<String, SortedMap<Ipv4, String>> ports,
+      Set<LocalPort> localPorts,
+      Set<PublishedPort> heldPorts,
+      boolean tellsStock) {
+    this(
+        node,
+        dataPath,
+        localAddress,
+        vxlanPort,
+        mtu,
+        settings,
+        ports,
+        localPorts,
+        heldPorts,
+        tellsStock,
+        Map.of(),
+        new TreeMap<>());
   }
 
   /** Describes a node that is not behind NAT. */
@@ -107,12 +148,36 @@ public record NodeFacts(
   }
 
   /**
-   * Returns the MTU for containers on an overlay network: the network's MTU option, or else the
-   * host's MTU, minus the VXLAN and IPsec headers, as in Docker.
+   * Returns the highest MTU for containers on an overlay network: the network's MTU option, or else
+   * the host's MTU, minus the VXLAN and IPsec headers, as in Docker.
    */
   public int mtuOf(NetworkShape shape) {
+    return mtuOf(shape, mtu);
+  }
+
+  /**
+   * Returns the size of the largest packet that fits the tunnel, every local container on the
+   * network, and its Docker Engine nodes.
+   */
+  int commonMtuOf(NetworkState state) {
+    int lowest = lowerMtus.getOrDefault(state.shape().id(), mtu);
+    return mtuOf(state.shape(), underlayMtu(state, lowest));
+  }
+
+  int newContainerMtuOf(NetworkState state) {
+    return mtuOf(state.shape(), underlayMtu(state, mtu));
+  }
+
+  /** Returns how much of the host's MTU a network can use. Docker Engine nodes limit it. */
+  public static int underlayMtu(NetworkState state, int hostMtu) {
+    return hostMtu > DOCKER_MTU && state.nodes().stream().anyMatch(NetworkNode::stock)
+        ? DOCKER_MTU
+        : hostMtu;
+  }
+
+  private int mtuOf(NetworkShape shape, int underlay) {
     int overhead = dataPath instanceof Ipv4 ? VXLAN_IPV4_OVERHEAD : VXLAN_IPV6_OVERHEAD;
-    int plain = shape.mtu().orElse(mtu) - overhead;
+    int plain = Math.min(shape.mtu().orElse(underlay), Link.MTU_MAX) - overhead;
     return Math.max(IPV4_MTU_MIN, shape.encrypted() ? Ipsec.mtu(plain) : plain);
   }
 
@@ -140,6 +205,7 @@ public record NodeFacts(
         && localAddress.equals(later.localAddress)
         && vxlanPort == later.vxlanPort
         && mtu == later.mtu
+        && lowerMtus.equals(later.lowerMtus)
         && settings.equals(later.settings)
         && tellsStock == later.tellsStock;
   }
@@ -183,6 +249,8 @@ public record NodeFacts(
         new TreeMap<>(plugged),
         localPorts,
         heldPorts,
-        tellsStock);
+        tellsStock,
+        lowerMtus,
+        localSubnets);
   }
 }

@@ -34,11 +34,12 @@ import java.util.Optional;
  */
 public final class AttachmentControl {
   private static final int ID_CHARS_MAX = 256;
+  private static final int LOCAL_NETWORKS_LEVEL = 7;
 
   private AttachmentControl() {}
 
   /**
-   * Allocates an address and creates the attachment task.
+   * Creates the attachment task, with an address if the network is an overlay.
    *
    * @param node the caller, as identified by its certificate
    */
@@ -62,13 +63,17 @@ public final class AttachmentControl {
                 return Verdict.reject(Refuse.notFound("network", target));
               }
               Network network = found.get();
-              if (!network.object().getSpec().getAttachable() || !network.spansNodes()) {
+              if (!network.object().getSpec().getAttachable()) {
                 return Verdict.reject(
                     Refuse.denied("network %s not manually attachable".formatted(network.name())));
               }
               Optional<Node> asking = draft.nodes().find(node);
               if (asking.isEmpty()) {
                 return Verdict.reject(Refuse.notFound("node", node.value()));
+              }
+              if (!network.spansNodes()) {
+                return attachLocally(
+                    asking.get(), request, network, new TaskId(context.ids().next()));
               }
               if (!TaskNetworks.reach(draft, network, asking.get())) {
                 return Verdict.reject(Refuse.precondition(outOfReach(network, asking.get())));
@@ -80,6 +85,20 @@ public final class AttachmentControl {
               return attach(
                   asking.get(), request, network, draft, new TaskId(context.ids().next()));
             });
+  }
+
+  /** Attaches a container to a node-local network, on which the engine allocates the address. */
+  private static Verdict<AttachNetworkResponse> attachLocally(
+      Node node, AttachNetworkRequest request, Network network, TaskId id) {
+    int level = node.description().getFeatureLevel();
+    // An older daemon would take a service's container for the attached one, and disconnect it.
+    if ((level > 0 || node.carriesOverlaysAsTold()) && level < LOCAL_NETWORKS_LEVEL) {
+      return Verdict.reject(
+          Refuse.precondition(
+              "cannot attach to node-local network %s: upgrade the Swarm daemon on this node"
+                  .formatted(network.name())));
+    }
+    return accept(node.id(), request, new Attachment(network.id(), List.of()), id, List.of());
   }
 
   private static String addressUnavailable(String address, Network network, AddressBook book) {
@@ -125,13 +144,21 @@ public final class AttachmentControl {
                   ? "network %s has no address left".formatted(network.name())
                   : addressUnavailable(config.getAddresses(0), network, book)));
     }
+    return accept(
+        node.id(),
+        request,
+        new Attachment(network.id(), List.of(address.get())),
+        id,
+        reached.filter(now -> now != node).<Change>map(Change.PutNode::new).stream().toList());
+  }
+
+  private static Verdict<AttachNetworkResponse> accept(
+      NodeId node, AttachNetworkRequest request, Attachment place, TaskId id, List<Change> before) {
     TaskSpec.Builder spec = TaskSpec.newBuilder();
     spec.getAttachmentBuilder().setContainerId(request.getContainerId());
-    spec.addNetworks(config.toBuilder().setTarget(network.id()));
-    Attachment place = new Attachment(network.id(), List.of(address.get()));
-    List<Change> changes = new ArrayList<>();
-    reached.filter(now -> now != node).ifPresent(now -> changes.add(new Change.PutNode(now)));
-    changes.add(new Change.AttachTask(id, node.id(), spec.build(), List.of(place)));
+    spec.addNetworks(request.getConfig().toBuilder().setTarget(place.network()));
+    List<Change> changes = new ArrayList<>(before);
+    changes.add(new Change.AttachTask(id, node, spec.build(), List.of(place)));
     return Verdict.accept(
         changes,
         snapshot -> AttachNetworkResponse.newBuilder().setAttachmentId(id.value()).build());

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.core.control.ControlApiFixture;
 import dev.swarm.core.control.task.TaskControl;
+import dev.swarm.core.model.Attachment;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Task;
@@ -12,6 +13,7 @@ import dev.swarm.core.model.TaskId;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Rejection.Kind;
+import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.wire.ToWire;
 import docker.swarmkit.v1.AttachNetworkRequest;
@@ -21,6 +23,7 @@ import docker.swarmkit.v1.ListTasksRequest;
 import docker.swarmkit.v1.Network;
 import docker.swarmkit.v1.NodeRole;
 import docker.swarmkit.v1.RemoveNetworkRequest;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class AttachmentControlTest {
@@ -140,6 +143,37 @@ class AttachmentControlTest {
             + " encrypt traffic; run 'swarm doctor' for the reason",
         controlApiFixture.reject(AttachmentControl.attach(other, request("vault"))).message());
     attach(request("vault"));
+  }
+
+  @Test
+  void attachmentToANodeLocalNetworkNeedsNeitherAnAddressNorOverlaySupport() {
+    CreateNetworkRequest.Builder create = CreateNetworkRequest.newBuilder();
+    create.getSpecBuilder().getAnnotationsBuilder().setName("closed");
+    create.getSpecBuilder().getDriverConfigBuilder().setName("bridge");
+    controlApiFixture.accept(NetworkControl.create(create.build()));
+    create.getSpecBuilder().setAttachable(true).getAnnotationsBuilder().setName("back");
+    String back =
+        controlApiFixture.accept(NetworkControl.create(create.build())).getNetwork().getId();
+
+    String id =
+        controlApiFixture
+            .accept(AttachmentControl.attach(other, request("back")))
+            .getAttachmentId();
+
+    assertEquals(
+        List.of(new Attachment(back, List.of())),
+        controlApiFixture.snapshot.tasks().find(new TaskId(id)).orElseThrow().networks());
+    assertEquals(
+        Kind.PERMISSION_DENIED,
+        controlApiFixture.reject(AttachmentControl.attach(other, request("closed"))).kind());
+
+    Node current = controlApiFixture.snapshot.nodes().find(other).orElseThrow();
+    controlApiFixture.apply(
+        new Change.PutNode(
+            current.withDescription(current.description().toBuilder().setFeatureLevel(6).build())));
+    assertEquals(
+        "cannot attach to node-local network back: upgrade the Swarm daemon on this node",
+        controlApiFixture.reject(AttachmentControl.attach(other, request("back"))).message());
   }
 
   @Test
