@@ -68,8 +68,8 @@ final class NodeHealthRules {
   private static void judgeCertificate(NodeHealth node, Duration left, List<String> problems) {
     if (!left.isPositive()) {
       problems.add(
-          "the certificate of node %s has expired, so the node cannot reconnect: run 'swarm leave --force' on it and join it again, then run 'swarm node rm %s'"
-              .formatted(node.name(), node.id()));
+          "the certificate of node %s has expired, so the node cannot reconnect: start its daemon, then run 'swarm node readmit --expired'"
+              .formatted(node.name()));
     } else if (left.compareTo(node.certificateLife().dividedBy(LATE_FRACTION)) < 0) {
       problems.add(
           "the certificate of node %s expires in %s and should have been renewed: check its daemon log for the reason"

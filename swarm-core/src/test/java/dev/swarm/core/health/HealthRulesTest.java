@@ -223,7 +223,7 @@ class HealthRulesTest {
             with(node(ready, false, false, beat(0), NOW.minusSeconds(1))),
             Status.DEGRADED,
             "has expired",
-            "swarm leave --force"),
+            "swarm node readmit --expired"),
         new Row(
             "tasks nobody can take",
             with(new PendingTasks("web", "no suitable node (there are no nodes)", 3, NOW)),

@@ -1,4 +1,5 @@
 package dev.swarm.manager.backup;
+import dev.swarm.core.port.Clock;
 
 import dev.swarm.core.adopt.DockerImport;
 import dev.swarm.core.control.node.Readmission;
@@ -36,6 +37,7 @@ import java.util.function.Supplier;
 public final class RecoveryService extends RecoveryGrpc.RecoveryImplBase {
   private final Requests requests;
   private final ReplicatedLog log;
+  private final Clock clock;
   private final Supplier<CompletionStage<List<Returned>>> returned;
 
   /**
@@ -43,7 +45,8 @@ public final class RecoveryService extends RecoveryGrpc.RecoveryImplBase {
    * a restore from backup.
    */
   public RecoveryService(
-      Requests requests, ReplicatedLog log, Supplier<CompletionStage<List<Returned>>> returned) {
+      Requests requests, ReplicatedLog log, Supplier<CompletionStage<List<Returned>>> returned, Clock clock) {
+ this.clock = clock;
     this.requests = requests;
     this.log = log;
     this.returned = returned;
@@ -84,8 +87,7 @@ public final class RecoveryService extends RecoveryGrpc.RecoveryImplBase {
   public void readmitNode(
       ReadmitNodeRequest request, StreamObserver<ReadmitNodeResponse> observer) {
     Decision<JoinToken> asked =
-        (draft, context) ->
-            Readmission.token(draft, new NodeId(request.getNodeId()), context.now());
+        (draft, _) -> Readmission.token(draft, new NodeId(request.getNodeId()), clock.now());
     Replies.answer(
         requests
             .submit(asked)
