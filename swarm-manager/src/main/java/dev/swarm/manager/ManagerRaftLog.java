@@ -38,8 +38,8 @@ import java.util.function.Function;
  * Opens and owns a manager's Raft log, in memory or on disk, and its connections to other managers.
  */
 final class ManagerRaftLog implements AutoCloseable {
-  private static final String KEYS = "log-keys";
-  private static final String LEVEL = "feature-level";
+  static final String KEYS = "log-keys";
+  static final String LEVEL = "feature-level";
   private static final long LOOPS_QUIET_MILLIS = 0;
   private static final long LOOPS_CLOSE_MILLIS_MAX = 2000;
 

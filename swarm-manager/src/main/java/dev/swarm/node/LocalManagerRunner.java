@@ -6,6 +6,7 @@ import dev.swarm.core.net.HostPort;
 import dev.swarm.core.pki.Validity;
 import dev.swarm.core.port.AgentLink;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.host.SystemClock;
 import dev.swarm.manager.Manager;
 import dev.swarm.manager.ManagerOptions;
 import dev.swarm.manager.metrics.Measures;
@@ -62,6 +63,7 @@ final class LocalManagerRunner implements ManagerRole {
   private final Runnable firstReady;
   private final ComponentSupervisor<Manager> componentSupervisor;
   private final DemotionInterceptor demotion;
+  private final ManagerCertificateExtender certificate;
 
   private LocalManagerRunner(
       Context node,
@@ -75,6 +77,9 @@ final class LocalManagerRunner implements ManagerRole {
     componentSupervisor =
         new ComponentSupervisor<>(new ManagerComponent(), node.loop(), node.blocking());
     demotion = new DemotionInterceptor(node.renewCertificate());
+    certificate =
+        new ManagerCertificateExtender(
+            node, componentSupervisor::get, componentSupervisor::reconcile, new SystemClock());
   }
 
   static LocalManagerRunner of(Membership membership) {
@@ -133,7 +138,9 @@ final class LocalManagerRunner implements ManagerRole {
     return started;
   }
 
-  private ManagerOptions options() {
+  /** Fails without a valid certificate, so that an absurd clock cannot date the Raft entries. */
+  private ManagerOptions options() throws IOException {
+    certificate.requireValid();
     NodeDirectory.State state = node.state().get();
     ManagerOptions options =
         ManagerOptions.onDisk(
@@ -188,7 +195,8 @@ final class LocalManagerRunner implements ManagerRole {
 
   @Override
   public String problem() {
-    return componentSupervisor.problem();
+    String problem = certificate.problem();
+    return problem.isEmpty() ? componentSupervisor.problem() : problem;
   }
 
   @Override
@@ -249,6 +257,7 @@ final class LocalManagerRunner implements ManagerRole {
 
   @Override
   public void close() {
+    certificate.close();
     componentSupervisor.close();
   }
 

@@ -61,7 +61,8 @@ public final class CertificateAuthority {
     X500Name name = new X500NameBuilder().addRDN(BCStyle.CN, PeerIdentity.CA_NAME).build();
     Instant from = now.minus(BACKDATE);
     try {
-      var builder = builder(name, name, keys.getPublic(), from, from.plus(ROOT_LIFETIME), random);
+      var builder =
+          builder(name, name, keys.getPublic(), from, from.plus(ROOT_LIFETIME), serial(random));
       addAuthorityExtensions(
           builder, new JcaX509ExtensionUtils().createSubjectKeyIdentifier(keys.getPublic()));
       X509Certificate root = sign(builder, keys.getPrivate(), random);
@@ -114,10 +115,32 @@ public final class CertificateAuthority {
       Instant now,
       SecureRandom random) {
     Instant from = now.minus(validity.backdate());
-    Instant until = earlier(now.plus(validity.lifetime()), certificate.getNotAfter().toInstant());
+    return issue(
+        request.publicKey(), subject, serial(random), from, now.plus(validity.lifetime()), random);
+  }
+
+  /**
+   * Signs a node's certificate again with other dates. The serial number stays the same, because
+   * managers recognize a revoked certificate by that number.
+   *
+   * @return the chain, as from {@link #issue}
+   */
+  public byte[] reissue(NodeIdentity node, Instant from, Instant until, SecureRandom random) {
+    X509Certificate leaf = node.chain().getFirst();
+    return issue(leaf.getPublicKey(), node.self(), leaf.getSerialNumber(), from, until, random);
+  }
+
+  private byte[] issue(
+      PublicKey publicKey,
+      PeerIdentity subject,
+      BigInteger serial,
+      Instant from,
+      Instant until,
+      SecureRandom random) {
+    Instant end = earlier(until, certificate.getNotAfter().toInstant());
     try {
-      var builder = builder(issuer(), name(subject), request.publicKey(), from, until, random);
-      addLeafExtensions(builder, request.publicKey(), subject);
+      var builder = builder(issuer(), name(subject), publicKey, from, end, serial);
+      addLeafExtensions(builder, publicKey, subject);
       List<X509Certificate> chain = new ArrayList<>();
       chain.add(sign(builder, key, random));
       chain.addAll(intermediates);
@@ -139,7 +162,8 @@ public final class CertificateAuthority {
     X500Name subject = X500Name.getInstance(other.getSubjectX500Principal().getEncoded());
     try {
       var builder =
-          builder(issuer(), subject, other.getPublicKey(), now.minus(BACKDATE), until, random);
+          builder(
+              issuer(), subject, other.getPublicKey(), now.minus(BACKDATE), until, serial(random));
       addAuthorityExtensions(builder, keyIdentifier(other));
       builder.addExtension(
           Extension.authorityKeyIdentifier,
@@ -246,14 +270,18 @@ public final class CertificateAuthority {
       PublicKey publicKey,
       Instant from,
       Instant until,
-      SecureRandom random) {
+      BigInteger serial) {
     return new JcaX509v3CertificateBuilder(
         issuer,
-        new BigInteger(SERIAL_BITS, random).setBit(SERIAL_BITS - 1),
+        serial,
         Date.from(from.truncatedTo(ChronoUnit.SECONDS)),
         Date.from(until.truncatedTo(ChronoUnit.SECONDS)),
         subject,
         publicKey);
+  }
+
+  private static BigInteger serial(SecureRandom random) {
+    return new BigInteger(SERIAL_BITS, random).setBit(SERIAL_BITS - 1);
   }
 
   private static X509Certificate sign(

@@ -20,7 +20,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /** A non-empty X.509 chain: a leaf certificate followed by its intermediates. */
-record CertificateChain(List<X509Certificate> certificates) {
+public record CertificateChain(List<X509Certificate> certificates) {
   /** The most certificates accepted in a peer's chain; a root CA rotation needs two. */
   static final int LENGTH_MAX = 8;
 
@@ -50,14 +50,14 @@ record CertificateChain(List<X509Certificate> certificates) {
     }
   }
 
-  CertificateChain {
+  public CertificateChain {
     if (certificates.isEmpty()) {
       throw new IllegalArgumentException("a certificate chain must not be empty");
     }
     certificates = List.copyOf(certificates);
   }
 
-  static CertificateChain parse(byte[] pem) throws CredentialException {
+  public static CertificateChain parse(byte[] pem) throws CredentialException {
     return new CertificateChain(PemCodec.certificates(pem, BYTES_MAX, WHAT));
   }
 
@@ -126,6 +126,16 @@ record CertificateChain(List<X509Certificate> certificates) {
     } catch (CertificateParsingException e) {
       throw new CredentialException("the certificate is malformed", e);
     }
+  }
+
+  /** Checks only the dates. */
+  public boolean isValidAt(Instant now) {
+    return certificates.stream().allMatch(certificate -> isValidAt(certificate, now));
+  }
+
+  static boolean isValidAt(X509Certificate certificate, Instant now) {
+    return !now.isBefore(certificate.getNotBefore().toInstant())
+        && !now.isAfter(certificate.getNotAfter().toInstant());
   }
 
   static void requireValidAt(X509Certificate certificate, Instant now, String what)

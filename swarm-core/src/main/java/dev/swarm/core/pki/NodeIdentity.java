@@ -124,6 +124,11 @@ public final class NodeIdentity {
     chain.requireValid(root, now);
   }
 
+  /** Whether the chain and its root CA are valid at {@code now}. Cheap: compares only dates. */
+  public boolean isValidAt(Instant now) {
+    return CertificateChain.isValidAt(issuingRoot, now) && chain.isValidAt(now);
+  }
+
   /** Returns the DER-encoded subject of the node certificate's issuer. */
   public byte[] issuerSubject() {
     return chain.leaf().getIssuerX500Principal().getEncoded();

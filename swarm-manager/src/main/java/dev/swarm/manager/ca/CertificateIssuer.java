@@ -37,7 +37,6 @@ import docker.swarmkit.v1.NodeCertificateStatusResponse;
 import docker.swarmkit.v1.NodeRole;
 import docker.swarmkit.v1.NodeSpec;
 import docker.swarmkit.v1.RootCA;
-import docker.swarmkit.v1.RootRotation;
 import docker.swarmkit.v1.Version;
 import java.net.URI;
 import java.security.SecureRandom;
@@ -229,7 +228,8 @@ public final class CertificateIssuer {
     NodeRole role = known.role();
     return sign(cluster, csr, id, role)
         .thenCompose(
-            certificate -> requests.submit(Readmission.admit(id, token, role, certificate)))
+            certificate ->
+                requests.submit(Readmission.admit(id, token, role, certificate, clock.now())))
         .thenApply(CertificateIssuer::response);
   }
 
@@ -341,28 +341,10 @@ public final class CertificateIssuer {
     RootCA root = cluster.object().getRootCa();
     CachedAuthority known = cachedAuthority;
     if (known == null || !known.root().equals(root)) {
-      known = new CachedAuthority(root, authority(root));
+      known = new CachedAuthority(root, RootRotations.authority(root));
       cachedAuthority = known;
     }
     return known.authority();
-  }
-
-  /** Loads the CA that currently signs node certificates. */
-  static CertificateAuthority authority(RootCA root) throws CredentialException {
-    boolean elsewhere =
-        (root.hasRootRotation() ? root.getRootRotation().getCaKey() : root.getCaKey()).isEmpty();
-    if (elsewhere) {
-      throw new CredentialException(
-          "the swarm does not hold the root CA key, and no external CA is configured for that root"
-              + " CA");
-    }
-    if (!root.hasRootRotation()) {
-      return CertificateAuthority.load(
-          root.getCaCert().toByteArray(), root.getCaKey().toByteArray());
-    }
-    RootRotation next = root.getRootRotation();
-    return CertificateAuthority.load(next.getCaCert().toByteArray(), next.getCaKey().toByteArray())
-        .withIntermediate(next.getCrossSignedCaCert().toByteArray());
   }
 
   /**

@@ -1,5 +1,6 @@
 package dev.swarm.manager.ca;
 
+import dev.swarm.core.control.cluster.RootRotations;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.pki.CertificateRequest;
@@ -30,7 +31,7 @@ public record ManagerCredentials(NodeIdentity identity, Node node) {
     KeyPair keys = PrivateKeys.generate(random);
     CertificateRequest request = CertificateRequest.create(keys, random);
     byte[] chain =
-        CertificateIssuer.authority(root)
+        RootRotations.authority(root)
             .issue(
                 request,
                 new PeerIdentity(clusterId, NodeRole.MANAGER, id.value()),

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
+import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.slf4j.Logger;
@@ -39,6 +40,7 @@ final class LogSegmentVerifier {
   private int position;
   private long lastIndex = -1;
   private long lastTerm;
+  private Consumer<LogEntryProto> reader = _ -> {};
 
   private LogSegmentVerifier(Path file) throws IOException {
     this.file = file;
@@ -63,19 +65,28 @@ final class LogSegmentVerifier {
 
   static ReadablePrefix readable(Path file) throws IOException {
     var scan = new LogSegmentVerifier(file);
-    scan.position = HEADER.length;
-    int end = scan.headerIsWhole() ? scan.entry() : -1;
-    while (end >= 0) {
-      scan.position = end;
-      end = scan.entry();
-    }
-    int readable = scan.position;
+    int readable = scan.readablePrefixEnd();
     var last = new RaftLogFileInspector.LastEntry(scan.lastTerm, scan.lastIndex);
     while (scan.position < scan.bytes.length) {
       int next = scan.bytes[scan.position] == 0 ? -1 : scan.entry();
       scan.position = next < 0 ? scan.position + 1 : next;
     }
     return new ReadablePrefix(last, readable, scan.lastIndex);
+  }
+
+  /** Passes the entries before any damage to {@code reader}, without changing the file. */
+  static void read(Path file, Consumer<LogEntryProto> reader) throws IOException {
+    var scan = new LogSegmentVerifier(file);
+    scan.reader = reader;
+    var _ = scan.readablePrefixEnd();
+  }
+
+  private int readablePrefixEnd() {
+    position = HEADER.length;
+    for (int end = headerIsWhole() ? entry() : -1; end >= 0; end = entry()) {
+      position = end;
+    }
+    return position;
   }
 
   private boolean headerIsWhole() {
@@ -132,6 +143,7 @@ final class LogSegmentVerifier {
       LogEntryProto entry = LogEntryProto.parseFrom(ByteBuffer.wrap(bytes, start, length));
       lastTerm = entry.getTerm();
       lastIndex = entry.getIndex();
+      reader.accept(entry);
       return end + CHECKSUM_BYTES;
     } catch (IOException | ArithmeticException e) {
       return -1;

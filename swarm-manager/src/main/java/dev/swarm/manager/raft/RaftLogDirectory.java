@@ -46,7 +46,7 @@ final class RaftLogDirectory implements AutoCloseable {
 
   private static final Duration LOCK_POLL = Duration.ofMillis(20);
 
-  private static final String SNAPSHOTS = "snapshots";
+  static final String SNAPSHOTS = "snapshots";
   private static final String DROPPED = "dropped";
   private static final String WHAT = "what";
 

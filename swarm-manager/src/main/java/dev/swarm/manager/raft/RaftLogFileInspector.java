@@ -175,6 +175,11 @@ final class RaftLogFileInspector {
     }
   }
 
+  /** Returns the segment files, oldest first. */
+  List<Path> segmentFiles() throws IOException {
+    return segments().stream().map(Segment::file).toList();
+  }
+
   /** Deletes all log segment files. Call only if a Raft snapshot covers their entries. */
   void drop() throws IOException {
     for (Segment segment : segments()) {

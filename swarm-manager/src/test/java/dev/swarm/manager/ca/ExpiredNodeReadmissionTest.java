@@ -40,11 +40,12 @@ class ExpiredNodeReadmissionTest {
   private final AtomicInteger drawn = new AtomicInteger();
   private final SynchronousRequests requests =
       new SynchronousRequests(Instant.parse("2026-01-01T00:00:00Z"));
+  private Duration entriesAhead = Duration.ZERO;
   private final Clock clock =
       new Clock() {
         @Override
         public Instant now() {
-          return requests.now;
+          return requests.now.minus(entriesAhead);
         }
 
         @Override
@@ -105,7 +106,7 @@ class ExpiredNodeReadmissionTest {
   }
 
   private String token(NodeId id) {
-    return switch (Readmission.token(requests.snapshot(), id, requests.now)) {
+    return switch (Readmission.token(requests.snapshot(), id, clock.now())) {
       case Verdict.Accepted<JoinToken> accepted ->
           accepted.reply().apply(requests.snapshot()).format();
       case Verdict.Rejected<JoinToken> rejected -> throw new AssertionError(rejected.rejection());
@@ -172,12 +173,20 @@ class ExpiredNodeReadmissionTest {
   }
 
   @Test
-  void noTokenIsIssuedForReadyOrUnknownNode() {
+  void noTokenIsIssuedForUnknownNodeOrReadyNodeWithValidCertificate() {
     NodeId id = away();
     Node.Status here = new Node.Status(Node.State.READY, "", "", requests.now);
     requests.commit(List.of(new Change.PutNode(node(id).withStatus(here))));
+    assertEquals(id.value(), ask(token(id), id.value()).value().getNodeId());
     assertEquals(Rejection.Kind.FAILED_PRECONDITION, refusal(id).kind());
     assertEquals(Rejection.Kind.NOT_FOUND, refusal(new NodeId("nobody")).kind());
+  }
+
+  @Test
+  void readmissionWorksAfterAWrongClockDatedTheRaftEntriesAhead() {
+    NodeId id = away();
+    entriesAhead = Duration.ofDays(100);
+    assertEquals(id.value(), ask(token(id), id.value()).value().getNodeId());
   }
 
   private Rejection refusal(NodeId id) {

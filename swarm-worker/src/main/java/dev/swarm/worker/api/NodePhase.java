@@ -24,8 +24,8 @@ public enum NodePhase {
   /** The node is a manager whose keys are encrypted with the unlock key. */
   LOCKED,
   /**
-   * The node's certificate was expired or not yet valid when the node started. The node must rejoin
-   * or leave, or restart after a wrong clock is corrected.
+   * The node is a member whose certificate is expired or not yet valid. A worker must rejoin,
+   * unless a corrected clock makes the certificate valid. A manager normally recovers by itself.
    */
   EXPIRED,
   /** The node cannot use its state files. It must leave, or be repaired and restarted. */
@@ -40,7 +40,7 @@ public enum NodePhase {
           case OPENED -> Set.of(INACTIVE, JOINING, MEMBER, LOCKED, EXPIRED, FAILED);
           case INACTIVE -> Set.of(INITIALIZING, JOINING, FAILED);
           case JOINING -> Set.of(JOIN_REFUSED, MEMBER, INACTIVE, FAILED);
-          case INITIALIZING, MEMBER, EXPIRED -> Set.of(MEMBER, INACTIVE, FAILED);
+          case INITIALIZING, MEMBER, EXPIRED -> Set.of(MEMBER, EXPIRED, INACTIVE, FAILED);
           case LOCKED -> Set.of(MEMBER, JOINING, EXPIRED, INACTIVE, FAILED);
           case JOIN_REFUSED, FAILED -> Set.of(INACTIVE);
           case CLOSED -> Set.of();

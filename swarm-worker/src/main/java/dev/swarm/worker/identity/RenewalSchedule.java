@@ -29,7 +29,7 @@ public final class RenewalSchedule implements AutoCloseable {
   private static final int DOUBLINGS_MAX = 10;
   private static final int TRIES_LEFT_MIN = 10;
   // A long timer ignores time spent in suspend, so check the wall clock periodically.
-  private static final Duration CHECK_EVERY = Duration.ofHours(1);
+  private static final Duration CHECK_EVERY = Duration.ofMinutes(1);
 
   @FunctionalInterface
   public interface Attempt {
@@ -53,7 +53,11 @@ public final class RenewalSchedule implements AutoCloseable {
 
   private Cancellable timer = () -> {};
   private Instant due = Instant.MAX;
-  private Instant earliest = Instant.MIN;
+  // Delays use the monotonic clock, so that a corrected wall clock cannot prolong them.
+  private long earliestNanos;
+  private long retryNanos;
+  private boolean pending; // a renewal was requested or has failed, and does not wait for due
+  private boolean warned;
   private boolean running;
   private boolean again;
   private Optional<NodeRole> wanted =
@@ -85,6 +89,8 @@ public final class RenewalSchedule implements AutoCloseable {
     this.blocking = blocking;
     this.clock = clock;
     this.random = random;
+    earliestNanos = clock.nanoTime();
+    retryNanos = earliestNanos;
   }
 
   /** Schedules the renewal of the current certificate, immediately if it is overdue. */
@@ -98,7 +104,7 @@ public final class RenewalSchedule implements AutoCloseable {
         () -> {
           // A running attempt may predate this request, so another must follow.
           again = running;
-          dueAt(clock.now());
+          renewSoon();
         });
   }
 
@@ -112,7 +118,7 @@ public final class RenewalSchedule implements AutoCloseable {
           // Always record the role, because a running attempt may yield a different one.
           wanted = Optional.of(role);
           if (role != identity.current().role()) {
-            dueAt(clock.now());
+            renewSoon();
           }
         });
   }
@@ -128,7 +134,13 @@ public final class RenewalSchedule implements AutoCloseable {
   }
 
   private void dueAt(Instant at) {
-    due = at.isAfter(earliest) ? at : earliest;
+    due = at;
+    renewIfDue();
+  }
+
+  private void renewSoon() {
+    pending = true;
+    retryNanos = earliestNanos;
     renewIfDue();
   }
 
@@ -137,13 +149,28 @@ public final class RenewalSchedule implements AutoCloseable {
     if (closed || running) {
       return;
     }
-    Duration left = Duration.between(clock.now(), due);
+    Duration left = untilNextAttempt();
     if (left.isPositive()) {
       timer = loop.schedule(left.compareTo(CHECK_EVERY) < 0 ? left : CHECK_EVERY, this::renewIfDue);
     } else {
       running = true;
       blocking.execute(this::run);
     }
+  }
+
+  private Duration untilNextAttempt() {
+    String problem = CertificateProblem.of(identity.current(), clock.now());
+    if (!problem.isEmpty()) {
+      // No manager would accept the connection.
+      if (!warned) {
+        LOG.error(problem);
+      }
+      warned = true;
+      return CHECK_EVERY;
+    }
+    warned = false;
+    Duration delay = Duration.ofNanos(retryNanos - clock.nanoTime());
+    return pending || delay.isPositive() ? delay : Duration.between(clock.now(), due);
   }
 
   private void run() {
@@ -164,7 +191,8 @@ public final class RenewalSchedule implements AutoCloseable {
 
   private void attemptEnded() {
     running = false;
-    earliest = clock.now().plus(DELAY_MIN);
+    earliestNanos = clock.nanoTime() + DELAY_MIN.toNanos();
+    retryNanos = earliestNanos;
   }
 
   private void succeeded(NodeIdentity next) {
@@ -176,10 +204,10 @@ public final class RenewalSchedule implements AutoCloseable {
     identity.replace(next);
     LOG.info("certificate of node {} renewed, valid until {}", next.nodeId(), next.notAfter());
     renewed.accept(next);
-    boolean asked = again || wanted.filter(role -> role != next.role()).isPresent();
+    pending = again || wanted.filter(role -> role != next.role()).isPresent();
     again = false;
     wanted = Optional.empty();
-    dueAt(asked ? clock.now() : nextTime(next));
+    dueAt(nextTime(next));
   }
 
   /** Returns the next renewal time: the regular one or, if that has passed, halfway to expiry. */
@@ -195,7 +223,9 @@ public final class RenewalSchedule implements AutoCloseable {
     Duration delay = backOff();
     failures++;
     LOG.warn("certificate renewal failed, retrying in {}: {}", delay, reason);
-    dueAt(clock.now().plus(delay));
+    pending = true;
+    retryNanos = clock.nanoTime() + delay.toNanos();
+    renewIfDue();
   }
 
   /**

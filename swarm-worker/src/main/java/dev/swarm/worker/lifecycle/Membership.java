@@ -15,6 +15,7 @@ import dev.swarm.worker.api.NodeStateException;
 import dev.swarm.worker.api.SwarmException;
 import dev.swarm.worker.api.SwarmVersion;
 import dev.swarm.worker.disk.FileDisk;
+import dev.swarm.worker.identity.CertificateProblem;
 import dev.swarm.worker.identity.DispatcherChannels;
 import dev.swarm.worker.identity.KeyPassphrase;
 import dev.swarm.worker.identity.MembershipFiles;
@@ -341,8 +342,15 @@ public final class Membership implements AutoCloseable {
     return identity.current().role() == NodeRole.MANAGER;
   }
 
+  boolean hasValidCertificate() {
+    return identity.current().isValidAt(clock.now());
+  }
+
   LocalNodeStatus status() {
     String error = problem.isEmpty() ? manager.problem() : problem;
+    if (error.isEmpty()) {
+      error = CertificateProblem.of(identity.current(), clock.now());
+    }
     LocalNodeStatus.State now = LocalNodeStatus.State.ACTIVE;
     if (!error.isEmpty()) {
       now = LocalNodeStatus.State.ERROR;

@@ -2,7 +2,6 @@ package dev.swarm.worker.lifecycle;
 
 import dev.swarm.core.pki.CredentialException;
 import dev.swarm.core.pki.NodeIdentity;
-import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.Reason;
 import dev.swarm.worker.api.SwarmException;
 import dev.swarm.worker.disk.FileDisk;
@@ -28,20 +27,19 @@ final class MembershipController {
   private final Membership.Host host;
   private final NodeDirectory directory;
   private final ManagerRole.Factory managers;
-  private final Clock clock;
 
   MembershipController(
-      NodeStateMachine machine, Membership.Host host, ManagerRole.Factory managers, Clock clock) {
+      NodeStateMachine machine, Membership.Host host, ManagerRole.Factory managers) {
     this.machine = machine;
     this.host = host;
     this.directory = host.directory();
     this.managers = managers;
-    this.clock = clock;
   }
 
   /**
    * Starts the node with the certificate and addresses in its data directory. If the certificate is
-   * unusable or the start fails, the node enters an error state.
+   * unreadable or the start fails, the node enters an error state. An expired certificate does not
+   * prevent the start, because the clock may be wrong.
    *
    * @return false if either is missing; the node's state is then unchanged
    */
@@ -59,16 +57,7 @@ final class MembershipController {
     }
     directory.forgetJoin();
     try {
-      identity.get().requireValidAt(clock.now());
       var _ = start(identity.get(), state.get(), startup(Startup.Kind.RESUME, unlock));
-    } catch (CredentialException e) {
-      String error =
-          "this node's certificate cannot be used now (%s): run 'swarm node readmit %s' on a manager"
-                  .formatted(e.getMessage(), identity.get().nodeId())
-              + ", then run the printed command on this node, or leave the swarm with"
-              + " --force";
-      machine.changeTo(new NodeState.Expired(identity.get(), state.get(), unlock, error));
-      LOG.error(error);
     } catch (IOException | RuntimeException e) {
       fail(CANNOT_RESUME + Reason.of(e));
     }

@@ -68,7 +68,7 @@ public final class NodeLifecycle implements AutoCloseable {
     Membership.Host host =
         new Membership.Host(
             directory, runtime, config.hostname.orElseGet(NodeAddresses::hostname), config.exec);
-    membershipController = new MembershipController(machine, host, managers, clock);
+    membershipController = new MembershipController(machine, host, managers);
     swarmJoiner =
         new SwarmJoiner(
             machine, membershipController, directory, this::defaults, clock, random, blocking);
@@ -113,7 +113,10 @@ public final class NodeLifecycle implements AutoCloseable {
   }
 
   public NodePhase phase() {
-    return machine.current().phase();
+    NodeState now = machine.current();
+    return now instanceof NodeState.Member(Membership member) && !member.hasValidCertificate()
+        ? NodePhase.EXPIRED
+        : now.phase();
   }
 
   public LocalNodeStatus status() {
@@ -315,7 +318,7 @@ public final class NodeLifecycle implements AutoCloseable {
                     force,
                     "Swarm is encrypted and locked. Please unlock it first or use `--force` to"
                         + " ignore this message.");
-            case NodeState.Failed _, NodeState.Expired _ ->
+            case NodeState.Failed _ ->
                 requireForce(force, status().error() + " (use --force to leave anyway)");
             case NodeState.Member(Membership now) -> now.leave(force);
           }

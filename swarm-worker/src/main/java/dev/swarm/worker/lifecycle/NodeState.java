@@ -1,11 +1,7 @@
 package dev.swarm.worker.lifecycle;
 
-import dev.swarm.core.pki.NodeIdentity;
 import dev.swarm.worker.api.LocalNodeStatus;
 import dev.swarm.worker.api.NodePhase;
-import dev.swarm.worker.identity.KeyPassphrase;
-import dev.swarm.worker.identity.NodeDirectory;
-import java.util.Optional;
 
 /** A node's lifecycle state, such as joining, member or locked, with that state's data. */
 sealed interface NodeState {
@@ -21,14 +17,6 @@ sealed interface NodeState {
 
   record Locked() implements NodeState {}
 
-  /** The node's certificate has expired. {@code unlock} decrypts a manager's keys on disk. */
-  record Expired(
-      NodeIdentity identity,
-      NodeDirectory.State addresses,
-      Optional<KeyPassphrase> unlock,
-      String error)
-      implements NodeState {}
-
   record Failed(String error) implements NodeState {}
 
   record Closed() implements NodeState {}
@@ -42,7 +30,7 @@ sealed interface NodeState {
           attempt.isRefused() ? NodePhase.JOIN_REFUSED : NodePhase.JOINING;
       case Member _ -> NodePhase.MEMBER;
       case Locked _ -> NodePhase.LOCKED;
-      case Expired _ -> NodePhase.EXPIRED;
+
       case Failed _ -> NodePhase.FAILED;
       case Closed _ -> NodePhase.CLOSED;
     };
@@ -58,7 +46,7 @@ sealed interface NodeState {
               : LocalNodeStatus.pending(attempt.lastError());
       case Member(Membership membership) -> membership.status();
       case Locked _ -> LocalNodeStatus.locked();
-      case Expired expired -> LocalNodeStatus.failed(expired.error());
+
       case Failed(String error) -> LocalNodeStatus.failed(error);
     };
   }

@@ -203,37 +203,32 @@ final class SwarmJoiner {
    * only then restarts the node. Hold {@link NodeStateMachine#operationLock}.
    */
   void readmit(List<String> addresses, String token) {
-    NodeState.Expired before =
-        switch (machine.current()) {
-          case NodeState.Expired expired -> expired;
-          case NodeState.Member(Membership now) ->
-              new NodeState.Expired(now.identity(), now.state(), now.unlockKey(), "");
-          default ->
-              throw new NodeStateException(
-                  "Cannot rejoin: this node must be part of a swarm and able to read its own state"
-                      + " files.");
-        };
+    Membership before =
+        machine
+            .membership()
+            .orElseThrow(
+                () ->
+                    new NodeStateException(
+                        "Cannot rejoin: this node must be part of a swarm and able to read its own"
+                            + " state files."));
     JoinTokenExchange.IssuedIdentity issuedIdentity =
         JoinTokenExchange.readmit(before.identity(), addresses, token, clock, random, blocking);
     Optional<KeyPassphrase> clusterKey =
         JoinTokenExchange.unlockKey(issuedIdentity, clock, blocking);
-    machine.membership().ifPresent(Membership::close);
-    Optional<KeyPassphrase> unlock =
-        machine.membership().map(Membership::unlockKey).orElse(before.unlock());
+    before.close();
+    Optional<KeyPassphrase> unlock = before.unlockKey();
     try (MembershipFiles files = new MembershipFiles(directory, before.identity(), unlock)) {
       files.storeRenewed(issuedIdentity.identity(), _ -> clusterKey);
       unlock = files.unlockKey();
     } catch (IOException e) {
-      if (machine.membership().isPresent()) {
-        // The node was stopped above, and continues with its previous certificate.
-        var _ = membershipController.resume(before.identity(), before.addresses(), unlock);
-      }
+      // The node was stopped above, and continues with its previous certificate.
+      var _ = membershipController.resume(before.identity(), before.state(), unlock);
       throw new SwarmException(
           "cannot save this node's new certificate to the data directory: " + e.getMessage(), e);
     }
     membershipController
         .restart(
-            issuedIdentity.identity(), before.addresses().knowing(issuedIdentity.manager()), unlock)
+            issuedIdentity.identity(), before.state().knowing(issuedIdentity.manager()), unlock)
         .orElseThrow(membershipController::failure)
         .awaitRegistered();
   }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.swarm.core.pki.IdentityHolder;
 import dev.swarm.core.pki.NodeIdentity;
 import dev.swarm.core.pki.Validity;
+import dev.swarm.core.port.Clock;
 import dev.swarm.core.sim.VirtualTime;
 import docker.swarmkit.v1.NodeRole;
 import java.io.IOException;
@@ -32,6 +33,20 @@ class RenewalScheduleTest {
   private final IdentityHolder holder =
       new IdentityHolder(testIdentityIssuer.issue(validity, START), world);
 
+  private Duration clockError = Duration.ZERO;
+  private final Clock clock =
+      new Clock() {
+        @Override
+        public Instant now() {
+          return world.now().plus(clockError);
+        }
+
+        @Override
+        public long nanoTime() {
+          return world.nanoTime();
+        }
+      };
+
   private RenewalSchedule started() {
     var schedule =
         new RenewalSchedule(
@@ -41,7 +56,7 @@ class RenewalScheduleTest {
             next -> assertSame(holder.current(), next),
             world,
             Runnable::run,
-            world,
+            clock,
             () -> 0.5);
     schedule.start();
     return schedule;
@@ -170,5 +185,28 @@ class RenewalScheduleTest {
     schedule.renewNow();
     world.pass(Duration.ofDays(100));
     assertEquals(List.of(), attempts);
+  }
+
+  @Test
+  void clockThatWasAheadDoesNotDelayLaterRenewals() {
+    clockError = Duration.ofDays(80);
+    RenewalSchedule schedule = started();
+    world.pass(Duration.ofSeconds(10));
+    assertEquals(1, attempts.size());
+    clockError = Duration.ZERO;
+    schedule.renewNow();
+    world.pass(Duration.ofSeconds(10));
+    assertEquals(2, attempts.size());
+  }
+
+  @Test
+  void requestedRenewalWaitsUntilTheCertificateIsValid() {
+    clockError = Duration.ofDays(365);
+    started().renewNow();
+    world.pass(Duration.ofHours(1));
+    assertEquals(List.of(), attempts);
+    clockError = Duration.ZERO;
+    world.pass(Duration.ofMinutes(2));
+    assertEquals(1, attempts.size());
   }
 }

@@ -2,29 +2,20 @@ package dev.swarm.cli.node.daemon;
 
 import static dev.swarm.cli.node.daemon.InProcessNodes.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.cli.node.daemon.InProcessNodes.TestNode;
-import dev.swarm.core.pki.CertificateAuthority;
-import dev.swarm.core.pki.CertificateRequest;
-import dev.swarm.core.pki.CredentialException;
-import dev.swarm.core.pki.NodeIdentity;
-import dev.swarm.core.pki.PrivateKeys;
-import dev.swarm.core.pki.Validity;
 import dev.swarm.v1.ReadmitNodeRequest;
 import dev.swarm.v1.RecoveryGrpc;
 import dev.swarm.worker.api.InvalidRequestException;
+import dev.swarm.worker.api.NodePhase;
 import dev.swarm.worker.api.SwarmException;
 import dev.swarm.worker.identity.NodeDirectory;
 import docker.swarmkit.v1.NodeRole;
 import docker.swarmkit.v1.NodeStatus;
-import docker.swarmkit.v1.RootCA;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.KeyPair;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
@@ -33,37 +24,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class ExpiredCertificateRejoinTest {
-  private static final SecureRandom RANDOM = new SecureRandom();
 
   @TempDir Path disk;
-
-  /** Replaces a stopped node's certificate with one that has expired. */
-  private static void expire(TestNode testNode, TestNode manager)
-      throws IOException, CredentialException {
-    var files = new NodeDirectory(testNode.dataDir, RANDOM).identity();
-    NodeIdentity now = files.load().orElseThrow();
-    RootCA root =
-        manager
-            .node()
-            .manager()
-            .orElseThrow()
-            .requests()
-            .snapshot()
-            .cluster()
-            .orElseThrow()
-            .object()
-            .getRootCa();
-    KeyPair keys = PrivateKeys.generate(RANDOM);
-    byte[] chain =
-        CertificateAuthority.load(root.getCaCert().toByteArray(), root.getCaKey().toByteArray())
-            .issue(
-                CertificateRequest.create(keys, RANDOM),
-                now.self(),
-                Validity.DEFAULT,
-                Instant.now().minus(Duration.ofDays(365)),
-                RANDOM);
-    files.store(NodeIdentity.of(now.root(), chain, keys.getPrivate()));
-  }
 
   private static String readmit(TestNode manager, String node) {
     return RecoveryGrpc.newBlockingStub(manager.node().channel())
@@ -84,7 +46,7 @@ class ExpiredCertificateRejoinTest {
       TestNode worker = nodes.joined("worker", manager, NodeRole.WORKER);
       String id = worker.id();
       worker.close();
-      expire(worker, manager);
+      new StoredCertificate(worker, manager).expireAt(Instant.now().minus(Duration.ofDays(365)));
       worker.restart();
       String error = worker.node().status().error();
       assertTrue(error.contains("swarm node readmit " + id), error);
@@ -112,25 +74,6 @@ class ExpiredCertificateRejoinTest {
   }
 
   @Test
-  void expiredManagerRejoinsAsAManagerAndKeepsItsId() throws Exception {
-    try (InProcessNodes nodes = new InProcessNodes(disk)) {
-      TestNode first = nodes.initialized("first");
-      nodes.joined("second", first, NodeRole.MANAGER);
-      TestNode third = nodes.joined("third", first, NodeRole.MANAGER);
-      String id = third.id();
-      third.close();
-      expire(third, first);
-      third.restart();
-      await("it is missed", () -> !isHere(first, id));
-      assertFalse(third.node().status().error().isEmpty());
-      third.node().rejoin(List.of(first.address()), readmit(first, id));
-      assertEquals(id, third.id());
-      assertEquals(3, third.nodes().size());
-      await("it votes", () -> first.hasManager(third));
-    }
-  }
-
-  @Test
   void runningNodeContinuesIfItsNewCertificateCannotBeSaved() throws Exception {
     try (InProcessNodes nodes = new InProcessNodes(disk)) {
       TestNode manager = nodes.initialized("manager");
@@ -152,6 +95,49 @@ class ExpiredCertificateRejoinTest {
       // Without a token, a rejoin only reconnects the agent, and fails if the agent is stopped.
       worker.node().rejoin(List.of(manager.address()), "");
       await("the worker is Ready", () -> isHere(manager, id));
+    }
+  }
+
+  /** The certificate becomes valid while the node runs, as when NTP corrects a clock. */
+  @Test
+  void workerWithAWrongClockReconnectsWithoutARestart() throws Exception {
+    try (InProcessNodes nodes = new InProcessNodes(disk)) {
+      TestNode manager = nodes.initialized("manager");
+      TestNode worker = nodes.joined("worker", manager, NodeRole.WORKER);
+      String id = worker.id();
+      worker.close();
+      await("the worker is disconnected", () -> !isHere(manager, id));
+      Instant from = Instant.now().plusSeconds(2);
+      new StoredCertificate(worker, manager).validBetween(from, from.plus(Duration.ofDays(90)));
+
+      worker.restart();
+
+      await("the worker is Ready", () -> isHere(manager, id));
+      assertEquals(NodePhase.MEMBER, worker.node().phase());
+      assertEquals("", worker.node().status().error());
+    }
+  }
+
+  @Test
+  void managerWithoutItsRaftLogNamesTheRemedyAndRejoinsWithAToken() throws Exception {
+    try (InProcessNodes nodes = new InProcessNodes(disk)) {
+      TestNode first = nodes.initialized("first");
+      TestNode second = nodes.joined("second", first, NodeRole.MANAGER);
+      String id = second.id();
+      second.close();
+      var _ = first.node().init(first.initRequest(true));
+      new StoredCertificate(second, first).expireAt(Instant.now().minus(Duration.ofDays(365)));
+      new NodeDirectory(second.dataDir, new SecureRandom()).deleteManager();
+      second.restart();
+
+      assertEquals(NodePhase.EXPIRED, second.node().phase());
+      String error = second.node().status().error();
+      assertTrue(error.contains("swarm node readmit " + id), error);
+      first.setDesiredRole(second, NodeRole.MANAGER);
+      await("it is promoted", () -> first.node(second).getRole() == NodeRole.MANAGER);
+      await("it is missed", () -> !isHere(first, id));
+      second.node().rejoin(List.of(first.address()), readmit(first, id));
+      await("it votes", () -> first.hasManager(second));
     }
   }
 }

@@ -49,7 +49,8 @@ public final class Blacklist {
    * one certificate lifetime from now, because a restored backup may lack the newest certificate.
    */
   private static Optional<Instant> expiry(Cluster cluster, Node node, Instant now) {
-    if (node.issued().until().equals(Instant.EPOCH)) {
+    // A former manager may still hold the root CA key, and can extend its certificate.
+    if (node.issued().until().equals(Instant.EPOCH) || !node.issued().asManager().isEmpty()) {
       return Optional.empty(); // blacklisted forever
     }
     Instant unheardOf = now.plus(longest(cluster.getSpec().getCaConfig()));

@@ -3,6 +3,7 @@ package dev.swarm.core.control.cluster;
 import com.google.protobuf.ByteString;
 import dev.swarm.core.model.Cluster;
 import dev.swarm.core.model.Node;
+import dev.swarm.core.pki.CertificateAuthority;
 import dev.swarm.core.pki.CredentialException;
 import dev.swarm.core.pki.RootCertificate;
 import dev.swarm.core.plan.Decision;
@@ -83,6 +84,24 @@ public final class RootRotations {
   /** Returns the certificate of the signing root CA, which during a rotation is the new one. */
   public static ByteString signing(RootCA root) {
     return root.hasRootRotation() ? root.getRootRotation().getCaCert() : root.getCaCert();
+  }
+
+  /** Loads the CA that currently signs node certificates. */
+  public static CertificateAuthority authority(RootCA root) throws CredentialException {
+    boolean elsewhere =
+        (root.hasRootRotation() ? root.getRootRotation().getCaKey() : root.getCaKey()).isEmpty();
+    if (elsewhere) {
+      throw new CredentialException(
+          "the swarm does not hold the root CA key, and no external CA is configured for that root"
+              + " CA");
+    }
+    if (!root.hasRootRotation()) {
+      return CertificateAuthority.load(
+          root.getCaCert().toByteArray(), root.getCaKey().toByteArray());
+    }
+    RootRotation next = root.getRootRotation();
+    return CertificateAuthority.load(next.getCaCert().toByteArray(), next.getCaKey().toByteArray())
+        .withIntermediate(next.getCrossSignedCaCert().toByteArray());
   }
 
   /**

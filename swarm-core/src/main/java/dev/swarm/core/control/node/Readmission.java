@@ -4,6 +4,7 @@ import dev.swarm.core.control.Refuse;
 import dev.swarm.core.model.Cluster;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
+import dev.swarm.core.pki.CertificateChain;
 import dev.swarm.core.pki.CredentialException;
 import dev.swarm.core.pki.JoinToken;
 import dev.swarm.core.plan.Decision;
@@ -40,7 +41,8 @@ public final class Readmission {
       return Verdict.reject(Refuse.notFound("node", id.value()));
     }
     Node node = found.get();
-    if (node.isReady()) {
+    // An open connection outlives the certificate, but a renewal needs a new connection.
+    if (node.isReady() && hasValidCertificate(node, at)) {
       return Verdict.reject(
           Refuse.precondition(
               "node %s is already connected: it needs no readmission token".formatted(id)));
@@ -56,6 +58,15 @@ public final class Readmission {
       return Verdict.accept(List.of(), same -> token);
     } catch (CredentialException e) {
       return Verdict.reject(Refuse.precondition(e.getMessage()));
+    }
+  }
+
+  private static boolean hasValidCertificate(Node node, Instant at) {
+    try {
+      return CertificateChain.parse(node.certificate().getCertificate().toByteArray())
+          .isValidAt(at);
+    } catch (CredentialException none) {
+      return true; // a worker in the manager's JVM needs no certificate
     }
   }
 
@@ -93,11 +104,13 @@ public final class Readmission {
   /**
    * Checks the token of a node that rejoins with an expired certificate, and records its new
    * certificate. That invalidates the token.
+   *
+   * @param at the leader's clock, because entry timestamps stay ahead after a clock was wrong
    */
   public static Decision<NodeId> admit(
-      NodeId id, String presented, NodeRole role, Certificate certificate) {
+      NodeId id, String presented, NodeRole role, Certificate certificate, Instant at) {
     return (draft, context) ->
-        takes(draft, id, presented, context.now())
+        takes(draft, id, presented, at)
             ? NodeAdmission.renew(id, role, certificate).decide(draft, context)
             : Verdict.reject(refusal());
   }

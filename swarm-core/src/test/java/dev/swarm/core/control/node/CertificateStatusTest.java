@@ -266,6 +266,13 @@ class CertificateStatusTest {
     assertEquals(controlApiFixture.now.plus(Validity.DEFAULT.lifetime()), expiryOfTheRemoved());
   }
 
+  @Test
+  void formerManagerIsBlacklistedPermanently() {
+    joins(NodeRole.MANAGER);
+    becomes(NodeRole.WORKER);
+    assertEquals(Instant.EPOCH, expiryOfTheRemoved());
+  }
+
   private Instant expiryOfTheRemoved() {
     Instant at = controlApiFixture.now;
     controlApiFixture.accept(
