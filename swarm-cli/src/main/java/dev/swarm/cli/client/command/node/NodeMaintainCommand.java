@@ -12,7 +12,6 @@ import dev.swarm.cli.http.Json;
 import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.core.text.DurationParser;
-import dev.swarm.core.text.InvalidValueException;
 import dev.swarm.v1.MaintenanceRun;
 import dev.swarm.v1.MaintenanceStatus;
 import java.io.IOException;
@@ -27,7 +26,6 @@ import java.util.stream.Stream;
  */
 public final class NodeMaintainCommand {
   private static final RequestTarget MAINTENANCE = RequestTarget.of("swarm", "maintenance");
-  private static final int PORT_MAX = 65_535;
 
   private final CommandContext commandContext;
   private final ParsedFlags flags;
@@ -53,7 +51,7 @@ public final class NodeMaintainCommand {
                 .withDefault("5m"),
             Flag.value("format", "string", "Print the result as \"json\" or \"table\"")
                 .withChoices("json", "table"),
-            Flag.value("identity", "file", "Private key file for SSH").notEmpty(),
+            SshFlags.IDENTITY,
             Flag.toggle("local", "Run the command on this machine instead of over SSH"),
             Flag.value(
                     "monitor", "duration", "Time for which health must be stable after each node")
@@ -66,11 +64,9 @@ public final class NodeMaintainCommand {
                     "Shell command for each node, which the SWARM_NODE_* variables describe")
                 .notEmpty(),
             Flag.toggle("skip", "With --resume, leave out the node at which the run stopped"),
-            Flag.value("ssh-host", "string", "Connect to each node's \"address\" or \"hostname\"")
-                .withChoices("address", "hostname")
-                .withDefault("\"address\""),
-            Flag.value("ssh-port", "port", "Port for SSH"),
-            Flag.value("ssh-user", "string", "User for SSH").notEmpty(),
+            SshFlags.HOST,
+            SshFlags.PORT,
+            SshFlags.USER,
             Flag.toggle("status", "Show the progress of the latest run"),
             Flag.value("timeout", "duration", "Limit of each wait, such as for a reboot")
                 .withDefault("10m")),
@@ -163,31 +159,12 @@ public final class NodeMaintainCommand {
 
   private Optional<HostCommand.Ssh> ssh() {
     if (!flags.on("local")) {
-      return Optional.of(
-          new HostCommand.Ssh(
-              flags.value("ssh-user", NodeMaintainCommand::user).orElse(""),
-              flags.value("ssh-port", NodeMaintainCommand::port),
-              flags.text("identity"),
-              flags.text("ssh-host").equals("hostname")));
+      return Optional.of(SshFlags.read(flags));
     }
-    if (flags.hasAny("identity", "ssh-host", "ssh-port", "ssh-user")) {
+    if (SshFlags.hasAny(flags)) {
       throw UsageError.conflict("--local cannot be combined with --identity or the --ssh-* flags");
     }
     return Optional.empty();
-  }
-
-  private static String user(String text) {
-    if (!text.matches("\\w[\\w.@-]*")) {
-      throw new InvalidValueException("a user name", text);
-    }
-    return text;
-  }
-
-  private static int port(String text) {
-    if (!text.matches("[1-9]\\d{0,4}") || Integer.parseInt(text) > PORT_MAX) {
-      throw new InvalidValueException("a port from 1 to " + PORT_MAX, text);
-    }
-    return Integer.parseInt(text);
   }
 
   /** Includes only the given flags, so that a resumed run keeps its other settings. */
