@@ -448,7 +448,8 @@ public final class Manager implements AutoCloseable {
         new Authority(
             options.identity().current().clusterId(),
             certificate -> CertificateStanding.of(control.snapshot(), certificate),
-            GrpcService.accessOf(services));
+            GrpcService.accessOf(services),
+            this::leads);
     OpenCalls calls = new OpenCalls(authority, blocking);
     control.listen(calls);
     P521NodeDetector p521Nodes = new P521NodeDetector();
