@@ -1,55 +1,175 @@
 package dev.swarm.cli.client.command.node;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
+import dev.swarm.cli.client.command.flag.UsageError;
 import dev.swarm.cli.client.command.framework.ApiObjects;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
+import dev.swarm.cli.http.DaemonErrorException;
 import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.terminal.Flag;
+import dev.swarm.core.port.Reason;
+import dev.swarm.core.text.Printable;
+import docker.swarmkit.v1.Node;
+import docker.swarmkit.v1.NodeRole;
 import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 
-/** Implements {@code swarm node readmit}, which lets a node with an expired certificate rejoin. */
+/** Implements {@code swarm node readmit}, which lets nodes with expired certificates rejoin. */
 public final class NodeReadmitCommand {
-  private NodeReadmitCommand() {}
+  private final CommandContext context;
+  private final ParsedFlags flags;
+  private final Optional<HostCommand.Ssh> ssh;
+
+  private NodeReadmitCommand(CommandContext context, ParsedFlags flags) {
+    this.context = context;
+    this.flags = flags;
+    ssh = flags.on("ssh") ? Optional.of(SshFlags.read(flags)) : Optional.empty();
+  }
 
   public static Command command() {
     return Command.of(
         "node readmit",
-        "NODE",
+        "[NODE]",
+        0,
         1,
-        1,
-        "Print a command to rejoin a node whose certificate has expired",
-        List.of(Flag.toggle("quiet", "Only display the token").withLetter('q')),
-        NodeReadmitCommand::run);
+        "Rejoin nodes whose certificates have expired, or print their commands",
+        List.of(
+            Flag.toggle("expired", "Readmit all workers whose certificates have expired"),
+            SshFlags.IDENTITY,
+            Flag.toggle("quiet", "Only display the token").withLetter('q'),
+            Flag.toggle("ssh", "Run each node's command over SSH instead of printing it"),
+            SshFlags.HOST,
+            SshFlags.PORT,
+            SshFlags.USER),
+        (context, flags, operands) -> new NodeReadmitCommand(context, flags).run(operands));
   }
 
-  private static int run(
-      CommandContext commandContext, ParsedFlags parsedFlags, List<String> operands)
-      throws IOException {
-    String reference = commandContext.nodeReference(operands.getFirst());
-    String token =
-        commandContext
-            .api()
-            .post(RequestTarget.of("nodes", reference, "readmit"), null)
-            .path("Token")
-            .asText();
-    if (parsedFlags.on("quiet")) {
-      commandContext.line(token);
+  private int run(List<String> operands) throws IOException {
+    if (flags.on("expired") != operands.isEmpty()) {
+      throw UsageError.conflict("'swarm node readmit' takes either a node or --expired");
+    }
+    if (flags.on("quiet") && (flags.on("expired") || ssh.isPresent())) {
+      throw UsageError.conflict("--quiet cannot be combined with --expired or --ssh");
+    }
+    if (ssh.isEmpty() && SshFlags.hasAny(flags)) {
+      throw UsageError.conflict("--identity and the --ssh-* flags need --ssh");
+    }
+    if (flags.on("quiet")) {
+      context.line(token(context.nodeReference(operands.getFirst())));
       return 0;
     }
-    String self = commandContext.info().path("Swarm").path("NodeID").asText();
-    commandContext.print(
-        """
-        To rejoin %s with its tasks, run the following command on that node within 15 minutes:
+    List<Node> nodes =
+        operands.isEmpty()
+            ? expiredWorkers()
+            : List.of(ApiObjects.node(context, context.nodeReference(operands.getFirst())));
+    if (nodes.isEmpty()) {
+      context.line("No worker has an expired certificate.");
+      return 0;
+    }
+    String manager =
+        ApiObjects.node(context, context.nodeReference("self")).getManagerStatus().getAddr();
+    int exitCode = 0;
+    for (Node node : nodes) {
+      try {
+        readmit(node, manager);
+      } catch (DaemonErrorException e) {
+        // The remedy for a Docker Engine node is a docker command.
+        CommandContext.report(context.err(), e.verbatim());
+        exitCode = 1;
+      } catch (IOException e) {
+        context.warn(Printable.of("cannot readmit " + name(node) + ": " + Reason.of(e)));
+        exitCode = 1;
+      }
+    }
+    return exitCode;
+  }
 
-            swarm join --rejoin --token %s %s
+  /** Leaves out managers, whose tokens give control of the swarm and are rarely needed. */
+  private List<Node> expiredWorkers() throws IOException {
+    JsonNode health = context.api().get(RequestTarget.of("swarm", "health"));
+    Instant now = Instant.parse(health.path("At").asText());
+    Set<String> expired = new HashSet<>();
+    for (JsonNode node : health.path("Nodes")) {
+      if (node.has("CertificateUntil")
+          && !Instant.parse(node.path("CertificateUntil").asText()).isAfter(now)) {
+        expired.add(node.path("ID").asText());
+      }
+    }
+    List<Node> workers = new ArrayList<>();
+    for (Node node : ApiObjects.nodes(context)) {
+      if (!expired.contains(node.getId())) {
+        continue;
+      }
+      if (node.hasManagerStatus() || node.getSpec().getDesiredRole() == NodeRole.MANAGER) {
+        context.warn(
+            "Manager %s renews its own certificate when its daemon runs. If it cannot, run 'swarm node readmit %s'."
+                .formatted(name(node), node.getId()));
+      } else {
+        workers.add(node);
+      }
+    }
+    return workers;
+  }
 
-        """
-            .formatted(
-                operands.getFirst(),
-                token,
-                ApiObjects.node(commandContext, self).getManagerStatus().getAddr()));
-    return 0;
+  private void readmit(Node node, String manager) throws IOException {
+    String token = token(node.getId());
+    if (ssh.isEmpty()) {
+      context.print(
+          """
+          To rejoin %s with its tasks, run the following command on that node within 15 minutes:
+
+              swarm join --rejoin --token %s %s
+
+          """
+              .formatted(name(node), token, manager));
+      return;
+    }
+    String command = "swarm join --rejoin --token %s %s".formatted(quoted(token), quoted(manager));
+    try {
+      HostCommand.Result result =
+          new HostCommand(ssh, Map.of())
+              .run(
+                  node,
+                  command,
+                  line -> context.line(name(node) + ": " + Printable.of(line)),
+                  _ -> {});
+      if (result.exitCode() != 0) {
+        throw new IOException(
+            "%s failed with exit code %d; run 'swarm node readmit %s' to print the command"
+                .formatted(
+                    result.progress().started() ? "'swarm join'" : "ssh",
+                    result.exitCode(),
+                    node.getId()));
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("interrupted");
+    }
+  }
+
+  private String token(String node) throws IOException {
+    return context
+        .api()
+        .post(RequestTarget.of("nodes", node, "readmit"), null)
+        .path("Token")
+        .asText();
+  }
+
+  private static String quoted(String word) {
+    return "'" + word.replace("'", "'\\''") + "'";
+  }
+
+  private static String name(Node node) {
+    String hostname = node.getDescription().getHostname();
+    return hostname.isEmpty() ? node.getId() : Printable.of(hostname);
   }
 }
