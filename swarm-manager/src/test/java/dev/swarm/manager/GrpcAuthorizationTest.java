@@ -286,7 +286,11 @@ class GrpcAuthorizationTest {
     Map<String, Set<String>> letIn = new TreeMap<>();
     for (Map.Entry<String, Caller> caller : callers.entrySet()) {
       Channel channel = caller.getValue().dial.to(leader);
-      expected.put(caller.getKey(), caller.getValue().open);
+      Set<String> open = new TreeSet<>(caller.getValue().open);
+      if (!open.equals(servedMethods())) {
+        open.removeAll(FOR_THE_LOG); // the leader's state is current, so it knows all managers
+      }
+      expected.put(caller.getKey(), open);
       letIn.put(
           caller.getKey(),
           methods.stream()

@@ -12,7 +12,7 @@ public enum Access {
   MANAGER,
   /**
    * Any holder of a manager certificate, unless known to be demoted or removed. These calls bring a
-   * lagging manager up to date, so its own state cannot be used to authorize them.
+   * lagging manager up to date, so only the leader can authorize them from its own state.
    */
   LOG_MEMBER
 }

@@ -7,6 +7,7 @@ import dev.swarm.core.pki.PeerCertificate;
 import docker.swarmkit.v1.NodeRole;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import javax.net.ssl.SSLSession;
 
@@ -25,6 +26,7 @@ public final class Authority {
   private final String clusterId;
   private final Function<PeerCertificate, CertificateStanding> standing;
   private final Map<String, Access> levels;
+  private final BooleanSupplier leads;
 
   /**
    * Creates an authorizer.
@@ -38,6 +40,16 @@ public final class Authority {
       String clusterId,
       Function<PeerCertificate, CertificateStanding> standing,
       Map<String, Access> levels) {
+    this(clusterId, standing, levels, () -> false);
+  }
+
+  /** {@code leads} returns whether this manager is the leader, and must not block. */
+  public Authority(
+      String clusterId,
+      Function<PeerCertificate, CertificateStanding> standing,
+      Map<String, Access> levels,
+      BooleanSupplier leads) {
+    this.leads = leads;
     this.clusterId = clusterId;
     this.standing = standing;
     this.levels = Map.copyOf(levels);
@@ -136,7 +148,11 @@ public final class Authority {
   }
 
   private Verdict authorize(Access access, PeerCertificate peer, StateFreshness stateFreshness) {
-    StateFreshness here = access == Access.LOG_MEMBER ? StateFreshness.FOR_CERTAIN : stateFreshness;
+    // A leader needs no catching up, so it refuses former managers that renewed each other's
+    // certificates. If it was deposed, it soon steps down and then accepts its successor.
+    StateFreshness ofLog =
+        leads.getAsBoolean() ? StateFreshness.WHOLLY : StateFreshness.FOR_CERTAIN;
+    StateFreshness here = access == Access.LOG_MEMBER ? ofLog : stateFreshness;
     if (!isMember(peer, here)) {
       return new Verdict.Denied(whyNoMember(peer));
     }

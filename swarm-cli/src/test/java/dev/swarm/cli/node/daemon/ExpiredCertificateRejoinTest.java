@@ -125,6 +125,7 @@ class ExpiredCertificateRejoinTest {
       TestNode second = nodes.joined("second", first, NodeRole.MANAGER);
       String id = second.id();
       second.close();
+      await("the leader steps down", () -> !first.node().manager().orElseThrow().leads());
       var _ = first.node().init(first.initRequest(true));
       new StoredCertificate(second, first).expireAt(Instant.now().minus(Duration.ofDays(365)));
       new NodeDirectory(second.dataDir, new SecureRandom()).deleteManager();

@@ -2,18 +2,31 @@ package dev.swarm.cli.node.daemon;
 
 import static dev.swarm.cli.node.daemon.InProcessNodes.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.cli.node.daemon.InProcessNodes.TestNode;
+import dev.swarm.core.net.HostPort;
+import dev.swarm.core.pki.IdentityHolder;
+import dev.swarm.core.pki.NodeIdentity;
+import dev.swarm.host.SystemClock;
+import dev.swarm.manager.Manager;
 import dev.swarm.worker.api.NodePhase;
+import dev.swarm.worker.identity.DispatcherChannels;
+import docker.swarmkit.v1.HealthCheckRequest;
+import docker.swarmkit.v1.HealthGrpc;
 import docker.swarmkit.v1.NodeRole;
 import docker.swarmkit.v1.NodeStatus;
 import docker.swarmkit.v1.RemoveNodeRequest;
+import io.grpc.ManagedChannel;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -33,6 +46,39 @@ class ManagerCertificateRecoveryTest {
               && node.node(node).getStatus().getState() == NodeStatus.State.READY;
         });
     assertEquals("", node.node().status().error());
+  }
+
+  /** Stops the leader last, after it has stepped down, so that it does not wait for a successor. */
+  private static void stopAll(List<TestNode> managers) {
+    managers.stream().filter(node -> !leads(node)).toList().forEach(TestNode::close);
+    await("no manager leads", () -> managers.stream().noneMatch(node -> leads(node)));
+    managers.forEach(TestNode::close);
+  }
+
+  private static boolean leads(TestNode node) {
+    return node.node().manager().filter(Manager::leads).isPresent();
+  }
+
+  /** The health check needs the same permission as Raft messages. */
+  private static void assertRefusedAsManager(NodeIdentity caller, TestNode manager) {
+    SystemClock clock = new SystemClock();
+    try (var channels = new DispatcherChannels(Runnable::run, clock)) {
+      ManagedChannel channel =
+          channels.open(HostPort.manager(manager.address()), new IdentityHolder(caller, clock));
+      try {
+        var refusal =
+            assertThrows(
+                StatusRuntimeException.class,
+                () ->
+                    HealthGrpc.newBlockingStub(channel)
+                        .withWaitForReady()
+                        .withDeadlineAfter(1, TimeUnit.MINUTES)
+                        .check(HealthCheckRequest.getDefaultInstance()));
+        assertEquals(Status.Code.PERMISSION_DENIED, refusal.getStatus().getCode());
+      } finally {
+        channel.shutdownNow();
+      }
+    }
   }
 
   @Test
@@ -83,13 +129,15 @@ class ManagerCertificateRecoveryTest {
       await("all vote", () -> first.hasManager(second) && first.hasManager(third));
       List<StoredCertificate> stored =
           all.stream().map(node -> new StoredCertificate(node, first)).toList();
-      all.reversed().forEach(TestNode::close);
-      stored.get(0).expireAt(Instant.now().minus(YEAR));
+      stopAll(all);
+      // The first certificate expires while its manager waits for a quorum.
+      Instant soon = Instant.now().plusSeconds(1);
+      stored.get(0).expireAt(soon);
       stored.get(1).expireAt(Instant.now().minus(YEAR));
       stored.get(2).expireAt(Instant.now().minus(YEAR));
 
       first.restart();
-      assertEquals(NodePhase.MEMBER, first.node().phase());
+      await("the certificate has expired", () -> Instant.now().isAfter(soon));
       second.restart();
       awaitRenewed(first, stored.get(0));
       awaitRenewed(second, stored.get(1));
@@ -97,22 +145,25 @@ class ManagerCertificateRecoveryTest {
       third.restart();
       awaitRenewed(third, stored.get(2));
 
-      // The two others keep a state in which they are a majority.
-      third.close();
-      second.close();
+      // The two others keep a state in which they are a majority, and renew each other.
+      stopAll(all);
+      first.restart();
       var _ = first.node().init(first.initRequest(true));
       String removed = stored.get(2).load().nodeId();
       var _ =
           first
               .control()
               .removeNode(RemoveNodeRequest.newBuilder().setNodeId(removed).setForce(true).build());
+      first.close();
       stored.get(1).expireAt(Instant.now().minus(YEAR));
       stored.get(2).expireAt(Instant.now().minus(YEAR));
       second.restart();
       third.restart();
-      await(
-          "the former managers elect a leader",
-          () -> second.node().status().controlAvailable() || !second.node().status().manager());
+      awaitRenewed(second, stored.get(1));
+      awaitRenewed(third, stored.get(2));
+      List<NodeIdentity> former = List.of(stored.get(1).load(), stored.get(2).load());
+      first.restart();
+      former.forEach(identity -> assertRefusedAsManager(identity, first));
 
       first.addLabel(first.node(first));
       assertEquals(
