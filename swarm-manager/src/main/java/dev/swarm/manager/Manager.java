@@ -412,7 +412,9 @@ public final class Manager implements AutoCloseable {
             MANAGER,
             OF_PEOPLE),
         GrpcService.of(
-            new RecoveryService(control, log.log(), dispatcher::returned, clock), MANAGER, OF_NODES),
+            new RecoveryService(control, log.log(), dispatcher::returned, clock),
+            MANAGER,
+            OF_NODES),
         GrpcService.of(new InvitationsService(control, secrets, clock), MANAGER, OF_NODES),
         GrpcService.of(new RevisionsService(control, blocking), MANAGER, OF_PEOPLE),
         GrpcService.of(whatIf, MANAGER, OF_PEOPLE),

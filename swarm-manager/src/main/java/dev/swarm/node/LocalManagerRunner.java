@@ -269,9 +269,9 @@ final class LocalManagerRunner implements ManagerRole {
 
     @Override
     public Manager start(boolean again) throws IOException {
+      ManagerOptions options = again ? options().comingBack() : options();
       try {
-        Manager started =
-            Manager.start(again ? options().comingBack() : options(), settings.measures());
+        Manager started = Manager.start(options, settings.measures());
         LOG.info("this node is now a manager");
         return started;
       } catch (IOException e) {

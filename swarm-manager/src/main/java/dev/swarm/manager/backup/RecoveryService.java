@@ -1,5 +1,4 @@
 package dev.swarm.manager.backup;
-import dev.swarm.core.port.Clock;
 
 import dev.swarm.core.adopt.DockerImport;
 import dev.swarm.core.control.node.Readmission;
@@ -9,6 +8,7 @@ import dev.swarm.core.model.NodeId;
 import dev.swarm.core.pki.JoinToken;
 import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Requests;
+import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.ReplicatedLog;
 import dev.swarm.core.store.OrchestrationPause;
 import dev.swarm.core.store.Snapshot;
@@ -45,8 +45,11 @@ public final class RecoveryService extends RecoveryGrpc.RecoveryImplBase {
    * a restore from backup.
    */
   public RecoveryService(
-      Requests requests, ReplicatedLog log, Supplier<CompletionStage<List<Returned>>> returned, Clock clock) {
- this.clock = clock;
+      Requests requests,
+      ReplicatedLog log,
+      Supplier<CompletionStage<List<Returned>>> returned,
+      Clock clock) {
+    this.clock = clock;
     this.requests = requests;
     this.log = log;
     this.returned = returned;

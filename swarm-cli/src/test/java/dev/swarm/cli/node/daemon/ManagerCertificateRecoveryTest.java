@@ -13,20 +13,25 @@ import dev.swarm.host.SystemClock;
 import dev.swarm.manager.Manager;
 import dev.swarm.worker.api.NodePhase;
 import dev.swarm.worker.identity.DispatcherChannels;
+import docker.swarmkit.v1.Cluster;
+import docker.swarmkit.v1.ClusterSpec;
 import docker.swarmkit.v1.HealthCheckRequest;
 import docker.swarmkit.v1.HealthGrpc;
 import docker.swarmkit.v1.NodeRole;
 import docker.swarmkit.v1.NodeStatus;
 import docker.swarmkit.v1.RemoveNodeRequest;
+import docker.swarmkit.v1.UpdateClusterRequest;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -103,12 +108,37 @@ class ManagerCertificateRecoveryTest {
     }
   }
 
+  private static void takeRaftSnapshot(TestNode manager) {
+    Cluster cluster = manager.cluster();
+    ClusterSpec.Builder spec = cluster.getSpec().toBuilder();
+    spec.getRaftBuilder().setSnapshotInterval(2);
+    var _ =
+        manager
+            .control()
+            .updateCluster(
+                UpdateClusterRequest.newBuilder()
+                    .setClusterId(cluster.getId())
+                    .setClusterVersion(cluster.getMeta().getVersion())
+                    .setSpec(spec)
+                    .build());
+    await(
+        "a Raft snapshot exists",
+        () -> {
+          manager.addLabel(manager.node(manager));
+          try (Stream<Path> files =
+              Files.list(manager.dataDir.resolve("swarm/manager/raft/snapshots"))) {
+            return files.anyMatch(file -> !file.toString().endsWith(".tmp"));
+          }
+        });
+  }
+
   /** The certificate was issued while the clock was a year ahead. */
   @Test
   void soleManagerReplacesACertificateFromTheFuture() throws Exception {
     try (InProcessNodes nodes = new InProcessNodes(disk)) {
       TestNode manager = nodes.initialized("manager");
       var stored = new StoredCertificate(manager, manager);
+      takeRaftSnapshot(manager);
       manager.close();
       stored.expireAt(Instant.now().plus(YEAR));
 

@@ -45,8 +45,9 @@ public final class Blacklist {
   }
 
   /**
-   * Returns when all of the node's certificates will have expired; empty if unknown. It is at least
-   * one certificate lifetime from now, because a restored backup may lack the newest certificate.
+   * Returns when all of the node's certificates will have expired; empty if unknown or never. It is
+   * at least one certificate lifetime from now, because a restored backup may lack the newest
+   * certificate.
    */
   private static Optional<Instant> expiry(Cluster cluster, Node node, Instant now) {
     // A former manager may still hold the root CA key, and can extend its certificate.
