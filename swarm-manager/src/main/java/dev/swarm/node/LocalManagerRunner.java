@@ -5,8 +5,8 @@ import dev.swarm.core.model.NodeId;
 import dev.swarm.core.net.HostPort;
 import dev.swarm.core.pki.Validity;
 import dev.swarm.core.port.AgentLink;
+import dev.swarm.core.port.Clock;
 import dev.swarm.core.store.Snapshot;
-import dev.swarm.host.SystemClock;
 import dev.swarm.manager.Manager;
 import dev.swarm.manager.ManagerOptions;
 import dev.swarm.manager.metrics.Measures;
@@ -23,6 +23,7 @@ import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
 import io.grpc.Context;
 import java.io.IOException;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -42,7 +43,8 @@ final class LocalManagerRunner implements ManagerRole {
   private static final Duration FIRST_LEADER_TIMEOUT = Duration.ofSeconds(3);
   private static final Duration KEYS_STORED_TIMEOUT = Duration.ofSeconds(15);
 
-  record Settings(Measures measures, Optional<Validity> certificateValidity) {
+  record Settings(
+      Measures measures, Optional<Validity> certificateValidity, Clock clock, SecureRandom random) {
     /**
      * Returns a factory for this node's manager. {@code firstStart} adjusts the options of its
      * first start only, for example to restore a backup.
@@ -79,7 +81,11 @@ final class LocalManagerRunner implements ManagerRole {
     demotion = new DemotionInterceptor(node.renewCertificate());
     certificate =
         new ManagerCertificateExtender(
-            node, componentSupervisor::get, componentSupervisor::reconcile, new SystemClock());
+            node,
+            componentSupervisor::get,
+            componentSupervisor::reconcile,
+            settings.clock(),
+            settings.random());
   }
 
   static LocalManagerRunner of(Membership membership) {

@@ -35,7 +35,7 @@ final class ManagerCertificateExtender implements AutoCloseable {
   private final Supplier<Optional<Manager>> running;
   private final Runnable validAgain;
   private final Clock clock;
-  private final SecureRandom random = new SecureRandom();
+  private final SecureRandom random;
 
   private volatile String failure = "";
   private boolean closed; // guarded by this
@@ -47,11 +47,13 @@ final class ManagerCertificateExtender implements AutoCloseable {
       ManagerRole.Context node,
       Supplier<Optional<Manager>> running,
       Runnable validAgain,
-      Clock clock) {
+      Clock clock,
+      SecureRandom random) {
     this.node = node;
     this.running = running;
     this.validAgain = validAgain;
     this.clock = clock;
+    this.random = random;
     scheduleCheck();
   }
 

@@ -80,9 +80,11 @@ public final class SwarmNode implements AutoCloseable {
   private final AdoptionWorkflow adoption;
 
   private SwarmNode(Builder builder) throws IOException {
-    var settings = new LocalManagerRunner.Settings(builder.measures, builder.certificateValidity);
     Clock clock = new SystemClock();
     SecureRandom random = new SecureRandom();
+    var settings =
+        new LocalManagerRunner.Settings(
+            builder.measures, builder.certificateValidity, clock, random);
     lifecycle = new NodeLifecycle(builder.config, settings.factory(UnaryOperator.identity()));
     backupCodec = new BackupCodec(clock, random);
     initializer = new ClusterInitializer(lifecycle, settings, backupCodec, clock, random);
