@@ -421,7 +421,9 @@ public final class Manager implements AutoCloseable {
             MANAGER,
             OF_PEOPLE),
         GrpcService.of(
-            new RecoveryService(control, log.log(), dispatcher::returned), MANAGER, OF_NODES),
+            new RecoveryService(control, log.log(), dispatcher::returned, clock),
+            MANAGER,
+            OF_NODES),
         GrpcService.of(new InvitationsService(control, secrets, clock), MANAGER, OF_NODES),
         GrpcService.of(new RevisionsService(control, blocking), MANAGER, OF_PEOPLE),
         GrpcService.of(whatIf, MANAGER, OF_PEOPLE),
@@ -457,7 +459,8 @@ public final class Manager implements AutoCloseable {
         new Authority(
             options.identity().current().clusterId(),
             certificate -> CertificateStanding.of(control.snapshot(), certificate),
-            GrpcService.accessOf(services));
+            GrpcService.accessOf(services),
+            this::leads);
     OpenCalls calls = new OpenCalls(authority, blocking);
     control.listen(calls);
     P521NodeDetector p521Nodes = new P521NodeDetector();

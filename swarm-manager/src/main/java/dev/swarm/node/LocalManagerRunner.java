@@ -5,6 +5,7 @@ import dev.swarm.core.model.NodeId;
 import dev.swarm.core.net.HostPort;
 import dev.swarm.core.pki.Validity;
 import dev.swarm.core.port.AgentLink;
+import dev.swarm.core.port.Clock;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.manager.Manager;
 import dev.swarm.manager.ManagerOptions;
@@ -22,6 +23,7 @@ import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
 import io.grpc.Context;
 import java.io.IOException;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -41,7 +43,8 @@ final class LocalManagerRunner implements ManagerRole {
   private static final Duration FIRST_LEADER_TIMEOUT = Duration.ofSeconds(3);
   private static final Duration KEYS_STORED_TIMEOUT = Duration.ofSeconds(15);
 
-  record Settings(Measures measures, Optional<Validity> certificateValidity) {
+  record Settings(
+      Measures measures, Optional<Validity> certificateValidity, Clock clock, SecureRandom random) {
     /**
      * Returns a factory for this node's manager. {@code firstStart} adjusts the options of its
      * first start only, for example to restore a backup.
@@ -62,6 +65,7 @@ final class LocalManagerRunner implements ManagerRole {
   private final Runnable firstReady;
   private final ComponentSupervisor<Manager> componentSupervisor;
   private final DemotionInterceptor demotion;
+  private final ManagerCertificateExtender certificate;
 
   private LocalManagerRunner(
       Context node,
@@ -75,6 +79,13 @@ final class LocalManagerRunner implements ManagerRole {
     componentSupervisor =
         new ComponentSupervisor<>(new ManagerComponent(), node.loop(), node.blocking());
     demotion = new DemotionInterceptor(node.renewCertificate());
+    certificate =
+        new ManagerCertificateExtender(
+            node,
+            componentSupervisor::get,
+            componentSupervisor::reconcile,
+            settings.clock(),
+            settings.random());
   }
 
   static LocalManagerRunner of(Membership membership) {
@@ -133,7 +144,9 @@ final class LocalManagerRunner implements ManagerRole {
     return started;
   }
 
-  private ManagerOptions options() {
+  /** Fails without a valid certificate, so that an absurd clock cannot date the Raft entries. */
+  private ManagerOptions options() throws IOException {
+    certificate.requireValid();
     NodeDirectory.State state = node.state().get();
     ManagerOptions options =
         ManagerOptions.onDisk(
@@ -188,7 +201,8 @@ final class LocalManagerRunner implements ManagerRole {
 
   @Override
   public String problem() {
-    return componentSupervisor.problem();
+    String problem = certificate.problem();
+    return problem.isEmpty() ? componentSupervisor.problem() : problem;
   }
 
   @Override
@@ -249,6 +263,7 @@ final class LocalManagerRunner implements ManagerRole {
 
   @Override
   public void close() {
+    certificate.close();
     componentSupervisor.close();
   }
 
@@ -260,9 +275,9 @@ final class LocalManagerRunner implements ManagerRole {
 
     @Override
     public Manager start(boolean again) throws IOException {
+      ManagerOptions options = again ? options().comingBack() : options();
       try {
-        Manager started =
-            Manager.start(again ? options().comingBack() : options(), settings.measures());
+        Manager started = Manager.start(options, settings.measures());
         LOG.info("this node is now a manager");
         return started;
       } catch (IOException e) {

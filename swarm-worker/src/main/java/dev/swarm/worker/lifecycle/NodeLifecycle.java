@@ -73,7 +73,7 @@ public final class NodeLifecycle implements AutoCloseable {
             () -> hostname.orElseGet(NodeAddresses::hostname),
             config.exec,
             member -> blocking.execute(() -> followAddresses(member)));
-    membershipController = new MembershipController(machine, host, managers, clock);
+    membershipController = new MembershipController(machine, host, managers);
     swarmJoiner =
         new SwarmJoiner(
             machine, membershipController, directory, this::defaults, clock, random, blocking);
@@ -118,7 +118,10 @@ public final class NodeLifecycle implements AutoCloseable {
   }
 
   public NodePhase phase() {
-    return machine.current().phase();
+    NodeState now = machine.current();
+    return now instanceof NodeState.Member(Membership member) && !member.hasValidCertificate()
+        ? NodePhase.EXPIRED
+        : now.phase();
   }
 
   public LocalNodeStatus status() {
@@ -341,7 +344,7 @@ public final class NodeLifecycle implements AutoCloseable {
                     force,
                     "Swarm is encrypted and locked. Please unlock it first or use `--force` to"
                         + " ignore this message.");
-            case NodeState.Failed _, NodeState.Expired _ ->
+            case NodeState.Failed _ ->
                 requireForce(force, status().error() + " (use --force to leave anyway)");
             case NodeState.Member(Membership now) -> now.leave(force);
           }
