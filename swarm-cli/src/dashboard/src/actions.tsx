@@ -1,5 +1,5 @@
 import { get, post, remove } from "./api";
-import { ask } from "./dialog";
+import { ask, type Question } from "./dialog";
 import { DrainPrediction } from "./prediction";
 import { swarm } from "./swarm";
 import type { Node, Service, ServiceSpec } from "./types";
@@ -116,6 +116,19 @@ async function editNode(id: string, change: (spec: Node["Spec"]) => void): Promi
   await post(`nodes/${id}/update`, { version: node.Version.Index }, node.Spec);
 }
 
+const DRAINED_VOLUMES: Question["field"] = {
+  label: "Local volumes",
+  value: "leave",
+  choices: [
+    ["leave", "Leave them behind"],
+    ["move", "Move them with their tasks"],
+  ],
+  hint: (volumes) =>
+    volumes === "move"
+      ? "Named volumes move instead, as the Volumes page will show. Bind mounts stay behind."
+      : "",
+};
+
 export function setAvailability(node: Node, name: string, availability: string): void {
   const titles: Record<string, string> = {
     drain: `Drain ${name}?`,
@@ -125,12 +138,15 @@ export function setAvailability(node: Node, name: string, availability: string):
   ask({
     title: titles[availability]!,
     body: <Consequence node={node} availability={availability} />,
+    field: availability === "drain" ? DRAINED_VOLUMES : undefined,
     button: { drain: "Drain", pause: "Pause", active: "Activate" }[availability]!,
     destroys: availability === "drain",
-    act: () =>
-      editNode(node.ID, (spec) => {
-        spec.Availability = availability;
-      }),
+    act: (volumes) =>
+      volumes === "move"
+        ? post(`nodes/${node.ID}/drain`, {}, { MoveVolumes: true })
+        : editNode(node.ID, (spec) => {
+            spec.Availability = availability;
+          }),
   });
 }
 

@@ -65,8 +65,8 @@ export async function postForReply<T>(path: string, body: unknown): Promise<T> {
   return (await send("POST", url(path), { body: JSON.stringify(body) })).json() as Promise<T>;
 }
 
-export async function remove(path: string): Promise<void> {
-  await send("DELETE", url(path));
+export async function remove(path: string, query?: Query): Promise<void> {
+  await send("DELETE", url(path, query));
 }
 
 export async function signOut(): Promise<void> {

@@ -2,12 +2,20 @@ import type { ComponentChildren } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { persist } from "./api";
 
+export type Choice = [value: string, text: string];
+
 /** One question at a time, asked before something is changed; what the API refuses, it shows. */
 export interface Question {
   title: string;
   body?: ComponentChildren;
   /** Asked for in a field, and given to {@link act}. */
-  field?: { label: string; value: string; numeric?: boolean; hint?: (value: string) => string };
+  field?: {
+    label: string;
+    value: string;
+    numeric?: boolean;
+    choices?: Choice[];
+    hint?: (value: string) => string;
+  };
   button: string;
   destroys?: boolean;
   act: (value: string) => Promise<unknown>;
@@ -61,14 +69,24 @@ export function Dialog() {
           {field && (
             <label class="field">
               {field.label}
-              <input
-                inputMode={field.numeric ? "numeric" : "text"}
-                value={value}
-                required
-                autoFocus
-                spellcheck={false}
-                onInput={(event) => setValue(event.currentTarget.value)}
-              />
+              {field.choices ? (
+                <select value={value} onChange={(event) => setValue(event.currentTarget.value)}>
+                  {field.choices.map(([choice, text]) => (
+                    <option key={choice} value={choice}>
+                      {text}
+                    </option>
+                  ))}
+                </select>
+              ) : (
+                <input
+                  inputMode={field.numeric ? "numeric" : "text"}
+                  value={value}
+                  required
+                  autoFocus
+                  spellcheck={false}
+                  onInput={(event) => setValue(event.currentTarget.value)}
+                />
+              )}
             </label>
           )}
           {hint && <p class="dim">{hint}</p>}

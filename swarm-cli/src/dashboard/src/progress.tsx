@@ -19,7 +19,7 @@ interface ServiceReport {
 
 /** The response of GET /stacks/{name}/deploy. */
 interface DeployReport {
-  Deployment?: { State: string; StartedAt?: string };
+  Deployment?: { State: string; StartedAt?: string; Done?: { Kind?: string }[] };
   Progress?: Progress;
 }
 
@@ -64,10 +64,14 @@ export function LastDeploy({ stack }: { stack: string }) {
     DEPLOY_REFRESH_MS,
   );
   if (!value?.Deployment || !value.Progress) return null;
-  const { State: state, StartedAt: started } = value.Deployment;
+  const { State: state, StartedAt: started, Done: steps } = value.Deployment;
+  // As in DeployReport.isRollback.
+  const operation = steps?.[0]?.Kind === "restore" ? "Rollback" : "Deploy";
   return (
     <p>
-      <State look={LOOKS[value.Progress.State]}>Deploy {state.replaceAll("-", " ")}</State>{" "}
+      <State look={LOOKS[value.Progress.State]}>
+        {operation} {state.replaceAll("-", " ")}
+      </State>{" "}
       <span class="why">
         {started && `(started ${ago(Date.parse(started))})`} {value.Progress.Message}
       </span>

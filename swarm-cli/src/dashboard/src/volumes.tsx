@@ -1,7 +1,9 @@
+import { useState } from "preact/hooks";
 import { get } from "./api";
 import { useFetched } from "./fetched";
 import { Empty, Link, State } from "./parts";
 import { swarm } from "./swarm";
+import { cancelMove, type CopyReference, moveCopy, removeCopy, resolve } from "./volume-actions";
 import { bytes, type Look } from "./words";
 
 interface Move {
@@ -15,13 +17,13 @@ interface Move {
 }
 
 /** A named volume on one node, in the response of GET /swarm/volumes. */
-interface Copy {
-  Name: string;
-  NodeID: string;
-  NodeName: string;
+interface Copy extends CopyReference {
   State: string;
   Driver: string;
   Services: string[];
+  InUse: boolean;
+  /** Absent unless it was requested and the node measured it. */
+  SizeBytes?: number;
   Move?: Move;
 }
 
@@ -51,27 +53,48 @@ const STATE_LOOKS: Record<string, Look> = {
   incomplete: "failed",
 };
 
+const keyOf = (copy: Copy): string => `${copy.Name} ${copy.NodeID}`;
+
 export function Volumes() {
   const { value, error } = useFetched("", () => get<VolumeList>("swarm/volumes"), PAGE_REFRESH_MS);
+  // Measuring visits every file, so it happens once per click and not with each refresh.
+  const [clicks, setClicks] = useState(0);
+  const sizes = useFetched(String(clicks), async () =>
+    clicks > 0 ? get<VolumeList>("swarm/volumes", { sizes: 1 }) : undefined,
+  );
+  const measuring = clicks > 0 && !sizes.value && sizes.error === undefined;
   return (
     <>
-      <h1>Volumes</h1>
+      <header class="head">
+        <h1>Volumes</h1>
+        <div class="buttons">
+          <button disabled={measuring} onClick={() => setClicks(clicks + 1)}>
+            {measuring ? "Measuring…" : "Measure sizes"}
+          </button>
+        </div>
+      </header>
       <MissingData />
+      {sizes.error && <p class="notice">Cannot measure the volumes: {sizes.error}</p>}
       {error !== undefined ? (
         <Empty title="Cannot list the volumes.">{error}</Empty>
       ) : value ? (
-        <List of={value} />
+        <List of={value} measured={sizes.value} />
       ) : (
         <p class="loading">Loading…</p>
       )}
+      <p class="dim archives">
+        To back up a volume, run <code>swarm volume export --node NODE -o FILE VOLUME</code>. To
+        restore it, run <code>swarm volume import --node NODE VOLUME FILE</code>.
+      </p>
     </>
   );
 }
 
-function List({ of }: { of: VolumeList }) {
+function List({ of, measured }: { of: VolumeList; measured?: VolumeList }) {
+  const sizes = new Map(measured?.Volumes.map((copy) => [keyOf(copy), copy.SizeBytes]));
   return (
     <>
-      {of.Warnings.map((warning) => (
+      {[...new Set([...of.Warnings, ...(measured?.Warnings ?? [])])].map((warning) => (
         <p key={warning} class="notice">
           {warning}
         </p>
@@ -81,8 +104,8 @@ function List({ of }: { of: VolumeList }) {
       ) : (
         <ul class="rows" aria-label="Volumes">
           {of.Volumes.map((copy) => (
-            <li key={`${copy.Name} ${copy.NodeID}`}>
-              <Row copy={copy} />
+            <li key={keyOf(copy)}>
+              <Row copy={copy} size={sizes.get(keyOf(copy))} />
             </li>
           ))}
         </ul>
@@ -91,7 +114,7 @@ function List({ of }: { of: VolumeList }) {
   );
 }
 
-function Row({ copy }: { copy: Copy }) {
+function Row({ copy, size }: { copy: Copy; size?: number }) {
   return (
     <div class="row volume-row">
       <b>{copy.Name}</b>
@@ -106,10 +129,33 @@ function Row({ copy }: { copy: Copy }) {
           <ServiceName key={name} name={name} />
         ))}
       </span>
-      <span class="dim">{copy.Driver || "unknown"} driver</span>
+      <span class="dim">
+        {copy.Driver || "unknown"} driver{size !== undefined && `, ${bytes(size)}`}
+      </span>
       <State look={STATE_LOOKS[copy.State] ?? "leaving"}>{copy.State.replace("-", " ")}</State>
-      {copy.Move && <MoveProgress move={copy.Move} />}
+      <span>{copy.Move && <MoveProgress move={copy.Move} />}</span>
+      <div class="buttons" role="group" aria-label={`${copy.Name} on ${copy.NodeName}`}>
+        <Actions copy={copy} />
+      </div>
     </div>
+  );
+}
+
+/** Omits only the pointless actions. The managers decide on the others, and the dialog shows why. */
+function Actions({ copy }: { copy: Copy }) {
+  if (copy.Move && !copy.Move.Ended) {
+    return <button onClick={() => cancelMove(copy)}>Cancel move</button>;
+  }
+  return (
+    <>
+      {["current", "unused"].includes(copy.State) && swarm.nodes.size > 1 && (
+        <button onClick={() => moveCopy(copy)}>Move</button>
+      )}
+      {copy.State === "left-behind" && (
+        <button onClick={() => resolve(copy.Name, [copy.NodeID, copy.NodeName])}>Resolve</button>
+      )}
+      {!copy.InUse && <button onClick={() => removeCopy(copy)}>Remove</button>}
+    </>
   );
 }
 
@@ -126,7 +172,8 @@ function ServiceName({ name }: { name: string }) {
 }
 
 function MoveProgress({ move }: { move: Move }) {
-  const to = move.DestinationNodeName;
+  // A drain that finds no destination records a failed move.
+  const to = move.DestinationNodeName || "another node";
   if (move.Ended) {
     return (
       <span class="meter">
@@ -150,28 +197,29 @@ function MoveProgress({ move }: { move: Move }) {
 
 /** Warns about tasks that run without their earlier data: in one service, or in all. */
 export function MissingData({ service }: { service?: string }) {
+  const [resolved, setResolved] = useState(0);
   const { value } = useFetched(
-    "",
+    String(resolved),
     () => get<{ MissingData?: Loss[] }>("swarm/health"),
     NOTICE_REFRESH_MS,
   );
   return (value?.MissingData ?? [])
     .filter((loss) => !service || loss.Services.includes(service))
-    .map((loss) => <Notice key={`${loss.Volume} ${loss.Node}`} of={loss} />);
+    .map((loss) => (
+      <Notice key={`${loss.Volume} ${loss.Node}`} of={loss} done={() => setResolved(resolved + 1)} />
+    ));
 }
 
-function Notice({ of: { Volume, Node, Services, DataLeftOn, Outdated } }: { of: Loss }) {
+function Notice({ of, done }: { of: Loss; done: () => void }) {
+  const { Volume, Node, Services, DataLeftOn, Outdated } = of;
   return (
     <p class="refusal missing-data" role="alert">
       A task of {Services.join(" or ")} started on {Node}{" "}
-      {Outdated ? "on an older copy of" : "without its earlier data in"} volume <b>{Volume}</b>. To
-      accept that, run <code>swarm volume resolve {Volume}</code>.
-      {DataLeftOn && (
-        <>
-          {" "}
-          To return to the data on {DataLeftOn}, add <code>--keep {DataLeftOn}</code>.
-        </>
-      )}
+      {Outdated ? "on an older copy of" : "without its earlier data in"} volume <b>{Volume}</b>.{" "}
+      {DataLeftOn && `The data was left on ${DataLeftOn}. `}
+      <button onClick={() => resolve(Volume, DataLeftOn ? [DataLeftOn, DataLeftOn] : undefined, done)}>
+        Resolve
+      </button>
     </p>
   );
 }

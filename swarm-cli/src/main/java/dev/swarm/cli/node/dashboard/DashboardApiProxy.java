@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Proxies an allowlist of Engine API requests from the dashboard to a daemon. The list excludes
- * join tokens, unlock keys and the container engine's endpoints.
+ * join tokens, unlock keys, volumes' contents and the container engine's endpoints.
  */
 final class DashboardApiProxy {
   static final String PREFIX = "/api/";
@@ -33,7 +33,9 @@ final class DashboardApiProxy {
 
   private record AllowedRoute(String method, Pattern path) {
     static AllowedRoute of(String method, String path) {
-      return new AllowedRoute(method, Pattern.compile(path.replace("ID", "[a-z0-9]{1,64}")));
+      String regex =
+          path.replace("ID", "[a-z0-9]{1,64}").replace("NAME", "[A-Za-z0-9][A-Za-z0-9_.-]*");
+      return new AllowedRoute(method, Pattern.compile(regex));
     }
   }
 
@@ -41,12 +43,10 @@ final class DashboardApiProxy {
       List.of(
           AllowedRoute.of("GET", "info|events|nodes|services|tasks|networks|secrets|configs"),
           AllowedRoute.of("GET", "(services|tasks)/ID/logs|services/ID/progress"),
-          AllowedRoute.of(
-              "GET",
-              "swarm/(health|stats|volumes)|stacks/[A-Za-z0-9][A-Za-z0-9_.-]*/(revisions|deploy)"),
-          AllowedRoute.of("POST", "swarm/whatif"),
-          AllowedRoute.of("POST", "(services|nodes)/ID/update"),
-          AllowedRoute.of("DELETE", "services/ID"));
+          AllowedRoute.of("GET", "swarm/(health|stats|volumes)|stacks/NAME/(revisions|deploy)"),
+          AllowedRoute.of("POST", "swarm/whatif|swarm/volumes/NAME/(move|cancel-move|resolve)"),
+          AllowedRoute.of("POST", "(services|nodes)/ID/update|nodes/ID/drain"),
+          AllowedRoute.of("DELETE", "services/ID|swarm/volumes/NAME"));
 
   private final Endpoint daemon;
 

@@ -143,6 +143,8 @@ final class DashboardIT {
             "the drain dialog shows the prediction",
             "usage is beside reservations",
             "a stack lists its revisions",
+            "a rollback is labelled",
+            "volume actions send their requests",
             "nobody is kept out",
             CUE,
             "its tasks run elsewhere",

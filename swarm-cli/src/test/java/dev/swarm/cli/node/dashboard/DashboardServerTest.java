@@ -168,6 +168,10 @@ class DashboardServerTest {
     "POST, containers/create",
     "DELETE, nodes/x",
     "DELETE, secrets/x",
+    "DELETE, volumes/data",
+    "DELETE, swarm/volumes/..",
+    "POST, swarm/volumes/data/export",
+    "POST, swarm/volumes/data/import",
   })
   void requestsOutsideTheAllowlistAreNotProxied(String method, String path) throws IOException {
     int status = signedIn().with("Origin", origin()).send(method, "/api/" + path, "").status();
@@ -180,6 +184,22 @@ class DashboardServerTest {
   void progressRequestsAreProxied(String path) throws IOException {
     var _ = signedIn().get("/api" + path);
     assertEquals(List.of("GET " + path), asked.stream().map(String::strip).toList());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "POST, /swarm/volumes/shop_DB-1.x/move?node=a",
+    "POST, /swarm/volumes/data/cancel-move?node=a",
+    "POST, /swarm/volumes/data/resolve",
+    "DELETE, /swarm/volumes/data?node=a",
+    "POST, /nodes/a/drain",
+  })
+  void volumeActionsAreProxiedOnlyFromTheDashboard(String method, String path) throws IOException {
+    DashboardTestClient guest = signedIn();
+    assertEquals(
+        403, guest.without(SecurityFilter.CSRF_HEADER).send(method, "/api" + path, "").status());
+    var _ = guest.send(method, "/api" + path, "");
+    assertEquals(List.of(method + " " + path), asked);
   }
 
   @Test

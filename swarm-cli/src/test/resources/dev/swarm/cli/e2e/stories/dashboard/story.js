@@ -122,6 +122,12 @@ async function main() {
   await page.screenshot({ path: `${records}/stacks.png` });
   console.log('a stack lists its revisions');
 
+  await rollbackLabel(page, go);
+  console.log('a rollback is labelled');
+
+  await volumeActions(page, go, drainDialog);
+  console.log('volume actions send their requests');
+
   for (const look of [
     { colorScheme: 'light', size: PICTURE },
     { colorScheme: 'dark', size: PHONE },
@@ -163,6 +169,81 @@ async function main() {
   await browser.close();
   assert.deepStrictEqual(complaints, []);
   console.log('done');
+}
+
+async function rollbackLabel(page, go) {
+  for (const [Kind, label] of [['baseline', 'Deploy running'], ['restore', 'Rollback running']]) {
+    const json = {
+      Deployment: { State: 'running', Done: [{ Kind }] },
+      Progress: { State: 'waiting', Message: 'service shop_till: 0 of 1 tasks are running' },
+    };
+    await go('nodes');
+    await page.getByRole('heading', { name: 'Nodes' }).waitFor();
+    await page.route('**/api/stacks/shop/deploy', (route) => route.fulfill({ json }));
+    await go('stacks');
+    await page.getByText(label).waitFor();
+  }
+  await page.screenshot({ path: `${records}/rollback.png` });
+  await page.unrouteAll();
+}
+
+/** This swarm has no container engine, so the browser answers the volume requests itself. */
+async function volumeActions(page, go, drainDialog) {
+  const copy = (Name, NodeName, State, more) => ({
+    Name, NodeName, State, NodeID: `${NodeName}id`, Driver: 'local', Services: ['web'], ...more,
+  });
+  const Move = { DestinationNodeName: 'worker1', Message: hostile, SentBytes: 512, TotalBytes: 2048 };
+  const copies = [
+    copy('data', 'worker0', 'current', { InUse: true }),
+    copy('data', 'worker1', 'left-behind'),
+    copy('files', 'worker0', 'current', { InUse: true, Move }),
+  ];
+  let MissingData = [{ Volume: 'data', Node: 'worker0', Services: ['web'], DataLeftOn: 'worker1' }];
+  await page.route('**/api/swarm/health', (route) => route.fulfill({ json: { MissingData } }));
+  await page.route(/\/api\/(swarm\/volumes|nodes\/\w+\/drain)/, (route) => {
+    const size = route.request().url().endsWith('sizes=1') ? { SizeBytes: 0 } : {};
+    const Volumes = copies.map((each) => ({ ...each, ...size }));
+    return route.fulfill({ json: { Volumes, Warnings: [] } });
+  });
+  const dialog = page.getByRole('dialog');
+  const press = (within, name) => within.getByRole('button', { name, exact: true }).click();
+  const row = (name) => page.getByRole('group', { name });
+  const choose = async (label) => (await dialog.getByRole('combobox').selectOption({ label }))[0];
+  const confirm = async (button, expected, body) => {
+    await accessible(page, button);
+    await page.screenshot({ path: `${records}/volumes-${button}.png` });
+    const [request] = await Promise.all([
+      page.waitForRequest((each) => each.method() !== 'GET'),
+      press(dialog, button),
+    ]);
+    assert.match(`${request.method()} ${request.url()}`, expected);
+    assert.deepStrictEqual(request.postDataJSON(), body);
+    await dialog.waitFor({ state: 'hidden' });
+  };
+
+  await go('volumes');
+  await page.getByText(hostile).waitFor();
+  await press(page, 'Measure sizes');
+  await page.getByText('local driver, 0 B').first().waitFor();
+  await page.screenshot({ path: `${records}/volumes.png` });
+  await press(row('data on worker0'), 'Move');
+  const Destination = await choose('worker1');
+  await confirm('Move', /^POST .*\/data\/move\?node=worker0id$/, { Destination });
+  await press(row('files on worker0'), 'Cancel move');
+  await confirm('Cancel the move', /^POST .*\/files\/cancel-move\?node=worker0id$/, {});
+  await press(row('data on worker1'), 'Remove');
+  await confirm('Remove', /^DELETE .*\/data\?node=worker1id$/, null);
+  await press(page.locator('.missing-data'), 'Resolve');
+  MissingData = [];
+  await confirm('Resolve', /^POST .*\/data\/resolve$/, { KeepNode: '' });
+  await page.locator('.missing-data').waitFor({ state: 'detached' });
+  await press(row('data on worker1'), 'Resolve');
+  await choose('The copy on worker1');
+  await confirm('Resolve', /^POST .*\/data\/resolve$/, { KeepNode: 'worker1id' });
+  await drainDialog();
+  await choose('Move them with their tasks');
+  await confirm('Drain', /^POST .*\/drain$/, { MoveVolumes: true });
+  await page.unrouteAll();
 }
 
 /** No violation that keeps people from using the page. */
