@@ -7,6 +7,7 @@ import dev.swarm.core.pki.RootCertificate;
 import dev.swarm.core.pki.TlsContexts;
 import dev.swarm.core.port.Clock;
 import dev.swarm.core.wire.MessageLimits;
+import dev.swarm.host.tls.NativeClientSslContext;
 import dev.swarm.host.tls.TolerantSslContext;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
@@ -63,9 +64,14 @@ public final class DispatcherChannels implements AutoCloseable {
     return mutual(manager, identity).build();
   }
 
-  /** Like {@link #open}, with pooled buffers, which save memory and CPU time in a bulk transfer. */
+  /**
+   * Like {@link #open}, with pooled buffers and native TLS, which save CPU time in a bulk transfer.
+   */
   public ManagedChannel openPooled(HostPort manager, IdentityHolder identity) {
-    return mutual(manager, identity).withOption(ChannelOption.ALLOCATOR, pool).build();
+    return mutual(manager, identity)
+        .sslContext(new NativeClientSslContext(identity))
+        .withOption(ChannelOption.ALLOCATOR, pool)
+        .build();
   }
 
   private NettyChannelBuilder mutual(HostPort manager, IdentityHolder identity) {
