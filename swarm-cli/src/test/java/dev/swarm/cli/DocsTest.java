@@ -46,6 +46,7 @@ class DocsTest {
   private static final Pattern DECLARED =
       Pattern.compile("\\b(?:class|interface|record|enum|message|service|rpc)\\s+([A-Z]\\w*)");
 
+  private static final Pattern COMPONENT = Pattern.compile("[\\w>] ([a-z])(\\w*)[,)]");
   private static final Pattern JSON_FIELD = Pattern.compile("\"([A-Z]\\w*)\"");
 
   private record Source(String directory, String text) {
@@ -95,6 +96,12 @@ class DocsTest {
     Source source = new Source(directory.replace('/', '.'), Files.readString(file));
     if (path.contains("/main/") && path.matches(".*/(engineapi|cli/json)/.*")) {
       all(JSON_FIELD, source.text()).forEach(field -> API_FIELDS.add(field.group(1)));
+    }
+    if (path.contains("/main/") && path.endsWith("Bodies.java")) {
+      // RecordJson derives the fields from the components' names.
+      for (MatchResult component : all(COMPONENT, source.text())) {
+        API_FIELDS.add(component.group(1).toUpperCase(Locale.ROOT) + component.group(2));
+      }
     }
     for (MatchResult found : all(DECLARED, source.text())) {
       DECLARATIONS.computeIfAbsent(found.group(1), name -> new ArrayList<>()).add(source);
