@@ -59,19 +59,22 @@ final class DeployBenchmark {
   }
 
   @ParameterizedTest
-  @CsvSource({"1, always", "3, always", "1, never", "3, never"})
-  void fiftyServicesAreAccepted(int managers, String resolve, @TempDir Path directory)
-      throws Exception {
+  @CsvSource({"1, never, 0", "3, never, 0", "1, always, 0", "1, always, 10"})
+  void fiftyServicesAreAccepted(
+      int managers, String resolve, int registryMillis, @TempDir Path directory) throws Exception {
     Path first = Files.writeString(directory.resolve("1.yml"), stack(1));
     Path second = Files.writeString(directory.resolve("2.yml"), stack(2));
-    try (TestEnvironment lab = TestEnvironment.open("deploy-speed-" + managers + "-" + resolve)) {
+    try (TestEnvironment lab =
+        TestEnvironment.open("deploy-%d-%s-%d".formatted(managers, resolve, registryMillis))) {
       Map<String, Side> others =
-          new TreeMap<>(Map.of("Docker", docker(hosts(lab, "stock", managers))));
+          new TreeMap<>(Map.of("Docker", docker(hosts(lab, "stock", managers, registryMillis))));
       String earlier = System.getProperty("swarm.deploy.earlier", "");
       if (!earlier.isEmpty()) {
-        others.put("the earlier version", swarm(hosts(lab, "earlier", managers), Path.of(earlier)));
+        others.put(
+            "the earlier version",
+            swarm(hosts(lab, "earlier", managers, registryMillis), Path.of(earlier)));
       }
-      Side ours = swarm(hosts(lab, "ours", managers), DaemonProcess.program());
+      Side ours = swarm(hosts(lab, "ours", managers, registryMillis), DaemonProcess.program());
       for (int round = 0; round < ROUNDS; round++) {
         ours.measure("s" + round, resolve, first, second);
         for (Side other : others.values()) {
@@ -95,11 +98,17 @@ final class DeployBenchmark {
         .collect(Collectors.joining("", "version: '3.8'\nservices:\n", ""));
   }
 
-  private static List<Host> hosts(TestEnvironment lab, String name, int count) {
+  private static List<Host> hosts(TestEnvironment lab, String name, int count, int registryMillis) {
     List<Host> hosts = IntStream.range(0, count).mapToObj(i -> lab.host(name + i)).toList();
     hosts.forEach(host -> host.engine().of(EngineKind.NEWER).start());
     Path log = hosts.getFirst().log("registry");
-    var _ = hosts.getFirst().start(ExternalCommands.java(RegistryProgram.class), Map.of(), log);
+    var _ =
+        hosts
+            .getFirst()
+            .start(
+                ExternalCommands.java(RegistryProgram.class),
+                Map.of("DELAY_MILLIS", "" + registryMillis),
+                log);
     Poller.await(
         "the registry", Duration.ofMinutes(1), () -> Files.readString(log).contains("listening"));
     return hosts;

@@ -12,30 +12,41 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
-import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.zip.GZIPOutputStream;
 
-/** A read-only registry on 127.0.0.1:5000. Each tag is a different image without files. */
+/**
+ * A read-only registry on 127.0.0.1:5000. Each tag is a different image without files. The variable
+ * DELAY_MILLIS delays each response.
+ */
 public final class RegistryProgram {
   private static final String V2 = "application/vnd.docker.distribution.manifest.v2+json";
   private static final int TLS_HANDSHAKE = 22;
-  private static final Map<String, byte[]> BY_DIGEST = new HashMap<>();
+  private static final Map<String, byte[]> BY_DIGEST = new ConcurrentHashMap<>();
+  private static final int DELAY_MILLIS =
+      Integer.parseInt(System.getenv().getOrDefault("DELAY_MILLIS", "0"));
 
   private RegistryProgram() {}
 
-  public static void main(String[] arguments) throws IOException, NoSuchAlgorithmException {
+  public static void main(String[] arguments) throws IOException {
     try (ServerSocket server = new ServerSocket(5000, 50, InetAddress.getLoopbackAddress())) {
       System.out.println("listening");
       while (true) {
-        try (Socket client = server.accept()) {
-          client.setSoTimeout(5000);
-          answer(client);
-        } catch (IOException e) {
-          System.out.println(e.getMessage());
-        }
+        Socket client = server.accept();
+        Thread.ofPlatform().start(() -> serve(client));
       }
+    }
+  }
+
+  private static void serve(Socket client) {
+    try (client) {
+      client.setSoTimeout(5000);
+      Thread.sleep(DELAY_MILLIS);
+      answer(client);
+    } catch (IOException | NoSuchAlgorithmException | InterruptedException e) {
+      System.out.println(e.getMessage());
     }
   }
 
