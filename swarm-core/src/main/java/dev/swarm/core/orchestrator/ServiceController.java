@@ -62,8 +62,8 @@ public final class ServiceController implements Controller<ServiceKey> {
     if (delta.nodes().stream().anyMatch(ServiceController::changesDrain)) {
       wakeUpdating(now, now.tasksOf().keys(), wake);
     }
-    // The state of the nodes decides whether a move gives up on a pending replacement.
-    if (delta.nodes().stream().anyMatch(Delta::concernsTasks)) {
+    // The nodes and other services' moves decide whether a move gives up on a pending replacement.
+    if (!delta.moves().isEmpty() || delta.nodes().stream().anyMatch(Delta::concernsTasks)) {
       wakeUpdating(now, now.waiting().keys(), wake);
     }
     // An update treats slots on Down nodes differently.

@@ -29,6 +29,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
+import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 
@@ -46,6 +47,11 @@ class TaskMoveProperties {
     }
     run.heal();
     run.services.forEach(run::assertConverged);
+  }
+
+  @Example
+  void aScaleDownReleasesAPinnedTaskThatWaitedForIt() {
+    movesEndWithOneTaskPerReplicaAndNoneOnDrainedNodes(-1345858);
   }
 
   private static final class Run {
