@@ -24,6 +24,7 @@ import java.net.URLEncoder;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -131,7 +132,7 @@ class EventsEndpointTest {
         "{\"type\":[\"service\"]}                      | 2",
         "{\"type\":[\"node\"]}                         | 0",
         "{\"event\":[\"update\"]}                      | 1",
-        "{\"scope\":[\"swarm\"]}                       | 2",
+        "{\"scope\":[\"swarm\",\"local\"]}             | 2",
         "{\"scope\":[\"local\"]}                       | 0",
         "{\"service\":[\"we\"]}                        | 2",
         "{\"service\":[\"id-web\"]}                    | 2",
@@ -153,6 +154,18 @@ class EventsEndpointTest {
         apiServerFixture.engine.heads.stream()
             .anyMatch(h -> h.contains("since=0.000000000&") && h.contains(query)),
         "the engine filters its own");
+  }
+
+  @Test
+  void swarmScopeIsStreamedWithoutTheEngine() throws Exception {
+    happen(created(service("web", 1, 1)));
+    apiServerFixture.stopEngine();
+    String filters = URLEncoder.encode("{\"scope\":[\"swarm\"]}", StandardCharsets.UTF_8);
+    long until = Instant.now().getEpochSecond() + 1;
+    RawHttpClient.Reply reply =
+        apiServerFixture.client.get("/events?since=0&until=" + until + "&filters=" + filters);
+    assertEquals(200, reply.status());
+    assertTrue(reply.text().contains("id-web"), reply::text);
   }
 
   @Test

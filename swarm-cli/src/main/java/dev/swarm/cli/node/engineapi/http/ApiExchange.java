@@ -78,6 +78,14 @@ public final class ApiExchange {
     request.setAttribute(ProxiedRequestEncoder.BODY, HttpBodyCodec.write(body));
   }
 
+  /**
+   * Whether the swarm command or its dashboard sent the request. They manage the swarm while the
+   * engine is down, whereas Docker's clients take a successful response for a working engine.
+   */
+  public boolean isFromSwarmCommand() {
+    return "swarm".equals(request.getHeaders().get("User-Agent"));
+  }
+
   boolean proxied() {
     return proxied;
   }

@@ -7,6 +7,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Optional;
+import java.util.function.Function;
 import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.Server;
 
@@ -34,6 +35,14 @@ public interface LocalEngineClient {
    * @throws ApiErrorException the engine's error, or 503 if the connection fails
    */
   JsonNode get(String target);
+
+  /**
+   * Like {@link #get}, for a request that must also work while the engine is stopped or hangs.
+   *
+   * @param unanswered gives the result, from the error message, if the engine has not answered
+   *     within seconds
+   */
+  JsonNode getOr(String target, Function<String, JsonNode> unanswered);
 
   JsonNode post(String target);
 

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.Server;
@@ -24,8 +25,10 @@ import org.eclipse.jetty.util.component.LifeCycle;
 public final class UnixSocketEngineClient implements LocalEngineClient {
   private static final Duration REFRESH_TIMEOUT = Duration.ofMillis(500);
 
-  /** The first version query waits longer than a refresh, as no cached answer exists yet. */
-  private static final Duration FIRST_QUERY_TIMEOUT = Duration.ofSeconds(5);
+  /**
+   * For {@link #getOr} and the first version query, which have no cached answer to fall back on.
+   */
+  private static final Duration IMPATIENT_TIMEOUT = Duration.ofSeconds(5);
 
   private static final Duration CACHE_TTL = Duration.ofSeconds(10);
   private static final Duration FAILURE_CACHE_TTL = Duration.ofSeconds(1);
@@ -40,7 +43,7 @@ public final class UnixSocketEngineClient implements LocalEngineClient {
   private final Path socket;
   private final Clock clock;
   private final EngineApi calls;
-  private final EngineApi firstQueryClient;
+  private final EngineApi impatientClient;
   private final EngineApi refreshClient;
   private final ReentrantLock refreshLock = new ReentrantLock();
   private volatile CachedVersionInfo cached =
@@ -51,7 +54,7 @@ public final class UnixSocketEngineClient implements LocalEngineClient {
     this.clock = clock;
     URI engine = URI.create("unix://" + socket);
     calls = new EngineApi(engine);
-    firstQueryClient = new EngineApi(engine, FIRST_QUERY_TIMEOUT);
+    impatientClient = new EngineApi(engine, IMPATIENT_TIMEOUT);
     refreshClient = new EngineApi(engine, REFRESH_TIMEOUT);
   }
 
@@ -63,7 +66,7 @@ public final class UnixSocketEngineClient implements LocalEngineClient {
           @Override
           public void lifeCycleStopped(LifeCycle stopped) {
             calls.close();
-            firstQueryClient.close();
+            impatientClient.close();
             refreshClient.close();
           }
         });
@@ -91,7 +94,7 @@ public final class UnixSocketEngineClient implements LocalEngineClient {
   }
 
   private CachedVersionInfo renewed(Optional<EngineVersionInfo> old) {
-    Optional<EngineVersionInfo> asked = ask(old.isEmpty() ? firstQueryClient : refreshClient);
+    Optional<EngineVersionInfo> asked = ask(old.isEmpty() ? impatientClient : refreshClient);
     return asked.isPresent()
         ? new CachedVersionInfo(asked, clock.nanoTime(), CACHE_TTL)
         : new CachedVersionInfo(old, clock.nanoTime(), FAILURE_CACHE_TTL);
@@ -108,6 +111,18 @@ public final class UnixSocketEngineClient implements LocalEngineClient {
   @Override
   public JsonNode get(String target) {
     return answer(() -> calls.get(target));
+  }
+
+  @Override
+  public JsonNode getOr(String target, Function<String, JsonNode> unanswered) {
+    try {
+      return impatientClient.get(target);
+    } catch (ApiException e) {
+      if (e.isUnanswered()) {
+        return unanswered.apply(engineUnreachable(e).message());
+      }
+      throw new ApiErrorException(e.status(), e.text());
+    }
   }
 
   @Override

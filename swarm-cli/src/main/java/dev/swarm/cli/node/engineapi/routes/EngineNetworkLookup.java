@@ -92,16 +92,20 @@ final class EngineNetworkLookup {
    * Lists the networks that were created in the local container engine to implement swarm networks.
    */
   List<JsonNode> swarmInstances() {
-    return labelled(Network.ID_LABEL).valueStream().toList();
+    return engine.get(labelled(Network.ID_LABEL)).valueStream().toList();
   }
 
-  private JsonNode labelled(String label) {
-    return engine.get(
-        "/networks?filters=" + new QueryFilters(Map.of("label", List.of(label))).encoded());
+  private static String labelled(String label) {
+    return "/networks?filters=" + new QueryFilters(Map.of("label", List.of(label))).encoded();
+  }
+
+  /** Lists the engine's networks; none if the engine does not answer. */
+  JsonNode listIfAnswering(String target) {
+    return engine.getOr(target, _ -> JsonNodeFactory.instance.arrayNode());
   }
 
   Optional<JsonNode> localInstanceOf(String id) {
-    JsonNode found = labelled(Network.ID_LABEL + "=" + id);
+    JsonNode found = listIfAnswering(labelled(Network.ID_LABEL + "=" + id));
     return found.isEmpty()
         ? Optional.empty()
         : Optional.of(engine.get("/networks/" + escaped(found.path(0).path("Name").asText())));

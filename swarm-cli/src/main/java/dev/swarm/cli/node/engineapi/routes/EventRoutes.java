@@ -129,9 +129,14 @@ final class EventRoutes {
     }
   }
 
+  /** A stream of only the swarm's events, such as the dashboard's, outlasts the engine. */
+  private boolean asksEngine(QueryFilters filters) {
+    return engine.isPresent() && !filters.get("scope").equals(List.of(SwarmEvent.SCOPE));
+  }
+
   private QueryFilters forEngine(QueryFilters filters) {
-    return engine.isPresent() && filters.has("network")
-        ? new NetworkIdTranslator(new EngineNetworkLookup(engine.get()).swarmInstances())
+    return asksEngine(filters) && filters.has("network")
+        ? new NetworkIdTranslator(new EngineNetworkLookup(engine.orElseThrow()).swarmInstances())
             .forEngine(filters)
         : filters;
   }
@@ -141,8 +146,9 @@ final class EventRoutes {
     last.stream()
         .filter(eventQuery::isPast)
         .forEach(event -> lines.add(new EventLine(event.timeNano(), line(event))));
-    if (engine.isPresent()) {
-      try (LocalEngineClient.StreamingResponse reply = engine.get().stream(eventQuery.past())) {
+    if (asksEngine(eventQuery.engineFilters())) {
+      try (LocalEngineClient.StreamingResponse reply =
+          engine.orElseThrow().stream(eventQuery.past())) {
         eachLine(reply, text -> lines.add(new EventLine(timeNano(text), bytes(text))));
       } catch (IOException e) {
         throw ApiErrorException.unavailable(String.valueOf(e.getMessage()));
@@ -204,11 +210,11 @@ final class EventRoutes {
   }
 
   private Optional<LocalEngineClient.StreamingResponse> live(EventQuery eventQuery) {
-    if (engine.isEmpty()) {
+    if (!asksEngine(eventQuery.engineFilters())) {
       return Optional.empty();
     }
     try {
-      return Optional.of(engine.get().stream(eventQuery.future()));
+      return Optional.of(engine.orElseThrow().stream(eventQuery.future()));
     } catch (IOException e) {
       throw ApiErrorException.unavailable(String.valueOf(e.getMessage()));
     }

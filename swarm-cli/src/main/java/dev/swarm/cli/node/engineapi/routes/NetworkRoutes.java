@@ -87,7 +87,8 @@ final class NetworkRoutes {
       }
     }
     if (engine.isPresent()) {
-      for (JsonNode local : engine.get().get(apiExchange.target())) {
+      boolean engineOptional = isManager && apiExchange.isFromSwarmCommand();
+      for (JsonNode local : engineNetworks(engine.get(), apiExchange.target(), engineOptional)) {
         boolean swarms = EngineNetworkLookup.swarmId(local).isPresent();
         if (!ids.contains(local.path("Id").asText())
             && !(swarms && (isManager || filter.usesSwarmFields()))) {
@@ -184,7 +185,11 @@ final class NetworkRoutes {
     // Even in the swarm scope, the name of a local network is no ID prefix.
     Candidate best = matches.getFirst();
     if (!best.id().equals(name) && !(swarms && best.name().equals(name))) {
-      Stream<Candidate> local = localNetworks().filter(each -> !swarms || each.name().equals(name));
+      // Without the engine's answer, a short prefix could select the wrong network.
+      boolean engineOptional =
+          best.name().equals(name) || EngineNetworkLookup.isId(name, best.id());
+      Stream<Candidate> local =
+          localNetworks(engineOptional).filter(each -> !swarms || each.name().equals(name));
       matches = NetworkReferences.matches(name, Stream.concat(matches.stream(), local).toList());
     }
     if (matches.size() > 1) {
@@ -199,11 +204,16 @@ final class NetworkRoutes {
   }
 
   /** Lists the container engine's networks, except those that implement a swarm network. */
-  private Stream<Candidate> localNetworks() {
+  private Stream<Candidate> localNetworks(boolean engineOptional) {
     return engine.stream()
-        .flatMap(inner -> inner.get("/networks").valueStream())
+        .flatMap(inner -> engineNetworks(inner, "/networks", engineOptional).valueStream())
         .filter(local -> EngineNetworkLookup.swarmId(local).isEmpty())
         .map(local -> new Candidate(local.path("Id").asText(), local.path("Name").asText()));
+  }
+
+  private static JsonNode engineNetworks(
+      LocalEngineClient engine, String target, boolean optional) {
+    return optional ? new EngineNetworkLookup(engine).listIfAnswering(target) : engine.get(target);
   }
 
   private static boolean isNamed(Network network, String name) {
@@ -297,7 +307,10 @@ final class NetworkRoutes {
         throw e;
       }
     }
-    if (used || (ours && localNetworks().anyMatch(each -> each.name().equals(name)))) {
+    if (used
+        || (ours
+            && localNetworks(/* engineOptional= */ true)
+                .anyMatch(each -> each.name().equals(name)))) {
       throw ApiErrorException.conflict("network with name " + name + " already exists");
     }
   }

@@ -140,7 +140,9 @@ final class SystemRoutes {
   void info(ApiExchange apiExchange) throws IOException {
     LocalNodeStatus status = node.status();
     ObjectNode out =
-        engine.map(inner -> engineInfo(inner, apiExchange)).orElseGet(() -> bareInfo(status));
+        engine
+            .map(inner -> engineInfo(inner, apiExchange, status))
+            .orElseGet(() -> bareInfo(status));
     List<String> ours = new ArrayList<>();
     if (EngineChecks.isSwarmMember(out.path("Swarm").path("LocalNodeState").asText())) {
       ours.add(dockerSwarmWarning(status));
@@ -174,8 +176,13 @@ final class SystemRoutes {
         + " daemon\n         with --tlsverify, or without that --host.";
   }
 
-  private static ObjectNode engineInfo(LocalEngineClient engine, ApiExchange apiExchange) {
-    if (engine.get(apiExchange.target()) instanceof ObjectNode info) {
+  private ObjectNode engineInfo(
+      LocalEngineClient engine, ApiExchange apiExchange, LocalNodeStatus status) {
+    JsonNode answer =
+        apiExchange.isFromSwarmCommand()
+            ? engine.getOr(apiExchange.target(), why -> infoWithoutAnswer(status, why))
+            : engine.get(apiExchange.target());
+    if (answer instanceof ObjectNode info) {
       return info;
     }
     throw ApiErrorException.unavailable(
@@ -269,5 +276,11 @@ final class SystemRoutes {
         + ": quarantined (skipped by the leader) after an internal error. Other objects are not"
         + " affected. The leader retries this object automatically and whenever the object changes;"
         + " see the leader's daemon log for details.";
+  }
+
+  private ObjectNode infoWithoutAnswer(LocalNodeStatus status, String why) {
+    ObjectNode out = bareInfo(status);
+    out.putArray("Warnings").add("WARNING: " + why);
+    return out;
   }
 }
