@@ -133,12 +133,15 @@ public final class CaCommand {
   }
 
   private static void showRoot(CommandContext commandContext, JsonNode swarm) throws IOException {
-    String root =
-        tls(RecordJson.readResponse(SwarmView.class, swarm)).getTrustRoot().toStringUtf8().strip();
+    String root = trustRoot(swarm).strip();
     if (root.isEmpty()) {
       throw new IOException("no CA information available");
     }
     commandContext.line(root);
+  }
+
+  static String trustRoot(JsonNode swarm) {
+    return tls(RecordJson.readResponse(SwarmView.class, swarm)).getTrustRoot().toStringUtf8();
   }
 
   private static NodeTLSInfo tls(SwarmView swarm) {

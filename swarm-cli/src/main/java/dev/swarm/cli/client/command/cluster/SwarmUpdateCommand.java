@@ -1,7 +1,6 @@
 package dev.swarm.cli.client.command.cluster;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.flag.UsageError;
 import dev.swarm.cli.client.command.framework.ApiObjects;
@@ -9,10 +8,10 @@ import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.framework.OptimisticSpecUpdater;
 import dev.swarm.cli.client.command.spec.ServicePolicyFlagApplier;
-import dev.swarm.cli.http.Json;
 import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.json.ClusterJsonMappings;
 import dev.swarm.cli.json.JsonSpecEditor;
+import dev.swarm.cli.json.SwarmBodies;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.cli.terminal.HelpPageFormatter;
 import dev.swarm.core.model.FeatureLevel;
@@ -24,6 +23,7 @@ import java.io.IOException;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
@@ -89,15 +89,15 @@ public final class SwarmUpdateCommand {
     if (!parsedFlags.has("advertise-addr")) {
       throw UsageError.conflict("--listen-addr requires --advertise-addr");
     }
-    ObjectNode request = Json.object().put("AdvertiseAddr", parsedFlags.text("advertise-addr"));
-    if (parsedFlags.has("listen-addr")) {
-      request.put("ListenAddr", SwarmSpecFlags.listenAddress(parsedFlags));
-    }
-    commandContext.api().post(RequestTarget.of("swarm", "address"), request);
+    Optional<String> listen =
+        parsedFlags.has("listen-addr")
+            ? Optional.of(SwarmSpecFlags.listenAddress(parsedFlags))
+            : Optional.empty();
+    commandContext.post(
+        RequestTarget.of("swarm", "address"),
+        new SwarmBodies.ChangeAddress(parsedFlags.text("advertise-addr"), listen));
     commandContext.line(
-        "This node's address is now "
-            + commandContext.info().path("Swarm").path("NodeAddr").asText()
-            + ".");
+        "This node's address is now " + commandContext.localNode().nodeAddr() + ".");
     return 0;
   }
 
@@ -168,7 +168,7 @@ public final class SwarmUpdateCommand {
       commandContext.requireFeatureLevel(FeatureLevel.IMAGE_PRUNING, "turn on image clean-up");
     }
     JsonNode swarm = commandContext.swarm();
-    String root = swarm.path("TLSInfo").path("TrustRoot").asText();
+    String root = CaCommand.trustRoot(swarm);
     boolean locked = ApiObjects.isAutolocked(swarm);
     change(
         commandContext,

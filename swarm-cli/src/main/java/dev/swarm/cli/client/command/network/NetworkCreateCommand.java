@@ -6,6 +6,7 @@ import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.spec.NetworkRequestBuilder;
 import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.json.ApiViews;
 import java.io.IOException;
 import java.util.List;
 
@@ -34,7 +35,7 @@ public final class NetworkCreateCommand {
                 RequestTarget.of("networks", "create"),
                 NetworkRequestBuilder.create(parsedFlags, operands.getFirst()));
     commandContext.warn(answer);
-    commandContext.line(answer.path("Id").asText());
+    commandContext.line(ApiViews.Named.of(answer).id());
     return 0;
   }
 }

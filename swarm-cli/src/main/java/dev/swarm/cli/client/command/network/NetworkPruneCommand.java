@@ -1,11 +1,12 @@
 package dev.swarm.cli.client.command.network;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.framework.ConfirmationPrompt;
 import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.json.NetworkBodies;
+import dev.swarm.cli.json.RecordJson;
 import dev.swarm.cli.terminal.Flag;
 import java.io.IOException;
 import java.util.List;
@@ -43,10 +44,13 @@ public final class NetworkPruneCommand {
     if (!parsedFlags.on("force") && !ConfirmationPrompt.confirm(commandContext, WARNING)) {
       throw new IOException("network prune has been cancelled");
     }
-    JsonNode removed = commandContext.api().post(requestTarget, null).path("NetworksDeleted");
+    List<String> removed =
+        RecordJson.readResponse(
+                NetworkBodies.Pruned.class, commandContext.api().post(requestTarget, null))
+            .networksDeleted();
     if (!removed.isEmpty()) {
       commandContext.line("Deleted Networks:");
-      removed.forEach(name -> commandContext.line(name.asText()));
+      removed.forEach(commandContext::line);
       commandContext.line("");
     }
     return 0;

@@ -1,12 +1,12 @@
 package dev.swarm.cli.client.command.network;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.framework.ConfirmationPrompt;
 import dev.swarm.cli.http.DaemonErrorException;
 import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.json.NetworkBodies;
 import dev.swarm.cli.terminal.Flag;
 import java.io.IOException;
 import java.util.List;
@@ -41,8 +41,7 @@ public final class NetworkRmCommand {
       CommandContext commandContext, ParsedFlags parsedFlags, String reference) throws IOException {
     RequestTarget requestTarget = RequestTarget.of("networks", reference);
     try {
-      JsonNode network = commandContext.api().get(requestTarget);
-      if (network.path("Ingress").asBoolean()
+      if (commandContext.get(NetworkBodies.Inspected.class, requestTarget).ingress()
           && !ConfirmationPrompt.confirm(commandContext, INGRESS_WARNING)) {
         return;
       }

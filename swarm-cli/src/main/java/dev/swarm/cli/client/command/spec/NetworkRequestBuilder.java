@@ -3,7 +3,9 @@ package dev.swarm.cli.client.command.spec;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.flag.UsageError;
+import dev.swarm.cli.json.NetworkBodies.CreateOptions;
 import dev.swarm.cli.json.NetworkJsonMappings;
+import dev.swarm.cli.json.RecordJson;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.core.net.Subnet;
 import dev.swarm.core.text.InvalidValueException;
@@ -67,13 +69,14 @@ public final class NetworkRequestBuilder {
     spec.getAnnotationsBuilder()
         .setName(name)
         .putAllLabels(TextSplitter.map(flags.values("label", FlagValueParsers::label)));
-    // A swarm's network spec lacks these fields, which Docker Engine uses for local networks.
-    ObjectNode request = NetworkJsonMappings.CREATE.write(spec.build());
-    request.put("CheckDuplicate", true).put("ConfigOnly", flags.on("config-only"));
-    flags.value("scope", text -> text).ifPresent(scope -> request.put("Scope", scope));
-    flags.value("ipv4", Boolean::valueOf).ifPresent(on -> request.put("EnableIPv4", on));
-    flags.value("ipv6", Boolean::valueOf).ifPresent(on -> request.put("EnableIPv6", on));
-    return request;
+    CreateOptions options =
+        new CreateOptions(
+            /* checkDuplicate= */ true,
+            flags.on("config-only"),
+            flags.value("scope", text -> text),
+            flags.value("ipv4", Boolean::valueOf),
+            flags.value("ipv6", Boolean::valueOf));
+    return NetworkJsonMappings.CREATE.write(spec.build()).setAll(RecordJson.write(options));
   }
 
   /**
