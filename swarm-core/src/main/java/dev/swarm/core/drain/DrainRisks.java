@@ -2,8 +2,10 @@ package dev.swarm.core.drain;
 
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.control.service.MountWarnings;
+import dev.swarm.core.model.Cause;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Service;
+import dev.swarm.core.model.Slot;
 import dev.swarm.core.placement.Filters;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.spec.PlacementRules;
@@ -13,6 +15,7 @@ import dev.swarm.v1.DrainNodeRequest;
 import dev.swarm.v1.PendingTask;
 import dev.swarm.v1.Prediction;
 import dev.swarm.v1.VolumeLeft;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -77,6 +80,26 @@ public final class DrainRisks {
                                 : risks.matchesNoOtherNode(service)))
                     .stream())
         .sorted()
+        .toList();
+  }
+
+  /**
+   * Returns the replicas that a drain of the node stopped after {@code since} and that now fit on
+   * no node, except pinned ones. A prediction misses them if another node fails during the drain.
+   */
+  public static List<String> stranded(Snapshot snapshot, NodeId node, Instant since) {
+    DrainRisks risks =
+        new DrainRisks(snapshot, DrainNodeRequest.newBuilder().setNodeId(node.value()).build());
+    return snapshot
+        .tasksOnInOrder(node)
+        .filter(task -> task.attempt().cause().equals(new Cause.Drained(node)))
+        .filter(
+            task -> task.slot() instanceof Slot.Replica && !task.meta().updatedAt().isBefore(since))
+        .flatMap(task -> snapshot.tasksIn(task.serviceId(), task.slot()).stream())
+        .filter(next -> next.isUnscheduled() && !next.status().err().isEmpty())
+        .filter(next -> !risks.isPinned(next.template().service().getName()))
+        .map(next -> next.template().service().getName() + "." + next.slot())
+        .distinct()
         .toList();
   }
 

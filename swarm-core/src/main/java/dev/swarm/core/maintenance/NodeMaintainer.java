@@ -1,5 +1,6 @@
 package dev.swarm.core.maintenance;
 
+import dev.swarm.core.drain.DrainRisks;
 import dev.swarm.core.health.HealthProblems;
 import dev.swarm.core.maintenance.MaintenanceStep.Effect;
 import dev.swarm.core.model.Node;
@@ -91,7 +92,16 @@ record NodeMaintainer(
           Durations.toJava(options().getDrainDeadline()),
           step());
     }
-    // Another manager may have failed during the drain.
+    // Another node may have failed during the drain.
+    List<String> stranded =
+        options().getAllowPending()
+            ? List.of()
+            : DrainRisks.stranded(state, node.id(), Durations.toJava(run.getStartedAt()));
+    if (!stranded.isEmpty()) {
+      return stop(
+          "no other node has room for %s any more, so the command has not run. Make room and resume, or resume with --allow-pending"
+              .formatted(summary(stranded)));
+    }
     Optional<String> refusal = QuorumGuard.refusal(node, options(), facts);
     if (refusal.isPresent()) {
       return stop(refusal.get());

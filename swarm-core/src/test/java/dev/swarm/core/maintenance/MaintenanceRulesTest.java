@@ -146,6 +146,38 @@ final class MaintenanceRulesTest {
     maintenance.finishNode();
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void taskThatLosesItsRoomDuringTheDrainStopsTheRunBeforeTheCommand(boolean roomReturns)
+      throws Exception {
+    ServiceId big = cluster.running(cpus(replicated("big", 4), 3));
+    List<NodeId> used = runningOn(big);
+    NodeId spare =
+        cluster.snapshot().nodes().keys().stream()
+            .filter(id -> !used.contains(id))
+            .findFirst()
+            .orElseThrow();
+    maintenance.options.setAllowQuorumLoss(true);
+    maintenance.start(used.getFirst().value());
+    maintenance.advanceTo(Phase.DRAINING);
+    cluster.state(spare, Node.State.DOWN);
+    maintenance.advance(10);
+    assertStopped("--allow-pending");
+
+    cluster.advanceTime(Duration.ofMinutes(6));
+    maintenance.resume();
+    maintenance.advance(10);
+    assertStopped("--allow-pending");
+    assertFalse(maintenance.run().getCurrent().getCommandStarted());
+
+    if (roomReturns) {
+      cluster.state(spare, Node.State.READY);
+    }
+    maintenance.options.setAllowPending(!roomReturns);
+    maintenance.resume();
+    maintenance.advanceTo(Phase.COMMAND);
+  }
+
   @Test
   void managerThatTheQuorumNeedsIsRefusedWithoutItsFlag() throws Exception {
     maintenance.unresponsive.add("m3");
