@@ -2,11 +2,13 @@ package dev.swarm.worker.engine.docker;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.core.model.NodeCondition;
+import dev.swarm.worker.volume.files.Inodes;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.Matcher;
@@ -22,6 +24,9 @@ final class EngineDiskMonitor {
   /** The low-space threshold. Filesystems under 40 GiB use a tenth of their size instead. */
   private static final long FREE_BYTES_MIN = 4L << 30;
 
+  /** The same for inodes. A large image has about this many files. */
+  private static final long FREE_INODES_MIN = 100_000;
+
   /** The default location of the containerd image store, which {@code /info} does not name. */
   private static final String CONTAINERD_ROOT = "/var/lib/containerd";
 
@@ -30,7 +35,7 @@ final class EngineDiskMonitor {
       Pattern.compile("\\s*root\\s*=\\s*[\"'](/[^\"']*)[\"'].*");
 
   /** A filesystem's free and total size; both are 0 if this process cannot see the directory. */
-  record Space(long freeBytes, long totalBytes) {}
+  record Space(long freeBytes, long totalBytes, Inodes inodes) {}
 
   private final Function<String, Space> measure;
   private final Path containerdConfig;
@@ -39,7 +44,9 @@ final class EngineDiskMonitor {
 
   EngineDiskMonitor() {
     this(
-        path -> new Space(new File(path).getUsableSpace(), new File(path).getTotalSpace()),
+        path ->
+            new Space(
+                new File(path).getUsableSpace(), new File(path).getTotalSpace(), Inodes.of(path)),
         CONTAINERD_CONFIG);
   }
 
@@ -60,19 +67,30 @@ final class EngineDiskMonitor {
     List<String> nowLow =
         Stream.of(root, imageDirectory)
             .distinct()
-            .filter(path -> !path.isEmpty() && isLow(path))
+            .filter(path -> !path.isEmpty())
+            .flatMap(path -> shortage(path).stream())
             .toList();
     low = Set.copyOf(nowLow);
     return nowLow.stream()
-        .map(directory -> new NodeCondition(NodeCondition.Kind.LOW_DISK, directory))
+        .map(detail -> new NodeCondition(NodeCondition.Kind.LOW_DISK, detail))
         .toList();
   }
 
-  private boolean isLow(String directory) {
+  /** Returns the condition's detail if the directory is low on bytes or inodes. */
+  private Optional<String> shortage(String directory) {
     Space space = measure.apply(directory);
-    long limit = Math.min(FREE_BYTES_MIN, space.totalBytes() / 10);
+    if (isLow(directory, space.freeBytes(), Math.min(FREE_BYTES_MIN, space.totalBytes() / 10))) {
+      return Optional.of(directory);
+    }
+    Inodes inodes = space.inodes();
+    return Optional.of(directory + " (few free inodes; see 'df -i')")
+        .filter(
+            detail -> isLow(detail, inodes.free(), Math.min(FREE_INODES_MIN, inodes.total() / 10)));
+  }
+
+  private boolean isLow(String detail, long free, long limit) {
     // Recovery needs a margin, or a disk near the limit would make the node register repeatedly.
-    return space.freeBytes() < (low.contains(directory) ? limit + limit / 4 : limit);
+    return free < (low.contains(detail) ? limit + limit / 4 : limit);
   }
 
   /** Returns how full the filesystem with the images is; 0 if that is unknown. May block. */

@@ -64,6 +64,7 @@ final class Linux {
     READLINKAT(267, 78),
     REMOVEXATTR(197, 14),
     SETXATTR(188, 5),
+    STATFS(137, 43),
     STATX(332, 291),
     SYMLINKAT(266, 36),
     SYNC_FILE_RANGE(277, 84),

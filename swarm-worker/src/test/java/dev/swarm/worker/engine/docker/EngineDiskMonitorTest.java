@@ -5,19 +5,22 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.core.model.NodeCondition;
 import dev.swarm.worker.engine.docker.EngineDiskMonitor.Space;
+import dev.swarm.worker.volume.files.Inodes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class EngineDiskMonitorTest {
   private final ObjectNode info = EngineApi.JSON.createObjectNode().put("DockerRootDir", "/data");
-  private Space space = new Space(0, 0);
+  private Space space = new Space(0, 0, Inodes.UNKNOWN);
   private Path config;
   private EngineDiskMonitor disk;
 
@@ -28,7 +31,7 @@ class EngineDiskMonitorTest {
   }
 
   private List<String> lowAt(long freeMiB, long totalMiB) {
-    space = new Space(freeMiB << 20, totalMiB << 20);
+    space = new Space(freeMiB << 20, totalMiB << 20, Inodes.UNKNOWN);
     return disk.conditions(info).stream().map(NodeCondition::detail).toList();
   }
 
@@ -41,6 +44,22 @@ class EngineDiskMonitorTest {
   })
   void spaceIsLowBelowFourGibibytesOrATenthOfASmallDisk(long free, long total, boolean low) {
     assertEquals(low ? List.of("/data") : List.of(), lowAt(free, total));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"99999, 5000000, 1", "100000, 5000000, 0", "99, 1000, 1", "100, 1000, 0", "0, 0, 0"})
+  void fewFreeInodesCountAsLowSpace(long free, long total, int conditions) {
+    space = new Space(1L << 40, 1L << 40, new Inodes(free, total));
+    assertEquals(conditions, disk.conditions(info).size());
+  }
+
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void inodeCountIsTheOneThatStatReports() throws IOException {
+    Process stat = new ProcessBuilder("stat", "-f", "-c", "%c", "/dev/shm").start();
+    try (var output = stat.inputReader()) {
+      assertEquals(output.readLine(), Long.toString(Inodes.of("/dev/shm").total()));
+    }
   }
 
   @Test
