@@ -23,7 +23,7 @@ public final class KernelPrograms {
   private static final Duration LIMIT = Duration.ofSeconds(20);
   private static final int OUT_BYTES_MAX = 64 << 20;
   private static final int MESSAGE_BYTES_MAX = 4 << 10;
-  private static final String PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+  static final String PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
   private final List<String> host;
   private final Executor pipes;

@@ -11,6 +11,7 @@ import dev.swarm.core.network.NetworkView;
 import docker.swarmkit.v1.EncryptionKey;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,6 +29,7 @@ public final class OverlayEncryption {
   private volatile Optional<IpsecKeys> keys = Optional.empty();
   private volatile String problem = "";
   private @Nullable String unsupported;
+  private @Nullable Set<String> testedWith;
 
   /** The configuration that was last applied in full, or null if the kernel must be read. */
   private @Nullable DesiredIpsec applied;
@@ -52,11 +54,31 @@ public final class OverlayEncryption {
     return unsupported;
   }
 
+  /**
+   * Tests for IPsec support until a test succeeds, but repeats it only after modules or tools have
+   * changed. Must be called from the same thread as {@link #beforeChange}.
+   */
+  void checkSupport(KernelFeatures features) {
+    if (testedWith != null && unsupported().isEmpty()) {
+      return;
+    }
+    Set<String> before = testedWith;
+    testedWith = features.fingerprint();
+    if (before == null) {
+      var _ = unsupported();
+    } else if (!before.equals(testedWith)) {
+      String result = probe(); // outside the lock, for which the agent would wait
+      synchronized (this) {
+        unsupported = result;
+      }
+    }
+  }
+
   private String probe() {
     for (Ipsec.Probe probe : Ipsec.probes()) {
       try {
         if (!programs.run(probe.command(), probe.input()).succeeded()) {
-          return probe.failure() + ", then restart the swarm daemon";
+          return probe.failure();
         }
       } catch (KernelException e) {
         return "cannot test the kernel's IPsec support: " + e.getMessage();

@@ -49,7 +49,7 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
   private final NetworkKeeper keeper;
   private final OverlayEncryption encryption;
   private final NetworkStateFile file;
-  private final Set<String> settings;
+  private final KernelFeatures features;
   private final AttachedContainers cables = new AttachedContainers();
   private final Watcher watcher;
   private final PortReserver holder = new PortReserver();
@@ -57,6 +57,7 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
   private final EventLoop loop;
 
   private Set<PublishedPort> taken = Set.of();
+  private Set<String> settings;
   private boolean toldStock;
   private Optional<Underlay> appliedUnderlay = Optional.empty();
   private volatile NetworkStateFile.SavedState now;
@@ -84,17 +85,16 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
    *
    * @param loop a dedicated loop, which blocks while commands run
    * @param file the file in which the network state is saved
-   * @throws KernelException if a required command cannot be run
    */
-  public SystemDataPlane(EventLoop loop, SystemKernel kernel, Path file, Watcher watcher)
-      throws KernelException {
+  public SystemDataPlane(EventLoop loop, SystemKernel kernel, Path file, Watcher watcher) {
     this.file = new NetworkStateFile(file);
     this.watcher = watcher;
     this.loop = loop;
-    settings = kernel.settings();
+    features = kernel.features();
+    settings = features.sysctls();
     encryption = kernel.encryption();
     // Probes the kernel now, so that the node's registration does not wait for the result.
-    loop.execute(encryption::unsupported);
+    loop.execute(() -> encryption.checkSupport(features));
     keeper = new NetworkKeeper(loop, kernel);
     keeper.availability().probeUntilAvailable();
     now = this.file.latest();
@@ -119,16 +119,27 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
       var _ = follow();
     }
     loop.execute(this::lookAtPorts);
-    loop.schedule(NetworkKeeper.AUDIT_EVERY, this::checkUnderlay);
+    loop.schedule(NetworkKeeper.AUDIT_EVERY, this::checkHost);
   }
 
-  /** Reconfigures the kernel if the host interface's address or MTU has changed. */
-  private synchronized void checkUnderlay() {
-    if (appliedUnderlay.filter(applied -> !applied.equals(findUnderlay(dataPath()))).isPresent()
-        && !now.view().networks().isEmpty()) {
+  private void checkHost() {
+    loop.schedule(NetworkKeeper.AUDIT_EVERY, this::checkHost);
+    encryption.checkSupport(features);
+    followHost();
+  }
+
+  /** Reconfigures the kernel if its sysctls, or the host interface's address or MTU, changed. */
+  private synchronized void followHost() {
+    Set<String> before = settings;
+    settings = features.sysctls();
+    boolean changed =
+        appliedUnderlay
+            .filter(
+                applied -> !settings.equals(before) || !applied.equals(findUnderlay(dataPath())))
+            .isPresent();
+    if (changed && !now.view().networks().isEmpty()) {
       var _ = follow();
     }
-    loop.schedule(NetworkKeeper.AUDIT_EVERY, this::checkUnderlay);
   }
 
   /**

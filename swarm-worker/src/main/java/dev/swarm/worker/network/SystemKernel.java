@@ -6,6 +6,7 @@ import dev.swarm.core.kernel.Namespace;
 import dev.swarm.core.kernel.NodeFacts;
 import dev.swarm.core.kernel.Settings;
 import dev.swarm.core.network.NetworkView;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -33,6 +34,7 @@ public final class SystemKernel implements NetworkKeeper.Kernel {
       """;
 
   private final KernelPrograms programs;
+  private final KernelFeatures features;
   private final KernelReader reader;
   private final KernelWriter writer;
   private final FirewallForwardingConfigurer firewallForwardingConfigurer;
@@ -42,11 +44,20 @@ public final class SystemKernel implements NetworkKeeper.Kernel {
   private boolean forwards;
 
   public SystemKernel(KernelPrograms programs) {
+    this(programs, new KernelFeatures(Path.of("/")));
+  }
+
+  SystemKernel(KernelPrograms programs, KernelFeatures features) {
     this.programs = programs;
+    this.features = features;
     this.reader = new KernelReader(programs);
     this.writer = new KernelWriter(programs, CONNTRACK_WAIT);
     this.firewallForwardingConfigurer = new FirewallForwardingConfigurer(programs);
     this.encryption = new OverlayEncryption(programs);
+  }
+
+  KernelFeatures features() {
+    return features;
   }
 
   public OverlayEncryption encryption() {
@@ -84,10 +95,13 @@ public final class SystemKernel implements NetworkKeeper.Kernel {
     return Optional.of(host.build());
   }
 
-  /** Tests nftables with a dry run and a listing. Returns the error, or an empty string. */
+  /**
+   * Tests sysctl, and nftables with a dry run and a listing. Returns the error, or an empty string.
+   */
   @Override
   public String probe() {
     try {
+      var _ = settings();
       ProcessResult processResult = programs.run(List.of("nft", "-c", "-f", "-"), PROBE);
       if (!processResult.succeeded()) {
         return "nft " + processResult.failure();
@@ -120,7 +134,7 @@ public final class SystemKernel implements NetworkKeeper.Kernel {
     looked = false;
   }
 
-  /** Returns those sysctls that overlay networking sets and this kernel has. */
+  /** Like {@link KernelFeatures#sysctls}, but asks the sysctl command, which may run elsewhere. */
   public Set<String> settings() throws KernelException {
     List<String> words = new ArrayList<>(List.of("sysctl", "-e", "-N"));
     words.addAll(Settings.asked());

@@ -1,5 +1,6 @@
 package dev.swarm.worker.runtime;
 
+import dev.swarm.core.model.NodeCondition;
 import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.Reason;
 import dev.swarm.worker.api.EngineFactory;
@@ -7,7 +8,9 @@ import dev.swarm.worker.api.SwarmException;
 import dev.swarm.worker.api.SwarmVersion;
 import dev.swarm.worker.disk.FileDisk;
 import dev.swarm.worker.engine.Engine;
+import dev.swarm.worker.engine.EngineOffer;
 import dev.swarm.worker.engine.Engines;
+import dev.swarm.worker.engine.ForwardingEngine;
 import dev.swarm.worker.engine.NoEngine;
 import dev.swarm.worker.engine.docker.AttachmentEngine;
 import dev.swarm.worker.engine.docker.DockerEngine;
@@ -21,6 +24,7 @@ import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadFactory;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,15 +41,15 @@ public final class NodeRuntime implements AutoCloseable {
   private final List<EngineFactory> factories;
   private final Optional<EnginePlugin> plugin;
   private final Optional<OverlayNetworking> networks;
+  private Optional<NodeCondition> startFailure = Optional.empty();
 
   public NodeRuntime(Path dataDir, DockerRuntime docker, List<EngineFactory> factories)
       throws IOException {
     this.dataDir = dataDir;
     this.docker = docker;
     this.factories = List.copyOf(factories);
-    plugin =
-        docker.inheritedPlugin().or(() -> docker.pluginDirectory().flatMap(NodeRuntime::serve));
-    networks = plugin.flatMap(served -> OverlayNetworking.open(dataDir, docker, served));
+    plugin = docker.inheritedPlugin().or(() -> docker.pluginDirectory().flatMap(this::serve));
+    networks = plugin.map(served -> OverlayNetworking.open(dataDir, docker, served));
     try {
       if (plugin.isPresent()) {
         plugin.get().keepNetworksIn(dataDir);
@@ -57,13 +61,35 @@ public final class NodeRuntime implements AutoCloseable {
   }
 
   /** Returns empty on failure; the node then has no overlay networks. */
-  private static Optional<EnginePlugin> serve(Path directory) {
+  private Optional<EnginePlugin> serve(Path directory) {
     try {
       return Optional.of(EnginePlugin.in(directory));
     } catch (IOException e) {
       LOG.warn("overlay networks are unavailable on this node: {}", Reason.of(e));
+      // A daemon without root is not expected to provide overlay networks.
+      if (System.getProperty("user.name").equals("root")) {
+        startFailure =
+            Optional.of(
+                new NodeCondition(
+                    NodeCondition.Kind.NETWORK_FAILED,
+                    "restart the swarm daemon once it can use %s, or with --engine-plugins none: %s"
+                        .formatted(directory, Reason.of(e))));
+      }
       return Optional.empty();
     }
+  }
+
+  private Engine withStartFailure(Engine engine) {
+    if (startFailure.isEmpty()) {
+      return engine;
+    }
+    return new ForwardingEngine(engine) {
+      @Override
+      public CompletionStage<EngineOffer> describe() {
+        return super.describe()
+            .thenApply(offer -> offer.withConditions(startFailure.stream().toList()));
+      }
+    };
   }
 
   public Optional<OverlayNetworking> networks() {
@@ -79,7 +105,7 @@ public final class NodeRuntime implements AutoCloseable {
       if (docker.socket().isPresent()) {
         DockerEngine engine = openDocker(docker.socket().get(), nodeId, directory, clock);
         networks.ifPresent(own -> engine.onSwarmMode(own.plane()::engineSwarmMode));
-        engines.add(docker.decorate(engine));
+        engines.add(withStartFailure(docker.decorate(engine)));
         attachments = Optional.of(engine.attachments(networks.map(OverlayNetworking::latecomers)));
         engines.add(attachments.get());
       }

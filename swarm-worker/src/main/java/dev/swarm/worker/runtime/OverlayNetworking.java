@@ -5,7 +5,6 @@ import dev.swarm.core.kernel.NodeFacts;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.network.Ipv4;
 import dev.swarm.core.network.NetworkView;
-import dev.swarm.core.port.Reason;
 import dev.swarm.host.SystemClock;
 import dev.swarm.host.ThreadEventLoop;
 import dev.swarm.worker.network.Hearsay;
@@ -26,7 +25,6 @@ import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.ExecutionException;
@@ -67,8 +65,7 @@ public final class OverlayNetworking implements FormerIdentities.Overlays, AutoC
   private final boolean gossips;
   private volatile boolean missesGossip;
 
-  private OverlayNetworking(Path dataDir, DockerRuntime options, NetworkPlugin plugin)
-      throws KernelException {
+  private OverlayNetworking(Path dataDir, DockerRuntime options, NetworkPlugin plugin) {
     resolver =
         new Resolver(
             namesLoop,
@@ -116,24 +113,16 @@ public final class OverlayNetworking implements FormerIdentities.Overlays, AutoC
     }
   }
 
-  /** Starts overlay networking. Logs the reason and returns empty if the host cannot provide it. */
-  static Optional<OverlayNetworking> open(
-      Path dataDir, DockerRuntime options, EnginePlugin plugin) {
-    try {
-      NetworkPlugin driver = plugin.plugin();
-      OverlayNetworking networks = new OverlayNetworking(dataDir, options, driver);
-      networks.plane.serve(
-          () -> {
-            driver.connect(networks.plane, networks.plane);
-            return driver.outlets();
-          });
-      return Optional.of(networks);
-    } catch (KernelException e) {
-      String why = "overlay networks are unavailable on this node: " + Reason.of(e);
-      LOG.warn(why);
-      plugin.plugin().disconnect(why);
-      return Optional.empty();
-    }
+  /** Starts overlay networking, which waits for any tool that the host lacks. */
+  static OverlayNetworking open(Path dataDir, DockerRuntime options, EnginePlugin plugin) {
+    NetworkPlugin driver = plugin.plugin();
+    OverlayNetworking networks = new OverlayNetworking(dataDir, options, driver);
+    networks.plane.serve(
+        () -> {
+          driver.connect(networks.plane, networks.plane);
+          return driver.outlets();
+        });
+    return networks;
   }
 
   private static ThreadEventLoop loop(String name) {
