@@ -3,7 +3,6 @@ package dev.swarm.cli.json;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import com.fasterxml.jackson.annotation.JsonValue;
 import com.fasterxml.jackson.core.TreeNode;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.http.Json;
@@ -60,7 +59,11 @@ class RecordJsonTest {
   @Test
   void clientReadsAndWritesWithoutProtobuf() throws Exception {
     URL[] path =
-        Stream.of(RecordJson.class, JsonNode.class, TreeNode.class, JsonValue.class)
+        Stream.of(
+                RecordJson.class,
+                JsonNode.class,
+                TreeNode.class,
+                Class.forName("com.fasterxml.jackson.annotation.JsonValue"))
             .map(type -> type.getProtectionDomain().getCodeSource().getLocation())
             .toArray(URL[]::new);
     try (var loader = new URLClassLoader(path, ClassLoader.getPlatformClassLoader())) {

@@ -4,7 +4,6 @@ import static dev.swarm.cli.e2e.lab.SwarmDriver.LIMIT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.google.errorprone.annotations.FormatMethod;
 import dev.swarm.cli.e2e.lab.CommandResult;
 import dev.swarm.cli.e2e.lab.EngineKind;
 import dev.swarm.cli.e2e.lab.ExternalCommands;
@@ -155,7 +154,7 @@ final class StackRevisionsIT {
         .toList();
   }
 
-  @FormatMethod
+  @SuppressWarnings("AnnotateFormatMethod") // the annotation's library is no dependency
   private String swarm(String line, Object... arguments) {
     return manager.swarm(line.formatted(arguments).split(" ")).ok();
   }
