@@ -38,7 +38,12 @@ public final class BootstrapKeys {
     }
     docker.swarmkit.v1.Cluster cluster = snapshot.cluster().get().object();
     Plan.Builder plan = Plan.builder();
-    Instant due = Instant.ofEpochSecond(clock(cluster)).plus(ROTATED_EVERY);
+    Instant rotated = Instant.ofEpochSecond(clock(cluster));
+    if (rotated.isAfter(now.plus(ROTATED_EVERY))) {
+      // A Lamport time cannot return from a wrong clock. The rotation was no later than this.
+      rotated = snapshot.cluster().get().meta().updatedAt();
+    }
+    Instant due = rotated.plus(ROTATED_EVERY);
     if (isComplete(cluster) && due.isAfter(now)) {
       plan.wakeAt(due);
     } else {

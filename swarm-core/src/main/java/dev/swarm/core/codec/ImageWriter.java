@@ -43,16 +43,26 @@ public final class ImageWriter {
           .filter(kind -> !AFTER_SLOTS.contains(kind) && !AFTER_REMOVED_NETWORKS.contains(kind))
           .toList();
 
-  private final OutputStream out;
+  /** Receives a snapshot's records in order. */
+  @FunctionalInterface
+  interface Sink {
+    void put(MessageLite record) throws IOException;
+  }
+
+  private final Sink out;
   private final Map<TaskTemplate, Integer> templates = new IdentityHashMap<>();
   private final java.util.ArrayList<TaskTemplate> templatesInOrder = new java.util.ArrayList<>();
 
-  private ImageWriter(OutputStream out) {
+  private ImageWriter(Sink out) {
     this.out = out;
   }
 
   public static void write(Snapshot snapshot, OutputStream out) throws IOException {
-    new ImageWriter(out).write(snapshot);
+    records(snapshot, record -> record.writeDelimitedTo(out));
+  }
+
+  static void records(Snapshot snapshot, Sink sink) throws IOException {
+    new ImageWriter(sink).write(snapshot);
   }
 
   private void write(Snapshot snapshot) throws IOException {
@@ -180,7 +190,7 @@ public final class ImageWriter {
   }
 
   private void put(MessageLite record) throws IOException {
-    record.writeDelimitedTo(out);
+    out.put(record);
   }
 
   private static TemplateRecord template(TaskTemplate template) {

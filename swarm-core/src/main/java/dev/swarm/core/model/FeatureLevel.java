@@ -51,6 +51,9 @@ public final class FeatureLevel {
   /** The format version that adds the settings for automatic image clean-up. */
   public static final int IMAGE_PRUNING = 7;
 
+  /** The format version that adds Raft entries that move the stored times back. */
+  public static final int TIME_REWIND = 7;
+
   private static final int KNOWN = VOLUMES;
 
   private FeatureLevel() {}

@@ -91,7 +91,7 @@ public final class WatchService extends WatchGrpc.WatchImplBase
   @Override
   public void restored(Snapshot snapshot) {
     endAll(
-        "the watch was closed because this manager loaded a Raft snapshot from another manager, so"
+        "the watch was closed because this manager reloaded the swarm's state, so"
             + " changes were missed; start a new watch");
   }
 

@@ -3,10 +3,12 @@ package dev.swarm.manager.loop;
 import dev.swarm.core.codec.EntryCodec;
 import dev.swarm.core.codec.ImageReader;
 import dev.swarm.core.codec.ImageWriter;
+import dev.swarm.core.codec.TimeRewind;
 import dev.swarm.core.port.ReplicatedLog.Leadership;
 import dev.swarm.core.port.StateMachine;
 import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Snapshot;
+import docker.swarmkit.v1.Image;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -98,7 +100,13 @@ final class ClusterStateMachine implements StateMachine {
       return;
     }
     EntryCodec.Decoded decoded = EntryCodec.decode(entry);
-    if (decoded.sequence() == snapshot.index() + 1) {
+    if (decoded.sequence() != snapshot.index() + 1) {
+      return;
+    }
+    if (TimeRewind.isRewind(snapshot, decoded)) {
+      replace(TimeRewind.apply(snapshot, decoded.at()));
+      unexpected.committed(snapshot, List.of());
+    } else {
       Snapshot.Step step = snapshot.apply(decoded.sequence(), decoded.at(), decoded.changes());
       snapshot = step.snapshot();
       notifyListeners(step.snapshot(), List.of(step.delta()));
@@ -129,7 +137,10 @@ final class ClusterStateMachine implements StateMachine {
 
   @Override
   public void restore(InputStream image) throws IOException {
-    Snapshot restored = ImageReader.read(new BufferedInputStream(image, 1 << 16));
+    replace(ImageReader.read(new BufferedInputStream(image, 1 << 16)));
+  }
+
+  private void replace(Snapshot restored) {
     snapshot = restored;
     listeners.forEach(listener -> restored(listener, restored));
   }

@@ -1,5 +1,6 @@
 package dev.swarm.manager.loop;
 
+import dev.swarm.core.codec.TimeRewind;
 import dev.swarm.core.loop.Draft;
 import dev.swarm.core.loop.KeyQueue;
 import dev.swarm.core.loop.Rules;
@@ -24,6 +25,7 @@ import dev.swarm.core.store.Snapshot;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -54,6 +56,9 @@ public final class ControlLoop implements Requests {
 
   private static final Duration RETRY = Duration.ofMillis(100);
 
+  /** An idle leader must also notice that its clock was corrected. */
+  private static final Duration IDLE_MAX = Duration.ofMinutes(1);
+
   private final ReplicatedLog log;
   private final EventLoop events;
   private final EntryTimestampClock time;
@@ -69,6 +74,8 @@ public final class ControlLoop implements Requests {
   private volatile List<Key> setAside = List.of(); // read by any thread
   private boolean leading;
   private ClusterStateMachine.@Nullable Proposal inFlight;
+  private boolean rewinding;
+  private Instant previousTurn = Instant.EPOCH;
   private boolean turnDue;
   private Consumer<Runnable> turns = Runnable::run;
   private @Nullable Cancellable timer;
@@ -206,6 +213,7 @@ public final class ControlLoop implements Requests {
     keys.clear();
     setAside = List.of();
     inFlight = null; // its waiting callers still get the outcome
+    rewinding = false;
     replica.expect(null);
     LOG.info("this manager {}", leads ? "now leads the swarm" : "no longer leads the swarm");
     if (leads) {
@@ -270,10 +278,18 @@ public final class ControlLoop implements Requests {
       refuseAll();
       return;
     }
-    if (inFlight != null) {
+    if (inFlight != null || rewinding) {
       return;
     }
     Instant now = time.now(snapshot().at()).truncatedTo(ChronoUnit.MILLIS);
+    if (now.isBefore(previousTurn)) {
+      keys.wakeAll(snapshot()); // the timers were set by the wrong clock
+    }
+    previousTurn = now;
+    time.takeRewind().filter(to -> TimeRewind.isAllowed(snapshot(), to)).ifPresent(this::rewind);
+    if (rewinding) {
+      return;
+    }
     ControlLoopIteration controlLoopIteration =
         new ControlLoopIteration(new Draft(rules, snapshot(), now, ids), faults);
     try {
@@ -336,6 +352,27 @@ public final class ControlLoop implements Requests {
                 events.execute(() -> proposed(proposal, failure, controlLoopIteration)));
   }
 
+  private void rewind(Instant to) {
+    Snapshot state = snapshot();
+    try {
+      // An entry that throws would stop every manager.
+      var _ = TimeRewind.apply(state, to);
+    } catch (RuntimeException | Error fault) {
+      faults.contain("cannot move the swarm's stored times back to the leader's clock", fault);
+      return;
+    }
+    LOG.warn("the last Raft entry is dated {}: moving the stored times back to {}", state.at(), to);
+    rewinding = true;
+    committed(TimeRewind.entry(state, to))
+        .whenComplete(
+            (_, _) ->
+                events.execute(
+                    () -> {
+                      rewinding = false;
+                      wakeUp();
+                    }));
+  }
+
   private CompletionStage<Void> confirmed() {
     try {
       return log.confirm();
@@ -395,9 +432,7 @@ public final class ControlLoop implements Requests {
       timer.cancel();
       timer = null;
     }
-    Instant next = keys.next();
-    if (next.isBefore(Instant.MAX)) {
-      timer = events.schedule(Duration.between(now, next).plusMillis(1), this::wakeUp);
-    }
+    Instant next = Collections.min(List.of(keys.next(), now.plus(IDLE_MAX)));
+    timer = events.schedule(Duration.between(now, next).plusMillis(1), this::wakeUp);
   }
 }

@@ -1,17 +1,26 @@
 package dev.swarm.manager.loop;
 
+import dev.swarm.core.codec.TimeRewind;
 import dev.swarm.core.port.Clock;
+import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
- * Supplies Raft entry timestamps that follow the system clock but never go backward. While the
- * system clock is behind the latest entry, time advances at half speed. A timer, such as a restart
- * delay, therefore takes at most twice as long, however large the skew.
+ * Supplies Raft entry timestamps that follow the system clock but never precede the latest entry.
+ * While the system clock is behind that entry, time advances at half speed. A timer, such as a
+ * restart delay, therefore takes at most twice as long. A large error needs a {@link TimeRewind}.
  */
 final class EntryTimestampClock {
+  /** Lets time synchronization correct a clock that is behind after a boot. */
+  private static final Duration REWIND_AFTER = Duration.ofMinutes(5);
+
   private final Clock clock;
   private Instant last = Instant.EPOCH;
   private long lastNanos;
+  private OptionalLong farAheadSinceNanos = OptionalLong.empty();
 
   EntryTimestampClock(Clock clock) {
     this.clock = clock;
@@ -22,9 +31,25 @@ final class EntryTimestampClock {
   Instant now(Instant newest) {
     long nanos = clock.nanoTime();
     Instant slow = later(newest, last.plusNanos((nanos - lastNanos) / 2));
-    last = later(slow, clock.now());
+    Instant wall = clock.now();
+    if (TimeRewind.isFarAhead(newest, wall)) {
+      farAheadSinceNanos = OptionalLong.of(farAheadSinceNanos.orElse(nanos));
+    } else {
+      farAheadSinceNanos = OptionalLong.empty();
+      slow = TimeRewind.isFarAhead(slow, wall) ? newest : slow;
+    }
+    last = later(slow, wall);
     lastNanos = nanos;
     return last;
+  }
+
+  /** Returns the system time if the entries have long been far ahead of it, then waits again. */
+  Optional<Instant> takeRewind() {
+    if (lastNanos - farAheadSinceNanos.orElse(lastNanos) < REWIND_AFTER.toNanos()) {
+      return Optional.empty();
+    }
+    farAheadSinceNanos = OptionalLong.empty();
+    return Optional.of(clock.now().truncatedTo(ChronoUnit.MILLIS));
   }
 
   private static Instant later(Instant a, Instant b) {

@@ -2,6 +2,7 @@ package dev.swarm.manager.raft;
 
 import dev.swarm.core.codec.EntryCodec;
 import dev.swarm.core.codec.ImageReader;
+import dev.swarm.core.codec.TimeRewind;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.manager.raft.snapshot.Snapshots;
 import dev.swarm.manager.raft.storage.Sealer;
@@ -54,8 +55,11 @@ public final class StoredStateReader {
     EntryCodec.Decoded decoded =
         EntryCodec.decode(
             sealer.open(sealed, RatisStateMachineAdapter.ENTRY, "log entry " + entry.getIndex()));
-    return decoded.sequence() == state.index() + 1
-        ? state.apply(decoded.sequence(), decoded.at(), decoded.changes()).snapshot()
-        : state;
+    if (decoded.sequence() != state.index() + 1) {
+      return state;
+    }
+    return TimeRewind.isRewind(state, decoded)
+        ? TimeRewind.apply(state, decoded.at())
+        : state.apply(decoded.sequence(), decoded.at(), decoded.changes()).snapshot();
   }
 }

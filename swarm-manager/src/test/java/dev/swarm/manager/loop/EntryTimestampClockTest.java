@@ -60,4 +60,13 @@ class EntryTimestampClockTest {
     clock.pass(Duration.ofSeconds(10));
     assertEquals(ahead.plusSeconds(5), time.now(ahead));
   }
+
+  @Test
+  void wrongTimeThatNoEntryRecordedIsForgotten() {
+    clock.now = NOON.plus(Duration.ofDays(3650));
+    var _ = time.now(NOON);
+    clock.now = NOON;
+
+    assertEquals(NOON, time.now(NOON));
+  }
 }

@@ -1,0 +1,104 @@
+package dev.swarm.core.codec;
+
+import com.google.protobuf.Message;
+import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.core.store.Snapshot;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.TreeSet;
+
+/**
+ * Moves the cluster state back in time, after a leader's clock was far ahead. A Raft entry without
+ * changes that is older than its predecessor does this.
+ *
+ * <p>The stored times keep their order. Deadlines keep their remaining duration, and the events of
+ * the last hour their age. Earlier events move only as far as the order requires, so old objects
+ * keep their dates and no timer fires early.
+ *
+ * <p>Replay depends on these rules, so a change to them needs a new feature level.
+ */
+public final class TimeRewind {
+  /** More than any tolerable skew: a manager that is this far behind rejects new certificates. */
+  private static final Duration SKEW_MAX = Duration.ofHours(1);
+
+  private static final Duration RECENT = Duration.ofHours(1);
+
+  private TimeRewind() {}
+
+  public static boolean isFarAhead(Instant time, Instant clock) {
+    return time.isAfter(clock.plus(SKEW_MAX));
+  }
+
+  /** A clock that shows a time before the swarm's creation is itself wrong. */
+  public static boolean isAllowed(Snapshot state, Instant to) {
+    return state.featureLevel() >= FeatureLevel.TIME_REWIND
+        && state.cluster().filter(cluster -> cluster.meta().createdAt().isBefore(to)).isPresent();
+  }
+
+  /** Returns the Raft entry that takes {@code state} back to {@code to}. */
+  public static byte[] entry(Snapshot state, Instant to) {
+    return EntryCodec.encode(FeatureLevel.TIME_REWIND, state.index() + 1, to, List.of());
+  }
+
+  public static boolean isRewind(Snapshot state, EntryCodec.Decoded entry) {
+    return entry.changes().isEmpty() && entry.at().isBefore(state.at());
+  }
+
+  /** Returns the state after the next entry, which takes it back to {@code to}. */
+  public static Snapshot apply(Snapshot state, Instant to) {
+    try {
+      Map<Long, Long> moves = moves(times(state), state.at(), to);
+      var image = new ByteArrayOutputStream();
+      ImageWriter.records(
+          state,
+          record ->
+              StoredTimes.map((Message) record, time -> moves.getOrDefault(time, time))
+                  .writeDelimitedTo(image));
+      return ImageReader.read(new ByteArrayInputStream(image.toByteArray()))
+          .apply(state.index() + 1, to, List.of())
+          .snapshot();
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot move the cluster state back in time", e);
+    }
+  }
+
+  private static NavigableSet<Long> times(Snapshot state) throws IOException {
+    NavigableSet<Long> times = new TreeSet<>();
+    ImageWriter.records(
+        state,
+        record -> {
+          var _ =
+              StoredTimes.map(
+                  (Message) record,
+                  time -> {
+                    times.add(time);
+                    return time;
+                  });
+        });
+    return times;
+  }
+
+  private static Map<Long, Long> moves(NavigableSet<Long> times, Instant from, Instant to) {
+    long by = from.toEpochMilli() - to.toEpochMilli();
+    long recent = from.minus(RECENT).toEpochMilli();
+    long limit = recent - by;
+    Map<Long, Long> moves = new HashMap<>();
+    // The epoch stands for "not set".
+    for (long time : times.tailSet(0L, false).descendingSet()) {
+      if (time >= recent) {
+        moves.put(time, time - by);
+      } else if (time >= limit) {
+        moves.put(time, --limit);
+      }
+    }
+    return moves;
+  }
+}
