@@ -77,7 +77,10 @@ public final class ApiViews {
 
   public record Numbered(long revision) {}
 
-  public record Health(String status) {}
+  public record Health(String status, List<HealthNode> nodes) {}
+
+  public record HealthNode(
+      String id, String name, boolean certificateInvalid, boolean needsReadmission) {}
 
   public record Verdict(boolean fits) {}
 

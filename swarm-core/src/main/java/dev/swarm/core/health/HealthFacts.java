@@ -7,6 +7,7 @@ import dev.swarm.core.store.OrchestrationPause;
 import dev.swarm.core.store.Snapshot;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The observed state of a cluster's managers, nodes, networks and services, from which its health
@@ -23,6 +24,8 @@ import java.util.List;
  * @param waits tasks that stay on a Down node instead of being rescheduled
  * @param adopting whether an adoption is the reason why orchestration is paused
  * @param missingData the volumes on which tasks started without their latest data
+ * @param lastEntryAt the timestamp of the last Raft entry
+ * @param rootCaUntil when the root CA expires; empty if unknown
  */
 @PublicApi
 public record HealthFacts(
@@ -38,7 +41,9 @@ public record HealthFacts(
     List<ServiceHealth> services,
     List<NodeWaits.Wait> waits,
     boolean adopting,
-    List<MissingData> missingData) {
+    List<MissingData> missingData,
+    Instant lastEntryAt,
+    Optional<Instant> rootCaUntil) {
   public HealthFacts {
     managers = List.copyOf(managers);
     nodes = List.copyOf(nodes);
@@ -77,7 +82,9 @@ public record HealthFacts(
         services,
         waits,
         adopting,
-        List.of());
+        List.of(),
+        at,
+        Optional.empty());
   }
 
   /** Creates the health check input for a cluster that is not being adopted. */
@@ -157,6 +164,8 @@ public record HealthFacts(
         ServiceHealth.of(state, at),
         NodeWaits.of(state, at),
         OrchestrationPause.isAdoption(state),
-        MissingData.of(state));
+        MissingData.of(state),
+        state.at(),
+        DateHealthRules.rootCaUntil(state));
   }
 }

@@ -36,6 +36,7 @@ public final class HealthRules {
               + " stopped or replaced; when all surviving nodes have reconnected, run 'swarm"
               + " restore --finish'");
     }
+    DateHealthRules.judge(facts, problems);
     if (facts.at().isBefore(facts.tasksStayUntil())) {
       problems.add(
           "several nodes went down together, which usually means a network partition: their tasks"

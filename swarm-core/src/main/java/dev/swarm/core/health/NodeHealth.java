@@ -4,10 +4,14 @@ import dev.swarm.core.PublicApi;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeCondition;
 import dev.swarm.core.model.NodeId;
+import dev.swarm.core.pki.CertificateChain;
+import dev.swarm.core.pki.CredentialException;
 import dev.swarm.core.pki.Validity;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.store.Snapshot;
 import docker.swarmkit.v1.CAConfig;
+import docker.swarmkit.v1.NodeRole;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -27,6 +31,8 @@ import java.util.Optional;
  * @param certificateLife the lifetime of certificates in this cluster
  * @param conditions the problems that the node reported about itself
  * @param address the source address of its last registration; empty if unknown
+ * @param certificateFrom when its newest certificate becomes valid; empty if unknown
+ * @param manager whether it is a manager or is being promoted
  */
 @PublicApi
 public record NodeHealth(
@@ -40,13 +46,15 @@ public record NodeHealth(
     Optional<Instant> certificateUntil,
     Duration certificateLife,
     List<NodeCondition> conditions,
-    String address) {
+    String address,
+    Optional<Instant> certificateFrom,
+    boolean manager) {
 
   public NodeHealth {
     conditions = List.copyOf(conditions);
   }
 
-  /** Creates the health data of a node whose address is unknown. */
+  /** Creates the health data of a node whose address and role are unknown. */
   public NodeHealth(
       NodeId id,
       String name,
@@ -69,7 +77,9 @@ public record NodeHealth(
         certificateUntil,
         certificateLife,
         conditions,
-        "");
+        "",
+        Optional.empty(),
+        false);
   }
 
   /** Creates the health data of a node that reports no problems. */
@@ -129,7 +139,9 @@ public record NodeHealth(
   }
 
   private static NodeHealth of(Node node, Optional<Beat> beat, Duration life) {
-    Instant until = node.issued().until();
+    Optional<X509Certificate> newest = newestCertificate(node);
+    Instant until =
+        newest.map(leaf -> leaf.getNotAfter().toInstant()).orElse(node.issued().until());
     return new NodeHealth(
         node.id(),
         node.name(),
@@ -142,7 +154,33 @@ public record NodeHealth(
         life,
         // The last report of a Down node may no longer be true.
         node.isDown() ? List.of() : NodeCondition.of(node.description().getEngine()),
-        node.address());
+        node.address(),
+        newest.map(leaf -> leaf.getNotBefore().toInstant()),
+        node.role() == NodeRole.MANAGER || node.spec().getDesiredRole() == NodeRole.MANAGER);
+  }
+
+  /** The newest certificate may expire before one that was issued by a wrong clock. */
+  private static Optional<X509Certificate> newestCertificate(Node node) {
+    try {
+      byte[] pem = node.certificate().getCertificate().toByteArray();
+      return Optional.of(CertificateChain.parse(pem).certificates().getFirst());
+    } catch (CredentialException none) {
+      return Optional.empty();
+    }
+  }
+
+  /** Whether its certificate has expired or is not yet valid, so that it cannot reconnect. */
+  public boolean hasInvalidCertificate(Instant now) {
+    return certificateFrom.filter(now::isBefore).isPresent()
+        || certificateUntil.filter(until -> !until.isAfter(now)).isPresent();
+  }
+
+  /**
+   * Whether only a readmission token lets it reconnect. A manager extends its own certificate, and
+   * its token would give control of the swarm.
+   */
+  public boolean needsReadmission(Instant now) {
+    return hasInvalidCertificate(now) && !manager;
   }
 
   private static Duration certificateLife(Snapshot state) {

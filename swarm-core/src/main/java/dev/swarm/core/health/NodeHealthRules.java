@@ -42,7 +42,7 @@ final class NodeHealthRules {
     }
     node.conditions().forEach(condition -> problems.add(describe(condition, who, called)));
     node.certificateUntil()
-        .ifPresent(until -> judgeCertificate(node, Duration.between(now, until), problems));
+        .ifPresent(until -> judgeCertificate(node, called, now, until, problems));
     node.beat()
         .flatMap(NodeHealth.Beat::clockAhead)
         .filter(ahead -> !down && ahead.abs().compareTo(CLOCK_SKEW_MAX) > 0)
@@ -71,11 +71,24 @@ final class NodeHealthRules {
     };
   }
 
-  private static void judgeCertificate(NodeHealth node, Duration left, List<String> problems) {
-    if (!left.isPositive()) {
+  private static void judgeCertificate(
+      NodeHealth node, String called, Instant now, Instant until, List<String> problems) {
+    Duration left = Duration.between(now, until);
+    if (node.hasInvalidCertificate(now)) {
+      String why =
+          node.certificateFrom()
+              .filter(now::isBefore)
+              .map(from -> "is not valid before " + from + " (a manager's clock is or was wrong)")
+              .orElse("has expired");
+      String remedy =
+          node.needsReadmission(now)
+              ? "then run 'swarm node readmit --expired'"
+              : "which renews the certificate; if it cannot, run 'swarm node readmit "
+                  + called
+                  + "'";
       problems.add(
-          "the certificate of node %s has expired, so the node cannot reconnect: start its daemon, then run 'swarm node readmit --expired'"
-              .formatted(node.name()));
+          "the certificate of node %s %s, so the node cannot reconnect: start its daemon, %s"
+              .formatted(node.name(), why, remedy));
     } else if (left.compareTo(node.certificateLife().dividedBy(LATE_FRACTION)) < 0) {
       problems.add(
           "the certificate of node %s expires in %s and should have been renewed: check its daemon log for the reason"

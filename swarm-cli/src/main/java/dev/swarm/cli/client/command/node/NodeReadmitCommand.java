@@ -1,6 +1,5 @@
 package dev.swarm.cli.client.command.node;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.flag.UsageError;
 import dev.swarm.cli.client.command.framework.ApiObjects;
@@ -8,15 +7,14 @@ import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.http.DaemonErrorException;
 import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.json.ApiViews;
+import dev.swarm.cli.json.RecordJson;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.core.port.Reason;
 import dev.swarm.core.text.Printable;
 import docker.swarmkit.v1.Node;
-import docker.swarmkit.v1.NodeRole;
 import java.io.IOException;
 import java.io.InterruptedIOException;
-import java.time.Instant;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -93,31 +91,23 @@ public final class NodeReadmitCommand {
     return exitCode;
   }
 
-  /** Leaves out managers, whose tokens give control of the swarm and are rarely needed. */
   private List<Node> expiredWorkers() throws IOException {
-    JsonNode health = context.api().get(RequestTarget.of("swarm", "health"));
-    Instant now = Instant.parse(health.path("At").asText());
+    ApiViews.Health health =
+        RecordJson.readResponse(
+            ApiViews.Health.class, context.api().get(RequestTarget.of("swarm", "health")));
     Set<String> expired = new HashSet<>();
-    for (JsonNode node : health.path("Nodes")) {
-      if (node.has("CertificateUntil")
-          && !Instant.parse(node.path("CertificateUntil").asText()).isAfter(now)) {
-        expired.add(node.path("ID").asText());
-      }
-    }
-    List<Node> workers = new ArrayList<>();
-    for (Node node : ApiObjects.nodes(context)) {
-      if (!expired.contains(node.getId())) {
-        continue;
-      }
-      if (node.hasManagerStatus() || node.getSpec().getDesiredRole() == NodeRole.MANAGER) {
+    for (ApiViews.HealthNode node : health.nodes()) {
+      if (node.needsReadmission()) {
+        expired.add(node.id());
+      } else if (node.certificateInvalid()) {
         context.warn(
             "Manager %s renews its own certificate when its daemon runs. If it cannot, run 'swarm node readmit %s'."
-                .formatted(name(node), node.getId()));
-      } else {
-        workers.add(node);
+                .formatted(Printable.of(node.name()), node.id()));
       }
     }
-    return workers;
+    return ApiObjects.nodes(context).stream()
+        .filter(node -> expired.contains(node.getId()))
+        .toList();
   }
 
   private void readmit(Node node, String manager) throws IOException {

@@ -3,6 +3,8 @@ package dev.swarm.cli.node.engineapi.routes;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.swarm.cli.json.ApiViews;
+import dev.swarm.cli.json.RecordJson;
 import dev.swarm.cli.node.engineapi.http.ApiExchange;
 import dev.swarm.core.health.HealthReport;
 import dev.swarm.core.health.ManagerHealth;
@@ -96,8 +98,12 @@ final class HealthRoutes {
   }
 
   private static void add(NodeHealth node, HealthReport report, ObjectNode out) {
-    out.put("ID", node.id().value());
-    out.put("Name", node.name());
+    Instant now = report.facts().at();
+    boolean invalid = node.hasInvalidCertificate(now);
+    out.setAll(
+        RecordJson.write(
+            new ApiViews.HealthNode(
+                node.id().value(), node.name(), invalid, node.needsReadmission(now))));
     out.put("State", word(node.state()));
     if (node.since().isAfter(Instant.EPOCH)) {
       out.put("Since", node.since().toString());
@@ -120,7 +126,8 @@ final class HealthRoutes {
         .ifPresent(
             until -> {
               out.put("CertificateUntil", until.toString());
-              out.put("CertificateDaysLeft", Duration.between(report.facts().at(), until).toDays());
+              long days = Duration.between(now, until).toDays();
+              out.put("CertificateDaysLeft", invalid ? Math.min(days, 0) : days);
             });
   }
 

@@ -16,11 +16,11 @@ class NodeReadmitCommandTest {
   private static final String SELF = "{'ID':'self1','ManagerStatus':{'Addr':'127.0.0.1:2377'}}";
   private static final String HEALTH =
       """
-      {'At':'2030-01-01T00:00:00Z','Nodes':[{'ID':'self1'},
-       {'ID':'valid','CertificateUntil':'2030-01-01T00:00:01Z'},
-       {'ID':'docker','CertificateUntil':'2029-01-01T00:00:00Z'},
-       {'ID':'manager','CertificateUntil':'2029-01-01T00:00:00Z'},
-       {'ID':'w1','CertificateUntil':'2029-12-31T23:59:59Z'}]}
+      {'Nodes':[{'ID':'self1'},
+       {'ID':'valid','CertificateInvalid':false,'NeedsReadmission':false},
+       {'ID':'docker','CertificateInvalid':true,'NeedsReadmission':true},
+       {'ID':'manager','CertificateInvalid':true,'NeedsReadmission':false},
+       {'ID':'w1','CertificateInvalid':true,'NeedsReadmission':true}]}
       """;
   private static final String WORKER =
       "{'ID':'w1','Description':{'Hostname':'a'},'Status':{'Addr':'-oBad'}}";

@@ -1,0 +1,57 @@
+package dev.swarm.core.health;
+
+import dev.swarm.core.codec.TimeRewind;
+import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.core.pki.CredentialException;
+import dev.swarm.core.pki.RootCertificate;
+import dev.swarm.core.store.Snapshot;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/** Reports a root CA that expires soon, and a Raft log that is dated in the future. */
+final class DateHealthRules {
+  /** A rotation waits for every node, so it needs time. */
+  private static final Duration ROOT_CA_NOTICE = Duration.ofDays(90);
+
+  private DateHealthRules() {}
+
+  static Optional<Instant> rootCaUntil(Snapshot state) {
+    if (state.cluster().isEmpty()) {
+      return Optional.empty();
+    }
+    try {
+      byte[] pem = state.cluster().get().object().getRootCa().getCaCert().toByteArray();
+      return RootCertificate.parse(pem).certificates().stream()
+          .map(root -> root.getNotAfter().toInstant())
+          .max(Comparator.naturalOrder());
+    } catch (CredentialException none) {
+      return Optional.empty();
+    }
+  }
+
+  static void judge(HealthFacts facts, List<String> problems) {
+    if (TimeRewind.isFarAhead(facts.lastEntryAt(), facts.at())) {
+      problems.add(
+          "the Raft log is dated %s ahead of this manager's clock, which slows timers and distorts this report: correct the managers' clocks; the leader then moves the stored times back within 10 minutes, if the swarm has feature level %d (otherwise, upgrade the managers)"
+              .formatted(
+                  DurationAndSizeFormatter.time(Duration.between(facts.at(), facts.lastEntryAt())),
+                  FeatureLevel.TIME_REWIND));
+    }
+    facts
+        .rootCaUntil()
+        .map(until -> Duration.between(facts.at(), until))
+        .filter(left -> left.compareTo(ROOT_CA_NOTICE) < 0)
+        .ifPresent(left -> problems.add(describeRootCa(left)));
+  }
+
+  private static String describeRootCa(Duration left) {
+    return left.isPositive()
+        ? "the swarm's root CA expires in %s, after which no node can connect: run 'swarm ca --rotate' (with --ca-cert for a CA of your own); the rotation waits until each Down node returns or is removed"
+            .formatted(DurationAndSizeFormatter.time(left))
+        : "the swarm's root CA has expired, so no node can reconnect: if this manager's clock is"
+            + " wrong, correct it; otherwise, create a new swarm";
+  }
+}
