@@ -3,6 +3,7 @@ package dev.swarm.node;
 import dev.swarm.core.control.node.CertificateExtension;
 import dev.swarm.core.pki.CredentialException;
 import dev.swarm.core.pki.NodeIdentity;
+import dev.swarm.core.port.Cancellable;
 import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.Reason;
 import dev.swarm.core.store.Snapshot;
@@ -26,7 +27,10 @@ import org.slf4j.LoggerFactory;
  */
 final class ManagerCertificateExtender implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ManagerCertificateExtender.class);
-  private static final Duration CHECK_EVERY = Duration.ofSeconds(1);
+  private static final Duration WHILE_RECOVERING = Duration.ofSeconds(1);
+
+  /** Only polling reveals a change of the clock. */
+  private static final Duration WHILE_VALID = Duration.ofSeconds(15);
 
   /** A failed attempt may have read the whole Raft log. */
   private static final Duration RETRY = Duration.ofSeconds(30);
@@ -38,6 +42,7 @@ final class ManagerCertificateExtender implements AutoCloseable {
   private final SecureRandom random;
 
   private volatile String failure = "";
+  private Cancellable timer = () -> {}; // guarded by this
   private boolean closed; // guarded by this
   private long retryNanos; // guarded by this
   private String extendedSerial = ""; // guarded by this; empty once the renewal is requested
@@ -64,6 +69,7 @@ final class ManagerCertificateExtender implements AutoCloseable {
    */
   synchronized void requireValid() throws IOException {
     extendIfInvalid();
+    scheduleCheck();
     String problem = problem();
     if (!problem.isEmpty()) {
       throw new IOException(problem);
@@ -80,16 +86,27 @@ final class ManagerCertificateExtender implements AutoCloseable {
         : problem + ". This manager cannot extend the certificate itself: " + why;
   }
 
-  private void scheduleCheck() {
-    var _ = node.loop().schedule(CHECK_EVERY, () -> node.blocking().execute(this::check));
+  private synchronized void scheduleCheck() {
+    timer.cancel();
+    if (!closed) {
+      timer = node.loop().schedule(untilNextCheck(), () -> node.blocking().execute(this::check));
+    }
+  }
+
+  private Duration untilNextCheck() {
+    boolean recovering = !failure.isEmpty() || !extendedSerial.isEmpty();
+    boolean expiring =
+        node.hasManagerCertificate()
+            && !node.identity().current().isValidAt(clock.now().plus(WHILE_VALID));
+    return recovering || expiring ? WHILE_RECOVERING : WHILE_VALID;
   }
 
   private synchronized void check() {
     if (closed) {
       return;
     }
-    scheduleCheck();
     extendIfInvalid();
+    scheduleCheck();
     if (!extendedSerial.isEmpty() && running.get().filter(Manager::isReady).isPresent()) {
       if (extendedSerial.equals(node.identity().current().certificate().serial())) {
         node.renewCertificate().run();
@@ -144,5 +161,6 @@ final class ManagerCertificateExtender implements AutoCloseable {
   @Override
   public synchronized void close() {
     closed = true;
+    timer.cancel();
   }
 }
