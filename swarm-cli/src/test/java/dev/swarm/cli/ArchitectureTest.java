@@ -77,7 +77,7 @@ class ArchitectureTest {
           Map.entry("volume", Set.of("model", "spec", "store")),
           Map.entry("plan", Set.of("model", "port", "store")),
           Map.entry("wire", Set.of("model", "net", "spec")),
-          Map.entry("codec", Set.of("model", "store", "wire")),
+          Map.entry("codec", Set.of("model", "spec", "store", "wire")),
           Map.entry("allocator", Set.of("model", "net", "plan", "port", "spec", "store")),
           Map.entry("placement", Set.of("allocator", "constraint", "model", "spec", "store")),
           Map.entry(
@@ -148,7 +148,8 @@ class ArchitectureTest {
                   "spec",
                   "store")),
           Map.entry(
-              "health", Set.of("model", "net", "orchestrator", "pki", "spec", "store", "volume")),
+              "health",
+              Set.of("codec", "model", "net", "orchestrator", "pki", "spec", "store", "volume")),
           Map.entry(
               "whatif",
               Set.of(

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import dev.swarm.core.codec.EntryCodec;
 import dev.swarm.core.codec.ImageReader;
 import dev.swarm.core.codec.ImageWriter;
+import dev.swarm.core.codec.TimeRewind;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.stage.SnapshotToMapConverter;
 import dev.swarm.log.v1.Entry;
@@ -121,5 +122,19 @@ class SerializationProperties {
         0,
         EntryCodec.decode(EntryCodec.encode(FeatureLevel.FIRST, 0, Instant.EPOCH, List.of()))
             .sequence());
+  }
+
+  @Property(tries = 50)
+  void rewindGivesTheSameStateAfterARestart(@ForAll @Size(min = 1, max = 60) List<Integer> numbers)
+      throws IOException {
+    Snapshot state = new RandomChangeGenerator().playAll(numbers);
+    Instant to = state.at().minusMillis(1);
+
+    Snapshot rewound = TimeRewind.apply(state, to);
+
+    assertEquals(to, rewound.at());
+    assertEquals(state.index() + 1, rewound.index());
+    assertEquals(state.tasks().size(), rewound.tasks().size());
+    assertArrayEquals(image(rewound), image(TimeRewind.apply(read(image(state)), to)));
   }
 }

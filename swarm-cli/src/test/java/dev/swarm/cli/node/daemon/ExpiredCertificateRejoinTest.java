@@ -141,4 +141,21 @@ class ExpiredCertificateRejoinTest {
       await("it votes", () -> first.hasManager(second));
     }
   }
+
+  @Test
+  void workerWithACertificateFromTheFutureRejoins() throws Exception {
+    try (InProcessNodes nodes = new InProcessNodes(disk)) {
+      TestNode manager = nodes.initialized("manager");
+      TestNode worker = nodes.joined("worker", manager, NodeRole.WORKER);
+      String id = worker.id();
+      worker.close();
+      new StoredCertificate(worker, manager).expireAt(Instant.now().plus(Duration.ofDays(365)));
+      worker.restart();
+      await("the worker is disconnected", () -> !isHere(manager, id));
+
+      worker.node().rejoin(List.of(manager.address()), readmit(manager, id));
+
+      assertTrue(isHere(manager, id));
+    }
+  }
 }
