@@ -26,8 +26,11 @@ import java.util.TreeSet;
  * <p>Replay depends on these rules, so a change to them needs a new feature level.
  */
 public final class TimeRewind {
-  /** More than any tolerable skew: a manager that is this far behind rejects new certificates. */
-  private static final Duration SKEW_MAX = Duration.ofHours(1);
+  /**
+   * More than a wrong time zone causes. A rewind to a clock that is behind would end timers early
+   * once that clock is corrected, whereas half speed only delays them.
+   */
+  private static final Duration SKEW_MAX = Duration.ofDays(1);
 
   private static final Duration RECENT = Duration.ofHours(1);
 
@@ -49,7 +52,9 @@ public final class TimeRewind {
   }
 
   public static boolean isRewind(Snapshot state, EntryCodec.Decoded entry) {
-    return entry.changes().isEmpty() && entry.at().isBefore(state.at());
+    return state.featureLevel() >= FeatureLevel.TIME_REWIND
+        && entry.changes().isEmpty()
+        && entry.at().isBefore(state.at());
   }
 
   /** Returns the state after the next entry, which takes it back to {@code to}. */
