@@ -18,15 +18,33 @@ final class AwaitedStartupDependency<T> {
 
   private volatile CompletableFuture<T> value = new CompletableFuture<>();
 
-  synchronized void set(T there) {
-    if (!value.complete(there)) {
-      value = CompletableFuture.completedFuture(there);
-    }
+  void set(T there) {
+    become(CompletableFuture.completedFuture(there));
+  }
+
+  void fail(String why) {
+    become(CompletableFuture.failedFuture(new KernelException(why)));
+  }
+
+  private synchronized void become(CompletableFuture<T> next) {
+    CompletableFuture<T> before = value;
+    value = next;
+    var _ =
+        next.whenComplete(
+            (there, why) -> {
+              if (why == null) {
+                before.complete(there);
+              } else {
+                before.completeExceptionally(why);
+              }
+            });
   }
 
   Optional<T> getIfPresent() {
     CompletableFuture<T> now = value;
-    return now.isDone() ? Optional.of(now.join()) : Optional.empty();
+    return now.isDone() && !now.isCompletedExceptionally()
+        ? Optional.of(now.join())
+        : Optional.empty();
   }
 
   T await() throws KernelException {

@@ -67,6 +67,18 @@ public final class NetworkPlugin {
     pluginDataPlaneAdapter.connect(cables, ports);
   }
 
+  /**
+   * Makes calls that attach containers fail immediately.
+   *
+   * @param why the error message for the user
+   */
+  public void disconnect(String why) {
+    pluginDataPlaneAdapter.disconnect(why);
+    if (networks.getIfPresent().isEmpty()) {
+      networks.fail(why);
+    }
+  }
+
   /** Returns the attachments of all containers that the engine has created endpoints for. */
   public List<Outlet> outlets() {
     return endpoints.all().stream().map(EngineEndpoint::outlet).toList();

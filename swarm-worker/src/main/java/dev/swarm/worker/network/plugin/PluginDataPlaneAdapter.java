@@ -22,6 +22,10 @@ final class PluginDataPlaneAdapter implements Cables, HostPorts {
     networks.set(new Networks(cables, ports));
   }
 
+  void disconnect(String why) {
+    networks.fail(why);
+  }
+
   @Override
   public int plug(Outlet outlet) throws KernelException {
     return networks.await().cables().plug(outlet);

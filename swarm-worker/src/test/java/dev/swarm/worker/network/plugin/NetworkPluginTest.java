@@ -109,6 +109,10 @@ class NetworkPluginTest {
     comeUp();
     assertFalse(made.get().has("Err"));
     granted("NetworkDriver.CreateEndpoint", ENDPOINT);
+    plugin.disconnect("this node is in no swarm");
+    assertEquals(
+        "this node is in no swarm", call("NetworkDriver.Join", IDS).path("Err").textValue());
+    plugin.connect(panel, panel);
     assertEquals(
         Map.of("SrcName", "swcendpoint0", "DstPrefix", "eth"),
         JSON.convertValue(call("NetworkDriver.Join", IDS).path("InterfaceName"), Map.class));
@@ -141,6 +145,17 @@ class NetworkPluginTest {
         List.of(new PublishedPort(PublishedPort.Transport.TCP, 81, 80, Ipv4.parse("127.0.0.1"))),
         plugin.outlets().getFirst().ports());
     assertEquals("data", call("NetworkDriver.Join", IDS).at("/InterfaceName/DstPrefix").asText());
+  }
+
+  @Test
+  void disconnectedPluginRejectsEndpointsUntilItConnects() throws IOException {
+    plugin.disconnect("the daemon cannot run");
+    assertEquals(
+        "the daemon cannot run",
+        call("NetworkDriver.CreateEndpoint", ENDPOINT).path("Err").textValue());
+    comeUp();
+    granted("NetworkDriver.CreateNetwork", NETWORK);
+    granted("NetworkDriver.CreateEndpoint", ENDPOINT);
   }
 
   /** The engine's start must not wait for a daemon that cannot run. */
