@@ -97,7 +97,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $value }} container engines are low on disk space"
-          description: "'swarm health' names the nodes. Run 'docker image prune -a' on them, or enlarge the filesystem."
+          description: "'swarm health' names the nodes. Run 'swarm image prune', or enlarge the filesystem."
       - alert: SwarmCommitsSlow
         expr: histogram_quantile(0.99, sum by (le) (rate(swarm_raft_transaction_latency_seconds_bucket{job="swarm"}[5m]))) > 0.5
         for: 10m
