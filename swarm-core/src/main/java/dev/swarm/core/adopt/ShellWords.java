@@ -9,7 +9,7 @@ import java.util.HexFormat;
 import java.util.regex.Pattern;
 
 /** Turns names and other users' text into arguments of commands that an operator copies. */
-final class ShellWords {
+public final class ShellWords {
   private static final Pattern PLAIN = Pattern.compile("[\\w./:@%+,-][\\w./:@%+,=-]*");
 
   /** A name that a command cannot mistake for a flag. */
@@ -18,7 +18,7 @@ final class ShellWords {
   private ShellWords() {}
 
   /** Returns one shell word with the value {@code text}. It contains no control characters. */
-  static String quote(String text) {
+  public static String quote(String text) {
     if (PLAIN.matcher(text).matches()) {
       return text;
     }

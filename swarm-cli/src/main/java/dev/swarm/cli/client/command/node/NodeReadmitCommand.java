@@ -8,8 +8,8 @@ import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.http.DaemonErrorException;
 import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.json.ApiViews;
-import dev.swarm.cli.json.RecordJson;
 import dev.swarm.cli.terminal.Flag;
+import dev.swarm.core.adopt.ShellWords;
 import dev.swarm.core.port.Reason;
 import dev.swarm.core.text.Printable;
 import docker.swarmkit.v1.Node;
@@ -93,8 +93,7 @@ public final class NodeReadmitCommand {
 
   private List<Node> expiredWorkers() throws IOException {
     ApiViews.Health health =
-        RecordJson.readResponse(
-            ApiViews.Health.class, context.api().get(RequestTarget.of("swarm", "health")));
+        context.get(ApiViews.Health.class, RequestTarget.of("swarm", "health"));
     Set<String> expired = new HashSet<>();
     for (ApiViews.HealthNode node : health.nodes()) {
       if (node.needsReadmission()) {
@@ -123,7 +122,9 @@ public final class NodeReadmitCommand {
               .formatted(name(node), token, manager));
       return;
     }
-    String command = "swarm join --rejoin --token %s %s".formatted(quoted(token), quoted(manager));
+    String command =
+        "swarm join --rejoin --token %s %s"
+            .formatted(ShellWords.quote(token), ShellWords.quote(manager));
     try {
       HostCommand.Result result =
           new HostCommand(ssh, Map.of())
@@ -152,10 +153,6 @@ public final class NodeReadmitCommand {
         .post(RequestTarget.of("nodes", node, "readmit"), null)
         .path("Token")
         .asText();
-  }
-
-  private static String quoted(String word) {
-    return "'" + word.replace("'", "'\\''") + "'";
   }
 
   private static String name(Node node) {
