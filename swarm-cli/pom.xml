@@ -19,6 +19,8 @@
     <!-- "full" or "quick": see src/dist/Assemble.java. -->
     <distribution.mode>full</distribution.mode>
     <packages.phase>package</packages.phase>
+    <!-- UpgradeIT, RestoreIT and ReleasedDataIT are the slowest without root, so they start early. -->
+    <test.fixed.order>reversealphabetical</test.fixed.order>
   </properties>
 
   <dependencies>

@@ -19,6 +19,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.spi.ToolProvider;
 import java.util.stream.Stream;
@@ -179,9 +182,14 @@ final class Assemble {
     Notices.write(source.resolve("licenses"), home);
     // An AOT cache requires unchanged file times, and packaging sets all files to this time.
     setTimes(home, time);
-    train(home, "read");
-    train(home, "change");
-    trainDaemon(home);
+    // The daemon's training leaves a core idle most of the time.
+    try (ExecutorService beside = Executors.newSingleThreadExecutor()) {
+      Future<Path> read = beside.submit(() -> train(home, "read"));
+      Future<Path> change = beside.submit(() -> train(home, "change"));
+      trainDaemon(home);
+      read.get();
+      change.get();
+    }
   }
 
   private static List<String> manual(Path home) throws IOException {
@@ -291,9 +299,11 @@ final class Assemble {
   }
 
   /** Creates one of the client's AOT caches by running its commands against a stub daemon. */
-  private static void train(Path home, String commands) throws Exception {
+  private static Path train(Path home, String commands) throws Exception {
     Path cache = home.resolve("lib/client-" + commands + ".aot");
     Files.deleteIfExists(cache);
+    // The daemon's training runs the client meanwhile, which must not load a partial cache.
+    Path partial = home.resolve("lib/client-" + commands + ".partial");
     Path folder = Files.createTempDirectory("swarm-train");
     Path socket = folder.resolve("swarm.sock");
     try (ServerSocketChannel server = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
@@ -304,7 +314,7 @@ final class Assemble {
       command.addAll(CLIENT_OPTIONS);
       command.addAll(
           List.of(
-              "-XX:AOTCacheOutput=" + cache,
+              "-XX:AOTCacheOutput=" + partial,
               "-cp",
               classPath(home, home.toString(), "client"),
               "dev.swarm.cli.Training",
@@ -316,13 +326,14 @@ final class Assemble {
               .redirectErrorStream(true)
               .start();
       int code = process.waitFor();
-      if (code != 0 || !Files.exists(cache)) {
+      if (code != 0 || !Files.exists(partial)) {
         throw new IllegalStateException(
             "training the client failed with "
                 + code
                 + ":\n"
                 + Files.readString(folder.resolve("out")));
       }
+      return Files.move(partial, cache, StandardCopyOption.ATOMIC_MOVE);
     } finally {
       delete(folder);
     }
