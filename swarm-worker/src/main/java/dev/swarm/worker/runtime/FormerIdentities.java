@@ -186,7 +186,7 @@ public final class FormerIdentities implements AutoCloseable {
       return;
     }
     try {
-      engine.remove(node, new SecretFiles(SecretFiles.place(files.secrets()))::remove);
+      engine.remove(node, SecretFiles.of(files.secrets())::remove);
     } finally {
       if (overlays.isPresent() && !closed) {
         overlays.get().removeNamespaces(new NodeId(node));

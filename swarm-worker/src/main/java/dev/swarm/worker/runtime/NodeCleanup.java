@@ -38,7 +38,7 @@ public final class NodeCleanup {
     }
     URI socket = URI.create("unix://" + docker.socket().get());
     try (NodeLeftovers engine = new NodeLeftovers(socket, executor)) {
-      engine.remove(nodeId, new SecretFiles(SecretFiles.place(directory.secrets()))::remove);
+      engine.remove(nodeId, SecretFiles.of(directory.secrets())::remove);
     } catch (ApiException e) {
       throw new IOException(e.getMessage(), e);
     }

@@ -125,7 +125,7 @@ public final class NodeRuntime implements AutoCloseable {
     return new DockerEngine(
         URI.create("unix://" + socket),
         () -> nodeId,
-        new SecretFiles(SecretFiles.place(directory.secrets())),
+        SecretFiles.of(directory.secrets()),
         clock,
         docker.preferLocalImages(),
         networks.map(own -> own.plane()::ownAddress),

@@ -25,6 +25,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /**
@@ -39,25 +40,61 @@ public final class SecretFiles {
       PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
   private static final Pattern TASK_ID = Pattern.compile("[A-Za-z0-9_-]{1,64}");
   private static final int MODE_DEFAULT = 0444;
-  private final Path root;
+  private final List<Path> roots;
+  private final Predicate<Path> isInMemory;
 
   public SecretFiles(Path root) {
-    this.root = root;
+    this(List.of(root), _ -> true);
+  }
+
+  /** Writes below the first of {@code roots} that is in memory at the time, or else the last. */
+  SecretFiles(List<Path> roots, Predicate<Path> isInMemory) {
+    this.roots = roots;
+    this.isInMemory = isInMemory;
+  }
+
+  /**
+   * Returns the secret files of the data directory {@code data}. Each task's directory is chosen
+   * when the task starts, because a tmpfs can be mounted or become read-only at any time.
+   */
+  public static SecretFiles of(Path data) {
+    return new SecretFiles(roots(data), SecretFiles::isOnTmpfs);
   }
 
   /** Chooses the secrets directory for the data directory {@code data}, preferring a tmpfs. */
   public static Path place(Path data) {
+    return of(data).bestRoot();
+  }
+
+  private static List<Path> roots(Path data) {
     String name = "swarm-" + Integer.toHexString(data.toAbsolutePath().normalize().hashCode());
-    for (Path candidate : List.of(Path.of("/run"), Path.of("/dev/shm"))) {
-      try {
-        if (Files.isWritable(candidate) && Files.getFileStore(candidate).type().equals("tmpfs")) {
-          return candidate.resolve(name);
-        }
-      } catch (IOException e) {
-        // Skip a directory that cannot be inspected.
+    return List.of(Path.of("/run", name), Path.of("/dev/shm", name), data.resolve("task-secrets"));
+  }
+
+  private static boolean isOnTmpfs(Path root) {
+    Path mount = root.resolveSibling("");
+    try {
+      return Files.isWritable(mount) && Files.getFileStore(mount).type().equals("tmpfs");
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  private Path bestRoot() {
+    return roots.stream().filter(isInMemory).findFirst().orElse(roots.getLast());
+  }
+
+  /** Keeps the task's files where they are, because its container may already mount them. */
+  private Path rootOf(String taskId) throws IOException {
+    if (!TASK_ID.matcher(taskId).matches()) {
+      throw new EngineException("invalid task ID: " + taskId);
+    }
+    for (Path root : roots) {
+      if (Files.isDirectory(root.resolve(taskId)) && PrivateDirectory.close(root)) {
+        return root;
       }
     }
-    return data.resolve("task-secrets");
+    return bestRoot();
   }
 
   /**
@@ -124,12 +161,13 @@ public final class SecretFiles {
   private FileMount put(
       String taskId, int number, FileTarget file, String target, byte[] data, RootIds ids)
       throws IOException {
+    Path root = rootOf(taskId);
     Path above = root.toAbsolutePath().getParent();
     if (above != null) {
       Files.createDirectories(above, OWNER_DIRECTORY);
     }
     PrivateDirectory.make(root);
-    Path directory = directory(taskId);
+    Path directory = root.resolve(taskId);
     PrivateDirectory.make(directory);
     Path path = directory.resolve(Integer.toString(number));
     Files.deleteIfExists(path);
@@ -154,13 +192,6 @@ public final class SecretFiles {
     }
   }
 
-  private Path directory(String taskId) {
-    if (!TASK_ID.matcher(taskId).matches()) {
-      throw new EngineException("invalid task ID: " + taskId);
-    }
-    return root.resolve(taskId);
-  }
-
   /** Sets the file's UID or GID if the daemon is root. Only root can change ownership. */
   private static void own(Path path, String attribute, long rootId, String id) throws IOException {
     int number;
@@ -179,8 +210,10 @@ public final class SecretFiles {
   public void remove(String taskId) {
     try {
       // The daemon never writes secrets into another user's directory.
-      if (TASK_ID.matcher(taskId).matches() && PrivateDirectory.close(root)) {
-        ForeignTree.delete(root.resolve(taskId));
+      for (Path root : roots) {
+        if (TASK_ID.matcher(taskId).matches() && PrivateDirectory.close(root)) {
+          ForeignTree.delete(root.resolve(taskId));
+        }
       }
     } catch (IOException e) {
       throw new UncheckedIOException("cannot remove the secrets of task " + taskId, e);

@@ -21,8 +21,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -169,5 +171,26 @@ final class SecretFilesTest {
     new SecretFiles(root).remove("..");
     assertTrue(Files.exists(directory));
     assertThrows(EngineException.class, () -> new SecretFiles(root).write(task(".."), SECRETS));
+  }
+
+  @Test
+  void secretsFollowTmpfsThatComesAndGoesAndAreRemovedFromEitherPlace() throws IOException {
+    Path disk = directory.resolve("disk");
+    Set<Path> inMemory = new HashSet<>();
+    SecretFiles files = new SecretFiles(List.of(root, disk), inMemory::contains);
+    files.write(task("early"), SECRETS);
+
+    inMemory.add(root);
+    files.write(task("late"), SECRETS);
+    files.write(task("early"), SECRETS);
+    assertTrue(Files.exists(root.resolve("late/0")));
+    assertTrue(Files.exists(disk.resolve("early/0")), "its container mounts this file");
+    assertFalse(Files.exists(root.resolve("early")));
+
+    files.remove("early");
+    inMemory.clear();
+    files.remove("late");
+    assertFalse(Files.exists(disk.resolve("early")));
+    assertFalse(Files.exists(root.resolve("late")));
   }
 }

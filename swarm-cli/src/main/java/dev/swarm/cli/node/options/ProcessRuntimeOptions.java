@@ -1,10 +1,10 @@
 package dev.swarm.cli.node.options;
 
+import dev.swarm.worker.engine.process.HostAccounts;
 import dev.swarm.worker.engine.process.SystemPrograms;
 import dev.swarm.worker.engine.process.TaskUser;
 import dev.swarm.worker.engine.process.TaskUsers;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -18,19 +18,6 @@ import java.util.List;
  */
 public record ProcessRuntimeOptions(TaskUsers users, SystemPrograms programs) {
 
-  /** The lines of the account files in {@code /etc}. */
-  record Accounts(
-      List<String> passwd, List<String> group, List<String> subuid, List<String> subgid) {
-    private static Accounts ofThisHost() throws IOException {
-      return new Accounts(lines("passwd"), lines("group"), lines("subuid"), lines("subgid"));
-    }
-
-    private static List<String> lines(String name) throws IOException {
-      Path file = Path.of("/etc", name);
-      return Files.exists(file) ? Files.readAllLines(file, StandardCharsets.ISO_8859_1) : List.of();
-    }
-  }
-
   /**
    * Parses {@code --process-user} and {@code --process-users}, which are empty strings if unset.
    *
@@ -43,10 +30,10 @@ public record ProcessRuntimeOptions(TaskUsers users, SystemPrograms programs) {
     }
     boolean root = Files.getAttribute(Path.of("/proc/self"), "unix:uid").equals(0);
     return new ProcessRuntimeOptions(
-        users(user, range, root, Accounts.ofThisHost()), SystemPrograms.find());
+        users(user, range, root, HostAccounts.read()), SystemPrograms.find());
   }
 
-  static TaskUsers users(String user, String range, boolean root, Accounts accounts) {
+  static TaskUsers users(String user, String range, boolean root, HostAccounts accounts) {
     if (!user.isEmpty() && !range.isEmpty()) {
       throw new IllegalArgumentException(
           "specify either --process-users (one user per task) or --process-user (one user for all"
@@ -95,54 +82,19 @@ public record ProcessRuntimeOptions(TaskUsers users, SystemPrograms programs) {
    * Parses the user ID range for tasks. Rejects overlaps with existing users and groups, whose
    * permissions a task would gain.
    */
-  private static TaskUsers range(String text, Accounts accounts) {
+  private static TaskUsers range(String text, HostAccounts accounts) {
     TaskUsers.Range range;
     try {
       range = TaskUsers.Range.parse(text);
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException("--process-users: " + e.getMessage(), e);
     }
-    rejectExistingIds(range, accounts.passwd(), "user");
-    rejectExistingIds(range, accounts.group(), "group");
-    rejectSubordinateIds(range, accounts.subuid(), "/etc/subuid", "users");
-    rejectSubordinateIds(range, accounts.subgid(), "/etc/subgid", "groups");
+    for (HostAccounts.Claim claim : accounts.claims()) {
+      if (claim.overlaps(range.first(), range.last())) {
+        throw new IllegalArgumentException(
+            "--process-users %d-%d: %s".formatted(range.first(), range.last(), claim.owner()));
+      }
+    }
     return range;
-  }
-
-  private static void rejectExistingIds(TaskUsers.Range range, List<String> lines, String what) {
-    for (String line : lines) {
-      String[] fields = line.split(":", -1);
-      if (fields.length > 2 && overlaps(range, fields[2], "1")) {
-        throw taken(range, fields[2] + " is already the ID of the " + what + " " + fields[0]);
-      }
-    }
-  }
-
-  private static void rejectSubordinateIds(
-      TaskUsers.Range range, List<String> lines, String file, String what) {
-    for (String line : lines) {
-      String[] fields = line.split(":", -1);
-      if (fields.length > 2 && overlaps(range, fields[1], fields[2])) {
-        throw taken(
-            range,
-            "%s already assigns %s %s starting at %s to %s"
-                .formatted(file, fields[2], what, fields[1], fields[0]));
-      }
-    }
-  }
-
-  private static IllegalArgumentException taken(TaskUsers.Range range, String why) {
-    return new IllegalArgumentException(
-        "--process-users %d-%d: %s".formatted(range.first(), range.last(), why));
-  }
-
-  private static boolean overlaps(TaskUsers.Range range, String first, String count) {
-    try {
-      long begin = Long.parseLong(first.strip());
-      long end = begin + Long.parseLong(count.strip());
-      return begin <= range.last() && end > range.first();
-    } catch (NumberFormatException e) {
-      return false;
-    }
   }
 }

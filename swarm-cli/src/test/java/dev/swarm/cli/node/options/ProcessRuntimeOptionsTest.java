@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.swarm.worker.engine.process.HostAccounts;
 import dev.swarm.worker.engine.process.TaskUser;
 import dev.swarm.worker.engine.process.TaskUsers;
 import java.util.List;
@@ -18,8 +19,8 @@ final class ProcessRuntimeOptionsTest {
           "nobody:x:65534:65534:nobody:/nonexistent:/usr/sbin/nologin",
           "nfs:x:4294967294:4294967294::/:/bin/false",
           "ann:x:250000:250000:Ann:/home/ann:/bin/bash");
-  private static final ProcessRuntimeOptions.Accounts ACCOUNTS =
-      new ProcessRuntimeOptions.Accounts(
+  private static final HostAccounts ACCOUNTS =
+      new HostAccounts(
           PASSWD,
           List.of("root:x:0:", "docker:x:270000:ann", "nonsense"),
           List.of("ann:100000:65536", "nonsense"),

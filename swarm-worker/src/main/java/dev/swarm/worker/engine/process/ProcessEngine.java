@@ -31,6 +31,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Flow;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -59,10 +60,11 @@ public final class ProcessEngine implements Engine {
    * @throws IllegalArgumentException if the daemon is root and no task user is configured
    */
   public ProcessEngine(ProcessSettings settings, Clock clock) throws IOException {
-    this(settings, clock, CgroupMountFinder.hierarchies(ProcessEngineContext.isRoot()));
+    this(settings, clock, () -> CgroupMountFinder.hierarchies(ProcessEngineContext.isRoot()));
   }
 
-  ProcessEngine(ProcessSettings settings, Clock clock, List<Path> hierarchies) throws IOException {
+  ProcessEngine(ProcessSettings settings, Clock clock, Supplier<List<Path>> hierarchies)
+      throws IOException {
     this.settings = settings;
     this.host = ProcessEngineContext.open(settings, clock, hierarchies);
     executor.execute(this::runMaintenanceLoop);

@@ -13,6 +13,7 @@ import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,8 +36,8 @@ record ProcessEngineContext(
    *
    * @throws IllegalArgumentException if that user is missing
    */
-  static ProcessEngineContext open(ProcessSettings settings, Clock clock, List<Path> hierarchies)
-      throws IOException {
+  static ProcessEngineContext open(
+      ProcessSettings settings, Clock clock, Supplier<List<Path>> hierarchies) throws IOException {
     switch (settings.users()) {
       case TaskUsers.Own own -> {
         if (isRoot()) {
@@ -67,7 +68,8 @@ record ProcessEngineContext(
         clock,
         supervisorScriptRunner,
         groups(settings, supervisorScriptRunner, hierarchies),
-        new TaskUserAllocator(settings.directory(), settings.users(), HostUidScanner::all),
+        new TaskUserAllocator(
+            settings.directory(), settings.users(), HostUidScanner::all, HostAccounts::read),
         new LeftoverProcessKiller(settings.users(), supervisorScriptRunner));
   }
 
@@ -84,10 +86,10 @@ record ProcessEngineContext(
   private static TaskCgroupManager groups(
       ProcessSettings settings,
       SupervisorScriptRunner supervisorScriptRunner,
-      List<Path> hierarchies) {
+      Supplier<List<Path>> hierarchies) {
     try {
       TaskCgroupManager groups =
-          TaskCgroupManager.find(
+          new TaskCgroupManager(
               hierarchies, name(settings.directory()), supervisorScriptRunner::canJoin);
       if (groups.supervisors().isEmpty() && !(settings.users() instanceof TaskUsers.Range)) {
         LOG.warn(
@@ -127,7 +129,7 @@ record ProcessEngineContext(
   /**
    * Creates a task's directory and cgroup and assigns its user. Synchronized to keep UIDs unique.
    */
-  synchronized void provision(TaskDirectory directory) throws IOException {
+  synchronized void provision(TaskDirectory directory) throws IOException, InterruptedException {
     Optional<TaskUser> user = directory.user();
     directory.create(
         user.isPresent() ? user : users.take(),

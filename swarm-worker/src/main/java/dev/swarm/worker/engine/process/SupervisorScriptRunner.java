@@ -127,11 +127,17 @@ final class SupervisorScriptRunner {
    * Returns the command line that launches a task: it resets signals, calls setsid, runs the
    * supervisor script, switches user and starts a shell.
    */
-  List<String> commandLine(TaskDirectory directory, TaskCgroupManager groups) {
+  List<String> commandLine(TaskDirectory directory) {
     List<String> line = new ArrayList<>(defaults);
     line.addAll(List.of(programs.setsid().toString(), programs.sh().toString(), "-c", shim));
     line.addAll(List.of("swarm-task", directory.path().toString()));
-    line.add(groups.supervisors().map(TaskCgroupManager::members).map(Path::toString).orElse(""));
+    line.add(
+        directory
+            .group()
+            .map(Path::getParent)
+            .map(TaskCgroupManager::members)
+            .map(Path::toString)
+            .orElse(""));
     line.add(directory.group().map(TaskCgroupManager::members).map(Path::toString).orElse(""));
     line.add(child);
     line.addAll(as(directory.user()));
@@ -153,12 +159,9 @@ final class SupervisorScriptRunner {
         .orElseGet(List::of);
   }
 
-  void start(
-      Task task, ProcessCommand processCommand, TaskDirectory directory, TaskCgroupManager groups)
-      throws IOException {
+  void start(Task task, ProcessCommand processCommand, TaskDirectory directory) throws IOException {
     // If the shell exits early, the task's exit code and log give the reason.
-    var _ =
-        startWithScript(commandLine(directory, groups), script(task, processCommand, directory));
+    var _ = startWithScript(commandLine(directory), script(task, processCommand, directory));
   }
 
   private static Process startWithScript(List<String> line, String script) throws IOException {

@@ -12,56 +12,70 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Manages one cgroup per task, so that all of a task's descendants can be killed even if they call
  * {@code setsid}. The wrapper scripts that record exit codes run in the parent cgroup, so they
- * survive when a task's or the daemon's cgroup is killed.
- *
- * @param supervisors the parent of the tasks' cgroups; empty if cgroups cannot be created
+ * survive when a task's or the daemon's cgroup is killed. Not thread-safe.
  */
-record TaskCgroupManager(Optional<Path> supervisors) {
+final class TaskCgroupManager {
   private static final Logger LOG = LoggerFactory.getLogger(TaskCgroupManager.class);
   private static final int ROUNDS_MAX = 500;
   private static final long PAUSE_MILLIS = 10;
 
-  static final TaskCgroupManager NONE = new TaskCgroupManager(Optional.empty());
+  private final Supplier<List<Path>> hierarchies;
+  private final String name;
+  private final JoinProbe joinProbe;
+  private Optional<Path> supervisors = Optional.empty();
 
   interface JoinProbe {
     boolean canJoin(Path members) throws IOException, InterruptedException;
   }
 
+  /** Creates a manager whose parent cgroup has {@code name}, which is unique on the host. */
+  TaskCgroupManager(Supplier<List<Path>> hierarchies, String name, JoinProbe joinProbe) {
+    this.hierarchies = hierarchies;
+    this.name = name;
+    this.joinProbe = joinProbe;
+  }
+
   /**
-   * Creates the tasks' parent cgroup under the first of {@code hierarchies} that lets a child
-   * process join it.
-   *
-   * @param name the cgroup's name, unique on the host
+   * Returns the parent of the tasks' cgroups; empty if cgroups cannot be created. Searches again
+   * while there is none, because a hierarchy can be mounted, delegated or unmounted at any time.
    */
-  static TaskCgroupManager find(List<Path> hierarchies, String name, JoinProbe joinProbe)
-      throws InterruptedException {
-    for (Path hierarchy : hierarchies) {
+  Optional<Path> supervisors() throws InterruptedException {
+    if (supervisors.filter(group -> Files.exists(members(group))).isEmpty()) {
+      supervisors = find();
+    }
+    return supervisors;
+  }
+
+  /** Creates the parent cgroup in the first hierarchy that lets a child process join it. */
+  private Optional<Path> find() throws InterruptedException {
+    for (Path hierarchy : hierarchies.get()) {
       Path group = hierarchy.resolve(name);
       try {
         Files.createDirectories(group);
         if (joinProbe.canJoin(members(group))) {
-          return new TaskCgroupManager(Optional.of(group));
+          return Optional.of(group);
         }
         isRemoved(group);
       } catch (IOException e) {
         LOG.debug("cannot create a cgroup in {}", hierarchy, e);
       }
     }
-    return NONE;
+    return Optional.empty();
   }
 
   static Path members(Path group) {
     return group.resolve("cgroup.procs");
   }
 
-  Optional<Path> create(String taskId) throws IOException {
-    if (supervisors.isEmpty()) {
+  Optional<Path> create(String taskId) throws IOException, InterruptedException {
+    if (supervisors().isEmpty()) {
       return Optional.empty();
     }
     Path group = supervisors.get().resolve(taskId);

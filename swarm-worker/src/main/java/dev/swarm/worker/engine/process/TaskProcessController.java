@@ -79,7 +79,7 @@ final class TaskProcessController {
       if (obstacle.isPresent()) {
         throw new EngineException(obstacle.get());
       }
-      host.supervisor().start(task, processCommand, directory, host.groups());
+      host.supervisor().start(task, processCommand, directory);
       awaitStart();
     }
   }

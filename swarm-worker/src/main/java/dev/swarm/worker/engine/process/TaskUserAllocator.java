@@ -7,26 +7,35 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
 /**
  * Assigns a host user to each process task. UIDs from a range are assigned round-robin, skipping
- * those of other tasks and those that still own processes or temporary files. Not thread-safe.
+ * those of other tasks or of accounts, and those that still own processes or temporary files. Not
+ * thread-safe.
  */
 final class TaskUserAllocator {
   private final Path directory;
   private final TaskUsers users;
   private final UsedUidFinder usedUidFinder;
+  private final AccountReader accounts;
 
   interface UsedUidFinder {
     Set<Integer> find() throws IOException;
   }
 
+  interface AccountReader {
+    HostAccounts read() throws IOException;
+  }
+
   /**
    * Creates an allocator. {@code directory} holds the task directories and the last assigned UID.
    */
-  TaskUserAllocator(Path directory, TaskUsers users, UsedUidFinder usedUidFinder) {
+  TaskUserAllocator(
+      Path directory, TaskUsers users, UsedUidFinder usedUidFinder, AccountReader accounts) {
+    this.accounts = accounts;
     this.directory = directory;
     this.users = users;
     this.usedUidFinder = usedUidFinder;
@@ -48,11 +57,14 @@ final class TaskUserAllocator {
   private TaskUser take(TaskUsers.Range range) throws IOException {
     Set<Integer> taken = new HashSet<>(usedUidFinder.find());
     taken.addAll(ofTasks());
+    // useradd gives each new user subordinate IDs, which can reach into the range at any time.
+    List<HostAccounts.Claim> claims = accounts.read().claims();
     long size = (long) range.last() - range.first() + 1;
     long next = next(range);
     for (long step = 0; step < size; step++) {
       int candidate = (int) (range.first() + (next - range.first() + step) % size);
-      if (!taken.contains(candidate)) {
+      if (!taken.contains(candidate)
+          && claims.stream().noneMatch(claim -> claim.overlaps(candidate, candidate))) {
         remember(candidate);
         return new TaskUser(candidate, candidate);
       }
@@ -62,7 +74,8 @@ final class TaskUserAllocator {
             + range.first()
             + "-"
             + range.last()
-            + " are in use, or still own processes or files in shared directories");
+            + " are in use, belong to an account, or still own processes or files in shared"
+            + " directories");
   }
 
   private Set<Integer> ofTasks() throws IOException {

@@ -13,9 +13,11 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -66,7 +68,7 @@ final class ChildProcessCleanupTest {
             new ProcessSettings(
                 directory.resolve("tasks"), users, SystemPrograms.find(), "test", 1 << 20),
             new SystemClock(),
-            hierarchies);
+            () -> hierarchies);
     engines.add(engine);
     return new ProcessTaskDriver(engine);
   }
@@ -163,5 +165,20 @@ final class ChildProcessCleanupTest {
     if (ProcessHandle.of(pid).isPresent()) {
       ProcessHandle.of(pid).get().onExit().get(20, TimeUnit.SECONDS);
     }
+  }
+
+  @Test
+  void hierarchyThatAppearsAfterTheDaemonStartedIsUsed() throws Exception {
+    List<Path> available =
+        CgroupMountFinder.hierarchies(true).stream().filter(Files::isWritable).toList();
+    assumeFalse(available.isEmpty(), "no control groups here");
+    List<Path> mounted = new CopyOnWriteArrayList<>();
+    ProcessTaskDriver processTaskDriver = open(SHARED, mounted);
+    mounted.addAll(available);
+
+    Task task =
+        ProcessTaskDriver.shell("a", "setsid sleep 1000 </dev/null >/dev/null 2>&1 & echo $!");
+    assertEquals("", processTaskDriver.run(task).failure());
+    assertGone(Long.parseLong(processTaskDriver.printed(task).getFirst()));
   }
 }

@@ -165,9 +165,7 @@ final class ProcessPrivilegesTest {
     task.create(Optional.of(new TaskUser(FIRST, FIRST)), Optional.empty());
     List<String> line = new ArrayList<>(List.of("/bin/sh", "-c", "trap '' INT QUIT; exec \"$@\""));
     line.add("daemon");
-    line.addAll(
-        new SupervisorScriptRunner(SystemPrograms.find())
-            .commandLine(task, TaskCgroupManager.NONE));
+    line.addAll(new SupervisorScriptRunner(SystemPrograms.find()).commandLine(task));
     Process supervisor = SupervisorScriptRunner.bare(line).redirectInput(Redirect.PIPE).start();
     try (OutputStream input = supervisor.getOutputStream()) {
       String script =
@@ -258,10 +256,7 @@ final class ProcessPrivilegesTest {
   void supervisorHasFixedCommandLineAndEmptyEnvironment() throws Exception {
     TaskDirectory task = new TaskDirectory(directory.resolve("task"));
     String line =
-        String.join(
-            " ",
-            new SupervisorScriptRunner(SystemPrograms.find())
-                .commandLine(task, TaskCgroupManager.NONE));
+        String.join(" ", new SupervisorScriptRunner(SystemPrograms.find()).commandLine(task));
     assertTrue(
         line.startsWith("/usr/bin/env --default-signal /usr/bin/setsid /usr/bin/sh -c umask 077;"),
         line);

@@ -42,7 +42,7 @@ final class ProcessUsageReaderTest {
     var settings =
         new ProcessSettings(directory.resolve("tasks"), users, SystemPrograms.find(), "", 1 << 20);
     List<Path> hierarchies = cgroups ? CgroupMountFinder.hierarchies(root) : List.of();
-    try (ProcessEngine engine = new ProcessEngine(settings, new SystemClock(), hierarchies)) {
+    try (ProcessEngine engine = new ProcessEngine(settings, new SystemClock(), () -> hierarchies)) {
       ProcessTaskDriver driver = new ProcessTaskDriver(engine);
       Task task = ProcessTaskDriver.shell("a", SCRIPT);
       try {

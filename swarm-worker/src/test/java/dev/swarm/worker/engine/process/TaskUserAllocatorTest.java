@@ -8,6 +8,7 @@ import dev.swarm.worker.engine.EngineException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -16,11 +17,13 @@ import org.junit.jupiter.api.io.TempDir;
 final class TaskUserAllocatorTest {
   @TempDir Path directory;
   private final Set<Integer> residue = new HashSet<>();
+  private HostAccounts accounts = new HostAccounts(List.of(), List.of(), List.of(), List.of());
 
   private int take(String task) throws Exception {
     // A new pool for each call simulates a daemon restart.
     TaskUserAllocator pool =
-        new TaskUserAllocator(directory, new TaskUsers.Range(1000, 1003), () -> residue);
+        new TaskUserAllocator(
+            directory, new TaskUsers.Range(1000, 1003), () -> residue, () -> accounts);
     TaskUser user = pool.take().orElseThrow();
     assertEquals(user.uid(), user.gid());
     Files.createDirectory(directory.resolve(task));
@@ -69,7 +72,8 @@ final class TaskUserAllocatorTest {
   void sharedModeGivesEveryTaskTheSameUser() throws Exception {
     TaskUser nobody = new TaskUser(65534, 65534);
     TaskUserAllocator pool =
-        new TaskUserAllocator(directory, new TaskUsers.Shared("nobody", nobody), () -> residue);
+        new TaskUserAllocator(
+            directory, new TaskUsers.Shared("nobody", nobody), () -> residue, () -> accounts);
     assertEquals(Optional.of(nobody), pool.take());
     assertEquals(Optional.of(nobody), pool.take());
   }
@@ -95,5 +99,14 @@ final class TaskUserAllocatorTest {
     } finally {
       Files.delete(file);
     }
+  }
+
+  @Test
+  void idsOfAccountsCreatedLaterAreSkipped() throws Exception {
+    assertEquals(1000, take("a"));
+    accounts =
+        new HostAccounts(List.of(), List.of("ops:x:1001:"), List.of("ann:1002:1"), List.of());
+    assertEquals(1003, take("b"));
+    assertThrows(EngineException.class, () -> take("c"));
   }
 }
