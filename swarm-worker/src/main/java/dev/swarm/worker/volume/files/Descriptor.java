@@ -25,7 +25,9 @@ final class Descriptor implements AutoCloseable {
   private static final int O_CLOEXEC = 02000000;
   private static final int O_PATH = 010000000;
   private static final int AT_FDCWD = -100;
+  private static final int AT_SYMLINK_NOFOLLOW = 0x100;
   private static final int AT_REMOVEDIR = 0x200;
+  private static final int AT_NO_AUTOMOUNT = 0x800;
   private static final int AT_EMPTY_PATH = 0x1000;
   private static final int STATX_BASIC_STATS = 0x7ff;
   private static final int SEEK_DATA = 3;
@@ -72,6 +74,15 @@ final class Descriptor implements AutoCloseable {
     return open(name, O_DIRECTORY);
   }
 
+  /** Opens a child for reading. The caller must know that it is a regular file. */
+  Descriptor openFile(String name) throws IOException {
+    try {
+      return open(name, O_NONBLOCK | O_NOATIME);
+    } catch (Linux.Failure e) { // only root and the owner may use O_NOATIME
+      return open(name, O_NONBLOCK);
+    }
+  }
+
   Descriptor createFile(String name) throws IOException {
     return open(name, O_WRONLY | O_CREAT_EXCL);
   }
@@ -99,10 +110,16 @@ final class Descriptor implements AutoCloseable {
   }
 
   Status status() throws IOException {
-    long result =
-        linux.call(
-            Call.STATX, fd, linux.text(""), AT_EMPTY_PATH, STATX_BASIC_STATS, linux.bufferAddress);
-    check("inspect", path, result);
+    return status(path, linux.text(""), AT_EMPTY_PATH);
+  }
+
+  Status status(String name) throws IOException {
+    return status(pathOf(name), child(name), AT_SYMLINK_NOFOLLOW | AT_NO_AUTOMOUNT);
+  }
+
+  private Status status(String shown, long name, int flags) throws IOException {
+    long result = linux.call(Call.STATX, fd, name, flags, STATX_BASIC_STATS, linux.bufferAddress);
+    check("inspect", shown, result);
     return Status.decode(linux.buffer);
   }
 

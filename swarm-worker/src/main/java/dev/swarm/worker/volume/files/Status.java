@@ -57,6 +57,6 @@ record Status(
   }
 
   boolean changedSince(Status earlier) {
-    return changeNanos != earlier.changeNanos || size != earlier.size;
+    return inode != earlier.inode || changeNanos != earlier.changeNanos || size != earlier.size;
   }
 }

@@ -20,7 +20,7 @@ final class TreeWalker {
     UNREADABLE,
     /** Files that were removed during the walk. */
     REMOVED,
-    /** None. A file that changes while it is read is also an error. */
+    /** None, for a volume that no container uses. A file that changes is also an error. */
     NONE
   }
 
@@ -153,6 +153,9 @@ final class TreeWalker {
               + Entry.DEPTH_MAX
               + " levels of directories");
     }
+    if (tolerance == Tolerance.NONE && visitPlainFile(parent, parentStatus, name, depth)) {
+      return;
+    }
     boolean visited = false;
     try (Descriptor pinned = parent.pin(name)) {
       Status status = pinned.status();
@@ -187,6 +190,24 @@ final class TreeWalker {
       }
       tolerate(e);
     }
+  }
+
+  /**
+   * Visits a regular file without pinning it, which shortens the outage of a move. This is safe
+   * only while no container uses the volume: one could swap in a device before the file is opened.
+   *
+   * @return false if the name needs the general treatment
+   */
+  private boolean visitPlainFile(Descriptor parent, Status parentStatus, String name, int depth)
+      throws IOException {
+    Status status = parent.status(name);
+    if (status.kind() != Kind.FILE || status.links() > 1 || status.isMountIn(parentStatus)) {
+      return false;
+    }
+    try (Descriptor file = parent.openFile(name)) {
+      visit(entry(file, status, Kind.FILE, ""), file, status, depth);
+    }
+    return true;
   }
 
   private void tolerate(Linux.Failure failure) throws Linux.Failure {

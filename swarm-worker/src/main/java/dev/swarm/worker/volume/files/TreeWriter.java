@@ -320,8 +320,8 @@ final class TreeWriter implements AutoCloseable {
   }
 
   private static @Nullable Status statusOf(Descriptor parent, String name) throws IOException {
-    try (Descriptor pinned = parent.pin(name)) {
-      return pinned.status();
+    try {
+      return parent.status(name);
     } catch (Linux.Failure e) {
       if (e.errno != Linux.ENOENT) {
         throw e;
