@@ -20,6 +20,7 @@ import dev.swarm.core.pki.IdentityHolder;
 import dev.swarm.core.plan.Requests;
 import dev.swarm.core.port.AgentLink;
 import dev.swarm.core.port.Clock;
+import dev.swarm.core.port.EventLoop;
 import dev.swarm.core.port.IdSource;
 import dev.swarm.core.port.Reason;
 import dev.swarm.core.port.ReplicatedLog.Peer;
@@ -164,14 +165,14 @@ public final class Manager implements AutoCloseable {
   private static final Duration LAST_WRITE_WITHIN = Duration.ofSeconds(10);
 
   private final ManagerOptions options;
-  private final Clock clock = new SystemClock();
+  private final Clock clock;
   private final SecureRandom random = new SecureRandom();
   private final IdSource ids = new RandomIds(random);
-  private final ClusterSecrets secrets = new ClusterKeys(clock, random);
-  private final ThreadEventLoop controlEvents = eventLoop("swarm-control");
-  private final ThreadEventLoop dispatchEvents = eventLoop("swarm-dispatcher");
-  private final ThreadEventLoop memberEvents = eventLoop("swarm-members");
-  private final ThreadEventLoop logEvents = eventLoop("swarm-logs");
+  private final ClusterSecrets secrets;
+  private final EventLoop controlEvents;
+  private final EventLoop dispatchEvents;
+  private final EventLoop memberEvents;
+  private final EventLoop logEvents;
   private final ExecutorService blocking = Executors.newVirtualThreadPerTaskExecutor();
   private final ExecutorService portCalls = portCallPool();
   private final ManagerRaftLog log;
@@ -204,9 +205,23 @@ public final class Manager implements AutoCloseable {
   private final ManagedChannel localChannel;
   private volatile boolean closed;
 
-  private Manager(ManagerOptions options, ManagerRaftLog log, Measures measures)
+  /**
+   * @param shared replaces the manager's own event loops; the caller closes it
+   */
+  Manager(
+      ManagerOptions options,
+      ManagerRaftLog log,
+      Measures measures,
+      Clock clock,
+      Optional<EventLoop> shared)
       throws IOException {
     this.options = options;
+    this.clock = clock;
+    secrets = new ClusterKeys(clock, random);
+    controlEvents = shared.orElseGet(() -> eventLoop("swarm-control"));
+    dispatchEvents = shared.orElseGet(() -> eventLoop("swarm-dispatcher"));
+    memberEvents = shared.orElseGet(() -> eventLoop("swarm-members"));
+    logEvents = shared.orElseGet(() -> eventLoop("swarm-logs"));
     this.log = log;
     measured = new Measured(measures, clock);
     voters = new LogVoters(log.log(), log.isShared());
@@ -316,7 +331,9 @@ public final class Manager implements AutoCloseable {
     return new Manager(
         options,
         ManagerRaftLog.open(options, new SecureRandom(), Thread::startVirtualThread),
-        measures);
+        measures,
+        new SystemClock(),
+        Optional.empty());
   }
 
   /**
@@ -560,6 +577,14 @@ public final class Manager implements AutoCloseable {
   public Optional<Integer> port() {
     GrpcServers open = grpcServers;
     return open == null ? Optional.empty() : open.port();
+  }
+
+  ControlLoop control() {
+    return control;
+  }
+
+  Dispatcher dispatcher() {
+    return dispatcher;
   }
 
   List<MethodDescriptor<?, ?>> portMethods() {
@@ -838,12 +863,15 @@ public final class Manager implements AutoCloseable {
     portCalls.shutdown();
     blocking.shutdownNow();
     log.close();
-    memberEvents.close();
-    controlEvents.close();
-    dispatchEvents.close();
-    logEvents.close();
+    for (EventLoop loop : List.of(memberEvents, controlEvents, dispatchEvents, logEvents)) {
+      if (loop instanceof ThreadEventLoop own) {
+        own.close();
+      }
+    }
     // This loop writes the key files, which the caller may delete or reuse next.
-    var _ = memberEvents.awaitTermination(LAST_WRITE_WITHIN);
+    if (memberEvents instanceof ThreadEventLoop own) {
+      var _ = own.awaitTermination(LAST_WRITE_WITHIN);
+    }
     keyWaiters.forEach(waiter -> waiter.completeExceptionally(closedException()));
     control.close(closedException());
     stateConditionNotifier.close();

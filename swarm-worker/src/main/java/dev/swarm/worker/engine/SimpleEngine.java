@@ -191,6 +191,11 @@ public abstract class SimpleEngine implements Engine {
     }
   }
 
+  /** Returns the threads of the tasks that have not been removed. */
+  final List<Thread> threads() {
+    return runs.values().stream().map(Run::thread).toList();
+  }
+
   private Run launch(Task task) {
     MemoryTaskLog log = new MemoryTaskLog(new SystemClock());
     CompletableFuture<Exit> exit = new CompletableFuture<>();
