@@ -168,6 +168,11 @@ final class LocalAgentLink implements AgentLink {
 
   private <T> Cancellable stream(
       StreamReceiver<T> receiver, Function<StreamReceiver<T>, Cancellable> call) {
+    if (!closeReason.isEmpty()) {
+      // A session request that reached the dispatcher would mark the node Ready.
+      receiver.closed(closeReason);
+      return () -> {};
+    }
     return track(new TrackedStream<>(receiver), call);
   }
 

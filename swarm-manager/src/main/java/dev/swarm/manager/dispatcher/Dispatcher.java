@@ -221,6 +221,14 @@ public final class Dispatcher implements CommitListener {
         });
   }
 
+  /**
+   * Tells the failure detector that a simulated clock has skipped idle time, which would look like
+   * a pause of this process. Call on the event loop.
+   */
+  public void timeSkipped() {
+    failureDetector.ignoreElapsedTime();
+  }
+
   private void replan() {
     Snapshot snapshot = control.snapshot();
     Duration asked =

@@ -131,9 +131,13 @@ final class NodeFailureDetector {
     pendingRegistrations.begin(clock.nanoTime());
     disconnected.clear();
     control.snapshot().nodes().stream().filter(Node::isOnBreak).forEach(this::nodeDisconnected);
-    pauses.measure(
-        clock.nanoTime(), clock.now()); // no checks ran while this manager was a follower
+    ignoreElapsedTime(); // no checks ran while this manager was a follower
     tick();
+  }
+
+  /** Counts the time since the last check neither toward timeouts nor as a pause. */
+  void ignoreElapsedTime() {
+    pauses.measure(clock.nanoTime(), clock.now());
   }
 
   private void tick() {

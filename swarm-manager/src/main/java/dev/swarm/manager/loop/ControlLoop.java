@@ -128,6 +128,11 @@ public final class ControlLoop implements Requests {
     return requests.count();
   }
 
+  /** Returns the earliest time at which a controller wants to run again. Call on the event loop. */
+  public Instant nextDue() {
+    return keys.next();
+  }
+
   public Faults faults() {
     return faults;
   }

@@ -1,0 +1,177 @@
+package dev.swarm.testkit;
+
+import dev.swarm.core.PublicApi;
+import dev.swarm.core.model.NodeId;
+import dev.swarm.core.port.AgentLink;
+import dev.swarm.core.port.Clock;
+import dev.swarm.core.port.Disk;
+import dev.swarm.manager.Manager;
+import dev.swarm.worker.Worker;
+import dev.swarm.worker.disk.MemoryDisk;
+import dev.swarm.worker.engine.Engine;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A worker of a {@link TestCluster}. The manager notices a fault only by the missing heartbeats, so
+ * {@linkplain TestCluster#advance advance} the clock after a fault.
+ */
+@PublicApi
+public final class TestNode {
+  private record Running(Worker worker, ObservedEngine engine) {}
+
+  private final TestCluster cluster;
+  private final Manager manager;
+  private final ClusterTime time;
+  private final NodeId id;
+  private final String hostname;
+  private final Function<TestNode, ? extends Engine> engines;
+  private final Disk disk = new MemoryDisk();
+  private volatile @Nullable Running running;
+  private volatile boolean partitioned;
+  private @Nullable AgentLink link; // on the event loop
+
+  TestNode(
+      TestCluster cluster,
+      Manager manager,
+      ClusterTime time,
+      NodeId id,
+      String hostname,
+      Function<TestNode, ? extends Engine> engines) {
+    this.cluster = cluster;
+    this.manager = manager;
+    this.time = time;
+    this.id = id;
+    this.hostname = hostname;
+    this.engines = engines;
+  }
+
+  /** Returns the node's ID, as in {@code Task.getNodeId()}. */
+  public String id() {
+    return id.value();
+  }
+
+  /** Returns the node's hostname, such as {@code node-1}. */
+  public String hostname() {
+    return hostname;
+  }
+
+  /** Returns the cluster's clock, for an engine whose tasks read the time. */
+  public Clock clock() {
+    return time;
+  }
+
+  /**
+   * Stops the node's agent without notifying the manager, and then closes its engine. Does nothing
+   * if the node is already killed.
+   */
+  public synchronized void kill() {
+    cluster.requireUsable();
+    Optional<ObservedEngine> engine = engine();
+    stopAgent();
+    try {
+      // The agent must not see its tasks end.
+      onLoop("node " + hostname + " to stop", () -> {});
+    } finally {
+      engine.ifPresent(Engine::close);
+    }
+  }
+
+  void stopAgent() {
+    Running stopped = running;
+    running = null;
+    if (stopped != null) {
+      stopped.worker.close();
+    }
+  }
+
+  /** Breaks the node's connection to the manager until {@link #restore}. Its tasks keep running. */
+  public synchronized void partition() {
+    onLoop(
+        "node " + hostname + " to disconnect",
+        () -> {
+          partitioned = true;
+          if (link != null) {
+            link.close();
+          }
+        });
+  }
+
+  /**
+   * Ends a partition, and restarts a killed node with its stored state and a new engine. Returns
+   * when the node is ready. Does nothing if the node has no fault.
+   *
+   * @throws IllegalStateException if the node has been removed from the cluster, or does not
+   *     register with the manager
+   */
+  public synchronized void restore() {
+    Running current = running;
+    if (current != null && !partitioned) {
+      return;
+    }
+    cluster.requireUsable();
+    if (manager.requests().snapshot().nodes().find(id).isEmpty()) {
+      throw new IllegalStateException(
+          "cannot restore node " + hostname + ": it was removed from the cluster; add a new node");
+    }
+    partitioned = false;
+    CompletionStage<Void> registered =
+        current == null ? start() : current.worker.seek(List.of("manager"));
+    cluster.await("node " + hostname + " to register", registered);
+  }
+
+  private CompletionStage<Void> start() {
+    Engine engine = Objects.requireNonNull(engines.apply(this), "the engine factory returned null");
+    if (cluster.engines().anyMatch(other -> other.wraps(engine))) {
+      throw new IllegalArgumentException(
+          "cannot start node "
+              + hostname
+              + ": another node uses its engine; the factory must create an engine for each node");
+    }
+    ObservedEngine observed = new ObservedEngine(engine, time);
+    Worker worker =
+        Worker.builder()
+            .nodeId(id::value)
+            .hostname(hostname)
+            .engine(observed)
+            .disk(disk)
+            .clock(time)
+            .eventLoop(time)
+            .manager(this::connect)
+            .build();
+    running = new Running(worker, observed);
+    return worker.start().thenCompose(_ -> worker.registered());
+  }
+
+  private AgentLink connect() {
+    AgentLink opened = manager.link(id);
+    if (partitioned) {
+      opened.close();
+    }
+    link = opened;
+    return opened;
+  }
+
+  private void onLoop(String goal, Runnable action) {
+    cluster.requireUsable();
+    cluster.await(goal, CompletableFuture.runAsync(action, time::execute));
+  }
+
+  Optional<ObservedEngine> engine() {
+    return Optional.ofNullable(running).map(Running::engine);
+  }
+
+  /** Returns the node's hostname, its fault, and the calls that its engine has not completed. */
+  @Override
+  public String toString() {
+    List<String> calls = engine().map(ObservedEngine::unfinishedCalls).orElse(List.of());
+    return hostname
+        + (running == null ? " (killed)" : partitioned ? " (partitioned)" : "")
+        + (calls.isEmpty() ? "" : ", waiting for its engine to " + String.join(", ", calls));
+  }
+}
