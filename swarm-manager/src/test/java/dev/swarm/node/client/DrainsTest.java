@@ -1,34 +1,30 @@
 package dev.swarm.node.client;
 
-import static dev.swarm.node.client.InMemorySwarm.TIMEOUT;
+import static dev.swarm.node.client.ImageEngine.TIMEOUT;
 import static dev.swarm.node.client.Specs.container;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.swarm.testkit.TestCluster;
 import dev.swarm.v1.DrainStatus;
 import dev.swarm.v1.DrainedTask;
 import dev.swarm.worker.api.InvalidRequestException;
 import dev.swarm.worker.api.SwarmException;
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 class DrainsTest {
-  private final InMemorySwarm swarm = new InMemorySwarm();
-  private final Drains drains = swarm.client.drains();
-
-  @AfterEach
-  void close() {
-    swarm.close();
-  }
+  @AutoClose private final TestCluster cluster = TestCluster.start(0, _ -> new ImageEngine());
+  private final Drains drains = cluster.client().drains();
 
   @Test
   void drainIsRefusedUntilAnotherNodeCanTakeTheTasks() {
-    swarm.addWorker("first");
-    swarm.client.services().create(container("web", "nginx").replicas(2)).awaitRunning(TIMEOUT);
+    cluster.addNode("first");
+    cluster.client().services().create(container("web", "nginx").replicas(2)).awaitRunning(TIMEOUT);
 
     String refusal =
         String.valueOf(
@@ -39,7 +35,7 @@ class DrainsTest {
     assertTrue(refusal.contains("web.1, web.2 would stay pending"), refusal);
     assertFalse(drains.status("first").getDraining());
 
-    swarm.addWorker("second");
+    cluster.addNode("second");
     drains.start("first", DrainOptions.defaults());
     DrainStatus status = drains.await("first", TIMEOUT);
 
@@ -50,7 +46,7 @@ class DrainsTest {
 
   @Test
   void invalidRequestsAndWaitsForAnActiveNodeFail() {
-    swarm.addWorker("first");
+    cluster.addNode("first");
     DrainOptions options = DrainOptions.defaults();
 
     assertThrows(NotFoundException.class, () -> drains.start("nope", options));

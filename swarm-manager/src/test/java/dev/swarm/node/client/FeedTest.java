@@ -1,12 +1,13 @@
 package dev.swarm.node.client;
 
-import static dev.swarm.node.client.InMemorySwarm.TIMEOUT;
+import static dev.swarm.node.client.ImageEngine.TIMEOUT;
 import static dev.swarm.node.client.Specs.container;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import dev.swarm.testkit.TestCluster;
 import docker.swarmkit.v1.Config;
 import docker.swarmkit.v1.LogSelector;
 import docker.swarmkit.v1.Secret;
@@ -17,19 +18,18 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 class FeedTest {
-  private final InMemorySwarm swarm = new InMemorySwarm();
-  private final SwarmClient client = swarm.client;
-
-  @AfterEach
-  void close() {
-    swarm.close();
-  }
+  private final BlockingQueue<String> output = new LinkedBlockingQueue<>();
+  @AutoClose private final TestCluster cluster = TestCluster.start(0, _ -> new ImageEngine(output));
+  private final FaultyChannel faults = new FaultyChannel(cluster.channel());
+  private final SwarmClient client = SwarmClient.of(faults);
 
   private static <T> T next(Feed<T> feed) {
     return feed.poll(TIMEOUT).orElseThrow();
@@ -53,8 +53,8 @@ class FeedTest {
   @Test
   void brokenEventFeedReportsAGapAndContinues() {
     try (Feed<Event<Message>> events = client.events()) {
-      swarm.faults.loseRequest("Watch", () -> {});
-      swarm.faults.breakStreams();
+      faults.loseRequest("Watch", () -> {});
+      faults.breakStreams();
       assertTrue(events.stream().anyMatch(event -> event instanceof Event.Gap));
 
       Config config = client.configs().create("site", new byte[] {1});
@@ -75,16 +75,16 @@ class FeedTest {
 
   @Test
   void followedLogsResumeWithoutLossOrDuplicates() {
-    swarm.addWorker("first");
+    cluster.addNode("first");
     Task task =
         client.services().create(container("web", "nginx")).awaitRunning(TIMEOUT).getFirst();
-    swarm.output.add("one\ntwo");
+    output.add("one\ntwo");
     try (Feed<LogLine> lines = client.services().logs("web", LogQuery.all().follow())) {
       assertEquals("one", next(lines).text());
       assertEquals("two", next(lines).text());
 
-      swarm.faults.breakStreams();
-      swarm.output.add("three");
+      faults.breakStreams();
+      output.add("three");
 
       LogLine third = next(lines);
       assertEquals("three", third.text());
@@ -93,8 +93,8 @@ class FeedTest {
     try (Feed<LogLine> lines = client.tasks().logs(task.getId(), LogQuery.tail(1).follow())) {
       assertEquals("three", next(lines).text());
 
-      swarm.faults.breakStreams();
-      swarm.output.add("four\nfive");
+      faults.breakStreams();
+      output.add("four\nfive");
 
       assertEquals("four", next(lines).text());
       assertEquals("five", next(lines).text());

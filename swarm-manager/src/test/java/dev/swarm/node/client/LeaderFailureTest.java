@@ -1,6 +1,6 @@
 package dev.swarm.node.client;
 
-import static dev.swarm.node.client.InMemorySwarm.TIMEOUT;
+import static dev.swarm.node.client.ImageEngine.TIMEOUT;
 import static dev.swarm.node.client.Specs.container;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;

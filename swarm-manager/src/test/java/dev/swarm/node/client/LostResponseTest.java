@@ -6,22 +6,23 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.swarm.testkit.TestCluster;
 import dev.swarm.worker.api.ConflictException;
 import docker.swarmkit.v1.Service;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 class LostResponseTest {
   private static final byte[] DATA = {1, 2, 3};
 
-  private final InMemorySwarm swarm = new InMemorySwarm();
-  private final SwarmClient client = swarm.client;
-  private final FaultyChannel faults = swarm.faults;
+  @AutoClose private final TestCluster cluster = TestCluster.start(0, _ -> new ImageEngine());
+  private final FaultyChannel faults = new FaultyChannel(cluster.channel());
+  private final SwarmClient client = SwarmClient.of(faults);
 
   @AfterEach
-  void close() {
-    swarm.close();
+  void everyFaultWasInjected() {
     assertTrue(faults.injectedAll());
   }
 
@@ -45,9 +46,9 @@ class LostResponseTest {
   @Test
   void retriedCreateDoesNotAdoptAnotherClientsObject() {
     faults.loseRequest(
-        "CreateService", () -> swarm.other.services().create(container("web", "httpd")));
+        "CreateService", () -> cluster.client().services().create(container("web", "httpd")));
     faults.loseRequest(
-        "CreateSecret", () -> swarm.other.secrets().create("password", new byte[] {9}));
+        "CreateSecret", () -> cluster.client().secrets().create("password", new byte[] {9}));
 
     assertThrows(
         AlreadyExistsException.class, () -> client.services().create(container("web", "nginx")));
@@ -79,7 +80,7 @@ class LostResponseTest {
   @Test
   void updateWithUnknownOutcomeIsReportedInsteadOfRepeated() {
     client.services().create(container("web", "nginx").replicas(0));
-    faults.loseResponse("UpdateService", () -> swarm.other.services().scale("web", 2));
+    faults.loseResponse("UpdateService", () -> cluster.client().services().scale("web", 2));
 
     assertThrows(ConflictException.class, () -> client.services().restart("web"));
 
@@ -90,7 +91,8 @@ class LostResponseTest {
   void scaleWithALostResponseSucceedsDespiteAnotherClientsUpdate() {
     client.services().create(container("web", "nginx").replicas(0));
     faults.loseResponse(
-        "UpdateService", () -> swarm.other.services().update("web", web -> web.label("a", "b")));
+        "UpdateService",
+        () -> cluster.client().services().update("web", web -> web.label("a", "b")));
 
     Service web = client.services().scale("web", 2).service();
 
@@ -101,7 +103,7 @@ class LostResponseTest {
   void retriedRemoveSucceedsAndSparesANewServiceOfThatName() {
     client.services().create(container("web", "nginx"));
     faults.loseResponse(
-        "RemoveService", () -> swarm.other.services().create(container("web", "httpd")));
+        "RemoveService", () -> cluster.client().services().create(container("web", "httpd")));
 
     client.services().remove("web");
 

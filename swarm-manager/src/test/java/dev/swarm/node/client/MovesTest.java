@@ -1,11 +1,12 @@
 package dev.swarm.node.client;
 
-import static dev.swarm.node.client.InMemorySwarm.TIMEOUT;
+import static dev.swarm.node.client.ImageEngine.TIMEOUT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.core.spec.Durations;
+import dev.swarm.testkit.TestCluster;
 import dev.swarm.v1.MovePlan;
 import dev.swarm.worker.api.InvalidRequestException;
 import docker.swarmkit.v1.NodeSpec.Availability;
@@ -14,17 +15,12 @@ import docker.swarmkit.v1.ServiceSpec;
 import docker.swarmkit.v1.Task;
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 class MovesTest {
-  private final InMemorySwarm swarm = new InMemorySwarm();
-  private final SwarmClient client = swarm.client;
-
-  @AfterEach
-  void close() {
-    swarm.close();
-  }
+  @AutoClose private final TestCluster cluster = TestCluster.start(0, _ -> new ImageEngine());
+  private final SwarmClient client = cluster.client();
 
   private List<Task> start(ServiceBuilder service) {
     ServiceSpec.Builder spec = service.build().toBuilder();
@@ -38,9 +34,9 @@ class MovesTest {
 
   @Test
   void rebalanceMovesReplicasToANewNodeOnce() {
-    swarm.addWorker("one");
+    cluster.addNode("one");
     start(Specs.container("web", "app").replicas(4));
-    String two = swarm.addWorker("two");
+    String two = cluster.addNode("two").id();
     MovePlan preview = client.moves().planRebalance();
     MovePlan plan = client.moves().rebalance("web");
     client.moves().await(plan, TIMEOUT);
@@ -51,8 +47,8 @@ class MovesTest {
 
   @Test
   void systemServiceSurvivesADrainRestartsThereAndNeedsForcedRemoval() {
-    swarm.addWorker("one");
-    String two = swarm.addWorker("two");
+    cluster.addNode("one");
+    String two = cluster.addNode("two").id();
     List<Task> before = start(Specs.container("logs", "app").system());
     Service service = client.services().get("logs");
     client.nodes().setAvailability("two", Availability.DRAIN);

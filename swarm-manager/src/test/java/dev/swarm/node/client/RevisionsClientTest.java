@@ -6,29 +6,31 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import dev.swarm.testkit.TestCluster;
 import dev.swarm.v1.ApplyDataResponse;
 import docker.swarmkit.v1.SecretSpec;
 import docker.swarmkit.v1.Task;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 class RevisionsClientTest {
   private static final String STACK_LABEL = "com.docker.stack.namespace";
 
-  private final InMemorySwarm swarm = new InMemorySwarm();
-  private final SwarmClient client = swarm.client;
+  @AutoClose private final TestCluster cluster = TestCluster.start(0, _ -> new ImageEngine());
+  private final FaultyChannel faults = new FaultyChannel(cluster.channel());
+  private final SwarmClient client = SwarmClient.of(faults);
 
   @AfterEach
-  void close() {
-    swarm.close();
-    assertTrue(swarm.faults.injectedAll());
+  void everyFaultWasInjected() {
+    assertTrue(faults.injectedAll());
   }
 
   @Test
   void rotationReplacesTheTasksThatUseTheSecret() {
-    swarm.addWorker("worker");
+    cluster.addNode("worker");
     client.secrets().create("db", new byte[] {1});
     client.services().create(container("web", "nginx").secret("db"));
 
@@ -36,7 +38,7 @@ class RevisionsClientTest {
 
     assertEquals(2, rotation.version());
     assertEquals(rotation.id(), client.secrets().get("db").getId());
-    Task task = rotation.rollouts().getFirst().awaitRunning(InMemorySwarm.TIMEOUT).getFirst();
+    Task task = rotation.rollouts().getFirst().awaitRunning(ImageEngine.TIMEOUT).getFirst();
     assertEquals(rotation.id(), task.getSpec().getContainer().getSecrets(0).getSecretId());
   }
 
@@ -45,7 +47,7 @@ class RevisionsClientTest {
     byte[] data = new byte[(1000 << 10) - 1];
     client.configs().create("site", data);
     Arrays.fill(data, (byte) 1);
-    swarm.faults.loseResponse("RotateData", () -> {});
+    faults.loseResponse("RotateData", () -> {});
 
     assertEquals(2, client.configs().rotate("site", data, false).version());
   }
@@ -68,7 +70,7 @@ class RevisionsClientTest {
     client.stacks().finish("app", client.stacks().record("app").orElseThrow(), true);
     client.services().scale("web", 1);
     assertEquals(2, client.stacks().record("app").orElseThrow());
-    swarm.faults.loseResponse("RollBackStack", () -> {});
+    faults.loseResponse("RollBackStack", () -> {});
 
     assertEquals(1, client.stacks().rollback("app").restored());
 

@@ -1,6 +1,6 @@
 package dev.swarm.node.client;
 
-import static dev.swarm.node.client.InMemorySwarm.TIMEOUT;
+import static dev.swarm.node.client.ImageEngine.TIMEOUT;
 import static dev.swarm.node.client.Specs.container;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.core.spec.Durations;
+import dev.swarm.testkit.TestCluster;
 import docker.swarmkit.v1.NodeSpec;
 import docker.swarmkit.v1.RestartPolicy.RestartCondition;
 import docker.swarmkit.v1.Task;
@@ -18,18 +19,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 class RolloutTest {
-  private final InMemorySwarm swarm = new InMemorySwarm();
-  private final SwarmClient client = swarm.client;
-  private final String first = swarm.addWorker("first");
-
-  @AfterEach
-  void close() {
-    swarm.close();
-  }
+  @AutoClose private final TestCluster cluster = TestCluster.start(0, _ -> new ImageEngine());
+  private final SwarmClient client = cluster.client();
+  private final String first = cluster.addNode("first").id();
 
   private static String explanation(Rollout rollout, String expected) {
     Deadline deadline = RetryingManagerConnection.after(TIMEOUT);
@@ -75,7 +71,7 @@ class RolloutTest {
             .create(
                 container("web", "nginx").replicas(2).restart(RestartCondition.ANY, Duration.ZERO));
     web.awaitRunning(TIMEOUT);
-    String second = swarm.addWorker("second");
+    String second = cluster.addNode("second").id();
 
     client.nodes().setAvailability("first", NodeSpec.Availability.DRAIN);
 
@@ -89,7 +85,7 @@ class RolloutTest {
 
   @Test
   void globalServiceRunsOnEveryWorker() {
-    swarm.addWorker("second");
+    cluster.addNode("second");
 
     Rollout agent = client.services().create(container("agent", "nginx").global());
 
@@ -98,7 +94,7 @@ class RolloutTest {
 
   @Test
   void globalUpdateDoesNotWaitForAPausedNode() {
-    String second = swarm.addWorker("second");
+    String second = cluster.addNode("second").id();
     ServiceBuilder agent = container("agent", "nginx:1").global().constraint("node.role==worker");
     monitor(agent, Duration.ofMillis(1), FailureAction.PAUSE);
     client.services().create(agent).awaitRunning(TIMEOUT);

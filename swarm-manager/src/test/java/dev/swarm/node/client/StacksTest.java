@@ -1,30 +1,32 @@
 package dev.swarm.node.client;
 
-import static dev.swarm.node.client.InMemorySwarm.TIMEOUT;
+import static dev.swarm.node.client.ImageEngine.TIMEOUT;
 import static dev.swarm.node.client.Specs.container;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.core.spec.Durations;
+import dev.swarm.testkit.TestCluster;
 import dev.swarm.v1.Deployment;
 import dev.swarm.v1.ServiceProgressRequest.Goal;
 import docker.swarmkit.v1.Service;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 class StacksTest {
   private static final DeployOptions OPTIONS = DeployOptions.defaults();
-  private final InMemorySwarm swarm = new InMemorySwarm();
-  private final SwarmClient client = swarm.client;
+  @AutoClose private final TestCluster cluster = TestCluster.start(0, _ -> new ImageEngine());
+  private final FaultyChannel faults = new FaultyChannel(cluster.channel());
+  private final SwarmClient client = SwarmClient.of(faults);
   private final Stacks stacks = client.stacks();
 
   @AfterEach
-  void close() {
-    swarm.close();
-    assertTrue(swarm.faults.injectedAll());
+  void everyFaultWasInjected() {
+    assertTrue(faults.injectedAll());
   }
 
   private static ServiceBuilder service(String name, String image) {
@@ -41,7 +43,7 @@ class StacksTest {
 
   @Test
   void stackBuiltInCodeIsPlannedAndDeployedInOrder() {
-    swarm.addWorker("worker");
+    cluster.addNode("worker");
     StackBuilder shop =
         Specs.stack()
             .secret("key", new byte[] {1})
@@ -80,7 +82,7 @@ class StacksTest {
 
   @Test
   void supersededDeployFailsItsWaitAndDoesNotRollBack() {
-    swarm.addWorker("worker");
+    cluster.addNode("worker");
     stacks.deploy("shop", Specs.stack().service(service("web", "web:1"))).await(TIMEOUT);
     ServiceBuilder stuck = service("stuck", "web").constraint("node.id==none");
     StackDeploy first =
@@ -99,9 +101,13 @@ class StacksTest {
 
   @Test
   void retryAfterALostResponseDoesNotUndoANewerDeploy() {
-    swarm.faults.loseResponse(
+    faults.loseResponse(
         "Deploy",
-        () -> swarm.other.stacks().deploy("shop", Specs.stack().service(service("web", "web:2"))));
+        () ->
+            cluster
+                .client()
+                .stacks()
+                .deploy("shop", Specs.stack().service(service("web", "web:2"))));
     stacks.deploy("shop", Specs.stack().service(service("web", "web:1")));
     assertEquals(
         "web:2", client.services().get("web").getSpec().getTask().getContainer().getImage());

@@ -1,34 +1,33 @@
 package dev.swarm.node.client;
 
-import static dev.swarm.node.client.InMemorySwarm.TIMEOUT;
+import static dev.swarm.node.client.ImageEngine.TIMEOUT;
 import static dev.swarm.node.client.Specs.container;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import dev.swarm.testkit.TestCluster;
 import dev.swarm.v1.NodeStats;
 import dev.swarm.v1.StatsReport;
 import docker.swarmkit.v1.Task;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.Set;
-import org.junit.jupiter.api.AfterEach;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(120)
 final class StatsAndStackLogsTest {
-  private final InMemorySwarm swarm = new InMemorySwarm();
-  private final SwarmClient client = swarm.client;
-
-  @AfterEach
-  void close() {
-    swarm.close();
-  }
+  private final BlockingQueue<String> output = new LinkedBlockingQueue<>();
+  @AutoClose private final TestCluster cluster = TestCluster.start(0, _ -> new ImageEngine(output));
+  private final SwarmClient client = cluster.client();
 
   @Test
   void engineWithoutUsageIsReportedAsUnmeasuredInsteadOfZero() {
-    swarm.addWorker("w1");
+    cluster.addNode("w1");
     client.services().create(container("web", "nginx").reserve(0.5, 0)).awaitRunning(TIMEOUT);
 
     StatsReport report = client.stats().ofService("web");
@@ -43,7 +42,7 @@ final class StatsAndStackLogsTest {
 
   @Test
   void stackLogsIncludeEveryServiceOfTheStack() {
-    swarm.addWorker("w1");
+    cluster.addNode("w1");
     Set<String> tasks = Set.of(start("shop_web", "shop"), start("shop_db", "shop"));
     start("blog_web", "blog");
 
@@ -52,7 +51,7 @@ final class StatsAndStackLogsTest {
       Iterator<LogLine> lines = feed.iterator();
       while (!seen.containsAll(tasks)) {
         // The three tasks take lines from one queue in turn.
-        swarm.output.addAll(Set.of("a", "b", "c"));
+        output.addAll(Set.of("a", "b", "c"));
         seen.add(lines.next().taskId());
       }
     }

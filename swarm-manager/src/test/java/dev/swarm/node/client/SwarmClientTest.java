@@ -1,6 +1,6 @@
 package dev.swarm.node.client;
 
-import static dev.swarm.node.client.InMemorySwarm.TIMEOUT;
+import static dev.swarm.node.client.ImageEngine.TIMEOUT;
 import static dev.swarm.node.client.Specs.container;
 import static dev.swarm.node.client.Specs.overlay;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.swarm.testkit.TestCluster;
 import dev.swarm.v1.ProcessSpec;
 import dev.swarm.worker.api.InvalidRequestException;
 import dev.swarm.worker.api.SwarmException;
@@ -28,19 +29,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 class SwarmClientTest {
   private static final byte[] DATA = {1, 2, 3};
 
-  private final InMemorySwarm swarm = new InMemorySwarm();
-  private final SwarmClient client = swarm.client;
-
-  @AfterEach
-  void close() {
-    swarm.close();
-  }
+  @AutoClose private final TestCluster cluster = TestCluster.start(0, _ -> new ImageEngine());
+  private final SwarmClient client = cluster.client();
 
   @Test
   void objectsAreFoundByNameIdAndLabel() {
@@ -155,7 +151,7 @@ class SwarmClientTest {
                 "web",
                 web -> {
                   if (attempts.getAndIncrement() == 0) {
-                    swarm.other.services().scale("web", 7);
+                    cluster.client().services().scale("web", 7);
                   }
                   web.label("mine", "yes");
                 });
@@ -178,8 +174,8 @@ class SwarmClientTest {
 
   @Test
   void ambiguousHostnameIsRejected() {
-    String id = swarm.addWorker("twin");
-    swarm.addWorker("twin");
+    String id = cluster.addNode("twin").id();
+    cluster.addNode("twin");
 
     assertThrows(InvalidRequestException.class, () -> client.nodes().get("twin"));
     client.nodes().setLabel(id, "disk", "ssd");

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.swarm.testkit.TestCluster;
 import dev.swarm.v1.Prediction;
 import dev.swarm.v1.TaskChange;
 import docker.swarmkit.v1.Service;
@@ -15,10 +16,10 @@ import org.junit.jupiter.api.Test;
 class WhatIfQueryTest {
   @Test
   void predictionFollowsTheClusterAndChangesNothing() {
-    try (InMemorySwarm swarm = new InMemorySwarm()) {
-      SwarmClient client = swarm.client;
-      swarm.addWorker("first");
-      client.services().create(container("web", "run")).awaitRunning(InMemorySwarm.TIMEOUT);
+    try (TestCluster cluster = TestCluster.start(0, _ -> new ImageEngine())) {
+      SwarmClient client = cluster.client();
+      cluster.addNode("first");
+      client.services().create(container("web", "run")).awaitRunning(ImageEngine.TIMEOUT);
       Service web = client.services().get("web");
       WhatIfQuery loss = client.whatIf().lose("first");
 
@@ -27,7 +28,7 @@ class WhatIfQueryTest {
       assertEquals("web.1", alone.getPending(0).getTask());
       assertTrue(alone.getQuorum().getSurvives());
 
-      swarm.addWorker("second");
+      cluster.addNode("second");
       Prediction scaled = loss.scale("web", 2).predict();
       assertTrue(scaled.getFits());
       assertEquals(

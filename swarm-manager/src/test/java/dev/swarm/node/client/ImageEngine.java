@@ -1,0 +1,39 @@
+package dev.swarm.node.client;
+
+import dev.swarm.worker.engine.SimpleEngine;
+import dev.swarm.worker.engine.TaskContext;
+import java.time.Duration;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+
+/**
+ * An engine for which a task's image selects its behavior: "fail" throws, "exit" returns, and
+ * anything else logs the given lines until the task is stopped.
+ */
+final class ImageEngine extends SimpleEngine {
+  static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+  private final BlockingQueue<String> output;
+
+  ImageEngine() {
+    this(new LinkedBlockingQueue<>());
+  }
+
+  ImageEngine(BlockingQueue<String> output) {
+    super("container");
+    this.output = output;
+  }
+
+  @Override
+  protected void run(TaskContext task) throws InterruptedException {
+    switch (task.task().getSpec().getContainer().getImage()) {
+      case "fail" -> throw new IllegalStateException("out of cheese");
+      case "exit" -> {}
+      default -> {
+        while (true) {
+          task.log(output.take());
+        }
+      }
+    }
+  }
+}
