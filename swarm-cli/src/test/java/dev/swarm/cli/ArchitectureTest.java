@@ -43,6 +43,7 @@ class ArchitectureTest {
               "dev.swarm.manager",
               "dev.swarm.worker",
               "dev.swarm.node",
+              "dev.swarm.testkit",
               "dev.swarm.cli");
 
   /** For each core package, the other core packages that it may use. */
@@ -273,6 +274,8 @@ class ArchitectureTest {
           "dev.swarm.cli.client.command.exec.ExecStreams", // blocks on standard input
           "dev.swarm.node.client.Stacks", // the IDs of requests
           "dev.swarm.cli.client.command.stack.DeployPreloader", // loads classes
+          "dev.swarm.testkit.ClusterTime", // runs at real speed
+          "dev.swarm.testkit.ObservedEngine", // engines work in real time
           // composition roots
           "dev.swarm.manager.Manager",
           "dev.swarm.worker.Worker",
@@ -284,6 +287,7 @@ class ArchitectureTest {
           "dev.swarm.worker.lifecycle.Membership",
           "dev.swarm.worker.runtime.OverlayNetworking",
           "dev.swarm.node.SwarmNode",
+          "dev.swarm.testkit.TestCluster",
           "dev.swarm.cli.node.demo.Demo",
           "dev.swarm.cli.node.demo.WebServer");
 
@@ -418,10 +422,29 @@ class ArchitectureTest {
   }
 
   @Test
-  void onlyTheCliDependsOnTheNodePackage() {
+  void onlyTheExtensionUsesJUnitAndNoOtherPackageUsesTheTestKit() {
     noClasses()
         .that()
-        .resideOutsideOfPackages("dev.swarm.node..", "dev.swarm.cli..")
+        .doNotHaveSimpleName("SwarmExtension")
+        .should()
+        .dependOnClassesThat()
+        .resideInAPackage("org.junit..")
+        .because("JUnit is not a runtime dependency")
+        .check(CLASSES);
+    noClasses()
+        .that()
+        .resideOutsideOfPackage("dev.swarm.testkit")
+        .should()
+        .dependOnClassesThat()
+        .resideInAPackage("dev.swarm.testkit")
+        .check(CLASSES);
+  }
+
+  @Test
+  void onlyTheCliAndTheTestKitDependOnTheNodePackage() {
+    noClasses()
+        .that()
+        .resideOutsideOfPackages("dev.swarm.node..", "dev.swarm.testkit", "dev.swarm.cli..")
         .should()
         .dependOnClassesThat()
         .resideInAPackage("dev.swarm.node..")

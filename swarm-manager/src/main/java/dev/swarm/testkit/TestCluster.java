@@ -52,7 +52,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>Manager failures, elections and promotions: the only manager keeps its state in memory.
  *   <li>Joining, certificates, overlay networks, published ports, and slow or lossy connections.
  *   <li>Time inside an engine: {@code Thread.sleep}, {@code Instant.now} and the timestamps of log
- *       lines use the real clock.
+ *       lines use the real clock. {@link #advance} does not wait for image clean-ups, volume
+ *       transfers or log streams.
  * </ul>
  */
 @PublicApi

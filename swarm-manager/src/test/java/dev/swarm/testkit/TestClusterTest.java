@@ -1,4 +1,7 @@
 package dev.swarm.testkit;
+import com.google.common.base.Throwables;
+import java.util.concurrent.CompletionStage;
+import dev.swarm.worker.engine.Unit;
 
 import static dev.swarm.node.client.Specs.container;
 import static java.time.Duration.ofDays;
@@ -129,6 +132,16 @@ class TestClusterTest {
   }
 
   @Test
+  void atMostOneTaskSurvivesWithASlowHeartbeat(TestCluster cluster) {
+    cluster.client().updateCluster(spec -> spec.getDispatcherBuilder().setHeartbeatPeriod(Durations.toWire(ofSeconds(10))));
+    run(cluster, container("db", "db").label(OnDisconnect.LABEL, "stop=1m"));
+
+    cluster.advance(ofMinutes(10));
+
+    assertEquals(List.of(), stops);
+  }
+
+  @Test
   void partitionedAtMostOneTaskStopsBeforeItsReplacementStarts(TestCluster cluster) {
     run(cluster, container("db", "db").label(OnDisconnect.LABEL, "stop=5h")).partition();
 
@@ -212,6 +225,35 @@ class TestClusterTest {
       assertTrue(text.contains("stop web.1."), text);
     } finally {
       released.complete(null);
+    }
+  }
+
+  @Test
+  void interruptedAdvanceShowsTheEngineMethodThatBlocks() {
+    CompletableFuture<Void> blocked = new CompletableFuture<>();
+    try (TestCluster cluster =
+        TestCluster.start(
+            1,
+            node ->
+                new ForwardingEngine(engine(node)) {
+                  @Override
+                  public CompletionStage<Unit> start(Task task) {
+                    blocked.complete(null);
+                    released.join();
+                    return super.start(task);
+                  }
+                })) {
+      var _ = CompletableFuture.runAsync(() -> cluster.client().services().create(container("web", "web")), Thread::startVirtualThread);
+      blocked.join();
+
+      Thread.currentThread().interrupt();
+      Exception stuck = assertThrows(IllegalStateException.class, () -> cluster.advance(ofDays(1)));
+      released.complete(null);
+
+      assertTrue(Thread.interrupted());
+      String trace = Throwables.getStackTraceAsString(stuck);
+      assertTrue(trace.contains("gave up waiting for the clock to advance by PT24H"), trace);
+      assertTrue(trace.contains(".start(TestClusterTest.java"), trace);
     }
   }
 

@@ -27,18 +27,15 @@ class RolloutTest {
   private final SwarmClient client = cluster.client();
   private final String first = cluster.addNode("first").id();
 
-  private static String explanation(Rollout rollout, String expected) {
-    Deadline deadline = RetryingManagerConnection.after(TIMEOUT);
-    while (true) {
-      String message =
-          assertThrows(
-                  WaitTimeoutException.class, () -> rollout.awaitRunning(Duration.ofMillis(50)))
-              .getMessage();
-      if (String.valueOf(message).contains(expected)) {
-        return String.valueOf(message);
-      }
-      assertFalse(deadline.isExpired(), message);
-    }
+  private String explanation(Rollout rollout, String expected) {
+    cluster.advance(Duration.ofSeconds(1));
+    String message =
+        String.valueOf(
+            assertThrows(
+                    WaitTimeoutException.class, () -> rollout.awaitRunning(Duration.ofMillis(50)))
+                .getMessage());
+    assertTrue(message.contains(expected), message);
+    return message;
   }
 
   private static void monitor(ServiceBuilder service, Duration period, FailureAction action) {
@@ -123,18 +120,8 @@ class RolloutTest {
   void timeoutShowsTheErrorOfACrashingTask() {
     ServiceBuilder crashing =
         container("web", "fail").restart(RestartCondition.ANY, Duration.ofHours(1));
-    try (Feed<Event<Task>> events = client.tasks().events()) {
-      Rollout web = client.services().create(crashing);
-      assertTrue(
-          events.stream()
-              .anyMatch(
-                  e ->
-                      e instanceof Event.Updated<Task> u
-                          && Set.of(TaskState.FAILED, TaskState.REJECTED)
-                              .contains(u.after().getStatus().getState())));
-
-      explanation(web, "task web.1 on node first: java.lang.IllegalStateException: out of cheese");
-    }
+    Rollout web = client.services().create(crashing);
+    explanation(web, "task web.1 on node first: java.lang.IllegalStateException: out of cheese");
   }
 
   @Test
