@@ -83,7 +83,7 @@ class TestClusterTest {
   @Test
   void killedNodeGoesDownAfterItsHeartbeatTimeoutAndItsTaskMoves(TestCluster cluster) {
     TestNode node = run(cluster, container("web", "web"));
-    cluster.advance(ofDays(1)); // must not look like a pause, which extends the timeout
+    cluster.advance(ofDays(1)); // skipping time must not extend the timeout
 
     node.kill();
     assertEquals(1, stops.size());
