@@ -1,7 +1,4 @@
 package dev.swarm.testkit;
-import com.google.common.base.Throwables;
-import java.util.concurrent.CompletionStage;
-import dev.swarm.worker.engine.Unit;
 
 import static dev.swarm.node.client.Specs.container;
 import static java.time.Duration.ofDays;
@@ -14,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.common.base.Throwables;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.spec.OnDisconnect;
 import dev.swarm.node.client.Rollout;
@@ -22,6 +20,7 @@ import dev.swarm.node.client.SwarmClient;
 import dev.swarm.worker.engine.Engine;
 import dev.swarm.worker.engine.ForwardingEngine;
 import dev.swarm.worker.engine.SimpleEngine;
+import dev.swarm.worker.engine.Unit;
 import docker.swarmkit.v1.Mount;
 import docker.swarmkit.v1.NodeStatus;
 import docker.swarmkit.v1.RestartPolicy.RestartCondition;
@@ -30,6 +29,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.IntStream;
@@ -133,7 +133,11 @@ class TestClusterTest {
 
   @Test
   void atMostOneTaskSurvivesWithASlowHeartbeat(TestCluster cluster) {
-    cluster.client().updateCluster(spec -> spec.getDispatcherBuilder().setHeartbeatPeriod(Durations.toWire(ofSeconds(10))));
+    cluster
+        .client()
+        .updateCluster(
+            spec ->
+                spec.getDispatcherBuilder().setHeartbeatPeriod(Durations.toWire(ofSeconds(10))));
     run(cluster, container("db", "db").label(OnDisconnect.LABEL, "stop=1m"));
 
     cluster.advance(ofMinutes(10));
@@ -243,7 +247,10 @@ class TestClusterTest {
                     return super.start(task);
                   }
                 })) {
-      var _ = CompletableFuture.runAsync(() -> cluster.client().services().create(container("web", "web")), Thread::startVirtualThread);
+      var _ =
+          CompletableFuture.runAsync(
+              () -> cluster.client().services().create(container("web", "web")),
+              Thread::startVirtualThread);
       blocked.join();
 
       Thread.currentThread().interrupt();
