@@ -1,48 +1,38 @@
 package dev.swarm.node.client;
 
-import static dev.swarm.node.client.InMemorySwarm.TIMEOUT;
+import static dev.swarm.node.client.ImageEngine.TIMEOUT;
 import static dev.swarm.node.client.Specs.container;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.core.spec.Durations;
+import dev.swarm.testkit.TestCluster;
 import docker.swarmkit.v1.NodeSpec;
 import docker.swarmkit.v1.RestartPolicy.RestartCondition;
 import docker.swarmkit.v1.Task;
 import docker.swarmkit.v1.TaskState;
 import docker.swarmkit.v1.UpdateConfig.FailureAction;
-import io.grpc.Deadline;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
-import java.util.Set;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 class RolloutTest {
-  private final InMemorySwarm swarm = new InMemorySwarm();
-  private final SwarmClient client = swarm.client;
-  private final String first = swarm.addWorker("first");
+  @AutoClose private final TestCluster cluster = TestCluster.start(0, _ -> new ImageEngine());
+  private final SwarmClient client = cluster.client();
+  private final String first = cluster.addNode("first").id();
 
-  @AfterEach
-  void close() {
-    swarm.close();
-  }
-
-  private static String explanation(Rollout rollout, String expected) {
-    Deadline deadline = RetryingManagerConnection.after(TIMEOUT);
-    while (true) {
-      String message =
-          assertThrows(
-                  WaitTimeoutException.class, () -> rollout.awaitRunning(Duration.ofMillis(50)))
-              .getMessage();
-      if (String.valueOf(message).contains(expected)) {
-        return String.valueOf(message);
-      }
-      assertFalse(deadline.isExpired(), message);
-    }
+  private String explanation(Rollout rollout, String expected) {
+    cluster.advance(Duration.ofSeconds(1));
+    String message =
+        String.valueOf(
+            assertThrows(
+                    WaitTimeoutException.class, () -> rollout.awaitRunning(Duration.ofMillis(50)))
+                .getMessage());
+    assertTrue(message.contains(expected), message);
+    return message;
   }
 
   private static void monitor(ServiceBuilder service, Duration period, FailureAction action) {
@@ -75,7 +65,7 @@ class RolloutTest {
             .create(
                 container("web", "nginx").replicas(2).restart(RestartCondition.ANY, Duration.ZERO));
     web.awaitRunning(TIMEOUT);
-    String second = swarm.addWorker("second");
+    String second = cluster.addNode("second").id();
 
     client.nodes().setAvailability("first", NodeSpec.Availability.DRAIN);
 
@@ -89,7 +79,7 @@ class RolloutTest {
 
   @Test
   void globalServiceRunsOnEveryWorker() {
-    swarm.addWorker("second");
+    cluster.addNode("second");
 
     Rollout agent = client.services().create(container("agent", "nginx").global());
 
@@ -98,7 +88,7 @@ class RolloutTest {
 
   @Test
   void globalUpdateDoesNotWaitForAPausedNode() {
-    String second = swarm.addWorker("second");
+    String second = cluster.addNode("second").id();
     ServiceBuilder agent = container("agent", "nginx:1").global().constraint("node.role==worker");
     monitor(agent, Duration.ofMillis(1), FailureAction.PAUSE);
     client.services().create(agent).awaitRunning(TIMEOUT);
@@ -127,18 +117,8 @@ class RolloutTest {
   void timeoutShowsTheErrorOfACrashingTask() {
     ServiceBuilder crashing =
         container("web", "fail").restart(RestartCondition.ANY, Duration.ofHours(1));
-    try (Feed<Event<Task>> events = client.tasks().events()) {
-      Rollout web = client.services().create(crashing);
-      assertTrue(
-          events.stream()
-              .anyMatch(
-                  e ->
-                      e instanceof Event.Updated<Task> u
-                          && Set.of(TaskState.FAILED, TaskState.REJECTED)
-                              .contains(u.after().getStatus().getState())));
-
-      explanation(web, "task web.1 on node first: java.lang.IllegalStateException: out of cheese");
-    }
+    Rollout web = client.services().create(crashing);
+    explanation(web, "task web.1 on node first: java.lang.IllegalStateException: out of cheese");
   }
 
   @Test
