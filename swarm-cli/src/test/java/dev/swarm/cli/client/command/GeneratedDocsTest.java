@@ -15,11 +15,12 @@ import org.junit.jupiter.api.Test;
 /** Fails if generated documentation is outdated. {@code -Ddocs.update=true} rewrites it. */
 class GeneratedDocsTest {
   private static final Path CLI = Path.of("../docs/cli.md");
-  private static final Path FLAGS = Path.of("../docs/flags.md");
+  private static final Path COMPATIBILITY = Path.of("../docs/compatibility.md");
+private static final Path FLAGS = Path.of("src/test/resources/dev/swarm/cli/client/command/docker-flags.txt");
   private static final Pattern COUNT = Pattern.compile("\\d+ of \\d+ flags work");
   private static final Pattern ROW =
-      Pattern.compile("(?m)^\\| `([a-z -]+)` \\|([^|]*)\\|([^|]*)\\|");
-  private static final Pattern FLAG = Pattern.compile("`(--[a-z0-9-]+)`");
+      Pattern.compile("(?m)^([a-z -]+) \\|([^|]*)\\|(.*)");
+  private static final Pattern FLAG = Pattern.compile("(--[a-z0-9-]+)");
 
   private record Row(String command, List<String> supported, List<String> unsupported) {}
 
@@ -33,15 +34,16 @@ class GeneratedDocsTest {
     String page = Files.readString(FLAGS);
     int supported = rows(page).stream().mapToInt(row -> row.supported().size()).sum();
     int unsupported = rows(page).stream().mapToInt(row -> row.unsupported().size()).sum();
-    assertTrue(supported > 0 && COUNT.matcher(page).find(), "flags.md lacks its table or count");
+    String manual = Files.readString(COMPATIBILITY);
+assertTrue(supported > 0 && COUNT.matcher(manual).find(), "the flag list or count is missing");
     String count = "%d of %d flags work".formatted(supported, supported + unsupported);
-    assertCurrent(FLAGS, COUNT.matcher(page).replaceFirst(count));
+    assertCurrent(COMPATIBILITY, COUNT.matcher(manual).replaceFirst(count));
   }
 
   @Test
   void clientHasEveryFlagListedAsSupported() throws IOException {
     String page = Files.readString(FLAGS);
-    for (Row row : rows(page.substring(0, page.indexOf("## Commands of the docker CLI only")))) {
+    for (Row row : rows(page.substring(0, page.indexOf("# Commands of the docker CLI only")))) {
       List<String> offered =
           CommandCatalog.get(row.command().replaceFirst("^swarm ", "")).flags().stream()
               .map(Flag::display)
