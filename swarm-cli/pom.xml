@@ -361,6 +361,23 @@
               </descriptors>
             </configuration>
           </execution>
+          <execution>
+            <id>client-archive</id>
+            <phase>${packages.phase}</phase>
+            <goals>
+              <goal>single</goal>
+            </goals>
+            <configuration>
+              <finalName>swarm-client_${project.version}</finalName>
+              <appendAssemblyId>false</appendAssemblyId>
+              <attach>false</attach>
+              <recompressZippedFiles>false</recompressZippedFiles>
+              <outputDirectory>${project.build.directory}</outputDirectory>
+              <descriptors>
+                <descriptor>${project.basedir}/src/dist/client/archive.xml</descriptor>
+              </descriptors>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
       <plugin>
