@@ -246,6 +246,7 @@ class ArchitectureTest {
     "dev.swarm.cli",
     "dev.swarm.cli.client..",
     "dev.swarm.cli.config..",
+    "dev.swarm.cli.context..",
     "dev.swarm.cli.doctor..",
     "dev.swarm.cli.http..",
     "dev.swarm.cli.json..",
@@ -267,6 +268,7 @@ class ArchitectureTest {
           "dev.swarm.worker.engine.docker.EngineApi", // aborts calls that hang
           "dev.swarm.worker.engine.process.ProcessEngine", // waits for processes
           "dev.swarm.worker.engine.SimpleEngine", // a thread per task
+          "dev.swarm.cli.http.Relay", // blocks on TLS and ssh
           "dev.swarm.cli.terminal.Sleeper", // a terminal's clock
           "dev.swarm.cli.client.command.framework.InterruptHook", // a shutdown hook
           "dev.swarm.cli.client.command.framework.LocalTerminal", // a shutdown hook
@@ -533,8 +535,10 @@ class ArchitectureTest {
                 .or(
                     resideInAnyPackage(
                         "java..",
-                        "javax.security.auth.x500",
-                        "org.jspecify..",
+                        "javax.net.ssl",
+"javax.security.auth.x500",
+"jdk.net",
+"org.jspecify..",
                         "com.fasterxml.jackson..",
                         "org.snakeyaml.engine..",
                         "com.google.protobuf..",
@@ -561,7 +565,7 @@ class ArchitectureTest {
                         "dev.swarm.host.registry",
                         "dev.swarm.host.yaml"))
                 .or(type(DurableFiles.class))
-                .or(type(TextFileReader.class)))
+                .or(type(TextFileReader.class)).or(type(dev.swarm.host.tls.UserCredential.class)))
         .because("its class path has nothing else, and every command waits for what it loads")
         .check(CLASSES);
   }
