@@ -3,6 +3,7 @@ package dev.swarm.cli;
 import dev.swarm.cli.client.command.CommandDispatcher;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.config.ArgumentAndEnvDecoder;
+import dev.swarm.cli.context.EndpointSelector;
 import dev.swarm.cli.http.Endpoint;
 import dev.swarm.cli.terminal.ExitCode;
 import dev.swarm.cli.terminal.Sleeper;
@@ -20,7 +21,6 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * The entry point of the {@code swarm} executable. Runs client commands directly, and loads {@code
@@ -63,7 +63,7 @@ public final class Main {
   private static int command(String[] arguments) {
     int at = 0;
     while (at < arguments.length && arguments[at].startsWith("-")) {
-      at += arguments[at].equals("-H") || arguments[at].equals("--host") ? 2 : 1;
+      at += Math.max(1, EndpointSelector.width(arguments[at]));
     }
     return Math.min(at, arguments.length);
   }
@@ -87,11 +87,7 @@ public final class Main {
               InstantSource.system(),
               Sleeper.real(),
               Boolean.getBoolean("swarm.terminal"));
-      String host =
-          Optional.ofNullable(System.getenv("SWARM_HOST"))
-              .filter(text -> !text.isBlank())
-              .orElse(Endpoint.DEFAULT);
-      return CommandDispatcher.run(Arrays.asList(arguments), host, clientEnvironment);
+      return CommandDispatcher.run(Arrays.asList(arguments), Endpoint.DEFAULT, clientEnvironment);
     } catch (RuntimeException | StackOverflowError | OutOfMemoryError e) {
       err.print(internalError(e));
       return 1;

@@ -9,6 +9,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
@@ -39,7 +40,7 @@ public final class DurableFiles {
   /** Creates {@code directory} and any missing parents with owner-only permissions. */
   public static void createDirectory(Path directory) throws IOException {
     if (!Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)) {
-      Files.createDirectories(directory, PosixFilePermissions.asFileAttribute(OWNER_DIRECTORY));
+      Files.createDirectories(directory, attributes(directory, OWNER_DIRECTORY));
     }
   }
 
@@ -53,7 +54,7 @@ public final class DurableFiles {
     return FileChannel.open(
         file,
         Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
-        PosixFilePermissions.asFileAttribute(readers.mode));
+        attributes(file, readers.mode));
   }
 
   /** Atomically replaces the content of {@code file}: a crash leaves the old or the new content. */
@@ -86,8 +87,22 @@ public final class DurableFiles {
 
   /** Flushes a file's content, or a directory's entries, to disk (fsync). */
   public static void force(Path path) throws IOException {
+    if (!isPosix(path) && Files.isDirectory(path)) {
+      return; // Windows cannot open a directory
+    }
     try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
       channel.force(true);
     }
+  }
+
+  /** The client also runs on Windows, where a file inherits its directory's permissions. */
+  private static FileAttribute<?>[] attributes(Path path, Set<PosixFilePermission> mode) {
+    return isPosix(path)
+        ? new FileAttribute<?>[] {PosixFilePermissions.asFileAttribute(mode)}
+        : new FileAttribute<?>[0];
+  }
+
+  private static boolean isPosix(Path path) {
+    return path.getFileSystem().supportedFileAttributeViews().contains("posix");
   }
 }

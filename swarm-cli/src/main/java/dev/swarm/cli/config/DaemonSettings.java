@@ -23,7 +23,8 @@ public final class DaemonSettings {
   private static final Pattern PLAIN = Pattern.compile("[A-Za-z0-9/](?:[\\w/.:=+-]*[\\w/.=+-])?");
 
   /** Known {@code SWARM_} variables that are not daemon options. */
-  private static final Set<String> OTHER_VARIABLES = Set.of("SWARM_HOST", "SWARM_DAEMON_JAVA_OPTS");
+  private static final Set<String> OTHER_VARIABLES =
+      Set.of("SWARM_HOST", "SWARM_CONTEXT", "SWARM_CREDENTIAL", "SWARM_DAEMON_JAVA_OPTS");
 
   private final Map<DaemonOption, DaemonOptionValue> all;
 

@@ -10,8 +10,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Calls one daemon's Docker Engine API, on unversioned paths. Connects lazily and reuses the
- * connection for GET requests. Not thread-safe.
+ * Calls one daemon's Docker Engine API, on unversioned paths. Connects lazily and reuses
+ * connections. Only a GET request is ever sent twice. Thread-safe.
  *
  * <p>Requests throw {@link DaemonUnreachableException} if the connection fails, {@link
  * DaemonErrorException} for a status of 400 or higher, and another {@link IOException} for other
@@ -25,6 +25,10 @@ public final class ApiClient implements Closeable {
    */
   private static final Duration REPLY_TIMEOUT = Duration.ofMinutes(2);
 
+  /** The time after which a GET request is sent to another manager, if one is left. */
+  private static final Duration FAILOVER_TIMEOUT = Duration.ofSeconds(15);
+
+  private static final int UNAVAILABLE = 503;
   private static final Duration FOREVER = Duration.ZERO;
   private static final int ERROR_BYTES_MAX = 1024 * 1024;
 
@@ -44,20 +48,24 @@ public final class ApiClient implements Closeable {
   }
 
   public JsonNode get(RequestTarget requestTarget, Map<String, String> headers) throws IOException {
-    HttpConnection kept = idle;
-    idle = null;
-    if (kept != null) {
+    int alternatives = endpoint.alternatives();
+    while (true) {
+      HttpConnection kept = takeIdle();
+      HttpConnection connection = kept != null ? kept : endpoint.open(CONNECT_TIMEOUT);
       try {
-        return answer(kept, "GET", requestTarget, headers, null);
+        Duration timeout = alternatives > 0 ? FAILOVER_TIMEOUT : REPLY_TIMEOUT;
+        return answer(connection, "GET", requestTarget, headers, null, timeout);
       } catch (DaemonErrorException e) {
-        throw e;
+        if (e.status() != UNAVAILABLE || alternatives-- == 0 || keepIdleIfUsable()) {
+          throw e;
+        }
       } catch (IOException e) {
         // The daemon may have closed the idle connection. A GET is safe to retry.
-        kept.close();
+        if (kept == null && alternatives-- == 0) {
+          throw e;
+        }
       }
     }
-    return answer(
-        HttpConnection.open(endpoint, CONNECT_TIMEOUT), "GET", requestTarget, headers, null);
   }
 
   public JsonNode post(RequestTarget requestTarget, @Nullable JsonNode body) throws IOException {
@@ -79,20 +87,14 @@ public final class ApiClient implements Closeable {
   /** Like {@link #upload}, for an operation that may take arbitrarily long. */
   public JsonNode postWithoutTimeout(RequestTarget requestTarget, RequestBody body)
       throws IOException {
-    try (HttpConnection connection = HttpConnection.open(endpoint, CONNECT_TIMEOUT)) {
-      HttpReply reply =
-          connection.exchange("POST", requestTarget.toString(), Map.of(), body, FOREVER);
-      check(reply);
-      return Json.read(reply.body());
-    }
+    return answer(connection(), "POST", requestTarget, Map.of(), body, FOREVER);
   }
 
   /** Posts a body of any content type and returns the JSON response. */
   public JsonNode upload(
       RequestTarget requestTarget, @Nullable RequestBody body, Map<String, String> headers)
       throws IOException {
-    return answer(
-        HttpConnection.open(endpoint, CONNECT_TIMEOUT), "POST", requestTarget, headers, body);
+    return answer(connection(), "POST", requestTarget, headers, body, REPLY_TIMEOUT);
   }
 
   private static RequestBody json(JsonNode body) {
@@ -113,7 +115,7 @@ public final class ApiClient implements Closeable {
   private FileDownloadResponse download(
       RequestTarget requestTarget, @Nullable RequestBody body, Duration timeout)
       throws IOException {
-    HttpConnection connection = HttpConnection.open(endpoint, CONNECT_TIMEOUT);
+    HttpConnection connection = connection();
     try {
       HttpReply reply =
           connection.exchange("POST", requestTarget.toString(), Map.of(), body, timeout);
@@ -128,7 +130,7 @@ public final class ApiClient implements Closeable {
   /** Posts {@code body} on a new connection, which then switches to {@code protocol}. */
   public UpgradedConnection upgrade(RequestTarget requestTarget, JsonNode body, String protocol)
       throws IOException {
-    HttpConnection connection = HttpConnection.open(endpoint, CONNECT_TIMEOUT);
+    HttpConnection connection = connection();
     try {
       Map<String, String> headers = Map.of("Connection", "Upgrade", "Upgrade", protocol);
       HttpReply reply =
@@ -145,7 +147,7 @@ public final class ApiClient implements Closeable {
   }
 
   public void delete(RequestTarget requestTarget) throws IOException {
-    answer(HttpConnection.open(endpoint, CONNECT_TIMEOUT), "DELETE", requestTarget, Map.of(), null);
+    answer(connection(), "DELETE", requestTarget, Map.of(), null, REPLY_TIMEOUT);
   }
 
   /**
@@ -158,7 +160,7 @@ public final class ApiClient implements Closeable {
 
   /** Like {@link #stream(RequestTarget)}, but a read fails after {@code timeout} without data. */
   public InputStream stream(RequestTarget requestTarget, Duration timeout) throws IOException {
-    HttpConnection connection = HttpConnection.open(endpoint, CONNECT_TIMEOUT);
+    HttpConnection connection = connection();
     try {
       HttpReply reply =
           connection.exchange("GET", requestTarget.toString(), Map.of(), null, timeout);
@@ -170,31 +172,75 @@ public final class ApiClient implements Closeable {
     }
   }
 
+  /** Returns a new connection, on which the caller speaks HTTP itself. */
+  public UpgradedConnection dial() throws IOException {
+    return endpoint.open(CONNECT_TIMEOUT).upgraded();
+  }
+
+  /**
+   * Returns a connection for a request that cannot be repeated, so it must be known to work. A new
+   * local connection is as cheap as checking an idle one.
+   */
+  private HttpConnection connection() throws IOException {
+    HttpConnection kept = endpoint.isRemote() && keepIdleIfUsable() ? takeIdle() : null;
+    return kept != null ? kept : endpoint.open(CONNECT_TIMEOUT);
+  }
+
+  private boolean keepIdleIfUsable() throws IOException {
+    HttpConnection kept = takeIdle();
+    if (kept == null) {
+      return false;
+    }
+    boolean usable = endpoint.isUsable(kept);
+    release(kept, usable);
+    return usable;
+  }
+
+  private synchronized @Nullable HttpConnection takeIdle() {
+    HttpConnection kept = idle;
+    idle = null;
+    return kept;
+  }
+
+  private synchronized void release(HttpConnection connection, boolean reusable)
+      throws IOException {
+    if (!reusable) {
+      endpoint.avoid(connection);
+    }
+    if (reusable && idle == null) {
+      idle = connection;
+    } else {
+      connection.close();
+    }
+  }
+
   private JsonNode answer(
       HttpConnection connection,
       String method,
       RequestTarget requestTarget,
       Map<String, String> headers,
-      @Nullable RequestBody body)
+      @Nullable RequestBody body,
+      Duration timeout)
       throws IOException {
-    boolean keep = false;
+    boolean reusable = false;
     try {
       HttpReply reply =
-          connection.exchange(method, requestTarget.toString(), headers, body, REPLY_TIMEOUT);
-      check(reply);
+          connection.exchange(method, requestTarget.toString(), headers, body, timeout);
+      try {
+        check(reply);
+      } catch (DaemonErrorException e) {
+        reusable = connection.isReusableAfter(reply);
+        throw e;
+      }
       JsonNode answer = Json.read(reply.body());
-      keep = reply.reusable() && reply.body().read() < 0;
+      reusable = connection.isReusableAfter(reply);
       return answer;
     } finally {
-      if (keep && idle == null) {
-        idle = connection;
-      } else {
-        connection.close();
-      }
+      release(connection, reusable);
     }
   }
 
-  private static void check(HttpReply reply) throws IOException {
+  static void check(HttpReply reply) throws IOException {
     if (reply.status() < 400) {
       return;
     }
@@ -221,8 +267,9 @@ public final class ApiClient implements Closeable {
 
   @Override
   public void close() throws IOException {
-    if (idle != null) {
-      idle.close();
+    HttpConnection kept = takeIdle();
+    if (kept != null) {
+      kept.close();
     }
   }
 

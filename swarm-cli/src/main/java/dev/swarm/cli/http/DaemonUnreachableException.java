@@ -1,6 +1,9 @@
 package dev.swarm.cli.http;
 
+import dev.swarm.core.port.Reason;
 import java.io.IOException;
+import java.util.List;
+import java.util.stream.Collectors;
 
 /** Thrown if the client cannot connect to the daemon. */
 public final class DaemonUnreachableException extends IOException {
@@ -14,5 +17,9 @@ public final class DaemonUnreachableException extends IOException {
 
   DaemonUnreachableException(Endpoint endpoint, String why, IOException cause) {
     super("Cannot connect to the swarm daemon at " + endpoint + ": " + why, cause);
+  }
+
+  DaemonUnreachableException(List<IOException> ofEachManager) {
+    super(ofEachManager.stream().map(Reason::of).collect(Collectors.joining("\n")));
   }
 }

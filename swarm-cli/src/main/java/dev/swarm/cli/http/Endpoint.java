@@ -3,31 +3,33 @@ package dev.swarm.cli.http;
 import dev.swarm.core.net.HostPort;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.net.SocketAddress;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.SocketChannel;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.time.Duration;
 
 /**
- * The address of a daemon: a Unix socket or a TCP address.
+ * The address of a daemon: a Unix socket, a TCP address, a host for SSH, or several managers.
  *
  * <p>Uses virtual methods because a pattern switch generates a class on first use. The AOT cache
  * cannot store that class, and generating it took longer than a request to the daemon.
  */
-public sealed interface Endpoint {
+public sealed interface Endpoint
+    permits Endpoint.Unix, Endpoint.Tcp, TlsEndpoint, SshEndpoint, FailoverEndpoint {
   String DEFAULT = "unix:///var/run/swarm.sock";
 
   record Unix(Path path) implements Endpoint {
     @Override
-    public SocketChannel channel() throws IOException {
-      return SocketChannel.open(StandardProtocolFamily.UNIX);
-    }
-
-    @Override
-    public SocketAddress address() {
-      return UnixDomainSocketAddress.of(path);
+    public HttpConnection open(Duration timeout) throws IOException {
+      return HttpConnection.open(
+          this,
+          () ->
+              Link.connect(
+                  SocketChannel.open(StandardProtocolFamily.UNIX),
+                  UnixDomainSocketAddress.of(path),
+                  timeout));
     }
 
     @Override
@@ -44,13 +46,12 @@ public sealed interface Endpoint {
   /** A TCP address, without TLS. */
   record Tcp(HostPort at) implements Endpoint {
     @Override
-    public SocketChannel channel() throws IOException {
-      return SocketChannel.open();
-    }
-
-    @Override
-    public SocketAddress address() {
-      return new InetSocketAddress(at.host(), at.port());
+    public HttpConnection open(Duration timeout) throws IOException {
+      return HttpConnection.open(
+          this,
+          () ->
+              Link.connect(
+                  SocketChannel.open(), new InetSocketAddress(at.host(), at.port()), timeout));
     }
 
     @Override
@@ -64,15 +65,41 @@ public sealed interface Endpoint {
     }
   }
 
-  SocketChannel channel() throws IOException;
-
-  /** Returns the socket address, resolving the host name if there is one. */
-  SocketAddress address();
+  /**
+   * Connects to the daemon.
+   *
+   * @throws DaemonUnreachableException if the connection fails
+   */
+  HttpConnection open(Duration timeout) throws IOException;
 
   String hostHeader();
 
+  /** Whether the daemon is reached over TLS or SSH, or is one of several managers. */
+  default boolean isRemote() {
+    return false;
+  }
+
+  /** Whether a connection may cost a login, and with it a prompt. */
+  default boolean usesSsh() {
+    return false;
+  }
+
+  /** Returns how many other managers can take over from one that fails. */
+  default int alternatives() {
+    return 0;
+  }
+
+  /** Checks with a harmless request whether an idle connection still works. */
+  default boolean isUsable(HttpConnection connection) {
+    return connection.passes(HttpConnection.PING, Duration.ofSeconds(10));
+  }
+
+  /** Makes the next connection try another manager first, if there is one. */
+  default void avoid(HttpConnection failed) {}
+
   /**
-   * Parses {@code unix:///path}, {@code /path} or {@code tcp://host:port}.
+   * Parses {@code unix:///path}, {@code /path}, {@code tcp://host:port} or {@code
+   * ssh://[user@]host[:port][/socket]}.
    *
    * @throws IllegalArgumentException with a message for the user
    */
@@ -85,6 +112,13 @@ public sealed interface Endpoint {
     }
     if (text.startsWith("tcp://")) {
       return tcp(text.substring("tcp://".length()), text);
+    }
+    if (text.startsWith("ssh://")) {
+      try {
+        return SshEndpoint.parse(text);
+      } catch (IllegalArgumentException e) {
+        throw new IllegalArgumentException(invalid(text).getMessage(), e);
+      }
     }
     throw invalid(text);
   }
@@ -111,6 +145,9 @@ public sealed interface Endpoint {
 
   private static IllegalArgumentException invalid(String text) {
     return new IllegalArgumentException(
-        "invalid host \"" + text + "\": use unix:///path/to/socket or tcp://host:port");
+        "invalid host \""
+            + text
+            + "\": use unix:///path/to/socket, tcp://host:port or"
+            + " ssh://[user@]host[:port][/socket]");
   }
 }

@@ -1,15 +1,14 @@
 package dev.swarm.cli.http;
 
+import dev.swarm.core.port.Reason;
 import java.io.Closeable;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.SocketAddress;
 import java.net.SocketTimeoutException;
+import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
-import java.nio.channels.Selector;
-import java.nio.channels.SocketChannel;
 import java.nio.channels.UnresolvedAddressException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -20,65 +19,94 @@ import org.jspecify.annotations.Nullable;
  * An HTTP/1.1 client connection that handles one request at a time. Every blocking call takes a
  * timeout, and zero means no timeout. Not thread-safe.
  */
-final class HttpConnection implements Closeable {
+public final class HttpConnection implements Closeable {
   /** The size limit for response headers, which guards against a broken or hostile server. */
   static final int HEAD_BYTES_MAX = 64 * 1024;
 
   private static final int BUFFER_BYTES = 16 * 1024;
   private static final int CHUNK_BYTES = 128 * 1024;
 
-  private final SocketChannel channel;
-  private final Selector selector;
-  private final SelectionKey key;
-  private final String hostHeader;
+  static final RequestTarget PING = RequestTarget.of("_ping");
+
+  private final Endpoint endpoint;
+  private final Link link;
   private final ByteBuffer in = ByteBuffer.allocate(BUFFER_BYTES).flip();
 
-  private HttpConnection(SocketChannel channel, Selector selector, String hostHeader)
-      throws IOException {
-    this.channel = channel;
-    this.selector = selector;
-    this.hostHeader = hostHeader;
-    channel.configureBlocking(false);
-    this.key = channel.register(selector, 0);
+  /** Whether the daemon answered before it had received all of the request. */
+  private boolean answeredEarly;
+
+  private HttpConnection(Endpoint endpoint, Link link) {
+    this.endpoint = endpoint;
+    this.link = link;
+  }
+
+  interface Connector {
+    Link connect() throws IOException;
   }
 
   /**
    * @throws DaemonUnreachableException if the connection fails
    */
-  static HttpConnection open(Endpoint endpoint, Duration timeout) throws IOException {
+  static HttpConnection open(Endpoint endpoint, Connector connector) throws IOException {
     try {
-      return connect(endpoint.channel(), endpoint.address(), endpoint.hostHeader(), timeout);
-    } catch (UnresolvedAddressException e) {
+      return new HttpConnection(endpoint, connector.connect());
+    } catch (UnresolvedAddressException | UnknownHostException e) {
       throw new DaemonUnreachableException(endpoint, "unknown host", new IOException(e));
     } catch (SocketTimeoutException e) {
       throw new DaemonUnreachableException(endpoint, "no answer", e);
     } catch (IOException e) {
+      if (endpoint.isRemote()) {
+        throw new DaemonUnreachableException(endpoint, Reason.of(e), e);
+      }
       throw String.valueOf(e.getMessage()).contains("Permission denied")
           ? new DaemonUnreachableException(endpoint, "permission denied", e)
           : new DaemonUnreachableException(endpoint, e);
     }
   }
 
-  private static HttpConnection connect(
-      SocketChannel channel, SocketAddress address, String hostHeader, Duration timeout)
-      throws IOException {
-    HttpConnection connection;
+  /**
+   * Returns this connection once the daemon has answered a ping, or closes it. TLS and ssh report a
+   * rejection only when the client reads, and then a real request would count as possibly sent.
+   *
+   * @throws DaemonErrorException if the daemon rejects the user
+   */
+  HttpConnection greeted(Duration timeout) throws IOException {
     try {
-      connection = new HttpConnection(channel, Selector.open(), hostHeader);
-    } catch (IOException e) {
-      channel.close();
-      throw e;
-    }
-    try {
-      if (!channel.connect(address)) {
-        connection.await(SelectionKey.OP_CONNECT, timeout);
-        channel.finishConnect();
+      HttpReply reply = exchange("GET", PING.toString(), Map.of(), null, timeout);
+      if (reply.status() == 401 || reply.status() == 403) {
+        ApiClient.check(reply);
       }
-      return connection;
-    } catch (IOException | RuntimeException e) {
-      connection.close();
-      throw e;
+      var _ = reply.body().readNBytes(HEAD_BYTES_MAX);
+      if (!isReusableAfter(reply)) {
+        throw new IOException("it closed the connection after status " + reply.status());
+      }
+      return this;
+    } catch (IOException e) {
+      close();
+      throw e instanceof DaemonErrorException
+          ? e
+          : new DaemonUnreachableException(endpoint, Reason.of(e), e);
     }
+  }
+
+  /** Whether a GET request gets no server error, and leaves this connection reusable. */
+  boolean passes(RequestTarget target, Duration timeout) {
+    try {
+      HttpReply reply = exchange("GET", target.toString(), Map.of(), null, timeout);
+      var _ = reply.body().readNBytes(HEAD_BYTES_MAX);
+      return reply.status() < 500 && isReusableAfter(reply);
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  /** Whether another request can follow {@code reply}, whose body must have been read. */
+  boolean isReusableAfter(HttpReply reply) throws IOException {
+    return !answeredEarly && reply.reusable() && reply.body().read() < 0;
+  }
+
+  Endpoint endpoint() {
+    return endpoint;
   }
 
   /**
@@ -95,7 +123,7 @@ final class HttpConnection implements Closeable {
       throws IOException {
     StringBuilder head = new StringBuilder(256);
     head.append(method).append(' ').append(target).append(" HTTP/1.1\r\nHost: ");
-    head.append(hostHeader).append("\r\nUser-Agent: swarm\r\nAccept: */*\r\n");
+    head.append(endpoint.hostHeader()).append("\r\nUser-Agent: swarm\r\nAccept: */*\r\n");
     headers.forEach((name, value) -> head.append(name).append(": ").append(value).append("\r\n"));
     if (body != null) {
       head.append("Content-Type: ").append(body.type()).append("\r\n");
@@ -131,14 +159,15 @@ final class HttpConnection implements Closeable {
       ByteBuffer end = ByteBuffer.wrap(new byte[] {'\r', '\n'});
       ByteBuffer[] chunk = {ByteBuffer.wrap(size), ByteBuffer.wrap(piece, 0, count), end};
       while (end.hasRemaining()) {
-        await(SelectionKey.OP_READ | SelectionKey.OP_WRITE, patience);
-        if (key.isReadable()) {
+        if (link.await(SelectionKey.OP_READ | SelectionKey.OP_WRITE, patience)) {
+          answeredEarly = true;
           return;
         }
         try {
-          channel.write(chunk);
+          link.write(chunk);
         } catch (IOException closed) {
           // The daemon may have answered before it closed the connection.
+          answeredEarly = true;
           return;
         }
       }
@@ -147,15 +176,14 @@ final class HttpConnection implements Closeable {
 
   /** Hands the connection over after a protocol upgrade. This object must not be used again. */
   UpgradedConnection upgraded() throws IOException {
-    selector.close();
-    channel.configureBlocking(true);
-    return new UpgradedConnection(channel, in);
+    link.block();
+    return new UpgradedConnection(link, in);
   }
 
   private void send(ByteBuffer bytes, Duration patience) throws IOException {
     while (bytes.hasRemaining()) {
-      if (channel.write(bytes) == 0) {
-        await(SelectionKey.OP_WRITE, patience);
+      if (link.write(bytes) == 0) {
+        link.await(SelectionKey.OP_WRITE, patience);
       }
     }
   }
@@ -193,32 +221,20 @@ final class HttpConnection implements Closeable {
   private boolean fill(Duration patience) throws IOException {
     while (!in.hasRemaining()) {
       in.clear();
-      int count = channel.read(in);
+      int count = link.read(in);
       in.flip();
       if (count < 0) {
         return false;
       }
       if (count == 0) {
-        await(SelectionKey.OP_READ, patience);
+        link.await(SelectionKey.OP_READ, patience);
       }
     }
     return true;
   }
 
-  private void await(int operation, Duration timeout) throws IOException {
-    key.interestOps(operation);
-    if (selector.select(timeout.toMillis()) == 0) {
-      throw new SocketTimeoutException(
-          "the daemon did not answer within " + timeout.toSeconds() + " seconds");
-    }
-    selector.selectedKeys().clear();
-  }
-
   @Override
   public void close() throws IOException {
-    try (selector;
-        channel) {
-      key.cancel();
-    }
+    link.close();
   }
 }

@@ -31,7 +31,7 @@ public final class StreamingHttpExchange implements Closeable {
   public static StreamingHttpExchange begin(
       Endpoint endpoint, String method, RequestTarget requestTarget, byte @Nullable [] body)
       throws IOException {
-    HttpConnection connection = HttpConnection.open(endpoint, CONNECT_TIMEOUT);
+    HttpConnection connection = endpoint.open(CONNECT_TIMEOUT);
     try {
       return new StreamingHttpExchange(
           connection,

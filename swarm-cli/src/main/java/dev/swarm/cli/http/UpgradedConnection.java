@@ -7,14 +7,13 @@ import java.io.InputStream;
 import java.io.SequenceInputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
-import java.nio.channels.SocketChannel;
 
 /**
  * A connection to the daemon after an HTTP protocol upgrade. One thread may read while others
  * write. Calls block without a timeout.
  */
 public final class UpgradedConnection implements Closeable {
-  private final SocketChannel channel;
+  private final Link channel;
   private final InputStream input;
 
   /**
@@ -22,7 +21,7 @@ public final class UpgradedConnection implements Closeable {
    *
    * @param received the bytes that were already read beyond the response headers
    */
-  UpgradedConnection(SocketChannel channel, ByteBuffer received) {
+  UpgradedConnection(Link channel, ByteBuffer received) {
     this.channel = channel;
     byte[] first = new byte[received.remaining()];
     received.get(first);
@@ -39,6 +38,19 @@ public final class UpgradedConnection implements Closeable {
     while (bytes.hasRemaining()) {
       var _ = channel.write(bytes);
     }
+  }
+
+  /** Sends {@code in} on another thread, and then ends the daemon's input. */
+  public void forward(InputStream in) {
+    Relay.inBackground(
+        () -> {
+          try {
+            in.transferTo(Channels.newOutputStream(channel));
+            channel.shutdownOutput();
+          } catch (IOException e) {
+            // The connection has ended, which the reader notices too.
+          }
+        });
   }
 
   @Override

@@ -14,6 +14,7 @@ import dev.swarm.cli.client.command.cluster.LeaveCommand;
 import dev.swarm.cli.client.command.cluster.SwarmUpdateCommand;
 import dev.swarm.cli.client.command.cluster.UnlockCommand;
 import dev.swarm.cli.client.command.cluster.UnlockKeyCommand;
+import dev.swarm.cli.client.command.context.ContextCommands;
 import dev.swarm.cli.client.command.exec.ExecCommand;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.image.ImageCommands;
@@ -61,6 +62,7 @@ import dev.swarm.cli.client.command.stack.StackRmCommand;
 import dev.swarm.cli.client.command.stack.StackRollbackCommand;
 import dev.swarm.cli.client.command.stack.StackServicesCommand;
 import dev.swarm.cli.client.command.stack.StackStatusCommand;
+import dev.swarm.cli.client.command.system.DialStdioCommand;
 import dev.swarm.cli.client.command.system.DoctorCommand;
 import dev.swarm.cli.client.command.system.HealthCommand;
 import dev.swarm.cli.client.command.system.InfoCommand;
@@ -167,11 +169,18 @@ final class CommandCatalog {
           "stack rollback",
           "stack rm",
           "stack config",
+          "context create",
+          "context import",
+          "context use",
+          "context ls",
+          "context rm",
           "version",
           "completion");
 
   static final List<String> GROUPS =
-      List.of("node", "service", "task", "secret", "config", "network", "volume", "image", "stack");
+      List.of(
+          "node", "service", "task", "secret", "config", "network", "volume", "image", "stack",
+          "context");
 
   /**
    * A section of {@code swarm --help}, such as "Backup" with {@code backup} and {@code restore}.
@@ -199,7 +208,8 @@ final class CommandCatalog {
           new HelpSection("Security", List.of("ca", "unlock", "unlock-key")),
           new HelpSection("Backup", List.of("backup", "restore")),
           new HelpSection(
-              "This machine", List.of("daemon", "doctor", "demo", "completion", "version")));
+              "This machine",
+              List.of("context", "daemon", "doctor", "demo", "completion", "version")));
 
   private CommandCatalog() {}
 
@@ -298,6 +308,12 @@ final class CommandCatalog {
           case "stack rollback" -> StackRollbackCommand.command();
           case "stack rm", "stack remove", "stack down" -> StackRmCommand.command();
           case "stack config" -> StackConfigCommand.command();
+          case "context create" -> ContextCommands.create();
+          case "context import" -> ContextCommands.importCredential();
+          case "context use" -> ContextCommands.use();
+          case "context ls", "context list" -> ContextCommands.ls();
+          case "context rm", "context remove" -> ContextCommands.rm();
+          case "system dial-stdio" -> DialStdioCommand.command();
           case "version" -> VersionCommand.command();
           case "completion" -> CompletionCommand.command();
           default -> null;

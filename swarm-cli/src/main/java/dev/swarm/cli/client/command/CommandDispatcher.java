@@ -1,12 +1,16 @@
 package dev.swarm.cli.client.command;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.client.command.flag.CommandLineParser;
+import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.flag.UsageError;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.system.VersionCommand;
+import dev.swarm.cli.context.EndpointSelector;
 import dev.swarm.cli.http.ApiClient;
 import dev.swarm.cli.http.Endpoint;
+import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.compose.ComposeError;
 import dev.swarm.core.template.TemplateError;
@@ -16,20 +20,26 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.InvalidPathException;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** Parses the client's command line, runs the named command and prints any error. */
 public final class CommandDispatcher {
   private static final String COMPLETE = "__complete";
-  private static final Flag HOST =
-      Flag.value("host", "string", "Daemon to connect to").withLetter('H');
+
+  /** The commands that change the node that answers, which failover must not choose. */
+  private static final Set<String> FOR_ONE_NODE =
+      Set.of("init", "join", "leave", "adopt", "restore", "unlock");
 
   private final CommandContext.ClientEnvironment clientEnvironment;
-  private String host;
+  private final String local;
+  private final Map<String, String> globalFlags = new LinkedHashMap<>();
 
-  private CommandDispatcher(String host, CommandContext.ClientEnvironment clientEnvironment) {
-    this.host = host;
+  private CommandDispatcher(String local, CommandContext.ClientEnvironment clientEnvironment) {
+    this.local = local;
     this.clientEnvironment = clientEnvironment;
   }
 
@@ -37,7 +47,7 @@ public final class CommandDispatcher {
    * Runs one command line.
    *
    * @param arguments the arguments after the executable's name
-   * @param host the daemon's address, unless {@code --host} overrides it
+   * @param host the daemon's address, unless a flag, a variable or a context selects another
    * @return the exit code: usually 0, 1 for a failure, or 125 for a malformed flag
    */
   public static int run(
@@ -62,29 +72,16 @@ public final class CommandDispatcher {
     return 1;
   }
 
-  /**
-   * Takes the daemon's address from leading {@code --host} flags, and returns the arguments after
-   * them.
-   */
+  /** Takes the leading flags that select the daemon, and returns the arguments after them. */
   private List<String> globals(List<String> arguments) {
     int at = 0;
-    while (at < arguments.size() && arguments.get(at).startsWith("-")) {
-      String word = arguments.get(at);
-      if (word.equals("-H") || word.equals("--host")) {
-        if (at + 1 >= arguments.size()) {
-          throw UsageError.flag("--host needs a value");
-        }
-        host = arguments.get(at + 1);
-        at += 2;
-      } else if (word.startsWith("--host=")) {
-        host = word.substring("--host=".length());
-        at++;
-      } else if (word.startsWith("-H") && !word.startsWith("--")) {
-        host = word.substring(word.startsWith("-H=") ? 3 : 2);
-        at++;
-      } else {
-        break;
-      }
+    while (at < arguments.size() && EndpointSelector.width(arguments.get(at)) > 0) {
+      at = Math.min(arguments.size(), at + EndpointSelector.width(arguments.get(at)));
+    }
+    ParsedFlags flags =
+        CommandLineParser.parse(EndpointSelector.FLAGS, true, arguments.subList(0, at)).flags();
+    for (String name : flags.names()) {
+      globalFlags.put(name, flags.text(name));
     }
     return arguments.subList(at, arguments.size());
   }
@@ -148,14 +145,16 @@ public final class CommandDispatcher {
   /** Prints the candidates for shell tab completion of the last word, one per line. */
   private int complete(List<String> words) {
     List<String> rest = words.size() > 1 ? globals(words) : words;
-    try (ApiClient api = new ApiClient(endpoint())) {
-      for (String word : new ShellCompleter(api::get).of(rest)) {
-        clientEnvironment.out().print(word + "\n");
-      }
-    } catch (IOException e) {
-      return 1;
+    for (String word : new ShellCompleter(this::getForCompletion).of(rest)) {
+      clientEnvironment.out().print(word + "\n");
     }
     return 0;
+  }
+
+  private JsonNode getForCompletion(RequestTarget target) throws IOException {
+    try (ApiClient api = new ApiClient(endpoint())) {
+      return api.get(target);
+    }
   }
 
   private static boolean isHelp(String word) {
@@ -171,11 +170,11 @@ public final class CommandDispatcher {
         return 0;
       }
       if (!command.path().equals("service create") && parsedArguments.flags().has("host")) {
-        host = parsedArguments.flags().text("host");
+        globalFlags.put("host", parsedArguments.flags().text("host"));
       }
       checkCount(command, parsedArguments.operands().size());
       checkEmpty(command, parsedArguments.operands());
-      try (ApiClient api = new ApiClient(endpoint())) {
+      try (ApiClient api = new ApiClient(endpoint(command))) {
         return command
             .action()
             .run(
@@ -208,17 +207,34 @@ public final class CommandDispatcher {
   private static List<Flag> flags(Command command) {
     List<Flag> flags = new ArrayList<>(command.flags());
     for (Flag flag : flags) {
-      if (flag.name().equals(HOST.name())) {
+      if (flag.name().equals(EndpointSelector.HOST.name())) {
         return flags;
       }
     }
-    flags.add(HOST);
+    flags.add(EndpointSelector.HOST);
     return flags;
   }
 
-  private Endpoint endpoint() {
+  private Endpoint endpoint(Command command) throws IOException {
+    if (command.path().startsWith("context ")) {
+      // These commands must be able to repair a broken context.
+      return Endpoint.parse(local);
+    }
+    Endpoint endpoint = endpoint();
+    if (endpoint.alternatives() > 0 && FOR_ONE_NODE.contains(command.path())) {
+      throw UsageError.conflict(
+          "'swarm "
+              + command.path()
+              + "' acts on one node: choose one of "
+              + endpoint
+              + " with --host");
+    }
+    return endpoint;
+  }
+
+  private Endpoint endpoint() throws IOException {
     try {
-      return Endpoint.parse(host);
+      return new EndpointSelector(globalFlags, clientEnvironment.environment()).select(local);
     } catch (IllegalArgumentException e) {
       throw UsageError.flag(String.valueOf(e.getMessage()));
     }

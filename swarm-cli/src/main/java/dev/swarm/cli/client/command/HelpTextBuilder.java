@@ -1,6 +1,8 @@
 package dev.swarm.cli.client.command;
 
 import dev.swarm.cli.client.command.framework.Command;
+import dev.swarm.cli.context.EndpointSelector;
+import dev.swarm.cli.terminal.Flag;
 import dev.swarm.cli.terminal.HelpPageFormatter;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,7 +12,7 @@ final class HelpTextBuilder {
   private HelpTextBuilder() {}
 
   static String program() {
-    StringBuilder page = new StringBuilder("Usage:  swarm [--host HOST] COMMAND\n\n");
+    StringBuilder page = new StringBuilder("Usage:  swarm [OPTIONS] COMMAND\n\n");
     page.append("A cluster orchestrator for containers and processes\n");
     int width = CommandCatalog.topLevelWords().stream().mapToInt(String::length).max().orElse(0);
     for (CommandCatalog.HelpSection helpSection : CommandCatalog.HELP_SECTIONS) {
@@ -22,16 +24,23 @@ final class HelpTextBuilder {
               .toList());
     }
     page.append("\nOptions:\n");
-    HelpPageFormatter.columns(
-        page,
-        List.of(
-            new String[] {
-              "-H, --host string",
-              "Daemon to connect to (unix:///path or tcp://host:port, or SWARM_HOST)"
-            },
-            new String[] {"-v, --version", "Print the version and quit"}));
+    HelpPageFormatter.columns(page, options());
     return page.append("\nRun 'swarm COMMAND --help' for more information on a command.\n")
         .toString();
+  }
+
+  /** Returns the flags that come before the command, each with its help. */
+  static List<String[]> options() {
+    List<String[]> rows = new ArrayList<>();
+    for (Flag flag : EndpointSelector.FLAGS) {
+      String letter = flag.letter() == '\0' ? "    " : "-" + flag.letter() + ", ";
+      rows.add(
+          new String[] {
+            (letter + flag.display() + " " + flag.label()).stripTrailing(), flag.help()
+          });
+    }
+    rows.add(new String[] {"-v, --version", "Print the version and quit"});
+    return rows;
   }
 
   private static String summary(String word) {

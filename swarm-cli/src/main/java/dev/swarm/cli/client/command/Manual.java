@@ -56,14 +56,13 @@ public final class Manual {
   private static String program(List<Command> commands) {
     RoffBuilder page =
         new RoffBuilder("swarm", "a cluster orchestrator for containers and processes");
-    page.section("SYNOPSIS").text("swarm [--host HOST] COMMAND");
+    page.section("SYNOPSIS").text("swarm [OPTIONS] COMMAND");
     page.section("COMMANDS");
     for (Command command : commands) {
       page.item("swarm " + command.path(), command.summary() + ", see " + name(command) + "(1)");
     }
     page.section("OPTIONS");
-    page.item("-H, --host string", "Daemon to connect to (unix:///path or tcp://host:port)");
-    page.item("-v, --version", "Print the version and quit");
+    HelpTextBuilder.options().forEach(row -> page.item(row[0].strip(), row[1]));
     page.section("ENVIRONMENT").item("SWARM_HOST", "Daemon to connect to if --host is not given");
     return page.toString();
   }

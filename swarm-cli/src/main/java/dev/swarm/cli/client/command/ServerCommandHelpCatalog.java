@@ -30,6 +30,7 @@ public final class ServerCommandHelpCatalog {
                       Flag.value("host", "URL", "Manager daemon to connect to")
                           .withLetter('H')
                           .withDefault("SWARM_HOST, or " + Endpoint.DEFAULT),
+                      Flag.value("context", "NAME", "Stored context to use").withLetter('c'),
                       Flag.value("port", "PORT", "Port to listen on at 127.0.0.1")
                           .withDefault("a free port"))));
       case "demo" ->

@@ -2,6 +2,7 @@ package dev.swarm.cli.client.command;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.client.command.framework.Command;
+import dev.swarm.cli.context.EndpointSelector;
 import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.json.ApiViews.Named;
 import dev.swarm.cli.json.VolumeJsonMappings;
@@ -74,7 +75,12 @@ final class ShellCompleter {
 
   private Stream<String> candidates(List<String> before, String last) {
     if (before.isEmpty()) {
-      return last.startsWith("-") ? Stream.of("--help", "--host", "--version") : top();
+      return last.startsWith("-")
+          ? Stream.concat(
+                  EndpointSelector.FLAGS.stream().map(Flag::display),
+                  Stream.of("--help", "--version"))
+              .sorted()
+          : top();
     }
     String first = before.getFirst();
     boolean group = CommandCatalog.GROUPS.contains(first);

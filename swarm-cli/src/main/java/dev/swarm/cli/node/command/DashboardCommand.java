@@ -1,5 +1,6 @@
 package dev.swarm.cli.node.command;
 
+import dev.swarm.cli.context.EndpointSelector;
 import dev.swarm.cli.http.ApiClient;
 import dev.swarm.cli.http.Endpoint;
 import dev.swarm.cli.http.RequestTarget;
@@ -17,6 +18,8 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
@@ -46,10 +49,13 @@ public final class DashboardCommand implements Callable<Integer> {
       paramLabel = "URL",
       description =
           "Manager daemon to connect to (default: SWARM_HOST, or " + Endpoint.DEFAULT + ")")
-  private String host =
-      Optional.ofNullable(System.getenv("SWARM_HOST"))
-          .filter(text -> !text.isBlank())
-          .orElse(Endpoint.DEFAULT);
+  private Optional<String> host = Optional.empty();
+
+  @Option(
+      names = {"-c", "--context"},
+      paramLabel = "NAME",
+      description = "Stored context to use")
+  private Optional<String> context = Optional.empty();
 
   @Option(
       names = "--port",
@@ -65,7 +71,13 @@ public final class DashboardCommand implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     JavaLoggingBridge.bridge();
-    Endpoint daemon = daemon();
+    Endpoint daemon;
+    try {
+      daemon = daemon();
+    } catch (IOException e) {
+      System.err.println("swarm: " + Reason.of(e));
+      return 1;
+    }
     IdSource ids = new RandomIds(new SecureRandom());
     OneTimeLinkAuth links = new OneTimeLinkAuth(ids);
     try (DashboardServer server =
@@ -86,13 +98,22 @@ public final class DashboardCommand implements Callable<Integer> {
     }
   }
 
-  private Endpoint daemon() {
+  private Endpoint daemon() throws IOException {
     if (port.isPresent() && (port.get() < 1 || port.get() > PORT_MAX)) {
       throw new CommandLine.ParameterException(
           spec.commandLine(), "--port must be a number from 1 to 65535, not " + port.get());
     }
     try {
-      return Endpoint.parse(host);
+      Map<String, String> flags = new HashMap<>();
+      host.ifPresent(value -> flags.put("host", value));
+      context.ifPresent(value -> flags.put("context", value));
+      Endpoint daemon = new EndpointSelector(flags, System.getenv()).select(Endpoint.DEFAULT);
+      if (daemon.usesSsh()) {
+        throw new IOException(
+            "cannot serve the dashboard over SSH, because each request would log in: run it on a"
+                + " manager, and forward its port with 'ssh -L'");
+      }
+      return daemon;
     } catch (IllegalArgumentException e) {
       throw new CommandLine.ParameterException(
           spec.commandLine(), String.valueOf(e.getMessage()), e);

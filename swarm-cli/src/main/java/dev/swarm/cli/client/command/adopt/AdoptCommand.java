@@ -168,7 +168,12 @@ public final class AdoptCommand {
 
   /** The daemon has another working directory, so the client resolves a relative path. */
   private Optional<Path> from() {
-    return flags.value("from", text -> Path.of(text).toAbsolutePath());
+    Optional<Path> from = flags.value("from", Path::of);
+    if (context.api().endpoint().isRemote() && from.isPresent() && !from.get().isAbsolute()) {
+      throw UsageError.conflict(
+          "--from names a directory on the daemon's machine: give its absolute path");
+    }
+    return from.map(Path::toAbsolutePath);
   }
 
   private static Duration grace(String text) {

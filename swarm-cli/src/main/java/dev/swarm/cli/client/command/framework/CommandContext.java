@@ -172,6 +172,9 @@ public final class CommandContext {
     if (!reference.equals("self")) {
       return reference;
     }
+    if (api.endpoint().alternatives() > 0) {
+      throw new IOException("cannot tell which of several managers is 'self': name the node");
+    }
     String id = localNode().nodeId();
     if (id.isEmpty()) {
       // List the nodes so that the daemon returns the same error as for other node commands.

@@ -2,6 +2,7 @@ package dev.swarm.cli.client.command.node;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.cli.http.Json;
+import dev.swarm.cli.http.SshTarget;
 import dev.swarm.core.text.Printable;
 import docker.swarmkit.v1.Node;
 import java.io.ByteArrayOutputStream;

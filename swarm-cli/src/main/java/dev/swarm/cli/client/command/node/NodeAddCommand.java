@@ -14,6 +14,7 @@ import dev.swarm.cli.doctor.DaemonSwarmStatus;
 import dev.swarm.cli.http.DaemonErrorException;
 import dev.swarm.cli.http.Json;
 import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.http.SshTarget;
 import dev.swarm.cli.json.ApiViews.NewJoinToken;
 import dev.swarm.cli.json.SwarmBodies.CreatedJoinToken;
 import dev.swarm.cli.terminal.Flag;
@@ -102,11 +103,12 @@ public final class NodeAddCommand {
             .filter(Subnet::isIpv4)
             .map(Subnet::prefix)
             .collect(Collectors.joining(" "));
+    Path home = home();
     commandContext.line("Checking " + target + " …");
     try (SshSession there = SshSession.open(target, parsedFlags.text("identity"), script())) {
       there.sendLine(HostPort.manager(manager) + " " + dataPathPort + " " + subnets);
       try {
-        install(there);
+        install(there, home);
         join(there, token, parsedFlags.text("role").equals("manager"));
       } catch (IOException e) {
         // Let the script make the node leave first, if it still can.
@@ -119,7 +121,7 @@ public final class NodeAddCommand {
     }
   }
 
-  private void install(SshSession there) throws IOException {
+  private void install(SshSession there, Path home) throws IOException {
     Platform.of(there.expectLine("machine")).requireLike(Platform.current());
     Duration ahead =
         Duration.ofSeconds(
@@ -132,7 +134,7 @@ public final class NodeAddCommand {
     there.expectLine("checked");
     commandContext.line("Copying Swarm to /opt/swarm on the machine …");
     there.sendLine("install");
-    copy(there);
+    copy(there, home);
     there.expectLine("installed");
     requireChecksPassed(Json.parse(there.expectLine("examined")));
     there.sendLine("start");
@@ -157,8 +159,7 @@ public final class NodeAddCommand {
   }
 
   /** Sends the client's own installation directory to the machine as a tar archive. */
-  private void copy(SshSession there) throws IOException {
-    Path home = home();
+  private static void copy(SshSession there, Path home) throws IOException {
     // The files compress poorly, so a higher gzip level would cost more time than it saves.
     String[] words = {
       "tar", "-c", "-I", "gzip -1", "-f", "-", "--owner=0", "--group=0", "-C", home.toString(), "."

@@ -1,5 +1,6 @@
 package dev.swarm.cli.client.command.node;
 
+import dev.swarm.cli.http.SshTarget;
 import dev.swarm.core.text.Printable;
 import java.io.BufferedReader;
 import java.io.Closeable;

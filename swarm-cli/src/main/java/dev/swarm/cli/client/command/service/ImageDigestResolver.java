@@ -21,6 +21,7 @@ import java.util.Optional;
  */
 public final class ImageDigestResolver {
   private static final int UNAVAILABLE = 503;
+  private static final Object SSH_TURN = new Object();
 
   private ImageDigestResolver() {}
 
@@ -43,9 +44,10 @@ public final class ImageDigestResolver {
   public static ImageLookup lookUp(CommandContext commandContext, String image, boolean withAuth)
       throws IOException {
     ImageLookup.Builder lookup = ImageLookup.newBuilder();
-    try (ApiClient api = new ApiClient(commandContext.api().endpoint())) {
+    try {
       JsonNode json =
-          api.get(
+          get(
+              commandContext.api(),
               RequestTarget.of("distribution", image, "json"),
               credentials(commandContext, image, withAuth));
 
@@ -64,6 +66,17 @@ public final class ImageDigestResolver {
       lookup.setError(e.status() == UNAVAILABLE ? "" : String.valueOf(e.getMessage()));
     }
     return lookup.build();
+  }
+
+  /** Over SSH, lookups take turns on one connection, because another would need its own login. */
+  private static JsonNode get(ApiClient api, RequestTarget target, Map<String, String> headers)
+      throws IOException {
+    if (!api.endpoint().usesSsh()) {
+      return api.get(target, headers);
+    }
+    synchronized (SSH_TURN) {
+      return api.get(target, headers);
+    }
   }
 
   /** One at a time, because a credential helper may prompt. */

@@ -61,6 +61,10 @@ public final class DoctorCommand {
       CommandContext commandContext, ParsedFlags parsedFlags, List<String> operands)
       throws IOException {
     HostCheckRunner.Request request = request(commandContext, parsedFlags);
+    if (commandContext.api().endpoint().isRemote()) {
+      commandContext.warn(
+          "WARNING: 'swarm doctor' checks this machine, not " + commandContext.api().endpoint());
+    }
     // A daemon that is reached over TCP may run on another host.
     Optional<DaemonSwarmStatus> daemon =
         commandContext.api().endpoint() instanceof Endpoint.Unix

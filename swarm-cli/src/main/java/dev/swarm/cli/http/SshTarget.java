@@ -1,6 +1,7 @@
-package dev.swarm.cli.client.command.node;
+package dev.swarm.cli.http;
 
 import dev.swarm.core.text.InvalidValueException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -14,7 +15,7 @@ import java.util.regex.Pattern;
  * @param host a host name, an alias from the user's ssh configuration, or an address
  * @param user empty for ssh's default
  */
-record SshTarget(String user, String host, Optional<Integer> port) {
+public record SshTarget(String user, String host, Optional<Integer> port) {
   /** The user and the host cannot start with a hyphen, so ssh never reads them as options. */
   private static final Pattern URL =
       Pattern.compile(
@@ -23,7 +24,7 @@ record SshTarget(String user, String host, Optional<Integer> port) {
 
   private static final int PORT_MAX = 65_535;
 
-  static SshTarget parse(String text) {
+  public static SshTarget parse(String text) {
     Matcher parts = URL.matcher(text);
     if (!parts.matches()) {
       throw wrong(text);
@@ -50,23 +51,39 @@ record SshTarget(String user, String host, Optional<Integer> port) {
    * @param identity a private key file; empty for ssh's default
    * @param command a command for the remote shell; must not contain user input
    */
-  List<String> command(String identity, String command) {
-    // Connecting times out after 10 s, and a broken connection after about 30 s.
-    List<String> words = new ArrayList<>(List.of("ssh", "-T", "-o", "ConnectTimeout=10"));
+  public List<String> command(String identity, String command) {
+    List<String> words =
+        words(
+            "ssh",
+            Duration.ofSeconds(10),
+            identity.isEmpty() ? List.of() : List.of("-i", identity));
+    words.add(command);
+    return words;
+  }
+
+  /** Returns the ssh command line up to the host. A broken connection ends after about 30 s. */
+  List<String> words(String program, Duration connectTimeout, List<String> options) {
+    List<String> words = new ArrayList<>(List.of(program, "-T"));
+    words.addAll(List.of("-o", "ConnectTimeout=" + connectTimeout.toSeconds()));
     words.addAll(List.of("-o", "ServerAliveInterval=10", "-o", "ServerAliveCountMax=3"));
-    if (!identity.isEmpty()) {
-      words.addAll(List.of("-i", identity));
-    }
+    words.addAll(options);
     if (!user.isEmpty()) {
       words.addAll(List.of("-l", user));
     }
     port.ifPresent(number -> words.addAll(List.of("-p", Integer.toString(number))));
-    words.addAll(List.of("--", host, command));
+    words.addAll(List.of("--", host));
     return words;
   }
 
   @Override
   public String toString() {
     return user.isEmpty() ? host : user + "@" + host;
+  }
+
+  String url() {
+    return "ssh://"
+        + (user.isEmpty() ? "" : user + "@")
+        + (host.contains(":") ? "[" + host + "]" : host)
+        + port.map(number -> ":" + number).orElse("");
   }
 }

@@ -1,4 +1,4 @@
-package dev.swarm.cli.client.command.node;
+package dev.swarm.cli.http;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 

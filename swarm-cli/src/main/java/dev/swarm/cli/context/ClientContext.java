@@ -1,0 +1,79 @@
+package dev.swarm.cli.context;
+
+import dev.swarm.cli.http.ClientTls;
+import dev.swarm.cli.http.Endpoint;
+import dev.swarm.cli.http.FailoverEndpoint;
+import dev.swarm.cli.http.SshEndpoint;
+import dev.swarm.cli.http.TlsEndpoint;
+import dev.swarm.core.net.HostPort;
+import dev.swarm.host.TextFileReader;
+import dev.swarm.host.tls.UserCredential;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The addresses of a swarm's managers, and how a client identifies itself to them.
+ *
+ * @param user the user's name, if the certificate came from a credential file; otherwise empty
+ * @param userPort the managers' port for users, to which an {@code ssh://} host tunnels TLS
+ */
+public record ClientContext(
+    List<String> hosts, Optional<ClientTls> tls, String user, int userPort) {
+  public static final int USER_PORT = 2376;
+
+  private static final int CREDENTIAL_BYTES_MAX = 128 * 1024;
+
+  /** Reads a credential file from {@code swarm user create}. */
+  public static ClientContext ofCredential(Path file) throws IOException {
+    UserCredential credential;
+    try {
+      credential = UserCredential.parse(TextFileReader.read(file, CREDENTIAL_BYTES_MAX));
+    } catch (IllegalArgumentException e) {
+      throw new IOException("cannot use " + file + ": " + e.getMessage(), e);
+    }
+    List<HostPort> managers = credential.engineApi();
+    return new ClientContext(
+        managers.stream().map(address -> "tcp://" + address).toList(),
+        Optional.of(ClientTls.of(credential)),
+        credential.user(),
+        managers.isEmpty() ? USER_PORT : managers.getFirst().port());
+  }
+
+  /** Returns this context with {@code others} as its hosts, if there are any. */
+  public ClientContext at(List<String> others) {
+    return others.isEmpty() ? this : new ClientContext(others, tls, user, userPort);
+  }
+
+  /**
+   * Returns the endpoint for all hosts.
+   *
+   * @throws IllegalArgumentException with a message for the user
+   */
+  public Endpoint endpoint() {
+    if (hosts.isEmpty()) {
+      throw new IllegalArgumentException("no manager's address is known: give one with --host");
+    }
+    List<Endpoint> all = hosts.stream().distinct().map(this::endpoint).toList();
+    return all.size() == 1 ? all.getFirst() : new FailoverEndpoint(all);
+  }
+
+  private Endpoint endpoint(String host) {
+    Endpoint plain = Endpoint.parse(host);
+    if (tls.isEmpty()) {
+      return plain;
+    }
+    if (plain instanceof Endpoint.Tcp tcp) {
+      // The users' CA signs server certificates only for this swarm's managers, so a manager may
+      // be reached by any name, such as that of a port forwarding.
+      return new TlsEndpoint(tcp.at(), tls.get(), user.isEmpty());
+    }
+    if (plain instanceof SshEndpoint ssh) {
+      return ssh.through(new SshEndpoint.Tunnel(userPort, tls.get()));
+    }
+    // Ignoring the certificate would make a restricted user's commands an administrator's.
+    throw new IllegalArgumentException(
+        "cannot use a certificate with " + plain + ": use a tcp:// or ssh:// host");
+  }
+}

@@ -1,0 +1,124 @@
+package dev.swarm.cli.http;
+
+import java.io.FilterInputStream;
+import java.io.FilterOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.Proxy;
+import java.net.Socket;
+import java.net.SocketException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+
+/** The standard streams of an ssh process as a socket, so that TLS can be layered over them. */
+final class SshSocket extends Socket {
+  private static final int MESSAGE_BYTES_MAX = 4096;
+  private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(2);
+
+  private final Process ssh;
+  private final Thread listener;
+  private volatile String message = "";
+
+  /** Starts ssh, which prompts on the terminal if it must. */
+  SshSocket(List<String> command) throws IOException {
+    super(Proxy.NO_PROXY);
+    try {
+      ssh = new ProcessBuilder(command).start();
+    } catch (IOException e) {
+      throw new IOException("cannot run ssh on this machine: install openssh-client", e);
+    }
+    listener = Relay.inBackground(this::keepLastMessages);
+  }
+
+  private void keepLastMessages() {
+    byte[] piece = new byte[MESSAGE_BYTES_MAX];
+    String text = "";
+    try (InputStream errors = ssh.getErrorStream()) {
+      for (int count = errors.read(piece); count >= 0; count = errors.read(piece)) {
+        text += new String(piece, 0, count, StandardCharsets.UTF_8);
+        text = text.substring(Math.max(0, text.length() - MESSAGE_BYTES_MAX));
+        message = text;
+      }
+    } catch (IOException e) {
+      // The exit code must do.
+    }
+  }
+
+  /** Throws a {@link SocketException} with ssh's message, because TLS passes that type on as is. */
+  private void throwIfFailed() throws IOException {
+    try {
+      if (ssh.waitFor(EXIT_TIMEOUT) && ssh.exitValue() != 0) {
+        listener.join(EXIT_TIMEOUT.toMillis());
+        String text = String.join("\n", message.strip().lines().toList());
+        throw new SocketException(
+            "ssh exited with code " + ssh.exitValue() + (text.isEmpty() ? "" : ": " + text));
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  @Override
+  public InputStream getInputStream() {
+    return new FilterInputStream(ssh.getInputStream()) {
+      @Override
+      public int read(byte[] into, int offset, int length) throws IOException {
+        int count = in.read(into, offset, length);
+        if (count < 0) {
+          throwIfFailed();
+        }
+        return count;
+      }
+    };
+  }
+
+  @Override
+  public OutputStream getOutputStream() {
+    return new FilterOutputStream(ssh.getOutputStream()) {
+      @Override
+      public void write(byte[] bytes, int offset, int length) throws IOException {
+        try {
+          out.write(bytes, offset, length);
+          out.flush();
+        } catch (IOException e) {
+          throwIfFailed();
+          throw e;
+        }
+      }
+    };
+  }
+
+  @Override
+  public boolean isConnected() {
+    return true;
+  }
+
+  @Override
+  public int getSoTimeout() {
+    return 0;
+  }
+
+  @Override
+  public int getSoLinger() {
+    return -1;
+  }
+
+  @Override
+  public void shutdownInput() {
+    // The output of ssh ends when it exits.
+  }
+
+  @Override
+  public void shutdownOutput() throws IOException {
+    ssh.getOutputStream().close();
+  }
+
+  /** Unlike {@link Process#destroy}, this does not wait for a thread that uses a stream. */
+  @Override
+  public void close() throws IOException {
+    ssh.toHandle().destroy();
+    super.close();
+  }
+}
