@@ -9,8 +9,10 @@ import dev.swarm.core.text.TextSplitter;
 import dev.swarm.host.DurableFiles;
 import dev.swarm.host.TextFileReader;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.Comparator;
@@ -39,12 +41,19 @@ public final class ContextStore {
   public record Description(List<String> hosts, String user, boolean tls, int userPort) {}
 
   public ContextStore(Map<String, String> environment) {
-    String config = environment.getOrDefault("XDG_CONFIG_HOME", "");
-    String home = environment.getOrDefault("HOME", "");
-    if (!config.isEmpty()) {
-      root = Path.of(config, "swarm");
-    } else {
-      root = home.isEmpty() ? null : Path.of(home, ".config", "swarm");
+    root = rootIn(environment);
+  }
+
+  private static @Nullable Path rootIn(Map<String, String> environment) {
+    try {
+      String config = environment.getOrDefault("XDG_CONFIG_HOME", "");
+      if (!config.isEmpty()) {
+        return Path.of(config, "swarm");
+      }
+      String home = environment.getOrDefault("HOME", "");
+      return home.isEmpty() ? null : Path.of(home, ".config", "swarm");
+    } catch (InvalidPathException | UncheckedIOException e) {
+      return null; // commands that need no context must not depend on the home directory's name
     }
   }
 

@@ -30,19 +30,6 @@ class RemoteEndpointsTest {
   private static final String OK = FakeDaemon.ok("[]");
   private static final String NO_MANAGER = FakeDaemon.error(503, "not a swarm manager");
 
-  /** Forwards its standard streams to the port of {@code -W}, and runs any other command. */
-  private static final String SSH =
-      """
-      last=${!#}
-      echo "$*" >> "$0.log"
-      if [[ $* =~ -W\\ 127.0.0.1:([0-9]+) ]]; then
-        exec 3<>/dev/tcp/127.0.0.1/${BASH_REMATCH[1]} || exit 255
-        cat <&0 >&3 2>/dev/null &
-        exec cat <&3
-      fi
-      eval "exec '%s/bin/java' -XX:TieredStopAtLevel=1 -cp '%s' dev.swarm.cli.Main ${last#swarm }"
-      """;
-
   @TempDir Path folder;
 
   private static ClientTls tls() throws IOException {
@@ -55,10 +42,21 @@ class RemoteEndpointsTest {
     return program.toString();
   }
 
+  /** The fake ssh forwards its standard streams to the port of {@code -W}, or runs the client. */
   private SshEndpoint overSsh(String url) throws IOException {
     var parsed = (SshEndpoint) Endpoint.parse(url);
     String script =
-        SSH.formatted(System.getProperty("java.home"), System.getProperty("java.class.path"));
+        """
+        last=${!#}
+        echo "$*" >> "$0.log"
+        if [[ $* =~ -W\\ 127.0.0.1:([0-9]+) ]]; then
+          exec 3<>/dev/tcp/127.0.0.1/${BASH_REMATCH[1]} || exit 255
+          cat <&0 >&3 2>/dev/null &
+          exec cat <&3
+        fi
+        eval "exec '%s/bin/java' -XX:TieredStopAtLevel=1 -cp '%s' dev.swarm.cli.Main ${last#swarm }"
+        """
+            .formatted(System.getProperty("java.home"), System.getProperty("java.class.path"));
     return new SshEndpoint(ssh(script), parsed.target(), parsed.socket(), Optional.empty());
   }
 
@@ -241,7 +239,7 @@ class RemoteEndpointsTest {
       assertEquals(
           3,
           assertThrows(DaemonUnreachableException.class, () -> api.get(X))
-              .getMessage()
+              .toString()
               .lines()
               .count());
     }

@@ -95,6 +95,7 @@ final class ClientCommandRunner {
             .redirectError(output)
             .redirectErrorStream(output.equals(Redirect.PIPE));
     builder.environment().put("SWARM_HOST", node.host());
+    builder.environment().remove("SWARM_CREDENTIAL");
     try {
       Process process = builder.start();
       running.removeIf(earlier -> !earlier.isAlive());

@@ -218,4 +218,11 @@ class ContextCommandsTest {
     assertEquals(0, run("context", "rm", "-f", "c").code());
     assertEquals("local", reached());
   }
+
+  @Test
+  void unusableHomeDirectoryOnlyAffectsContexts() throws IOException {
+    environment.put("HOME", "/a\0b");
+    assertEquals("local", reached());
+    assertContains("set HOME", run("context", "import", "c", credential).err());
+  }
 }
