@@ -145,9 +145,8 @@ public final class ContextStore {
     try {
       for (Map.Entry<String, String> file : files.entrySet()) {
         byte[] content = file.getValue().getBytes(StandardCharsets.UTF_8);
-        DurableFiles.write(unfinished.resolve(file.getKey()), content, DurableFiles.Readers.OWNER);
+        DurableFiles.replace(unfinished.resolve(file.getKey()), content);
       }
-      DurableFiles.force(unfinished);
       if (replace) {
         delete(directory);
       }

@@ -14,7 +14,8 @@ final class CliReferenceGenerator {
       This page is generated from the command definitions. To change it, see
       [Contributing](../CONTRIBUTING.md#generated-pages).
 
-      `swarm [--host HOST] COMMAND` connects to the daemon at `--host` (`-H`), or else at `SWARM_HOST`, or else at
+      `swarm [OPTIONS] COMMAND` connects to the daemon that `--host` (`-H`), `--context` or `--credential` selects, or
+      else `SWARM_CREDENTIAL`, `SWARM_HOST`, `SWARM_CONTEXT` or the current context, or else to
       `unix:///var/run/swarm.sock`. To enable shell completion, run `source <(swarm completion bash)`; zsh and fish
       are also supported.
       """;
