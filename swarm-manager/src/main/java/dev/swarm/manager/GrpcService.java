@@ -1,6 +1,8 @@
 package dev.swarm.manager;
 
+import dev.swarm.core.access.Role;
 import dev.swarm.core.wire.Bounds;
+import dev.swarm.manager.access.UserAccess;
 import dev.swarm.manager.tls.Access;
 import io.grpc.BindableService;
 import io.grpc.MethodDescriptor;
@@ -18,12 +20,14 @@ import java.util.stream.Collectors;
  * serves them.
  *
  * @param access who may call, by the service's full name, and by full method name for exceptions
+ * @param users the users who may call, by full method name; no user may call another method
  * @param limits the limits on request fields; if empty, only the total size limit applies
  * @param nonBlockingMethods the full names of the methods that run on the connection's event loop
  */
 record GrpcService(
     ServerServiceDefinition handlers,
     Map<String, Access> access,
+    Map<String, UserAccess> users,
     Optional<Bounds> limits,
     Routing routing,
     Set<String> nonBlockingMethods) {
@@ -50,18 +54,37 @@ record GrpcService(
       BindableService service, Access callers, Optional<Bounds> limits, Routing routing) {
     ServerServiceDefinition handlers = service.bindService();
     String name = handlers.getServiceDescriptor().getName();
-    return new GrpcService(handlers, Map.of(name, callers), limits, routing, Set.of());
+    return new GrpcService(handlers, Map.of(name, callers), Map.of(), limits, routing, Set.of());
   }
 
   /** Gives one method other callers than the rest of the service. */
   GrpcService except(MethodDescriptor<?, ?> method, Access callers) {
     Map<String, Access> all = new HashMap<>(access);
     all.put(nameOf(method), callers);
-    return new GrpcService(handlers, Map.copyOf(all), limits, routing, nonBlockingMethods);
+    return new GrpcService(handlers, Map.copyOf(all), users, limits, routing, nonBlockingMethods);
+  }
+
+  /** Opens methods, given by their bare names, to users who have at least {@code role}. */
+  GrpcService allow(Role role, String... methods) {
+    return allow(new UserAccess(role, false), methods);
+  }
+
+  private GrpcService allow(UserAccess callers, String... methods) {
+    Map<String, UserAccess> all = new HashMap<>(users);
+    for (String method : methods) {
+      all.put(checked(handlers.getServiceDescriptor().getName() + "/" + method), callers);
+    }
+    return new GrpcService(handlers, access, Map.copyOf(all), limits, routing, nonBlockingMethods);
+  }
+
+  /** Like {@link #allow}, for methods that change something or disclose secret data. */
+  GrpcService allowAudited(Role role, String... methods) {
+    return allow(new UserAccess(role, true), methods);
   }
 
   GrpcService onAnyManager() {
-    return new GrpcService(handlers, access, limits, Routing.ANY_MANAGER, nonBlockingMethods);
+    return new GrpcService(
+        handlers, access, users, limits, Routing.ANY_MANAGER, nonBlockingMethods);
   }
 
   /** Declares that no handler of the service ever blocks. */
@@ -72,7 +95,7 @@ record GrpcService(
   /** Declares that the handlers of {@code methods}, and no others, never block. */
   GrpcService nonBlocking(Collection<MethodDescriptor<?, ?>> methods) {
     Set<String> names = methods.stream().map(this::nameOf).collect(Collectors.toUnmodifiableSet());
-    return new GrpcService(handlers, access, limits, routing, names);
+    return new GrpcService(handlers, access, users, limits, routing, names);
   }
 
   /** Returns the access levels of all {@code services}. Fails if one is registered twice. */
@@ -83,7 +106,10 @@ record GrpcService(
   }
 
   private String nameOf(MethodDescriptor<?, ?> method) {
-    String name = method.getFullMethodName();
+    return checked(method.getFullMethodName());
+  }
+
+  private String checked(String name) {
     if (handlers.getMethod(name) == null) {
       throw new IllegalArgumentException(
           name + " is not a method of " + handlers.getServiceDescriptor().getName());

@@ -1,5 +1,8 @@
 package dev.swarm.manager;
 
+import static dev.swarm.core.access.Role.ADMIN;
+import static dev.swarm.core.access.Role.DEPLOYER;
+import static dev.swarm.core.access.Role.VIEWER;
 import static dev.swarm.core.wire.Bounds.OF_NODES;
 import static dev.swarm.core.wire.Bounds.OF_PEOPLE;
 import static dev.swarm.manager.tls.Access.ANYONE;
@@ -369,7 +372,8 @@ public final class Manager implements AutoCloseable {
         services,
         // For joining nodes and agents.
         GrpcService.of(new CaService(issuer), MANAGER, OF_NODES)
-            .except(CAGrpc.getGetRootCACertificateMethod(), ANYONE),
+            .except(CAGrpc.getGetRootCACertificateMethod(), ANYONE)
+            .allowAudited(ADMIN, "GetUnlockKey"),
         GrpcService.of(new NodeCaService(issuer, new TokenGuesses(clock)), ANYONE, OF_NODES),
         GrpcService.of(new DispatcherService(dispatcher), NODE, OF_NODES).nonBlocking(),
         GrpcService.of(new NodeUpdatesService(dispatcher), NODE, OF_NODES).nonBlocking(),
@@ -393,55 +397,103 @@ public final class Manager implements AutoCloseable {
             OF_NODES),
         // For API clients, which call through a manager.
         GrpcService.of(
-            measured.reads(new ControlService(measured.requests(control), controlSettings())),
-            MANAGER,
-            OF_PEOPLE),
-        GrpcService.of(watch, MANAGER, OF_PEOPLE),
-        GrpcService.of(new LogsService(broker, Replies::status), MANAGER, OF_PEOPLE),
+                measured.reads(new ControlService(measured.requests(control), controlSettings())),
+                MANAGER,
+                OF_PEOPLE)
+            .allow(
+                VIEWER,
+                "GetNode",
+                "ListNodes",
+                "GetTask",
+                "ListTasks",
+                "GetService",
+                "ListServices")
+            .allow(VIEWER, "ListServiceStatuses", "GetNetwork", "ListNetworks", "GetCluster")
+            .allow(VIEWER, "ListClusters", "GetSecret", "ListSecrets", "GetConfig", "ListConfigs")
+            .allowAudited(DEPLOYER, "CreateService", "UpdateService", "RemoveService")
+            .allowAudited(DEPLOYER, "CreateNetwork", "RemoveNetwork")
+            .allowAudited(DEPLOYER, "CreateSecret", "UpdateSecret", "RemoveSecret")
+            .allowAudited(DEPLOYER, "CreateConfig", "UpdateConfig", "RemoveConfig")
+            .allowAudited(ADMIN, "UpdateNode", "RemoveNode", "RemoveTask", "UpdateCluster"),
+        GrpcService.of(watch, MANAGER, OF_PEOPLE).allow(VIEWER, "Watch"),
+        GrpcService.of(new LogsService(broker, Replies::status), MANAGER, OF_PEOPLE)
+            .allow(DEPLOYER, "SubscribeLogs"),
         GrpcService.of(new ExecService(execs), MANAGER, OF_NODES)
-            .except(ExecGrpc.getAttachMethod(), NODE),
+            .except(ExecGrpc.getAttachMethod(), NODE)
+            // The broker audits each session.
+            .allow(DEPLOYER, "Run"),
         GrpcService.of(
                 new VolumesService(control, transfers, volumeMoves, ids, clock, blocking),
                 MANAGER,
                 OF_NODES)
-            .except(VolumesGrpc.getAttachVolumeMethod(), NODE),
+            .except(VolumesGrpc.getAttachVolumeMethod(), NODE)
+            .allow(VIEWER, "ListVolumes", "GetVolumeMove")
+            .allowAudited(ADMIN, "RemoveVolume", "ResolveVolume", "MoveVolume", "CancelVolumeMove")
+            .allowAudited(ADMIN, "ExportVolume", "ImportVolume"),
         GrpcService.of(
-            new StatsService(control, dispatcher.requests(), clock, blocking), MANAGER, OF_PEOPLE),
+                new StatsService(control, dispatcher.requests(), clock, blocking),
+                MANAGER,
+                OF_PEOPLE)
+            .allow(VIEWER, "GetStats"),
         GrpcService.of(
-            new ImagesService(dispatcher.requests(), control::snapshot, images),
-            MANAGER,
-            OF_PEOPLE),
+                new ImagesService(dispatcher.requests(), control::snapshot, images),
+                MANAGER,
+                OF_PEOPLE)
+            .allow(VIEWER, "ListImages")
+            .allow(DEPLOYER, "ResolveImage")
+            .allowAudited(ADMIN, "PruneImages"),
         GrpcService.of(
-            new MaintenanceService(
-                control,
-                () -> new LeaderMaintenanceFacts(log.log(), log::dial, checkup, dispatcher.heard()),
-                clock,
-                ids,
-                portCalls),
-            MANAGER,
-            OF_PEOPLE),
+                new MaintenanceService(
+                    control,
+                    () ->
+                        new LeaderMaintenanceFacts(
+                            log.log(), log::dial, checkup, dispatcher.heard()),
+                    clock,
+                    ids,
+                    portCalls),
+                MANAGER,
+                OF_PEOPLE)
+            .allow(VIEWER, "GetMaintenance")
+            // A client polls AdvanceMaintenance throughout a run.
+            .allow(ADMIN, "AdvanceMaintenance")
+            .allowAudited(ADMIN, "StartMaintenance", "ResumeMaintenance", "AbortMaintenance"),
         GrpcService.of(
-            new RecoveryService(control, log.log(), dispatcher::returned, clock),
-            MANAGER,
-            OF_NODES),
-        GrpcService.of(new InvitationsService(control, secrets, clock), MANAGER, OF_NODES),
-        GrpcService.of(new RevisionsService(control, blocking), MANAGER, OF_PEOPLE),
-        GrpcService.of(whatIf, MANAGER, OF_PEOPLE),
+                new RecoveryService(control, log.log(), dispatcher::returned, clock),
+                MANAGER,
+                OF_NODES)
+            .allow(ADMIN, "ReadIndex", "DescribeRestore")
+            .allowAudited(ADMIN, "FinishRestore", "ReadmitNode"),
+        GrpcService.of(new InvitationsService(control, secrets, clock), MANAGER, OF_NODES)
+            .allow(ADMIN, "ListInvitations")
+            .allowAudited(ADMIN, "CreateInvitation", "RemoveInvitation"),
+        GrpcService.of(new RevisionsService(control, blocking), MANAGER, OF_PEOPLE)
+            .allow(VIEWER, "ListRevisions")
+            .allowAudited(DEPLOYER, "ApplyData", "RotateData", "RollBackStack")
+            .allowAudited(DEPLOYER, "RecordRevision", "FinishRevision", "RemoveRevisions"),
+        GrpcService.of(whatIf, MANAGER, OF_PEOPLE).allow(VIEWER, "Predict"),
         GrpcService.of(
-            new DeploysService(
-                control,
-                whatIf,
-                new OutdatedImages(dispatcher.requests(), blocking)::warnings,
-                clock,
-                ids,
-                blocking),
-            MANAGER,
-            OF_PEOPLE),
+                new DeploysService(
+                    control,
+                    whatIf,
+                    new OutdatedImages(dispatcher.requests(), blocking)::warnings,
+                    clock,
+                    ids,
+                    blocking),
+                MANAGER,
+                OF_PEOPLE)
+            .allow(VIEWER, "GetDeploy", "GetServiceProgress")
+            // A plan shows whether a value equals a secret's, so guessing must leave a trace.
+            .allowAudited(DEPLOYER, "Deploy", "PlanDeploy"),
         GrpcService.of(
-            new DrainService(control, whatIf, volumeMoves::withProgress, clock, portCalls),
-            MANAGER,
-            OF_PEOPLE),
-        GrpcService.of(new TaskMovesService(control, clock, blocking), MANAGER, OF_NODES));
+                new DrainService(control, whatIf, volumeMoves::withProgress, clock, portCalls),
+                MANAGER,
+                OF_PEOPLE)
+            .allow(VIEWER, "GetDrainStatus")
+            .allowAudited(ADMIN, "DrainNode"),
+        GrpcService.of(new TaskMovesService(control, clock, blocking), MANAGER, OF_NODES)
+            .allow(VIEWER, "ListMoves")
+            .allowAudited(DEPLOYER, "RestartService")
+            .allowAudited(ADMIN, "Rebalance"));
     if (log.isShared()) {
       services.add(
           GrpcService.of(

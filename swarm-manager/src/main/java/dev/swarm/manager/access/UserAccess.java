@@ -1,0 +1,11 @@
+package dev.swarm.manager.access;
+
+import dev.swarm.core.access.Role;
+
+/**
+ * The users who may call a gRPC method.
+ *
+ * @param role the lowest role that may call it
+ * @param audited whether the audit log records every call, not only the denied ones
+ */
+public record UserAccess(Role role, boolean audited) {}

@@ -1,0 +1,88 @@
+package dev.swarm.manager.audit;
+
+import dev.swarm.core.port.Clock;
+import dev.swarm.host.SystemClock;
+import dev.swarm.manager.edge.LineBudget;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Writes one JSON line for each change, exec and denied call. All text is escaped and shortened,
+ * but callers must not pass secret data or environment values. Thread-safe.
+ */
+public final class AuditLog {
+  /** The SLF4J logger that receives the lines, at level INFO. */
+  public static final String LOGGER = "dev.swarm.audit";
+
+  /** The audit log of this JVM. */
+  public static final AuditLog SHARED =
+      new AuditLog(new SystemClock(), LoggerFactory.getLogger(LOGGER)::info, LineBudget::real);
+
+  private static final int VALUE_CHARS_MAX = 500;
+
+  private final Clock clock;
+  private final Consumer<String> lines;
+  private final LineBudget denials;
+
+  AuditLog(Clock clock, Consumer<String> lines, Function<LineBudget.Summary, LineBudget> budget) {
+    this.clock = clock;
+    this.lines = lines;
+    denials =
+        budget.apply(
+            (caller, more) ->
+                lines.accept(line(caller, "", "", "denied", "") + ",\"count\":" + more + "}"));
+  }
+
+  /**
+   * Records a call that was permitted.
+   *
+   * @param result {@code ok}, or a short name of the error
+   */
+  public void record(String caller, String operation, String object, String result) {
+    record(caller, operation, object, result, "");
+  }
+
+  /** Like {@link #record(String, String, String, String)}, with an explanation. */
+  public void record(String caller, String operation, String object, String result, String detail) {
+    lines.accept(line(caller, operation, object, result, detail) + "}");
+  }
+
+  /** Records a denied call. Beyond a few per caller and minute, only their count is recorded. */
+  public void denied(String caller, String operation, String object, String reason) {
+    if (denials.admits(caller)) {
+      record(caller, operation, object, "denied", reason);
+    }
+  }
+
+  private String line(
+      String caller, String operation, String object, String result, String detail) {
+    return "{\"time\":\"%s\",\"caller\":%s,\"operation\":%s,\"object\":%s,\"result\":%s%s"
+        .formatted(
+            clock.now(),
+            quoted(caller),
+            quoted(operation),
+            quoted(object),
+            quoted(result),
+            detail.isEmpty() ? "" : ",\"detail\":" + quoted(detail));
+  }
+
+  /** The result is printable ASCII, so no log layout or terminal changes or interprets it. */
+  private static String quoted(String text) {
+    StringBuilder json = new StringBuilder("\"");
+    for (int i = 0; i < text.length(); i++) {
+      char c = text.charAt(i);
+      if (json.length() > VALUE_CHARS_MAX) {
+        json.append("...");
+        break;
+      } else if (c == '"' || c == '\\') {
+        json.append('\\').append(c);
+      } else if (c < ' ' || c > '~') {
+        json.append("\\u%04x".formatted((int) c));
+      } else {
+        json.append(c);
+      }
+    }
+    return json.append('"').toString();
+  }
+}
