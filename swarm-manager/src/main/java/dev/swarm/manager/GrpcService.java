@@ -2,7 +2,7 @@ package dev.swarm.manager;
 
 import dev.swarm.core.access.Role;
 import dev.swarm.core.wire.Bounds;
-import dev.swarm.manager.access.UserAccess;
+import dev.swarm.manager.access.MethodAccess;
 import dev.swarm.manager.tls.Access;
 import io.grpc.BindableService;
 import io.grpc.MethodDescriptor;
@@ -27,7 +27,7 @@ import java.util.stream.Collectors;
 record GrpcService(
     ServerServiceDefinition handlers,
     Map<String, Access> access,
-    Map<String, UserAccess> users,
+    Map<String, MethodAccess> users,
     Optional<Bounds> limits,
     Routing routing,
     Set<String> nonBlockingMethods) {
@@ -66,11 +66,11 @@ record GrpcService(
 
   /** Opens methods, given by their bare names, to users who have at least {@code role}. */
   GrpcService allow(Role role, String... methods) {
-    return allow(new UserAccess(role, false), methods);
+    return allow(new MethodAccess(role, false), methods);
   }
 
-  private GrpcService allow(UserAccess callers, String... methods) {
-    Map<String, UserAccess> all = new HashMap<>(users);
+  private GrpcService allow(MethodAccess callers, String... methods) {
+    Map<String, MethodAccess> all = new HashMap<>(users);
     for (String method : methods) {
       all.put(checked(handlers.getServiceDescriptor().getName() + "/" + method), callers);
     }
@@ -79,7 +79,7 @@ record GrpcService(
 
   /** Like {@link #allow}, for methods that change something or disclose secret data. */
   GrpcService allowAudited(Role role, String... methods) {
-    return allow(new UserAccess(role, true), methods);
+    return allow(new MethodAccess(role, true), methods);
   }
 
   GrpcService onAnyManager() {

@@ -8,4 +8,4 @@ import dev.swarm.core.access.Role;
  * @param role the lowest role that may call it
  * @param audited whether the audit log records every call, not only the denied ones
  */
-public record UserAccess(Role role, boolean audited) {}
+public record MethodAccess(Role role, boolean audited) {}
