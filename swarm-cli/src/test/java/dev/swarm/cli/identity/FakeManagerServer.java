@@ -193,7 +193,7 @@ final class FakeManagerServer implements AutoCloseable {
     private Optional<String> admit(String token) {
       return switch (Caller.current()) {
         case Caller.Node node -> Optional.of(node.nodeId().value());
-        case Caller.Anonymous.INSTANCE ->
+        case Caller.Anonymous _, Caller.User _ ->
             workerToken.matches(token)
                 ? Optional.of(new RandomIds(random).next())
                 : Optional.empty();

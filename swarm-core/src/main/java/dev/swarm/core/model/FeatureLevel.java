@@ -54,6 +54,9 @@ public final class FeatureLevel {
   /** The format version that adds Raft entries that move the stored times back. */
   public static final int TIME_REWIND = 7;
 
+  /** The format version that adds users and their CA. */
+  public static final int USERS = 7;
+
   private static final int KNOWN = VOLUMES;
 
   private FeatureLevel() {}

@@ -222,7 +222,7 @@ public final class CertificateAuthority {
         .build();
   }
 
-  private static void addAuthorityExtensions(
+  static void addAuthorityExtensions(
       X509v3CertificateBuilder builder, SubjectKeyIdentifier keyIdentifier) throws IOException {
     builder.addExtension(
         Extension.keyUsage, true, new KeyUsage(KeyUsage.keyCertSign | KeyUsage.cRLSign));
@@ -264,7 +264,7 @@ public final class CertificateAuthority {
     return new GeneralNames(names.toArray(new GeneralName[0]));
   }
 
-  private static X509v3CertificateBuilder builder(
+  static X509v3CertificateBuilder builder(
       X500Name issuer,
       X500Name subject,
       PublicKey publicKey,
@@ -280,12 +280,11 @@ public final class CertificateAuthority {
         publicKey);
   }
 
-  private static BigInteger serial(SecureRandom random) {
+  static BigInteger serial(SecureRandom random) {
     return new BigInteger(SERIAL_BITS, random).setBit(SERIAL_BITS - 1);
   }
 
-  private static X509Certificate sign(
-      X509v3CertificateBuilder builder, PrivateKey key, SecureRandom random)
+  static X509Certificate sign(X509v3CertificateBuilder builder, PrivateKey key, SecureRandom random)
       throws IOException, CredentialException {
     try {
       var signer = Signatures.signer(key, random);

@@ -4,22 +4,42 @@ import java.net.Socket;
 import java.security.Principal;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.function.Function;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A TLS key manager that presents the node's certificate whenever the handshake accepts its key
- * type. It ignores the peer's list of accepted issuers, because the old and new root CA have the
- * same name during a rotation.
+ * A TLS key manager that presents a node's or user's certificate whenever the handshake accepts its
+ * key type. It ignores the peer's list of accepted issuers, because the old and new root CA have
+ * the same name during a rotation.
  */
 final class NodeKeyManager extends X509ExtendedKeyManager {
   private static final String ALIAS = "node";
 
-  private final NodeIdentity identity;
+  /** A private key and its certificate chain, leaf first. */
+  record Keys(PrivateKey key, List<X509Certificate> chain) {
+    static Keys of(NodeIdentity identity) {
+      return new Keys(identity.key(), identity.chain());
+    }
+  }
+
+  private final Function<@Nullable SSLEngine, Keys> serverKeys;
+  private volatile Keys keys;
 
   NodeKeyManager(NodeIdentity identity) {
-    this.identity = identity;
+    this(Keys.of(identity));
+  }
+
+  NodeKeyManager(Keys keys) {
+    this(keys, _ -> keys);
+  }
+
+  /** Creates a key manager for a single connection, whose server keys depend on the handshake. */
+  NodeKeyManager(Keys initial, Function<@Nullable SSLEngine, Keys> serverKeys) {
+    this.keys = initial;
+    this.serverKeys = serverKeys;
   }
 
   @Override
@@ -36,6 +56,7 @@ final class NodeKeyManager extends X509ExtendedKeyManager {
   @Override
   public @Nullable String chooseEngineServerAlias(
       String keyType, Principal @Nullable [] issuers, @Nullable SSLEngine engine) {
+    keys = serverKeys.apply(engine);
     return fits(keyType) ? ALIAS : null;
   }
 
@@ -63,17 +84,17 @@ final class NodeKeyManager extends X509ExtendedKeyManager {
 
   @Override
   public X509Certificate @Nullable [] getCertificateChain(String alias) {
-    return alias.equals(ALIAS) ? identity.chain().toArray(new X509Certificate[0]) : null;
+    return alias.equals(ALIAS) ? keys.chain().toArray(new X509Certificate[0]) : null;
   }
 
   @Override
   public @Nullable PrivateKey getPrivateKey(String alias) {
-    return alias.equals(ALIAS) ? identity.key() : null;
+    return alias.equals(ALIAS) ? keys.key() : null;
   }
 
-  /** Whether the node's key has this type. TLS 1.2 may add a suffix, as in EC_RSA. */
+  /** Whether the key has this type. TLS 1.2 may add a suffix, as in EC_RSA. */
   private boolean fits(String keyType) {
-    String algorithm = identity.key().getAlgorithm();
+    String algorithm = keys.key().getAlgorithm();
     return keyType.equals(algorithm) || keyType.startsWith(algorithm + "_");
   }
 }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * A TLS trust manager that accepts certificates that chain to the cluster's root CA. A server must
  * also have the expected DNS name. IP addresses are ignored, since managers can move.
  */
-final class PeerTrustManager extends X509ExtendedTrustManager {
+class PeerTrustManager extends X509ExtendedTrustManager {
   private static final int DNS_NAME = 2;
 
   private final RootCertificate root;

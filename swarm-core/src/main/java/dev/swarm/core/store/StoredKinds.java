@@ -9,6 +9,8 @@ import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.Network;
 import dev.swarm.core.model.NodeVolume;
 import dev.swarm.core.model.Secret;
+import dev.swarm.core.model.User;
+import dev.swarm.core.model.UserAccess;
 import dev.swarm.core.model.VolumeOperation;
 import dev.swarm.core.model.VolumeWriter;
 import dev.swarm.core.store.KindCodec.Field;
@@ -20,6 +22,8 @@ import dev.swarm.log.v1.DeployPartRecord;
 import dev.swarm.log.v1.DeployRecord;
 import dev.swarm.log.v1.ImageHeader;
 import dev.swarm.log.v1.InvitationRecord;
+import dev.swarm.log.v1.UserAccessRecord;
+import dev.swarm.log.v1.UserRecord;
 import dev.swarm.log.v1.VolumeOperationRecord;
 import dev.swarm.log.v1.VolumeRecord;
 import dev.swarm.log.v1.VolumeWriterRecord;
@@ -215,6 +219,45 @@ public final class StoredKinds {
                   Change.Builder::setRemoveDeployPart),
               ImageHeader::getDeployParts,
               ImageHeader.Builder::setDeployParts));
+
+  public static final StoredKind<User> USERS =
+      define(
+          User.class,
+          FeatureLevel.USERS,
+          User::id,
+          User::meta,
+          User::withMeta,
+          new KindCodec<>(
+              UserRecord.parser(),
+              UserCodec::encode,
+              UserCodec::decode,
+              new Field<>(KindCase.PUT_USER, Change::getPutUser, Change.Builder::setPutUser),
+              new Field<>(
+                  KindCase.REMOVE_USER, Change::getRemoveUser, Change.Builder::setRemoveUser),
+              ImageHeader::getUsers,
+              ImageHeader.Builder::setUsers));
+
+  public static final StoredKind<UserAccess> USER_ACCESS =
+      define(
+          UserAccess.class,
+          FeatureLevel.USERS,
+          UserAccess::id,
+          UserAccess::meta,
+          UserAccess::withMeta,
+          new KindCodec<>(
+              UserAccessRecord.parser(),
+              UserCodec::encode,
+              UserCodec::decode,
+              new Field<>(
+                  KindCase.PUT_USER_ACCESS,
+                  Change::getPutUserAccess,
+                  Change.Builder::setPutUserAccess),
+              new Field<>(
+                  KindCase.REMOVE_USER_ACCESS,
+                  Change::getRemoveUserAccess,
+                  Change.Builder::setRemoveUserAccess),
+              ImageHeader::getUserAccess,
+              ImageHeader.Builder::setUserAccess));
 
   private StoredKinds() {}
 

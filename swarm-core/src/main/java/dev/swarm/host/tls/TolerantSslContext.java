@@ -51,7 +51,11 @@ public final class TolerantSslContext extends SslContext {
   }
 
   public static SslContext server(IdentityHolder identity) {
-    return new TolerantSslContext(identity::serverContext, false, Optional.empty());
+    return server(identity::serverContext);
+  }
+
+  public static SslContext server(Supplier<SSLContext> contexts) {
+    return new TolerantSslContext(contexts, false, Optional.empty());
   }
 
   public static SslContext client(IdentityHolder identity) {

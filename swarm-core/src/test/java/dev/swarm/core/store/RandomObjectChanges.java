@@ -9,6 +9,8 @@ import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.NodeVolume;
 import dev.swarm.core.model.Secret;
+import dev.swarm.core.model.User;
+import dev.swarm.core.model.UserAccess;
 import dev.swarm.core.model.VolumeOperation;
 import dev.swarm.core.model.VolumeOperation.Phase;
 import dev.swarm.core.model.VolumeWriter;
@@ -18,6 +20,8 @@ import dev.swarm.v1.DeployStep;
 import dev.swarm.v1.Deployment;
 import dev.swarm.v1.StackRevision;
 import dev.swarm.v1.StackSpec;
+import dev.swarm.v1.UserAccessSpec;
+import dev.swarm.v1.UserSpec;
 import docker.swarmkit.v1.NodeRole;
 import docker.swarmkit.v1.NodeSpec;
 import java.time.Instant;
@@ -88,6 +92,12 @@ final class RandomObjectChanges {
                 ? new Change.Put<>(
                     StoredKinds.DEPLOY_PARTS, new DeployPart(id, Meta.NONE, "shop", object.build()))
                 : new Change.Remove(StoredKinds.DEPLOY_PARTS, id),
+            put
+                ? new Change.Put<>(StoredKinds.USERS, user(id, dice))
+                : new Change.Remove(StoredKinds.USERS, id),
+            put
+                ? new Change.Put<>(StoredKinds.USER_ACCESS, userAccess(dice))
+                : new Change.Remove(StoredKinds.USER_ACCESS, UserAccess.ID),
             new Change.SetDataVersion(
                 dice.nextBoolean() ? DataKind.DATA_KIND_SECRET : DataKind.DATA_KIND_CONFIG,
                 id,
@@ -122,5 +132,21 @@ final class RandomObjectChanges {
         NodeSpec.newBuilder()
             .setDesiredRole(dice.nextBoolean() ? NodeRole.MANAGER : NodeRole.WORKER)
             .build());
+  }
+
+  private static User user(String id, Random dice) {
+    var spec =
+        UserSpec.newBuilder().setName(id).setRoleValue(1 + dice.nextInt(3)).addStacks("shop-*");
+    return new User(
+        Meta.NONE, spec.build(), Instant.ofEpochMilli(1 + dice.nextInt(1000)), "digest", "request");
+  }
+
+  private static UserAccess userAccess(Random dice) {
+    var spec = UserAccessSpec.newBuilder().setEnabled(dice.nextBoolean()).setPort(2376);
+    return new UserAccess(
+        Meta.NONE,
+        spec.build(),
+        ByteString.copyFromUtf8("certificate"),
+        ByteString.copyFromUtf8("key"));
   }
 }

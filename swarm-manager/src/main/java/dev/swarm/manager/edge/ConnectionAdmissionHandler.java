@@ -2,6 +2,7 @@ package dev.swarm.manager.edge;
 
 import dev.swarm.core.pki.CredentialException;
 import dev.swarm.core.pki.PeerIdentity;
+import dev.swarm.core.pki.UserCertificate;
 import dev.swarm.core.port.Clock;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
@@ -13,6 +14,7 @@ import java.util.Arrays;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +31,7 @@ final class ConnectionAdmissionHandler extends ChannelDuplexHandler {
   private final Clock clock;
   private final RemoteLog log;
   private final DirectCalls directCalls;
+  private final Predicate<UserCertificate> validUsers;
   private String address = "";
   private ConnectionLimiter.@Nullable ConnectionPermit permit;
   private PeerKind kind = PeerKind.STRANGER;
@@ -40,7 +43,9 @@ final class ConnectionAdmissionHandler extends ChannelDuplexHandler {
       ConnectionLimits connectionLimits,
       Clock clock,
       RemoteLog log,
-      DirectCalls directCalls) {
+      DirectCalls directCalls,
+      Predicate<UserCertificate> validUsers) {
+    this.validUsers = validUsers;
     this.directCalls = directCalls;
     this.limiter = limiter;
     this.connectionLimits = connectionLimits;
@@ -116,6 +121,18 @@ final class ConnectionAdmissionHandler extends ChannelDuplexHandler {
       var _ = ctx.close();
       return;
     }
+    // A revoked or expired user keeps a stranger's limits, which suffice to read the error.
+    Optional<UserCertificate> user =
+        UserCertificate.of(tls.engine().getSession()).filter(validUsers);
+    if (permit != null && user.isPresent()) {
+      kind = PeerKind.WORKER;
+      if (!permit.assignToUser(quotaKey(user.get()))) {
+        log.note(
+            address, "was disconnected: user " + user.get().name() + " has too many connections");
+        var _ = ctx.close();
+        return;
+      }
+    }
     Consumer<Http2ConnectionHandler> onHttp2 =
         http2 -> {
           if (peer.isPresent()) {
@@ -126,6 +143,11 @@ final class ConnectionAdmissionHandler extends ChannelDuplexHandler {
     ctx.pipeline()
         .addAfter(tlsName, null, new Http2FrameLimitHandler(kind, address, clock, log, onHttp2))
         .addAfter(tlsName, null, new EmptyFlushFilter());
+  }
+
+  /** Returns a key that no node ID equals. */
+  static String quotaKey(UserCertificate user) {
+    return "user " + user.name();
   }
 
   /** Returns the identity in the peer's certificate; empty for an unauthenticated client. */

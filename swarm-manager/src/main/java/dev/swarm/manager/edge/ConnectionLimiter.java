@@ -109,6 +109,11 @@ final class ConnectionLimiter {
      */
     synchronized boolean assignToNode(String nodeId) {
       memberSources.put(source, true);
+      return assignToUser(nodeId);
+    }
+
+    /** Like {@link #assignToNode}, but the address does not get the rates reserved for nodes. */
+    synchronized boolean assignToUser(String key) {
       if (over) {
         return false;
       }
@@ -117,8 +122,8 @@ final class ConnectionLimiter {
         // The shared rate is for unknown clients, and this client turned out to be a member.
         unknownSourcesRate.refund();
       }
-      if (members.add(nodeId, connectionLimits.ofMember(), connectionLimits.members())) {
-        node = nodeId;
+      if (members.add(key, connectionLimits.ofMember(), connectionLimits.members())) {
+        node = key;
         return true;
       }
       over = true;

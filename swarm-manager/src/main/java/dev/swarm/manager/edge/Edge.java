@@ -1,5 +1,6 @@
 package dev.swarm.manager.edge;
 
+import dev.swarm.core.pki.UserCertificate;
 import dev.swarm.core.port.Clock;
 import dev.swarm.core.wire.Bounds;
 import io.grpc.ServerServiceDefinition;
@@ -14,6 +15,7 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 /**
  * Applies connection, handshake, frame and message limits to a gRPC server port, from each
@@ -43,6 +45,7 @@ public final class Edge {
   private final ConnectionLimiter connectionLimiter;
   private final RemoteLog log;
   private final DirectCalls directCalls;
+  private final Predicate<UserCertificate> validUsers;
   private final InboundMemoryLimiter budgets = new InboundMemoryLimiter();
   private final ReceivedMessages received;
   private final HandshakeQueue handshakes;
@@ -60,6 +63,18 @@ public final class Edge {
       Clock clock,
       RemoteLog log,
       DirectCalls directCalls) {
+    this(nodeAddresses, pool, clock, log, directCalls, _ -> false);
+  }
+
+  /** Creates the limits for a port on which {@code validUsers} get a worker's limits. */
+  public Edge(
+      NodeAddresses nodeAddresses,
+      Executor pool,
+      Clock clock,
+      RemoteLog log,
+      DirectCalls directCalls,
+      Predicate<UserCertificate> validUsers) {
+    this.validUsers = validUsers;
     this.directCalls = directCalls;
     this.clock = clock;
     this.log = log;
@@ -139,7 +154,12 @@ public final class Edge {
             .pipeline()
             .addFirst(
                 new ConnectionAdmissionHandler(
-                    connectionLimiter, ConnectionLimits.DEFAULT, clock, log, directCalls),
+                    connectionLimiter,
+                    ConnectionLimits.DEFAULT,
+                    clock,
+                    log,
+                    directCalls,
+                    validUsers),
                 new HandshakeStartHandler(handshakes));
       }
       return read;

@@ -2,6 +2,8 @@ package dev.swarm.manager.edge;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import dev.swarm.core.pki.PeerIdentity;
+import dev.swarm.core.pki.UserCertificate;
 import docker.swarmkit.v1.NodeRole;
 import io.grpc.Attributes;
 import io.grpc.Grpc;
@@ -12,9 +14,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import javax.net.ssl.SSLSession;
 
 /**
- * Limits the memory that a worker's partially received messages use across all its connections.
- * gRPC buffers each message until it is complete, so thousands of almost complete messages could
- * take gigabytes. Unauthenticated clients cannot send that much, and managers are trusted.
+ * Limits the memory that a worker's or user's partially received messages use across all its
+ * connections. gRPC buffers each message until it is complete, so thousands of almost complete
+ * messages could take gigabytes. Unauthenticated clients cannot send that much, and managers are
+ * trusted.
  */
 final class InboundMemoryLimiter extends ServerStreamTracer.Factory {
   /** Buffer limit per worker, enough for a few messages of the maximum size (4 MiB). */
@@ -56,13 +59,16 @@ final class InboundMemoryLimiter extends ServerStreamTracer.Factory {
         new Budget(
             ConnectionAdmissionHandler.peer(session)
                 .filter(peer -> peer.role() != NodeRole.MANAGER)
-                .map(peer -> held.get(peer.nodeId(), _ -> new AtomicLong())));
+                .map(PeerIdentity::nodeId)
+                .or(() -> UserCertificate.of(session).map(ConnectionAdmissionHandler::quotaKey))
+                .map(key -> held.get(key, _ -> new AtomicLong())));
     session.putValue(SESSION_BUDGET, budget);
     return budget;
   }
 
   /**
-   * @param held the buffered bytes of the connection's node; empty unless the node is a worker
+   * @param held the buffered bytes of the connection's node; empty unless the peer is a worker or
+   *     user
    */
   private record Budget(Optional<AtomicLong> held) {}
 }

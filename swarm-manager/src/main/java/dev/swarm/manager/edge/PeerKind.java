@@ -15,7 +15,9 @@ enum PeerKind {
    */
   STRANGER(new TrafficLimits(16, 100, 20, 10, 30, 1000, 64 << 10)),
 
-  /** A worker, with a few streams, heartbeats, status reports and possibly large logs. */
+  /**
+   * A worker, with a few streams, heartbeats, status reports and possibly large logs; or a user.
+   */
   WORKER(new TrafficLimits(1024, 120_000, 6000, 100, 6000, 600_000, Long.MAX_VALUE)),
 
   /** A manager, which forwards the calls of all agents connected to it. */

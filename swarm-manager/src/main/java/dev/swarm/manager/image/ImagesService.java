@@ -46,7 +46,7 @@ public final class ImagesService extends ImagesGrpc.ImagesImplBase {
 
   @Override
   public void resolveImage(ResolveImageRequest request, StreamObserver<ImageLookup> observer) {
-    Replies.answer(resolve(Caller.currentNode(), request), observer);
+    Replies.answer(resolve(Caller.currentManager(), request), observer);
   }
 
   @Override

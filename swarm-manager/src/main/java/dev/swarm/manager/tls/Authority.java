@@ -27,6 +27,7 @@ public final class Authority {
   private final Function<PeerCertificate, CertificateStanding> standing;
   private final Map<String, Access> levels;
   private final BooleanSupplier leads;
+  private final Optional<UserAuthenticator> users;
 
   /**
    * Creates an authorizer.
@@ -49,10 +50,29 @@ public final class Authority {
       Function<PeerCertificate, CertificateStanding> standing,
       Map<String, Access> levels,
       BooleanSupplier leads) {
+    this(clusterId, standing, levels, leads, Optional.empty());
+  }
+
+  private Authority(
+      String clusterId,
+      Function<PeerCertificate, CertificateStanding> standing,
+      Map<String, Access> levels,
+      BooleanSupplier leads,
+      Optional<UserAuthenticator> users) {
+    this.users = users;
     this.leads = leads;
     this.clusterId = clusterId;
     this.standing = standing;
     this.levels = Map.copyOf(levels);
+  }
+
+  /** Returns a copy that also accepts users. */
+  public Authority withUsers(UserAuthenticator authenticator) {
+    return new Authority(clusterId, standing, levels, leads, Optional.of(authenticator));
+  }
+
+  Optional<UserAuthenticator> users() {
+    return users;
   }
 
   public sealed interface Verdict {
@@ -112,7 +132,29 @@ public final class Authority {
               Optional<PeerCertificate> origin) ->
           refusal(forwarder, stateFreshness)
               .orElseGet(() -> authorize(method, origin, stateFreshness));
+      case CallerCredentials.User(Optional<PeerCertificate> forwarder, var _) ->
+          forwarder
+              .flatMap(_ -> refusal(forwarder, stateFreshness))
+              .orElseGet(() -> authorizeUser(method, forwarder));
     };
+  }
+
+  /**
+   * Keeps users away from the methods by which nodes work. The leader then looks the user up
+   * ({@link OpenCalls}), and checks the role that the method declares.
+   */
+  private Verdict authorizeUser(String method, Optional<PeerCertificate> forwarder) {
+    if (users.isEmpty()
+        || access(method)
+            .filter(level -> level == Access.MANAGER || level == Access.ANYONE)
+            .isEmpty()) {
+      return new Verdict.Denied("users cannot call the gRPC method " + method);
+    }
+    return new Verdict.Granted(
+        new Caller.User(
+            forwarder
+                .map(manager -> new NodeId(manager.holder().nodeId()))
+                .orElse(users.get().self())));
   }
 
   private Optional<Verdict> refusal(

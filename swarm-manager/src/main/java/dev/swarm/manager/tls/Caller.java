@@ -6,7 +6,7 @@ import dev.swarm.core.pki.PeerIdentity;
 import docker.swarmkit.v1.NodeRole;
 import io.grpc.Context;
 
-/** The identity of an authorized gRPC call's client: a cluster node or anonymous. */
+/** The identity of an authorized gRPC call's client: a cluster node, a user or anonymous. */
 public sealed interface Caller {
   /** Set for every call on the manager's port. */
   Context.Key<Caller> KEY = Context.keyWithDefault("swarm-caller", Anonymous.INSTANCE);
@@ -16,15 +16,23 @@ public sealed interface Caller {
     return KEY.get();
   }
 
-  /** Returns the calling node's ID, or {@link NodeId#NONE} if the caller is anonymous. */
+  /** Returns the calling node's ID, or {@link NodeId#NONE} if the caller is not a node. */
   static NodeId currentNode() {
     return current() instanceof Node node ? node.nodeId() : NodeId.NONE;
+  }
+
+  /** Returns the manager that received the current call from its API client or user. */
+  static NodeId currentManager() {
+    return current() instanceof User user ? user.manager() : currentNode();
   }
 
   /**
    * Returns the manager that forwarded the current call, or {@link NodeId#NONE} for a direct call.
    */
   static NodeId currentRelay() {
+    if (current() instanceof User user) {
+      return user.manager();
+    }
     return CallerCredentials.KEY.get() instanceof CallerCredentials.Forwarded forwarded
         ? forwarded
             .forwarder()
@@ -37,6 +45,13 @@ public sealed interface Caller {
   enum Anonymous implements Caller {
     INSTANCE
   }
+
+  /**
+   * A user, whose permissions are in {@link CallingUser}.
+   *
+   * @param manager the manager that received the call from the user
+   */
+  record User(NodeId manager) implements Caller {}
 
   /**
    * A member of the cluster.

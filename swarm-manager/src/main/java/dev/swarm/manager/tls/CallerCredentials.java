@@ -9,7 +9,7 @@ import java.util.Optional;
  * for that manager. They are kept to authorize the call again when the cluster state changes.
  */
 sealed interface CallerCredentials {
-  /** The current call's credentials; unset for in-process calls. */
+  /** The current call's credentials; unset for the manager's own in-process calls. */
   Context.Key<CallerCredentials> KEY = Context.key("swarm-presented");
 
   /**
@@ -27,4 +27,11 @@ sealed interface CallerCredentials {
    */
   record Forwarded(Optional<PeerCertificate> forwarder, Optional<PeerCertificate> origin)
       implements CallerCredentials {}
+
+  /**
+   * The call is a user's.
+   *
+   * @param forwarder the manager that forwarded the call; empty if this manager received it
+   */
+  record User(Optional<PeerCertificate> forwarder, UserClaim claim) implements CallerCredentials {}
 }

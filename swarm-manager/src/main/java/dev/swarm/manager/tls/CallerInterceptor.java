@@ -2,7 +2,8 @@ package dev.swarm.manager.tls;
 
 import dev.swarm.core.pki.CredentialException;
 import dev.swarm.core.pki.PeerCertificate;
-import io.grpc.Context;
+import dev.swarm.core.pki.UserCertificate;
+import docker.swarmkit.v1.NodeRole;
 import io.grpc.Contexts;
 import io.grpc.Grpc;
 import io.grpc.Metadata;
@@ -37,16 +38,28 @@ public final class CallerInterceptor implements ServerInterceptor {
   public <Q, R> ServerCall.Listener<Q> interceptCall(
       ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
     CallerCredentials presented;
+    Optional<UserClaim> claim;
     try {
-      presented = presented(call, headers);
+      claim = UserClaim.read(headers);
+      presented = presented(call, headers, claim);
     } catch (CredentialException e) {
       return RejectedCallCloser.close(call, new Authority.Verdict.Denied(e.getMessage()));
     }
+    return admit(presented, claim.filter(UserClaim::isOnlyAName), call, headers, next);
+  }
+
+  /** Starts a call unless it is denied. {@code name} becomes its {@link CallingUser}. */
+  <Q, R> ServerCall.Listener<Q> admit(
+      CallerCredentials presented,
+      Optional<UserClaim> name,
+      ServerCall<Q, R> call,
+      Metadata headers,
+      ServerCallHandler<Q, R> next) {
     String method = call.getMethodDescriptor().getFullMethodName();
     return switch (authority.admit(method, presented)) {
       case Authority.Verdict.Granted(Caller caller) ->
           Contexts.interceptCall(
-              Context.current()
+              CallingUser.named(name)
                   .withValue(Caller.KEY, caller)
                   .withValue(CallerCredentials.KEY, presented),
               call,
@@ -57,24 +70,41 @@ public final class CallerInterceptor implements ServerInterceptor {
     };
   }
 
-  private static CallerCredentials presented(ServerCall<?, ?> call, Metadata headers)
+  private static CallerCredentials presented(
+      ServerCall<?, ?> call, Metadata headers, Optional<UserClaim> claim)
       throws CredentialException {
-    CallerCredentials.Direct direct =
-        direct(call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION));
-    return ForwardedCaller.isForwarded(headers)
-        ? new CallerCredentials.Forwarded(direct.peer(), ForwardedCaller.origin(headers))
-        : direct;
+    CallerCredentials direct = direct(call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION));
+    if (claim.isEmpty() && !ForwardedCaller.isForwarded(headers)) {
+      return direct;
+    }
+    Optional<PeerCertificate> peer =
+        direct instanceof CallerCredentials.Direct node ? node.peer() : Optional.empty();
+    if (claim.isPresent() && peer.isPresent() && ForwardedCaller.isForUser(headers)) {
+      return new CallerCredentials.User(peer, claim.get());
+    }
+    Optional<PeerCertificate> origin =
+        ForwardedCaller.isForwarded(headers) ? ForwardedCaller.origin(headers) : Optional.empty();
+    // An older follower forwards the headers of any caller, so the origin must be a manager too.
+    boolean ofManager = origin.filter(node -> node.holder().role() == NodeRole.MANAGER).isPresent();
+    if (claim.isPresent() && !(ofManager && claim.get().isOnlyAName())) {
+      throw new CredentialException("only managers can forward calls on behalf of users");
+    }
+    return new CallerCredentials.Forwarded(peer, origin);
   }
 
   /** Reads the connection's certificate once, and keeps the result in the TLS session. */
-  static CallerCredentials.Direct direct(@Nullable SSLSession session) throws CredentialException {
+  static CallerCredentials direct(@Nullable SSLSession session) throws CredentialException {
     if (session == null) {
       return new CallerCredentials.Direct(Optional.empty());
     }
-    if (session.getValue(SESSION_PEER) instanceof CallerCredentials.Direct known) {
+    if (session.getValue(SESSION_PEER) instanceof CallerCredentials known) {
       return known;
     }
-    CallerCredentials.Direct direct = new CallerCredentials.Direct(peer(session));
+    Optional<UserCertificate> user = UserCertificate.of(session);
+    CallerCredentials direct =
+        user.isPresent()
+            ? new CallerCredentials.User(Optional.empty(), new UserClaim.Stored(user.get()))
+            : new CallerCredentials.Direct(peer(session));
     session.putValue(SESSION_PEER, direct);
     return direct;
   }

@@ -34,16 +34,30 @@ public final class ForwardedCaller implements ClientInterceptor {
 
   private static final int SERIAL_MAX = 64;
   private static final String ANONYMOUS = "anonymous";
+
+  /**
+   * A leader that predates users rejects this value, instead of serving the call as a manager's.
+   */
+  private static final String USER = "user";
+
   private static final String SEPARATOR = "/";
 
   public static boolean isForwarded(Metadata headers) {
     return headers.containsKey(HEADER);
   }
 
+  static boolean isForUser(Metadata headers) {
+    return USER.equals(headers.get(HEADER));
+  }
+
   @Override
   public <Q, R> ClientCall<Q, R> interceptCall(
       MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
     Caller caller = Caller.current();
+    Optional<UserClaim> user =
+        CallerCredentials.KEY.get() instanceof CallerCredentials.User presented
+            ? Optional.of(presented.claim())
+            : CallingUser.claim();
     String address = CallerAddress.current();
     return new SimpleForwardingClientCall<>(next.newCall(method, options)) {
       @Override
@@ -54,6 +68,7 @@ public final class ForwardedCaller implements ClientInterceptor {
         headers.put(SERIAL, serial(caller));
         headers.discardAll(CallerAddress.HEADER);
         headers.put(CallerAddress.HEADER, address);
+        UserClaim.write(user, headers);
         super.start(listener, headers);
       }
     };
@@ -62,6 +77,7 @@ public final class ForwardedCaller implements ClientInterceptor {
   static String encode(Caller caller) {
     return switch (caller) {
       case Caller.Anonymous.INSTANCE -> ANONYMOUS;
+      case Caller.User _ -> USER;
       case Caller.Node node ->
           String.join(
               SEPARATOR,
@@ -73,7 +89,7 @@ public final class ForwardedCaller implements ClientInterceptor {
 
   static String serial(Caller caller) {
     return switch (caller) {
-      case Caller.Anonymous.INSTANCE -> "";
+      case Caller.Anonymous _, Caller.User _ -> "";
       case Caller.Node node -> node.certificate().serial();
     };
   }

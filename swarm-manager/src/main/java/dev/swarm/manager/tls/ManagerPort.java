@@ -1,13 +1,17 @@
 package dev.swarm.manager.tls;
 
 import dev.swarm.core.pki.IdentityHolder;
+import dev.swarm.core.pki.UserServerKeys;
+import dev.swarm.core.pki.UserTlsContexts;
 import dev.swarm.core.wire.MessageLimits;
 import dev.swarm.host.tls.TolerantSslContext;
 import io.grpc.netty.NettyServerBuilder;
 import io.netty.handler.ssl.SslContext;
 import java.net.SocketAddress;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /** Configures the gRPC server on the manager's cluster port (2377 by default). */
 public final class ManagerPort {
@@ -29,7 +33,30 @@ public final class ManagerPort {
    * @param jdkRequired whether a new connection must use the JDK; see {@link P521NodeDetector}
    */
   public static SslContext nativeSslContext(IdentityHolder identity, BooleanSupplier jdkRequired) {
-    return new NativeServerSslContext(identity, jdkRequired);
+    return new NativeServerSslContext(identity, jdkRequired, sslContext(identity));
+  }
+
+  /**
+   * Like {@link #nativeSslContext(IdentityHolder, BooleanSupplier)}, and also serves users while
+   * the swarm accepts them. The port then uses the JDK, which can select a certificate by SNI.
+   */
+  public static SslContext nativeSslContext(
+      IdentityHolder identity, BooleanSupplier jdkRequired, Authority authority) {
+    Supplier<Optional<UserServerKeys>> users =
+        () ->
+            authority
+                .users()
+                .flatMap(UserAuthenticator::endpoint)
+                .map(UserAuthenticator.Endpoint::keys);
+    return new NativeServerSslContext(
+        identity,
+        () -> jdkRequired.getAsBoolean() || users.get().isPresent(),
+        TolerantSslContext.server(
+            () ->
+                users
+                    .get()
+                    .map(keys -> UserTlsContexts.sharedWithNodes(keys, identity))
+                    .orElseGet(identity::serverContext)));
   }
 
   /**

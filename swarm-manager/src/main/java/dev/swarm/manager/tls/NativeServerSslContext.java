@@ -3,7 +3,6 @@ package dev.swarm.manager.tls;
 import dev.swarm.core.pki.IdentityHolder;
 import dev.swarm.core.pki.NodeIdentity;
 import dev.swarm.core.pki.TlsContexts;
-import dev.swarm.host.tls.TolerantSslContext;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.ApplicationProtocolConfig;
 import io.netty.handler.ssl.ApplicationProtocolNames;
@@ -67,10 +66,10 @@ final class NativeServerSslContext extends SslContext {
     }
   }
 
-  NativeServerSslContext(IdentityHolder identity, BooleanSupplier jdkRequired) {
+  NativeServerSslContext(IdentityHolder identity, BooleanSupplier jdkRequired, SslContext jdk) {
     this.identity = identity;
     this.jdkRequired = jdkRequired;
-    jdk = TolerantSslContext.server(identity);
+    this.jdk = jdk;
   }
 
   @Override

@@ -2,7 +2,10 @@ package dev.swarm.manager.tls;
 
 import dev.swarm.core.model.IssuedCertificates;
 import dev.swarm.core.model.Node;
+import dev.swarm.core.pki.CredentialException;
 import dev.swarm.core.pki.PeerCertificate;
+import dev.swarm.core.pki.UserCertificate;
+import dev.swarm.core.port.Cancellable;
 import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Delta.Changed;
 import dev.swarm.core.store.Snapshot;
@@ -29,7 +32,8 @@ import java.util.stream.Stream;
 /**
  * Checks each gRPC caller's role against the cluster state of the manager that serves the call.
  * Open streams are checked again when the caller's node changes, so a removed or demoted node loses
- * access. In-process calls are not checked.
+ * access. A user is looked up here too, and the user's streams end with the user's access. The
+ * manager's own in-process calls are not checked.
  */
 public final class OpenCalls implements ServerInterceptor, CommitListener {
   private final Authority authority;
@@ -54,15 +58,59 @@ public final class OpenCalls implements ServerInterceptor, CommitListener {
     }
     String method = call.getMethodDescriptor().getFullMethodName();
     return switch (authority.decide(method, presented)) {
-      case Authority.Verdict.Granted(Caller caller) -> {
-        Context context = Context.current().withValue(Caller.KEY, caller);
-        yield call.getMethodDescriptor().getType() == MethodType.UNARY
-            ? Contexts.interceptCall(context, call, headers, next)
-            : begin(new RevocableStream<>(call, presented), context, headers, next);
-      }
+      case Authority.Verdict.Granted(Caller caller) ->
+          start(call, presented, caller, headers, next);
       case Authority.Verdict.Denied denied -> RejectedCallCloser.close(call, denied);
       case Authority.Verdict.AskAnother other -> RejectedCallCloser.close(call, other);
     };
+  }
+
+  private <Q, R> ServerCall.Listener<Q> start(
+      ServerCall<Q, R> call,
+      CallerCredentials presented,
+      Caller caller,
+      Metadata headers,
+      ServerCallHandler<Q, R> next) {
+    Optional<UserClaim> claim =
+        presented instanceof CallerCredentials.User user
+            ? Optional.of(user.claim())
+            : Optional.empty();
+    Optional<AuthenticatedUser> stored = Optional.empty();
+    if (claim.orElse(null) instanceof UserClaim.Stored(UserCertificate certificate)) {
+      try {
+        stored = Optional.of(authority.users().orElseThrow().authenticate(certificate));
+      } catch (CredentialException e) {
+        return RejectedCallCloser.close(
+            call, Status.UNAUTHENTICATED.withDescription(e.getMessage()));
+      }
+    }
+    Context context =
+        stored
+            .map(CallingUser::as)
+            .orElseGet(() -> CallingUser.named(claim))
+            .withValue(Caller.KEY, caller);
+    if (call.getMethodDescriptor().getType() == MethodType.UNARY) {
+      return Contexts.interceptCall(context, call, headers, next);
+    }
+    RevocableStream<Q, R> stream = new RevocableStream<>(call, presented);
+    ServerCall.Listener<Q> listener = begin(stream, context, headers, next);
+    stored.ifPresent(user -> endWith(user, stream, context));
+    return listener;
+  }
+
+  /** Ends a stream when its user loses access. The context is cancelled when the call closes. */
+  private void endWith(AuthenticatedUser user, RevocableStream<?, ?> stream, Context context) {
+    Cancellable watch =
+        authority
+            .users()
+            .orElseThrow()
+            .watch(
+                user,
+                why ->
+                    stream.end(
+                        (why.retry() ? Status.UNAVAILABLE : Status.UNAUTHENTICATED)
+                            .withDescription(why.message())));
+    context.addListener(_ -> watch.cancel(), Runnable::run);
   }
 
   /** Returns the number of open streams that {@code node} started or forwarded. */
@@ -171,6 +219,7 @@ public final class OpenCalls implements ServerInterceptor, CommitListener {
             case CallerCredentials.Direct(var peer) -> Stream.of(peer);
             case CallerCredentials.Forwarded(var forwarder, var origin) ->
                 Stream.of(forwarder, origin);
+            case CallerCredentials.User(var forwarder, var _) -> Stream.of(forwarder);
           };
       return certificates
           .flatMap(Optional::stream)

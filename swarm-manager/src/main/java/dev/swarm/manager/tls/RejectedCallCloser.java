@@ -25,7 +25,7 @@ final class RejectedCallCloser {
     return close(call, status(other));
   }
 
-  private static <Q, R> ServerCall.Listener<Q> close(ServerCall<Q, R> call, Status status) {
+  static <Q, R> ServerCall.Listener<Q> close(ServerCall<Q, R> call, Status status) {
     call.close(status, new Metadata());
     return new ServerCall.Listener<>() {};
   }

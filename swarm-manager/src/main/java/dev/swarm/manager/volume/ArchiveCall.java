@@ -1,4 +1,5 @@
 package dev.swarm.manager.volume;
+import dev.swarm.manager.tls.CallingUser;
 
 import dev.swarm.host.VolumeStream;
 import dev.swarm.v1.ExportVolumeRequest;
@@ -52,12 +53,13 @@ public final class ArchiveCall implements AutoCloseable {
       Channel managers, MethodDescriptor<VolumeFrame, VolumeFrame> method, VolumeFrame first) {
     ArchiveCall archive;
     // A caller that is itself serving an RPC must not propagate that RPC's cancellation.
-    Context callers = Context.ROOT.attach();
+    Context detached = CallingUser.detached();
+    Context callers = detached.attach();
     try {
       archive = new ArchiveCall(managers.newCall(method, CallOptions.DEFAULT));
       archive.call.start(archive.new LeaderFrames(), new Metadata());
     } finally {
-      Context.ROOT.detach(callers);
+      detached.detach(callers);
     }
     archive.call.request(Integer.MAX_VALUE);
     try {

@@ -1,4 +1,5 @@
 package dev.swarm.node.client;
+import dev.swarm.manager.tls.CallingUser;
 
 import com.google.protobuf.ByteString;
 import dev.swarm.core.PublicApi;
@@ -55,7 +56,8 @@ public final class ExecSession implements AutoCloseable {
   static ExecSession open(RetryingManagerConnection connection, ExecRequest request) {
     ExecSession session;
     // A caller that is itself serving an RPC must not propagate that RPC's cancellation.
-    Context callers = Context.ROOT.attach();
+    Context detached = CallingUser.detached();
+    Context callers = detached.attach();
     try {
       session =
           new ExecSession(
@@ -64,7 +66,7 @@ public final class ExecSession implements AutoCloseable {
     } catch (StatusRuntimeException e) {
       throw startFailure(e.getStatus());
     } finally {
-      Context.ROOT.detach(callers);
+      detached.detach(callers);
     }
     try {
       session.call.request(Integer.MAX_VALUE);

@@ -1,4 +1,5 @@
 package dev.swarm.node.client;
+import dev.swarm.manager.tls.CallingUser;
 
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
@@ -52,6 +53,7 @@ final class ResumingFeed<Q, R, T> implements Feed<T> {
   private final RetryingManagerConnection retryingManagerConnection;
   private final MethodDescriptor<Q, R> method;
   private final Source<Q, R, T> source;
+  private final Context detached = CallingUser.detached();
   private final BlockingQueue<Signal<R>> signals = new LinkedBlockingQueue<>();
   private final Queue<T> items = new ArrayDeque<>();
   private volatile @Nullable ClientCall<Q, R> call;
@@ -189,7 +191,7 @@ final class ResumingFeed<Q, R, T> implements Feed<T> {
       return;
     }
     Deadline established = RetryingManagerConnection.after(ESTABLISHED_AFTER);
-    Context callers = Context.ROOT.attach();
+    Context callers = detached.attach();
     try {
       ClientCall<Q, R> next =
           retryingManagerConnection
@@ -215,7 +217,7 @@ final class ResumingFeed<Q, R, T> implements Feed<T> {
     } catch (StatusRuntimeException e) {
       ended(new Ended<>(e.getStatus(), false));
     } finally {
-      Context.ROOT.detach(callers);
+      detached.detach(callers);
     }
   }
 }

@@ -1,4 +1,5 @@
 package dev.swarm.node.client;
+import dev.swarm.manager.tls.CallingUser;
 
 import dev.swarm.core.retry.Backoff;
 import dev.swarm.worker.api.ConflictException;
@@ -84,7 +85,8 @@ final class RetryingManagerConnection {
     Status failure = Status.DEADLINE_EXCEEDED;
     for (Duration pause = BACKOFF.first(); ; pause = BACKOFF.after(pause)) {
       // A caller that is itself serving an RPC must not propagate that RPC's cancellation.
-      Context callers = Context.ROOT.attach();
+      Context detached = CallingUser.detached();
+      Context callers = detached.attach();
       try {
         return request.apply(
             factory.apply(channel()).withDeadline(deadline.minimum(after(attemptTimeout))));
@@ -101,7 +103,7 @@ final class RetryingManagerConnection {
           failure = e.getStatus();
         }
       } finally {
-        Context.ROOT.detach(callers);
+        detached.detach(callers);
       }
       sleep(pause, deadline);
       if (deadline.isExpired()) {

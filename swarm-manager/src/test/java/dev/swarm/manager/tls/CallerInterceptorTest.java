@@ -198,7 +198,7 @@ class CallerInterceptorTest {
 
   private static Caller plain(Caller caller) {
     return switch (caller) {
-      case Caller.Anonymous.INSTANCE -> caller;
+      case Caller.Anonymous _, Caller.User _ -> caller;
       case Caller.Node node ->
           new Caller.Node(new PeerCertificate(node.identity(), "1f"), node.role());
     };
