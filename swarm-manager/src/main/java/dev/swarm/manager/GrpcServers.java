@@ -1,4 +1,5 @@
 package dev.swarm.manager;
+import dev.swarm.manager.tls.LocalCallers;
 
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.net.HostPort;
@@ -77,7 +78,7 @@ final class GrpcServers implements AutoCloseable {
       InProcessServerBuilder local =
           InProcessServerBuilder.forName(localName)
               .directExecutor()
-              .intercept(asManager(options.identity()));
+              .intercept(new LocalCallers(options.identity(), authority));
       List<GrpcService> inProcess =
           services.stream()
               .filter(service -> service.routing() != GrpcService.Routing.RAFT)
@@ -87,7 +88,8 @@ final class GrpcServers implements AutoCloseable {
         InetSocketAddress address = options.listen().get();
         NettyServerBuilder port =
             ManagerPort.builder(address, options.identity(), authority)
-                .sslContext(ManagerPort.nativeSslContext(options.identity(), p521Nodes::found));
+                .sslContext(
+                    ManagerPort.nativeSslContext(options.identity(), p521Nodes::found, authority));
         PortLoops loops = new PortLoops();
         opened.loops = Optional.of(loops);
         loops.serve(port);
@@ -134,19 +136,6 @@ final class GrpcServers implements AutoCloseable {
     return e.getCause() instanceof BindException cause
         ? "bind: " + String.valueOf(cause.getMessage()).toLowerCase(Locale.ROOT)
         : String.valueOf(e.getCause() == null ? e.getMessage() : e.getCause().getMessage());
-  }
-
-  /** Returns an interceptor that authenticates in-process callers as this manager. */
-  private static ServerInterceptor asManager(IdentityHolder identity) {
-    return new ServerInterceptor() {
-      @Override
-      public <Q, R> ServerCall.Listener<Q> interceptCall(
-          ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
-        Caller self = new Caller.Node(identity.current().certificate(), NodeRole.MANAGER);
-        return Contexts.interceptCall(
-            Context.current().withValue(Caller.KEY, self), call, headers, next);
-      }
-    };
   }
 
   void acceptConnections() {

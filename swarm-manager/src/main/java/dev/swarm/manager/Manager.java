@@ -1,4 +1,7 @@
 package dev.swarm.manager;
+import dev.swarm.manager.tls.LocalCallers;
+import dev.swarm.manager.tls.UserAuthenticator;
+import dev.swarm.manager.user.UsersService;
 
 import static dev.swarm.core.wire.Bounds.OF_NODES;
 import static dev.swarm.core.wire.Bounds.OF_PEOPLE;
@@ -191,6 +194,7 @@ public final class Manager implements AutoCloseable {
   private final RoleKeeper roles;
   private final UnlockKeySync keySync;
   private final WatchService watch;
+  private final UserAuthenticator users;
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
   private final CompletableFuture<Void> entered = new CompletableFuture<>();
   private final HealthService health = new HealthService();
@@ -269,6 +273,15 @@ public final class Manager implements AutoCloseable {
     control.listen(imagePruner);
     watch = new WatchService(blocking);
     control.listen(watch);
+    users =
+        new UserAuthenticator(
+            control::snapshot,
+            new NodeId(self),
+            options.advertise().host(),
+            clock,
+            memberEvents,
+            blocking);
+    control.listen(users);
     String name = "swarm-" + ids.next();
     localChannel = InProcessChannelBuilder.forName(name).build();
     ownCheckup = new OwnCheckup(log.log(), localChannel, options.directory(), clock, blocking);
@@ -449,6 +462,11 @@ public final class Manager implements AutoCloseable {
               MANAGER,
               OF_NODES));
     }
+    services.add(
+        GrpcService.of(
+            new UsersService(control, log.log()::peers, clock, random, blocking),
+            MANAGER,
+            OF_NODES));
     log.service().map(GrpcService::raft).ifPresent(services::add);
     return services;
   }
@@ -457,10 +475,11 @@ public final class Manager implements AutoCloseable {
     List<GrpcService> services = services();
     Authority authority =
         new Authority(
-            options.identity().current().clusterId(),
-            certificate -> CertificateStanding.of(control.snapshot(), certificate),
-            GrpcService.accessOf(services),
-            this::leads);
+                options.identity().current().clusterId(),
+                certificate -> CertificateStanding.of(control.snapshot(), certificate),
+                GrpcService.accessOf(services),
+                this::leads)
+            .withUsers(users);
     OpenCalls calls = new OpenCalls(authority, blocking);
     control.listen(calls);
     P521NodeDetector p521Nodes = new P521NodeDetector();
@@ -472,7 +491,8 @@ public final class Manager implements AutoCloseable {
             DispatcherService.frequentMethods(dispatcher),
             (session, method) ->
                 leads() ? authority.authorizedNode(session, method) : Optional.empty());
-    Edge edge = new Edge(nodeAddresses, portCalls, clock, new RemoteLog(), directCalls);
+    Edge edge =
+        new Edge(nodeAddresses, portCalls, clock, new RemoteLog(), directCalls, users::accepts);
     return GrpcServers.open(options, localName, services, gate, authority, calls, edge, p521Nodes);
   }
 
@@ -553,7 +573,13 @@ public final class Manager implements AutoCloseable {
    * carry this manager's identity.
    */
   public Channel localChannel() {
-    return localChannel;
+    return LocalCallers.withCallingUser(localChannel);
+  }
+
+  /** Returns what a server outside the library needs to authenticate this swarm's users. */
+  @PublicApi.Excluded
+  public UserAuthenticator users() {
+    return users;
   }
 
   /** Returns the port that the manager listens on, if any. Useful if the options specify port 0. */

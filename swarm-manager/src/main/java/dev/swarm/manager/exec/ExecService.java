@@ -18,7 +18,7 @@ public final class ExecService extends ExecGrpc.ExecImplBase {
 
   @Override
   public StreamObserver<ExecInput> run(StreamObserver<ExecOutput> out) {
-    NodeId manager = Caller.currentNode();
+    NodeId manager = Caller.currentManager();
     return DuplexCalls.accept(broker.events(), out, peer -> broker.client(manager, peer));
   }
 
