@@ -49,24 +49,35 @@ class ArchitectureTest {
   private static final Map<String, Set<String>> CORE =
       Map.ofEntries(
           Map.entry("constraint", Set.of()),
+          Map.entry("access", Set.of()),
+          Map.entry(
+              "user",
+              Set.of("access", "control", "model", "net", "pki", "plan", "spec", "store", "wire")),
+          Map.entry(
+              "permission",
+              Set.of(
+                  "access", "control", "docker", "model", "plan", "spec", "store", "text", "user")),
           Map.entry("spec", Set.of("constraint", "net", "text")),
           Map.entry("progress", Set.of("model", "spec", "store", "text", "wire")),
           Map.entry(
               "deploy",
               Set.of(
+                  "access",
                   "codec",
                   "constraint",
                   "control",
                   "docker",
                   "model",
+                  "permission",
                   "plan",
                   "port",
                   "progress",
                   "spec",
                   "store",
                   "text",
+                  "user",
                   "wire")),
-          Map.entry("model", Set.of("constraint", "spec")),
+          Map.entry("model", Set.of("access", "constraint", "spec")),
           Map.entry("port", Set.of()),
           Map.entry("sim", Set.of("port")),
           Map.entry("store", Set.of("model", "spec", "template", "wire")),

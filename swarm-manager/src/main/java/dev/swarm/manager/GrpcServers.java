@@ -1,28 +1,24 @@
 package dev.swarm.manager;
-import dev.swarm.manager.tls.LocalCallers;
 
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.net.HostPort;
-import dev.swarm.core.pki.IdentityHolder;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.manager.access.DenialAuditor;
+import dev.swarm.manager.access.RoleInterceptor;
+import dev.swarm.manager.audit.AuditLog;
 import dev.swarm.manager.ca.NodeCaService;
 import dev.swarm.manager.edge.Edge;
 import dev.swarm.manager.members.LeaderGate;
 import dev.swarm.manager.tls.Authority;
-import dev.swarm.manager.tls.Caller;
 import dev.swarm.manager.tls.CallerAddress;
+import dev.swarm.manager.tls.LocalCallers;
 import dev.swarm.manager.tls.ManagerPort;
 import dev.swarm.manager.tls.OpenCalls;
 import dev.swarm.manager.tls.P521NodeDetector;
 import dev.swarm.manager.tls.PortLoops;
-import docker.swarmkit.v1.NodeRole;
-import io.grpc.Context;
-import io.grpc.Contexts;
-import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Server;
 import io.grpc.ServerBuilder;
-import io.grpc.ServerCall;
-import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerMethodDefinition;
@@ -38,6 +34,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** Serves a manager's gRPC services in-process and, if configured, on its TCP port. */
@@ -47,9 +44,11 @@ final class GrpcServers implements AutoCloseable {
   private final List<Server> servers = new ArrayList<>();
   private final Edge edge;
   private final OpenCalls calls;
+  private final Supplier<Snapshot> state;
   private Optional<PortLoops> loops = Optional.empty();
 
-  private GrpcServers(Edge edge, OpenCalls calls) {
+  private GrpcServers(Edge edge, OpenCalls calls, Supplier<Snapshot> state) {
+    this.state = state;
     this.calls = calls;
     this.edge = edge;
   }
@@ -69,10 +68,11 @@ final class GrpcServers implements AutoCloseable {
       LeaderGate gate,
       Authority authority,
       OpenCalls calls,
+      Supplier<Snapshot> state,
       Edge edge,
       P521NodeDetector p521Nodes)
       throws IOException {
-    GrpcServers opened = new GrpcServers(edge, calls);
+    GrpcServers opened = new GrpcServers(edge, calls, state);
     try {
       // In-process calls run on the caller's thread: a handoff costs more than most calls.
       InProcessServerBuilder local =
@@ -99,6 +99,7 @@ final class GrpcServers implements AutoCloseable {
                 .flatMap(service -> service.nonBlockingMethods().stream())
                 .collect(Collectors.toUnmodifiableSet()));
         edge.holdConnections(port);
+        port.intercept(new DenialAuditor(AuditLog.SHARED));
         try {
           opened.start(port, services, options, gate);
         } catch (IOException e) {
@@ -118,12 +119,13 @@ final class GrpcServers implements AutoCloseable {
     ServerInterceptor program = NodeCaService.program();
     ServerInterceptor address = new CallerAddress(options.advertise().host());
     for (GrpcService service : services) {
+      ServerInterceptor roles = new RoleInterceptor(service.users(), state, AuditLog.SHARED);
       // The last interceptor runs first.
       List<ServerInterceptor> interceptors =
           switch (service.routing()) {
-            case LEADER -> List.of(calls, gate, program, address);
-            case ANY_MANAGER -> List.of(calls, program, address);
-            case RAFT -> List.of();
+            case LEADER -> List.of(roles, calls, gate, program, address);
+            case ANY_MANAGER -> List.of(roles, calls, program, address);
+            case RAFT -> List.of(roles);
           };
       server.addService(
           edge.guard(

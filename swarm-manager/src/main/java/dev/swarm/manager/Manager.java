@@ -1,7 +1,4 @@
 package dev.swarm.manager;
-import dev.swarm.manager.tls.LocalCallers;
-import dev.swarm.manager.tls.UserAuthenticator;
-import dev.swarm.manager.user.UsersService;
 
 import static dev.swarm.core.access.Role.ADMIN;
 import static dev.swarm.core.access.Role.DEPLOYER;
@@ -95,8 +92,11 @@ import dev.swarm.manager.servicelogs.LogsService;
 import dev.swarm.manager.stats.StatsService;
 import dev.swarm.manager.tls.Authority;
 import dev.swarm.manager.tls.Caller;
+import dev.swarm.manager.tls.LocalCallers;
 import dev.swarm.manager.tls.OpenCalls;
 import dev.swarm.manager.tls.P521NodeDetector;
+import dev.swarm.manager.tls.UserAuthenticator;
+import dev.swarm.manager.user.UsersService;
 import dev.swarm.manager.volume.MoveRunner;
 import dev.swarm.manager.volume.TransferBroker;
 import dev.swarm.manager.volume.VolumesService;
@@ -516,9 +516,12 @@ public final class Manager implements AutoCloseable {
     }
     services.add(
         GrpcService.of(
-            new UsersService(control, log.log()::peers, clock, random, blocking),
-            MANAGER,
-            OF_NODES));
+                new UsersService(control, log.log()::peers, clock, random, blocking),
+                MANAGER,
+                OF_NODES)
+            .allow(VIEWER, "GetCaller")
+            .allow(ADMIN, "GetUserAccess", "ListUsers")
+            .allowAudited(ADMIN, "SetUserAccess", "CreateUser", "UpdateUser", "RemoveUser"));
     log.service().map(GrpcService::raft).ifPresent(services::add);
     return services;
   }
@@ -545,7 +548,8 @@ public final class Manager implements AutoCloseable {
                 leads() ? authority.authorizedNode(session, method) : Optional.empty());
     Edge edge =
         new Edge(nodeAddresses, portCalls, clock, new RemoteLog(), directCalls, users::accepts);
-    return GrpcServers.open(options, localName, services, gate, authority, calls, edge, p521Nodes);
+    return GrpcServers.open(
+        options, localName, services, gate, authority, calls, control::snapshot, edge, p521Nodes);
   }
 
   /**

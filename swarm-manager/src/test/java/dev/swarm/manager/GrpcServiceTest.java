@@ -8,6 +8,7 @@ import dev.swarm.core.control.node.CertificateStanding;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.net.HostPort;
 import dev.swarm.core.sim.VirtualTime;
+import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.wire.Bounds;
 import dev.swarm.host.SystemClock;
 import dev.swarm.manager.LoopbackCluster.Machine;
@@ -144,6 +145,7 @@ class GrpcServiceTest {
             new LeaderGate(() -> true, Optional::empty, new VirtualTime(Instant.EPOCH)),
             authority,
             new OpenCalls(authority, pool),
+            () -> Snapshot.EMPTY,
             new Edge(new NodeAddresses(), pool, new SystemClock(), new RemoteLog(), none),
             new P521NodeDetector())) {
       servers.acceptConnections();

@@ -113,6 +113,7 @@ public final class RevisionJsonMappings {
           .always("Status", "status")
           .always("Current", "current")
           .always("Description", "description")
+          .field("User", "user")
           .always("Changes", "changes")
           .always(
               "Services",

@@ -3,6 +3,7 @@ package dev.swarm.cli.sim;
 import com.google.protobuf.ByteString;
 import dev.swarm.core.control.Networks;
 import dev.swarm.core.deploy.DeployControl;
+import dev.swarm.core.permission.Permissions;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.spec.Durations;
@@ -71,7 +72,7 @@ final class DeployWorkload {
           .request(
               (draft, context) ->
                   // A random stack may be invalid, which is no violation.
-                  DeployControl.start(request).decide(draft, context)
+                  DeployControl.start(request, Permissions.ALL).decide(draft, context)
                           instanceof Verdict.Accepted<?> accepted
                       ? Verdict.accept(accepted.changes(), _ -> true)
                       : Verdict.accept(List.of(), _ -> false));
@@ -87,7 +88,8 @@ final class DeployWorkload {
   private boolean upload(DeployRequest request) {
     Snapshot state = simulation.invariants().newest();
     try {
-      DeployControl.uploads(state, request, state.at()).forEach(simulation.workload()::request);
+      DeployControl.uploads(state, request, state.at(), Permissions.ALL)
+          .forEach(simulation.workload()::request);
       return true;
     } catch (RejectedException e) {
       return false;

@@ -3,11 +3,13 @@ package dev.swarm.core.deploy;
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Service;
+import dev.swarm.core.permission.Permissions;
 import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.user.UserSpecs;
 import dev.swarm.v1.DeployRequest;
 import dev.swarm.v1.DeployResponse;
 import dev.swarm.v1.DeployStatus;
@@ -41,16 +43,18 @@ public final class DeployControl {
   public record Preview(DryRun run, StackPlan plan, List<Change> changes) {}
 
   /** Runs the deploy on a private copy of the state. */
-  public static Preview preview(Snapshot snapshot, DeployRequest request, Instant now)
+  public static Preview preview(
+      Snapshot snapshot, DeployRequest request, Instant now, Permissions caller)
       throws RejectedException {
-    StagedCluster trial = trial(snapshot, request.getStack(), now);
+    StagedCluster trial = trial(snapshot, request.getStack(), now, caller);
     DryRun run = dryRun(trial, request);
     return new Preview(
         run, run.plan().toBuilder().addAllWarnings(trial.warnings()).build(), trial.changes());
   }
 
-  private static StagedCluster trial(Snapshot snapshot, String stack, Instant now) {
-    return new StagedCluster(stack, snapshot, StoredDeploys.trial(snapshot, now));
+  private static StagedCluster trial(
+      Snapshot snapshot, String stack, Instant now, Permissions caller) {
+    return new StagedCluster(stack, snapshot, StoredDeploys.trial(snapshot, now), caller);
   }
 
   private static DryRun dryRun(StagedCluster trial, DeployRequest request)
@@ -59,7 +63,7 @@ public final class DeployControl {
     if (!DeployRequests.fits(request)) {
       throw new RejectedException(DeployRequests.tooLarge());
     }
-    return DryRun.of(request, trial);
+    return DryRun.of(trial.admit(request), trial);
   }
 
   private static void requireLevel(Snapshot snapshot) throws RejectedException {
@@ -83,10 +87,11 @@ public final class DeployControl {
    * @throws RejectedException if the deploy would be rejected
    */
   public static List<Decision<Boolean>> uploads(
-      Snapshot snapshot, DeployRequest request, Instant now) throws RejectedException {
+      Snapshot snapshot, DeployRequest request, Instant now, Permissions caller)
+      throws RejectedException {
     List<Decision<Boolean>> uploads = new ArrayList<>();
     if (!isRepeated(snapshot, request)) {
-      DryRun run = dryRun(trial(snapshot, request.getStack(), now), request);
+      DryRun run = dryRun(trial(snapshot, request.getStack(), now, caller), request);
       for (String key : StoredDeploys.neededKeys(run.start(now))) {
         Change put =
             StoredDeploys.putPart(
@@ -98,13 +103,13 @@ public final class DeployControl {
   }
 
   /** Validates a deploy, supersedes the stack's running deploy, and takes the first steps. */
-  public static Decision<Started> start(DeployRequest request) {
+  public static Decision<Started> start(DeployRequest request, Permissions caller) {
     return (draft, context) -> {
       if (isRepeated(draft, request)) {
         return Verdict.accept(List.of(), after -> started(after, request, List.of(), List.of()));
       }
       try {
-        return start(request, draft, context);
+        return start(request, draft, context, caller);
       } catch (RejectedException e) {
         return Verdict.reject(e.rejection());
       }
@@ -117,16 +122,18 @@ public final class DeployControl {
   }
 
   private static Verdict<Started> start(
-      DeployRequest request, Snapshot draft, Decision.Context context) throws RejectedException {
+      DeployRequest request, Snapshot draft, Decision.Context context, Permissions caller)
+      throws RejectedException {
     String stack = request.getStack();
-    StagedCluster trial = trial(draft, stack, context.now());
+    StagedCluster trial = trial(draft, stack, context.now(), caller);
     DryRun run = dryRun(trial, request);
-    Deployment deploy =
+    Deployment.Builder first =
         run.start(context.now()).toBuilder()
             .setStartVersion(context.index())
-            .addAllEarlier(DeployHistory.inherited(draft, stack))
-            .build();
-    StagedCluster cluster = new StagedCluster(stack, draft, context);
+            .addAllEarlier(DeployHistory.inherited(draft, stack));
+    caller.user().map(UserSpecs::of).ifPresent(first::setUser);
+    Deployment deploy = first.build();
+    StagedCluster cluster = new StagedCluster(stack, draft, context, caller);
     // The controller applies a stack whose changes need several Raft entries.
     if (!isLarge(request) && !trial.isFull()) {
       deploy =
@@ -174,6 +181,6 @@ public final class DeployControl {
                   : "the outcome of this deploy is no longer stored: run 'swarm stack status %s' for the newest deploy"
                       .formatted(stack)));
     }
-    return DeployReport.of(deploy.get(), trial(snapshot, stack, now));
+    return DeployReport.of(deploy.get(), trial(snapshot, stack, now, Permissions.ALL));
   }
 }

@@ -9,6 +9,7 @@ import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Task;
+import dev.swarm.core.permission.Permissions;
 import dev.swarm.core.plan.Command;
 import dev.swarm.core.plan.Controller;
 import dev.swarm.core.plan.Key;
@@ -177,7 +178,11 @@ public final class DeployController implements Controller<StackKey> {
     DeployRun.Result trial =
         run(
             deploy,
-            new StagedCluster(deploy.getStack(), snapshot, StoredDeploys.trial(snapshot, now)),
+            new StagedCluster(
+                deploy.getStack(),
+                snapshot,
+                StoredDeploys.trial(snapshot, now),
+                Permissions.of(deploy)),
             now);
     plan.wakeAt(trial.wakeAt());
     List<ServiceProgress> awaited = trial.status().getServicesList();
@@ -193,7 +198,8 @@ public final class DeployController implements Controller<StackKey> {
       plan.add(
           new Command.Draw(
               (draft, context) -> {
-                StagedCluster cluster = new StagedCluster(deploy.getStack(), draft, context);
+                StagedCluster cluster =
+                    new StagedCluster(deploy.getStack(), draft, context, Permissions.of(deploy));
                 Deployment next = run(deploy, cluster, context.now()).status().getDeployment();
                 return Stream.concat(
                         cluster.changes().stream(),

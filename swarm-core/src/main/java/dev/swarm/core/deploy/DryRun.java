@@ -238,7 +238,10 @@ public final class DryRun {
       // To a client, UNIMPLEMENTED means that the managers cannot run a deploy.
       throw new RejectedException(
           new Rejection(
-              why.kind() == Rejection.Kind.ALREADY_EXISTS ? why.kind() : Rejection.Kind.INVALID,
+              why.kind() == Rejection.Kind.ALREADY_EXISTS
+                      || why.kind() == Rejection.Kind.PERMISSION_DENIED
+                  ? why.kind()
+                  : Rejection.Kind.INVALID,
               runner.failure(first.getKey(), why.message()) + "; nothing was changed"));
     }
     return header()

@@ -1,5 +1,7 @@
 package dev.swarm.core.deploy;
 
+import com.google.protobuf.Message;
+import dev.swarm.core.access.Role;
 import dev.swarm.core.codec.EntryCodec;
 import dev.swarm.core.control.Networks;
 import dev.swarm.core.control.References;
@@ -17,6 +19,7 @@ import dev.swarm.core.model.Node;
 import dev.swarm.core.model.Payload;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
+import dev.swarm.core.permission.Permissions;
 import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.plan.Verdict;
@@ -65,18 +68,28 @@ final class StagedCluster implements StackCluster {
 
   private final String stack;
   private final StagedChanges staged;
+  private final Permissions caller;
   private final Set<String> warnings = new LinkedHashSet<>();
   private @Nullable List<RevisionSummary> history;
   private int measured;
   private int bytes;
 
-  StagedCluster(String stack, Snapshot snapshot, Decision.Context context) {
+  StagedCluster(String stack, Snapshot snapshot, Decision.Context context, Permissions caller) {
     this.stack = stack;
+    this.caller = caller;
     this.staged = new StagedChanges(snapshot, context);
   }
 
   Snapshot snapshot() {
     return staged.snapshot();
+  }
+
+  private <R> R submit(Decision<R> step) throws RejectedException {
+    return staged.submit(caller.guard(step));
+  }
+
+  <Q extends Message> Q admit(Q request) throws RejectedException {
+    return caller.admit(Role.DEPLOYER, request, snapshot());
   }
 
   List<Change> changes() {
@@ -151,9 +164,7 @@ final class StagedCluster implements StackCluster {
   private List<RevisionSummary> listRevisions() {
     ListRevisionsRequest request = ListRevisionsRequest.newBuilder().setStack(stack).build();
     try {
-      return staged
-          .submit((draft, _) -> StackRevisionControl.list(draft, request))
-          .getRevisionsList();
+      return submit((draft, _) -> StackRevisionControl.list(draft, request)).getRevisionsList();
     } catch (RejectedException e) {
       return List.of();
     }
@@ -174,22 +185,19 @@ final class StagedCluster implements StackCluster {
                       + " create the network with --scope swarm and declare it as external")
                   .formatted(driver)));
     }
-    var _ =
-        staged.submit(
-            NetworkControl.create(CreateNetworkRequest.newBuilder().setSpec(spec).build()));
+    var _ = submit(NetworkControl.create(CreateNetworkRequest.newBuilder().setSpec(spec).build()));
     warnings.addAll(NetworkWarnings.of(spec));
   }
 
   @Override
   public ApplyDataResponse applyData(ApplyDataRequest request) throws RejectedException {
-    return staged.submit(DataVersionControl.apply(request));
+    return submit(DataVersionControl.apply(admit(request)));
   }
 
   @Override
   public Service create(ServiceSpec spec) throws RejectedException {
     return stored(
-        staged
-            .submit(ServiceControl.create(CreateServiceRequest.newBuilder().setSpec(spec).build()))
+        submit(ServiceControl.create(CreateServiceRequest.newBuilder().setSpec(spec).build()))
             .getService());
   }
 
@@ -201,7 +209,7 @@ final class StagedCluster implements StackCluster {
             .setServiceVersion(ToWire.version(old.meta().version()))
             .setSpec(spec)
             .build();
-    return stored(staged.submit(ServiceControl.update(request)).getService());
+    return stored(submit(ServiceControl.update(admit(request))).getService());
   }
 
   private Service stored(docker.swarmkit.v1.Service service) {
@@ -230,21 +238,21 @@ final class StagedCluster implements StackCluster {
   @Override
   public void remove(Service service) throws RejectedException {
     var _ =
-        staged.submit(
+        submit(
             ServiceControl.remove(
                 RemoveServiceRequest.newBuilder().setServiceId(service.id().value()).build()));
   }
 
   @Override
   public RecordRevisionResponse record(StackRevision.Cause cause) throws RejectedException {
-    return staged.submit(
+    return submit(
         StackRevisionControl.record(
             RecordRevisionRequest.newBuilder().setStack(stack).setCause(cause).build()));
   }
 
   @Override
   public RecordRevisionResponse finish(long revision, boolean succeeded) throws RejectedException {
-    return staged.submit(
+    return submit(
         StackRevisionControl.finish(
             FinishRevisionRequest.newBuilder()
                 .setStack(stack)
@@ -258,7 +266,7 @@ final class StagedCluster implements StackCluster {
     Decision<RollBackStackResponse> rollback =
         StackRevisionControl.rollBack(
             RollBackStackRequest.newBuilder().setStack(stack).setNumber(revision).build());
-    return staged.submit(
+    return submit(
         (draft, context) -> {
           Verdict<RollBackStackResponse> verdict = rollback.decide(draft, context);
           return verdict instanceof Verdict.Accepted<?> accepted

@@ -1,6 +1,7 @@
 package dev.swarm.core.spec;
 
 import dev.swarm.core.PublicApi;
+import dev.swarm.core.text.Glob;
 import docker.swarmkit.v1.Annotations;
 import java.util.List;
 import java.util.Optional;
@@ -83,7 +84,8 @@ public record PlacementRules(String stack, List<String> conflicts, List<String> 
     boolean sibling =
         !stack.isEmpty() && stack.equals(stackOf(service)) && name.startsWith(stack + "_");
     for (String glob : conflicts) {
-      if (matches(glob, name) || (sibling && matches(glob, name.substring(stack.length() + 1)))) {
+      if (Glob.matches(glob, name)
+          || (sibling && Glob.matches(glob, name.substring(stack.length() + 1)))) {
         return Optional.of(glob);
       }
     }
@@ -98,32 +100,5 @@ public record PlacementRules(String stack, List<String> conflicts, List<String> 
    */
   public String resolve(String entry, Predicate<String> exists) {
     return !stack.isEmpty() && exists.test(stack + "_" + entry) ? stack + "_" + entry : entry;
-  }
-
-  // A regular expression could take exponential time on a pattern with many stars.
-  private static boolean matches(String glob, String name) {
-    int inGlob = 0;
-    int inName = 0;
-    int star = -1;
-    int starEnd = 0;
-    while (inName < name.length()) {
-      char wanted = inGlob < glob.length() ? glob.charAt(inGlob) : 0;
-      if (wanted == '*') {
-        star = inGlob++;
-        starEnd = inName;
-      } else if (wanted == '?' || wanted == name.charAt(inName)) {
-        inGlob++;
-        inName++;
-      } else if (star >= 0) {
-        inGlob = star + 1;
-        inName = ++starEnd;
-      } else {
-        return false;
-      }
-    }
-    while (inGlob < glob.length() && glob.charAt(inGlob) == '*') {
-      inGlob++;
-    }
-    return inGlob >= glob.length();
   }
 }

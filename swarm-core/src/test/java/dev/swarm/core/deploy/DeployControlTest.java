@@ -11,6 +11,7 @@ import dev.swarm.core.control.revision.StackRevisionControl;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
+import dev.swarm.core.permission.Permissions;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.store.Snapshot;
@@ -54,8 +55,8 @@ class DeployControlTest {
     var status = GetDeployRequest.newBuilder().setStack(STACK).build();
     for (Executable call :
         List.<Executable>of(
-            () -> DeployControl.uploads(state, request.build(), state.at()),
-            () -> DeployControl.preview(state, request.build(), state.at()),
+            () -> DeployControl.uploads(state, request.build(), state.at(), Permissions.ALL),
+            () -> DeployControl.preview(state, request.build(), state.at(), Permissions.ALL),
             () -> DeployControl.status(state, status, state.at()))) {
       assertEquals(
           Rejection.Kind.UNIMPLEMENTED,

@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
+import dev.swarm.core.permission.Permissions;
 import dev.swarm.core.plan.Plan;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Rejection.RejectedException;
@@ -252,7 +253,8 @@ class DeployControllerTest {
 
     Instant late = stack.cluster.now().plus(TIMEOUT);
     var cluster =
-        new StagedCluster(STACK, stack.snapshot(), StoredDeploys.trial(stack.snapshot(), late));
+        new StagedCluster(
+            STACK, stack.snapshot(), StoredDeploys.trial(stack.snapshot(), late), Permissions.ALL);
     DeployStatus end = DeployRun.advance(inClient, cluster, _ -> Optional.empty(), late).status();
 
     assertEquals(State.SUPERSEDED, end.getDeployment().getState());

@@ -13,6 +13,7 @@ import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.model.TaskStatus;
+import dev.swarm.core.permission.Permissions;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.plan.Verdict;
@@ -55,6 +56,7 @@ final class DeployFixture {
   static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   final ClusterFixture cluster = new ClusterFixture();
+  Permissions caller = Permissions.ALL;
   private int requests;
 
   DeployFixture() {
@@ -114,19 +116,19 @@ final class DeployFixture {
 
   void upload(DeployRequest request) throws RejectedException {
     if (DeployControl.isLarge(request)) {
-      DeployControl.uploads(snapshot(), request, cluster.now()).forEach(cluster::accept);
+      DeployControl.uploads(snapshot(), request, cluster.now(), caller).forEach(cluster::accept);
     }
   }
 
   /** Submits a request as the gRPC service does, and runs no controller. */
   DeployResponse start(DeployRequest.Builder request) {
     assertDoesNotThrow(() -> upload(request.build()));
-    return cluster.accept(DeployControl.start(request.build())).response();
+    return cluster.accept(DeployControl.start(request.build(), caller)).response();
   }
 
   Optional<Rejection> rejection(DeployRequest.Builder request) {
     var verdict =
-        DeployControl.start(request.build())
+        DeployControl.start(request.build(), caller)
             .decide(snapshot(), StoredDeploys.trial(snapshot(), cluster.now()));
     return verdict instanceof Verdict.Rejected<?> rejected
         ? Optional.of(rejected.rejection())
@@ -209,7 +211,7 @@ final class DeployFixture {
 
   StackPlan plan(DeployRequest.Builder request) {
     return assertDoesNotThrow(
-            () -> DeployControl.preview(snapshot(), request.build(), cluster.now()))
+            () -> DeployControl.preview(snapshot(), request.build(), cluster.now(), caller))
         .plan();
   }
 

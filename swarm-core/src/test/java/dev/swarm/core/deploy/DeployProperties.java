@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.core.control.revision.StackMembers;
 import dev.swarm.core.model.Service;
+import dev.swarm.core.permission.Permissions;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.spec.Durations;
@@ -92,7 +93,8 @@ class DeployProperties {
   private static Optional<String> firstPlannedError(
       DeployFixture stack, DeployRequest.Builder request) {
     try {
-      return DeployControl.preview(stack.snapshot(), request.build(), stack.cluster.now())
+      return DeployControl.preview(
+              stack.snapshot(), request.build(), stack.cluster.now(), Permissions.ALL)
           .plan()
           .getPrediction()
           .getErrorsList()

@@ -4,6 +4,7 @@ import dev.swarm.core.control.Refuse;
 import dev.swarm.core.deploy.DeployControl;
 import dev.swarm.core.deploy.DeployRequests;
 import dev.swarm.core.model.Service;
+import dev.swarm.core.permission.Permissions;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.plan.Requests;
 import dev.swarm.core.port.Clock;
@@ -65,19 +66,18 @@ public final class DeploysService extends DeploysGrpc.DeploysImplBase {
 
   @Override
   public StreamObserver<DeployRequest> deploy(StreamObserver<DeployResponse> observer) {
+    Permissions caller = Replies.caller();
     return new Receiver<>(
-        "deploy",
         observer,
         request ->
             deploy(
-                request.getId().isEmpty()
-                    ? request.toBuilder().setId(ids.next()).build()
-                    : request));
+                request.getId().isEmpty() ? request.toBuilder().setId(ids.next()).build() : request,
+                caller));
   }
 
-  private CompletionStage<DeployResponse> deploy(DeployRequest request) {
-    return upload(request)
-        .thenCompose(_ -> requests.submit(DeployControl.start(request)))
+  private CompletionStage<DeployResponse> deploy(DeployRequest request, Permissions caller) {
+    return upload(request, caller)
+        .thenCompose(_ -> requests.submit(DeployControl.start(request, caller)))
         .thenComposeAsync(
             started ->
                 images
@@ -88,13 +88,13 @@ public final class DeploysService extends DeploysGrpc.DeploysImplBase {
             executor);
   }
 
-  private CompletionStage<Boolean> upload(DeployRequest request) {
+  private CompletionStage<Boolean> upload(DeployRequest request, Permissions caller) {
     CompletionStage<Boolean> nothing = CompletableFuture.completedStage(true);
     if (!DeployControl.isLarge(request)) {
       return nothing;
     }
     return reader
-        .read(snapshot -> DeployControl.uploads(snapshot, request, now(snapshot)))
+        .read(snapshot -> DeployControl.uploads(snapshot, request, now(snapshot), caller))
         .thenCompose(
             uploads ->
                 uploads.stream()
@@ -104,15 +104,15 @@ public final class DeploysService extends DeploysGrpc.DeploysImplBase {
 
   @Override
   public StreamObserver<DeployRequest> planDeploy(StreamObserver<StackPlan> observer) {
+    Permissions caller = Replies.caller();
     return new Receiver<>(
-        "dry run",
         observer,
         request ->
             whatIf
                 .simulate(
                     (snapshot, timedOut) -> {
                       DeployControl.Preview preview =
-                          DeployControl.preview(snapshot, request, now(snapshot));
+                          DeployControl.preview(snapshot, request, now(snapshot), caller);
                       CompletionStage<List<String>> outdated =
                           images.warnings(snapshot, preview.run().keptServices());
                       StackPlan plan = WhatIf.deploy(snapshot, preview, now(snapshot), timedOut);
@@ -150,17 +150,12 @@ public final class DeploysService extends DeploysGrpc.DeploysImplBase {
 
   /** Merges the messages of a call into one request of limited size. */
   private static final class Receiver<R> implements StreamObserver<DeployRequest> {
-    private final String purpose;
     private final StreamObserver<R> observer;
     private final Function<DeployRequest, CompletionStage<R>> handler;
     private final DeployRequest.Builder request = DeployRequest.newBuilder();
     private long bytes;
 
-    Receiver(
-        String purpose,
-        StreamObserver<R> observer,
-        Function<DeployRequest, CompletionStage<R>> handler) {
-      this.purpose = purpose;
+    Receiver(StreamObserver<R> observer, Function<DeployRequest, CompletionStage<R>> handler) {
       this.observer = observer;
       this.handler = handler;
     }
@@ -191,13 +186,7 @@ public final class DeploysService extends DeploysGrpc.DeploysImplBase {
         observer.onError(Replies.status(DeployRequests.tooLarge()).asRuntimeException());
         return;
       }
-      DeployRequest whole = request.build();
-      whole
-          .getSpec()
-          .getSecretsList()
-          .forEach(
-              secret -> RevisionsService.logComparison(purpose, secret.getAnnotations().getName()));
-      Replies.answer(handler.apply(whole), observer);
+      Replies.answer(handler.apply(request.build()), observer);
     }
   }
 }

@@ -1,8 +1,10 @@
 package dev.swarm.manager.api;
 
+import dev.swarm.core.permission.Permissions;
 import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Requests;
+import dev.swarm.manager.tls.CallingUser;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.util.concurrent.CompletionException;
@@ -53,8 +55,14 @@ public final class Replies {
     };
   }
 
+  /** Returns the permissions of the current call. An asynchronous stage has no current call. */
+  public static Permissions caller() {
+    return new Permissions(CallingUser.current());
+  }
+
+  /** Submits a request with the permissions of the current call. */
   static <R> void submit(Requests requests, Decision<R> decision, StreamObserver<R> observer) {
-    answer(requests.submit(decision), observer);
+    answer(requests.submit(caller().guard(decision)), observer);
   }
 
   public static <R> void answer(CompletionStage<R> stage, StreamObserver<R> observer) {

@@ -1,14 +1,12 @@
 package dev.swarm.manager.api;
 
-import dev.swarm.core.control.NameRules;
 import dev.swarm.core.control.revision.DataVersionControl;
 import dev.swarm.core.control.revision.StackRevisionControl;
 import dev.swarm.core.deploy.StackTakeovers;
+import dev.swarm.core.permission.Permissions;
 import dev.swarm.core.plan.Requests;
-import dev.swarm.manager.tls.Caller;
 import dev.swarm.v1.ApplyDataRequest;
 import dev.swarm.v1.ApplyDataResponse;
-import dev.swarm.v1.DataKind;
 import dev.swarm.v1.FinishRevisionRequest;
 import dev.swarm.v1.ListRevisionsRequest;
 import dev.swarm.v1.ListRevisionsResponse;
@@ -26,13 +24,9 @@ import io.grpc.stub.StreamObserver;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Implements the Revisions gRPC service: secret and config versions, and stack revisions. */
 public final class RevisionsService extends RevisionsGrpc.RevisionsImplBase {
-  private static final Logger LOG = LoggerFactory.getLogger(RevisionsService.class);
-
   private final Requests requests;
   private final LinearizableReader reader;
 
@@ -48,43 +42,26 @@ public final class RevisionsService extends RevisionsGrpc.RevisionsImplBase {
 
   @Override
   public void applyData(ApplyDataRequest request, StreamObserver<ApplyDataResponse> observer) {
-    if (request.hasSecret()) {
-      logComparison(
-          request.getDryRun() ? "dry run" : "deploy",
-          request.getSecret().getAnnotations().getName());
-    }
     Replies.submit(requests, DataVersionControl.apply(request), observer);
   }
 
   @Override
   public void rotateData(RotateDataRequest request, StreamObserver<RotateDataResponse> observer) {
-    if (request.getKind() == DataKind.DATA_KIND_SECRET) {
-      logComparison("rotation", request.getName());
-    }
     Replies.submit(requests, DataVersionControl.rotate(request), observer);
-  }
-
-  /** The response shows whether a value equals the secret's, so guessing must leave a trace. */
-  static void logComparison(String purpose, String name) {
-    if (NameRules.fileName("secret", name).isEmpty()) {
-      LOG.info(
-          "node {} submitted a value for secret {} ({})",
-          Caller.currentNode().value(),
-          name,
-          purpose);
-    }
   }
 
   @Override
   public void recordRevision(
       RecordRevisionRequest request, StreamObserver<RecordRevisionResponse> observer) {
+    Permissions caller = Replies.caller();
     // A separate request, because a rejected one changes nothing and the client deploys anyway.
     CompletionStage<Boolean> superseded =
         request.getCause() == StackRevision.Cause.BASELINE
-            ? requests.submit(StackTakeovers.supersede(request.getStack()))
+            ? requests.submit(caller.guard(StackTakeovers.supersede(request.getStack())))
             : CompletableFuture.completedStage(true);
     Replies.answer(
-        superseded.thenCompose(_ -> requests.submit(StackRevisionControl.record(request))),
+        superseded.thenCompose(
+            _ -> requests.submit(caller.guard(StackRevisionControl.record(request)))),
         observer);
   }
 

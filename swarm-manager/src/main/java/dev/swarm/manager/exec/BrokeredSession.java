@@ -3,10 +3,10 @@ package dev.swarm.manager.exec;
 import dev.swarm.core.control.task.ExecTargets;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Task;
-import dev.swarm.core.text.Printable;
 import dev.swarm.core.wire.AgentMethod;
 import dev.swarm.core.wire.Excerpt;
 import dev.swarm.core.wire.ExecProtocol;
+import dev.swarm.manager.audit.AuditLog;
 import dev.swarm.manager.stream.StreamPeer;
 import dev.swarm.v1.ExecInput;
 import dev.swarm.v1.ExecOutput;
@@ -16,15 +16,13 @@ import io.grpc.Status;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One exec session on the leader. Forwards messages between the client and the agent, enforces
  * their flow control windows, and writes the audit log. Confined to the broker's event loop.
  */
 final class BrokeredSession {
-  private static final Logger LOG = LoggerFactory.getLogger(BrokeredSession.class);
+  static final String OPERATION = "Exec/Run";
 
   final String id;
   final Task task;
@@ -165,16 +163,11 @@ final class BrokeredSession {
   }
 
   private void audit(String event) {
-    LOG.info(
-        "{}",
-        Printable.of(
-            "exec %s %s: caller=\"%s\" task=%s node=%s program=%s"
-                .formatted(
-                    id,
-                    event,
-                    caller,
-                    ExecTargets.name(task),
-                    nodeName,
-                    ExecProtocol.program(start))));
+    AuditLog.SHARED.record(
+        caller,
+        OPERATION,
+        ExecTargets.name(task),
+        event,
+        "session=%s node=%s program=%s".formatted(id, nodeName, ExecProtocol.program(start)));
   }
 }

@@ -1,9 +1,11 @@
 package dev.swarm.manager.exec;
 
+import dev.swarm.core.access.Principal;
 import dev.swarm.core.control.task.ExecTargets;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Task;
+import dev.swarm.core.permission.Permissions;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.plan.Requests;
@@ -13,9 +15,9 @@ import dev.swarm.core.port.Reason;
 import dev.swarm.core.port.StreamReceiver;
 import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Snapshot;
-import dev.swarm.core.text.Printable;
 import dev.swarm.core.wire.ExecProtocol;
 import dev.swarm.manager.api.Replies;
+import dev.swarm.manager.audit.AuditLog;
 import dev.swarm.manager.dispatcher.AgentRequestException;
 import dev.swarm.manager.dispatcher.AgentRequests;
 import dev.swarm.manager.loop.CommitListener;
@@ -33,8 +35,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Opens exec sessions on the leader: selects the task, invites its agent, and pairs the two
@@ -46,7 +46,6 @@ public final class ExecBroker implements CommitListener {
   static final int SESSIONS_PER_NODE_MAX = 32;
   static final Duration START_TIMEOUT = Duration.ofSeconds(30);
 
-  private static final Logger LOG = LoggerFactory.getLogger(ExecBroker.class);
   private static final Duration INVITATION_TIMEOUT = Duration.ofSeconds(10);
 
   private final EventLoop events;
@@ -67,8 +66,9 @@ public final class ExecBroker implements CommitListener {
   }
 
   /** Accepts a stream from {@code manager}. The result must be called on the event loop. */
-  StreamReceiver<ExecInput> client(NodeId manager, StreamPeer<ExecOutput> peer) {
-    return new ClientStream(manager, peer);
+  StreamReceiver<ExecInput> client(
+      NodeId manager, Permissions permissions, StreamPeer<ExecOutput> peer) {
+    return new ClientStream(manager, permissions, peer);
   }
 
   /**
@@ -181,12 +181,14 @@ public final class ExecBroker implements CommitListener {
 
   private final class ClientStream implements StreamReceiver<ExecInput> {
     private final NodeId manager;
+    private final Permissions permissions;
     private final StreamPeer<ExecOutput> peer;
     private @Nullable BrokeredSession session;
     private boolean requested;
     private boolean closed;
 
-    ClientStream(NodeId manager, StreamPeer<ExecOutput> peer) {
+    ClientStream(NodeId manager, Permissions permissions, StreamPeer<ExecOutput> peer) {
+      this.permissions = permissions;
       this.manager = manager;
       this.peer = peer;
     }
@@ -215,23 +217,27 @@ public final class ExecBroker implements CommitListener {
         peer.close(Replies.status(failure));
         return;
       }
+      // Only a manager may say on whose behalf it calls.
+      String user = permissions.user().map(Principal::name).orElse(start.getUser());
       String caller =
-          (start.getUser().isEmpty() ? "" : start.getUser().replace('"', '\'') + " via ")
+          (user.isEmpty() ? "" : user.replace('"', '\'') + " via ")
               + "manager "
               + snapshot.nodeName(manager);
+      String audited = permissions.user().isPresent() ? user : caller;
       try {
         Optional<String> problem = ExecProtocol.problem(start);
         if (problem.isPresent()) {
           throw new RejectedException(Rejection.invalid(problem.get()));
         }
         Task task = new ExecTargets(snapshot).select(start.getTarget(), start.getNode());
+        permissions.requireInside(task, snapshot);
         checkLimits(task);
         BrokeredSession opened =
             new BrokeredSession(
                 ids.next(),
                 task,
                 snapshot.nodeName(task.node()),
-                caller,
+                audited,
                 start,
                 peer,
                 ended -> sessions.remove(ended.id));
@@ -240,11 +246,11 @@ public final class ExecBroker implements CommitListener {
         invite(opened, caller);
       } catch (RejectedException e) {
         String why = e.rejection().message();
-        LOG.info(
-            "{}",
-            Printable.of(
-                "exec rejected (%s): caller=\"%s\" program=%s"
-                    .formatted(why, caller, ExecProtocol.program(start))));
+        // RoleInterceptor audits denials.
+        if (e.rejection().kind() != Rejection.Kind.PERMISSION_DENIED) {
+          AuditLog.SHARED.record(
+              audited, BrokeredSession.OPERATION, start.getTarget(), "rejected", why);
+        }
         peer.close(Replies.status(e.rejection()).withDescription("cannot exec: " + why));
       }
     }

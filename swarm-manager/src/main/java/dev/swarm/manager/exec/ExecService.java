@@ -1,6 +1,8 @@
 package dev.swarm.manager.exec;
 
 import dev.swarm.core.model.NodeId;
+import dev.swarm.core.permission.Permissions;
+import dev.swarm.manager.api.Replies;
 import dev.swarm.manager.stream.DuplexCalls;
 import dev.swarm.manager.tls.Caller;
 import dev.swarm.v1.ExecGrpc;
@@ -8,7 +10,7 @@ import dev.swarm.v1.ExecInput;
 import dev.swarm.v1.ExecOutput;
 import io.grpc.stub.StreamObserver;
 
-/** Implements the Exec gRPC service. Callers are identified by their certificates. */
+/** Implements the Exec gRPC service. */
 public final class ExecService extends ExecGrpc.ExecImplBase {
   private final ExecBroker broker;
 
@@ -19,7 +21,8 @@ public final class ExecService extends ExecGrpc.ExecImplBase {
   @Override
   public StreamObserver<ExecInput> run(StreamObserver<ExecOutput> out) {
     NodeId manager = Caller.currentManager();
-    return DuplexCalls.accept(broker.events(), out, peer -> broker.client(manager, peer));
+    Permissions caller = Replies.caller();
+    return DuplexCalls.accept(broker.events(), out, peer -> broker.client(manager, caller, peer));
   }
 
   @Override

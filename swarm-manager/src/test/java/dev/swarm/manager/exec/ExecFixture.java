@@ -11,6 +11,7 @@ import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.model.TaskStatus;
+import dev.swarm.core.permission.Permissions;
 import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.port.ReplicatedLog;
 import dev.swarm.core.port.StreamReceiver;
@@ -223,7 +224,8 @@ final class ExecFixture {
   }
 
   Peer<ExecOutput, ExecInput> run(ExecStart.Builder start) {
-    Peer<ExecOutput, ExecInput> client = new Peer<>(peer -> broker.client(new NodeId("m"), peer));
+    Peer<ExecOutput, ExecInput> client =
+        new Peer<>(peer -> broker.client(new NodeId("m"), Permissions.ALL, peer));
     client.deliver(ExecInput.newBuilder().setStart(start).build());
     settle();
     return client;

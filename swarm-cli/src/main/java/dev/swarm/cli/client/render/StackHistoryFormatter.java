@@ -11,14 +11,15 @@ import java.util.Map;
 /** Formats the output of {@code swarm stack history}. JSON output has the API's fields. */
 public final class StackHistoryFormatter {
   private static final String REVISIONS =
-      "table {{.Revision}}\t{{.CreatedAt}}\t{{.Status}}\t{{.Description}}\t{{.Changes}}";
+      "table {{.Revision}}\t{{.CreatedAt}}\t{{.Status}}\t{{.Description}}\t{{.Changes}}\t{{.User}}";
   private static final String SERVICES = "table {{.Name}}\t{{.Image}}\t{{.Configs}}\t{{.Secrets}}";
   private static final int CHANGES_SHOWN_MAX = 3;
 
   private StackHistoryFormatter() {}
 
   public static String revisions(JsonNode revisions, String format, Instant now) {
-    Map<String, String> heads = heads("Revision", "Status", "Description", "Changes", "Current");
+    Map<String, String> heads =
+        heads("Revision", "Status", "Description", "Changes", "Current", "User");
     heads.put("CreatedAt", "CREATED");
     boolean marksCurrent = format.isEmpty() || format.equals(ListFormatter.TABLE);
     List<JsonNode> rows = new ArrayList<>();
@@ -47,13 +48,20 @@ public final class StackHistoryFormatter {
     }
     return ListFormatter.row(
         Map.of(
-            "Revision", revision.path("Revision").asText() + (current && marksCurrent ? " *" : ""),
-            "Current", current,
+            "Revision",
+            revision.path("Revision").asText() + (current && marksCurrent ? " *" : ""),
+            "Current",
+            current,
             "CreatedAt",
-                TableValueFormatter.ago(TableValueFormatter.time(revision.path("CreatedAt")), now),
-            "Status", TableValueFormatter.capitalize(revision.path("Status").asText()),
-            "Description", revision.path("Description").asText(),
-            "Changes", String.join(", ", changes)));
+            TableValueFormatter.ago(TableValueFormatter.time(revision.path("CreatedAt")), now),
+            "Status",
+            TableValueFormatter.capitalize(revision.path("Status").asText()),
+            "Description",
+            revision.path("Description").asText(),
+            "User",
+            revision.path("User").asText(),
+            "Changes",
+            String.join(", ", changes)));
   }
 
   private static JsonNode serviceRow(JsonNode service) {

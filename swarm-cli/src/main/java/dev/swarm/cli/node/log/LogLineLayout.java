@@ -5,6 +5,7 @@ import ch.qos.logback.classic.spi.IThrowableProxy;
 import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import ch.qos.logback.core.LayoutBase;
 import dev.swarm.core.text.Printable;
+import dev.swarm.manager.audit.AuditLog;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;
@@ -24,6 +25,9 @@ final class LogLineLayout extends LayoutBase<ILoggingEvent> {
   @Override
   public String doLayout(ILoggingEvent event) {
     String logger = event.getLoggerName();
+    if (logger.equals(AuditLog.LOGGER)) {
+      return event.getFormattedMessage() + "\n"; // JSON that is already escaped and has the time
+    }
     IThrowableProxy thrown = event.getThrowableProxy();
     return "%s %-5s %s: %s\n%s"
         .formatted(

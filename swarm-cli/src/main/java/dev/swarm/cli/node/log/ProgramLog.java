@@ -9,6 +9,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
 import ch.qos.logback.core.spi.ContextAwareBase;
+import dev.swarm.manager.audit.AuditLog;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -50,6 +51,8 @@ public final class ProgramLog extends ContextAwareBase implements Configurator {
     root.setLevel(Level.WARN);
     root.addAppender(stderr);
     context.getLogger(SWARM_LOGGER).setLevel(Level.INFO);
+    // With a level of its own, the audit log does not follow --log-level.
+    context.getLogger(AuditLog.LOGGER).setLevel(Level.INFO);
   }
 
   /**

@@ -26,6 +26,7 @@ final class RevisionSummaries {
               .setCause(revision.getCause())
               .setStatus(revision.getStatus())
               .setRestored(revision.getRestored())
+              .setUser(revision.getUser())
               .setDescription(description(revision))
               .setCurrent(
                   revision.getNumber() == revisions.getLast().getNumber()

@@ -1,0 +1,59 @@
+package dev.swarm.core.permission;
+
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Message;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** A list of protobuf fields. A field that a later version adds is not in it. */
+final class FieldList {
+  private final Map<String, Set<String>> fields = new HashMap<>();
+
+  /** Parses entries such as {@code Mount.TmpfsOptions: size_bytes mode;}, without packages. */
+  FieldList(String text) {
+    for (String entry : text.strip().split(";")) {
+      List<String> words = List.of(entry.strip().split(":?\\s+"));
+      fields.put(words.getFirst(), Set.copyOf(words.subList(1, words.size())));
+    }
+  }
+
+  boolean has(FieldDescriptor field) {
+    return fields.getOrDefault(name(field.getContainingType()), Set.of()).contains(field.getName());
+  }
+
+  static String name(Descriptor type) {
+    return type.getFullName().substring(type.getFile().getPackage().length() + 1);
+  }
+
+  /** Returns the messages in a field's value; none for a map or a scalar. */
+  static List<Message> messages(FieldDescriptor field, Object value) {
+    if (field.getJavaType() != FieldDescriptor.JavaType.MESSAGE || field.isMapField()) {
+      return List.of();
+    }
+    return value instanceof List<?> all
+        ? all.stream().map(Message.class::cast).toList()
+        : List.of((Message) value);
+  }
+
+  /** Returns the path of the first field that is set in {@code message} and is not in the list. */
+  Optional<String> firstOther(Message message) {
+    for (Map.Entry<FieldDescriptor, Object> set : message.getAllFields().entrySet()) {
+      FieldDescriptor field = set.getKey();
+      if (!has(field)) {
+        return Optional.of(field.getName());
+      }
+      for (Message inner : messages(field, set.getValue())) {
+        Optional<String> other = firstOther(inner);
+        if (other.isPresent()) {
+          return Optional.of(field.getName() + "." + other.get());
+        }
+      }
+    }
+    // A newer worker might act on a field that this manager does not know.
+    return message.getUnknownFields().asMap().keySet().stream().findFirst().map(n -> "#" + n);
+  }
+}

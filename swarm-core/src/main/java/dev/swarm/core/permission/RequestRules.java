@@ -1,0 +1,158 @@
+package dev.swarm.core.permission;
+
+import com.google.protobuf.Message;
+import dev.swarm.core.model.Payload;
+import dev.swarm.core.model.Service;
+import dev.swarm.core.model.ServiceId;
+import dev.swarm.core.model.Task;
+import dev.swarm.core.model.TaskId;
+import dev.swarm.core.plan.Rejection.RejectedException;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.Table;
+import dev.swarm.v1.ApplyDataRequest;
+import dev.swarm.v1.DataKind;
+import dev.swarm.v1.DeployRequest;
+import dev.swarm.v1.ExecInput;
+import dev.swarm.v1.FinishRevisionRequest;
+import dev.swarm.v1.RecordRevisionRequest;
+import dev.swarm.v1.RemoveRevisionsRequest;
+import dev.swarm.v1.ResolveImageRequest;
+import dev.swarm.v1.RestartServiceRequest;
+import dev.swarm.v1.RollBackStackRequest;
+import dev.swarm.v1.RotateDataRequest;
+import dev.swarm.v1.WhatIfRequest;
+import docker.swarmkit.v1.Annotations;
+import docker.swarmkit.v1.CreateConfigRequest;
+import docker.swarmkit.v1.CreateNetworkRequest;
+import docker.swarmkit.v1.CreateSecretRequest;
+import docker.swarmkit.v1.CreateServiceRequest;
+import docker.swarmkit.v1.LogSelector;
+import docker.swarmkit.v1.RemoveConfigRequest;
+import docker.swarmkit.v1.RemoveNetworkRequest;
+import docker.swarmkit.v1.RemoveSecretRequest;
+import docker.swarmkit.v1.RemoveServiceRequest;
+import docker.swarmkit.v1.ServiceSpec;
+import docker.swarmkit.v1.SubscribeLogsRequest;
+import docker.swarmkit.v1.UpdateConfigRequest;
+import docker.swarmkit.v1.UpdateSecretRequest;
+import docker.swarmkit.v1.UpdateServiceRequest;
+import java.util.Optional;
+
+/**
+ * Checks that a request is about the user's own stacks. {@link ChangeRules} judges what it writes;
+ * but even a request that writes nothing can show whether a guess equals a stored value.
+ */
+record RequestRules(Scope scope) {
+  /** Checks a request of a method for deployers. A request that is not listed here is denied. */
+  void require(Message request) throws RejectedException {
+    Snapshot state = scope.state();
+    switch (request) {
+      case UpdateServiceRequest it -> service(it.getServiceId());
+      case RemoveServiceRequest it -> service(it.getServiceId());
+      case RestartServiceRequest it -> service(it.getServiceId());
+      case UpdateSecretRequest it -> byId("secret", state.secrets(), it.getSecretId());
+      case UpdateConfigRequest it -> byId("config", state.configs(), it.getConfigId());
+      case ApplyDataRequest it when it.hasSecret() ->
+          byName("secret", state.secrets(), it.getSecret().getAnnotations().getName());
+      case ApplyDataRequest it ->
+          byName("config", state.configs(), it.getConfig().getAnnotations().getName());
+      case RotateDataRequest it when it.getKind() == DataKind.DATA_KIND_SECRET ->
+          byName("secret", state.secrets(), it.getName());
+      case RotateDataRequest it -> byName("config", state.configs(), it.getName());
+      case RecordRevisionRequest it -> scope.requireStack(it.getStack());
+      case FinishRevisionRequest it -> scope.requireStack(it.getStack());
+      case RemoveRevisionsRequest it -> scope.requireStack(it.getStack());
+      case RollBackStackRequest it -> scope.requireStack(it.getStack());
+      case DeployRequest part -> {
+        // Only one of a request's parts names the stack, and a request without a stack is invalid.
+        if (!part.getStack().isEmpty()) {
+          scope.requireStack(part.getStack());
+        }
+      }
+      case SubscribeLogsRequest it -> logs(it.getSelector());
+      case CreateServiceRequest _,
+          CreateNetworkRequest _,
+          RemoveNetworkRequest _,
+          CreateSecretRequest _,
+          RemoveSecretRequest _,
+          CreateConfigRequest _,
+          RemoveConfigRequest _ -> {
+        // Each succeeds only with a change.
+      }
+      case ExecInput _, ResolveImageRequest _ -> {
+        // The exec broker checks the task that it selects. An image belongs to no stack.
+      }
+      default -> throw scope.denial("send " + request.getDescriptorForType().getName());
+    }
+  }
+
+  /** A prediction shows whether a proposed spec equals the stored one. */
+  void requireRead(Message request) throws RejectedException {
+    if (request instanceof WhatIfRequest whatIf) {
+      for (ServiceSpec spec : whatIf.getServicesList()) {
+        Optional<Service> stored = scope.state().serviceNamed(spec.getAnnotations().getName());
+        scope.requireOwn("service", stored.map(Service::spec).orElse(spec).getAnnotations());
+      }
+    }
+  }
+
+  private void service(String id) throws RejectedException {
+    Service service = scope.state().services().get(new ServiceId(id));
+    if (service != null) {
+      scope.requireOwn("service", service.spec().getAnnotations());
+    }
+  }
+
+  private void byId(String kind, Table<String, ? extends Payload<?>> all, String id)
+      throws RejectedException {
+    Payload<?> stored = all.get(id);
+    if (stored != null) {
+      scope.requireOwn(kind, stored.annotations());
+    }
+  }
+
+  private void byName(String kind, Table<String, ? extends Payload<?>> all, String name)
+      throws RejectedException {
+    for (Annotations version : Scope.versions(all, name)) {
+      scope.requireOwn(kind, version);
+    }
+  }
+
+  private void logs(LogSelector selector) throws RejectedException {
+    if (selector.getNodeIdsCount() > 0) {
+      throw scope.denial("read a node's logs: select a service or a task");
+    }
+    for (String id : selector.getServiceIdsList()) {
+      Service service = scope.state().services().get(new ServiceId(id));
+      if (service != null) {
+        inside(service.spec());
+      }
+    }
+    for (String id : selector.getTaskIdsList()) {
+      Task task = scope.state().tasks().get(new TaskId(id));
+      if (task != null) {
+        inside(task);
+      }
+    }
+  }
+
+  /** Checks exec and logs. A task keeps the spec with which it started, so that spec decides. */
+  void inside(Task task) throws RejectedException {
+    service(task.serviceId().value());
+    inside(
+        ServiceSpec.newBuilder()
+            .setAnnotations(task.template().service())
+            .setTask(task.template().spec())
+            .build());
+  }
+
+  private void inside(ServiceSpec spec) throws RejectedException {
+    scope.requireOwn("service", spec.getAnnotations());
+    Optional<String> setting = new ServiceRules(scope).forbidden(spec);
+    if (setting.isPresent()) {
+      throw scope.denial(
+          "exec into or read the logs of service %s, which has %s"
+              .formatted(spec.getAnnotations().getName(), setting.get()));
+    }
+  }
+}

@@ -1,0 +1,139 @@
+package dev.swarm.core.permission;
+
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Message;
+import dev.swarm.core.access.Principal;
+import dev.swarm.core.access.Role;
+import dev.swarm.core.model.ServiceId;
+import dev.swarm.core.model.TaskId;
+import dev.swarm.core.plan.Rejection.RejectedException;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.v1.DeployStatus;
+import dev.swarm.v1.ServiceProgress;
+import docker.swarmkit.v1.Config;
+import docker.swarmkit.v1.ContainerSpec;
+import docker.swarmkit.v1.LogMessage;
+import docker.swarmkit.v1.Network;
+import docker.swarmkit.v1.Service;
+import docker.swarmkit.v1.ServiceSpec;
+import docker.swarmkit.v1.SubscribeLogsMessage;
+import docker.swarmkit.v1.Task;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+
+/**
+ * Removes from a response what a viewer or deployer may not see. A deployer sees the objects of its
+ * own stacks whole, apart from registry credentials.
+ */
+public final class ResponseFilter {
+  private static final String HIDDEN = "(hidden)";
+
+  /** The task errors that go on to quote a task's output, environment, configs or mount options. */
+  private static final Pattern QUOTING_ERROR =
+      Pattern.compile(
+          "(the last health check (?:failed|exited with code \\d+)|expanding [a-z ]+(?= \")"
+              + "|failed to expand templated|invalid environment variable|setenv"
+              + "|failed to mount local volume)[: ].*",
+          Pattern.DOTALL);
+
+  private static final FieldDescriptor ENV =
+      ContainerSpec.getDescriptor().findFieldByNumber(ContainerSpec.ENV_FIELD_NUMBER);
+  private static final FieldDescriptor CREDENTIALS =
+      ContainerSpec.getDescriptor().findFieldByNumber(ContainerSpec.PULL_OPTIONS_FIELD_NUMBER);
+
+  private final Scope scope;
+
+  public ResponseFilter(Principal user, Snapshot state) {
+    scope = new Scope(user, state);
+  }
+
+  /** Shortens a message that may include a task's error to what a viewer may read. */
+  public static String text(String message) {
+    return message.indexOf(' ') < 0
+        ? message
+        : QUOTING_ERROR.matcher(message).replaceFirst("$1 " + HIDDEN);
+  }
+
+  /**
+   * Filters the response of a method that needs the role {@code needed}. The methods for deployers
+   * answer only about the deployer's stacks.
+   */
+  public Message apply(Role needed, Message response) {
+    return response instanceof SubscribeLogsMessage logs
+        ? readable(logs)
+        : filter(response, needed == Role.DEPLOYER);
+  }
+
+  /** A service's logs include its earlier and later tasks, which may have other specs. */
+  private SubscribeLogsMessage readable(SubscribeLogsMessage logs) {
+    Map<String, Boolean> tasks = new HashMap<>();
+    SubscribeLogsMessage.Builder kept = SubscribeLogsMessage.newBuilder();
+    for (LogMessage line : logs.getMessagesList()) {
+      if (tasks.computeIfAbsent(line.getContext().getTaskId(), this::isReadable)) {
+        kept.addMessages(line);
+      }
+    }
+    return kept.build();
+  }
+
+  private boolean isReadable(String taskId) {
+    var task = scope.state().tasks().get(new TaskId(taskId));
+    try {
+      if (task != null) {
+        new RequestRules(scope).inside(task);
+      }
+      return task != null;
+    } catch (RejectedException e) {
+      return false;
+    }
+  }
+
+  private Message filter(Message message, boolean inOwnObject) {
+    boolean own = isOwn(message, inOwnObject);
+    Message.Builder kept = message.newBuilderForType();
+    message
+        .getAllFields()
+        .forEach(
+            (field, value) -> {
+              if (own ? !field.equals(CREDENTIALS) : VisibleFields.LIST.has(field)) {
+                kept.setField(
+                    field,
+                    value instanceof List<?> all && !field.isMapField()
+                        ? all.stream().map(each -> filter(field, each, own)).toList()
+                        : filter(field, value, own));
+              }
+            });
+    return kept.build();
+  }
+
+  private Object filter(FieldDescriptor field, Object value, boolean own) {
+    return switch (value) {
+      case Message inner -> filter(inner, own);
+      case String entry when !own && field.equals(ENV) ->
+          entry.replaceFirst("(?s)=.*", "=" + HIDDEN);
+      case String text when !own -> text(text);
+      default -> value;
+    };
+  }
+
+  private boolean isOwn(Message message, boolean inOwnObject) {
+    return switch (message) {
+      case Service it -> scope.owns(it.getSpec().getAnnotations());
+      case ServiceSpec it -> scope.owns(it.getAnnotations());
+      case Task it -> scope.owns(it.getServiceAnnotations());
+      case Config it -> scope.owns(it.getSpec().getAnnotations());
+      case Network it -> scope.owns(it.getSpec().getAnnotations());
+      case DeployStatus it -> scope.owns(it.getDeployment().getStack());
+      case ServiceProgress it ->
+          scope
+              .state()
+              .services()
+              .find(new ServiceId(it.getServiceId()))
+              .map(service -> scope.owns(service.spec().getAnnotations()))
+              .orElse(inOwnObject);
+      default -> inOwnObject;
+    };
+  }
+}

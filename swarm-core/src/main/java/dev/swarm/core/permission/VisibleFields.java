@@ -1,0 +1,141 @@
+package dev.swarm.core.permission;
+
+/**
+ * The fields of responses that every user sees. Not among them are keys, tokens, the data of
+ * configs, commands and arguments, registry credentials, and the options of drivers.
+ */
+final class VisibleFields {
+  static final FieldList LIST =
+      new FieldList(
+          """
+          Timestamp: seconds nanos; Duration: seconds nanos; BoolValue: value; Int64Value: value;
+          Meta: version created_at updated_at; Version: index; Annotations: name labels;
+          Driver: name; Platform: architecture os;
+          WatchMessage: events version; WatchMessage.Event: action object old_object;
+          Object: node service network task cluster secret config;
+
+          GetClusterResponse: cluster; ListClustersResponse: clusters set_aside;
+          Cluster: id meta spec root_ca fips defaultAddressPool subnetSize VXLANUDPPort holds_still
+            feature_level feature_level_max;
+          ClusterSpec: annotations orchestration raft dispatcher ca_config task_defaults
+            encryption_config;
+          OrchestrationConfig: task_history_retention_limit; DispatcherConfig: heartbeat_period;
+          RaftConfig: snapshot_interval keep_old_snapshots log_entries_for_slow_followers
+            heartbeat_tick election_tick;
+          CAConfig: node_cert_expiry force_rotate; TaskDefaults: log_driver;
+          EncryptionConfig: auto_lock_managers;
+          RootCA: ca_cert root_rotation; RootRotation: ca_cert;
+
+          GetNodeResponse: node; ListNodesResponse: nodes;
+          Node: id meta spec description status manager_status certificate role attachments
+            VXLANUDPPort;
+          NodeSpec: annotations desired_role membership availability;
+          NodeDescription: hostname platform resources engine tls_info fips data_path_addr program
+            feature_level host_networks;
+          EngineDescription: engine_version labels plugins volumes; PluginDescription: type name;
+          VolumeDescription: name driver type has_address;
+          NodeTLSInfo: trust_root cert_issuer_subject cert_issuer_public_key;
+          NodeStatus: state message addr; ManagerStatus: raft_id addr leader reachability;
+          Certificate: role status certificate cn; IssuanceStatus: state;
+
+          GetServiceResponse: service; ListServicesResponse: services;
+          ListServiceStatusesResponse: statuses;
+          ListServiceStatusesResponse.ServiceStatus: service_id desired_tasks running_tasks
+            completed_tasks;
+          Service: id meta spec spec_version previous_spec previous_spec_version endpoint
+            update_status job_status pending_delete;
+          ServiceSpec: annotations task replicated global replicated_job global_job update rollback
+            networks endpoint;
+          ReplicatedService: replicas; ReplicatedJob: max_concurrent total_completions;
+          UpdateConfig: parallelism delay failure_action monitor max_failure_ratio order;
+          UpdateStatus: state started_at completed_at message;
+          JobStatus: job_iteration last_execution;
+          Endpoint: spec ports virtual_ips; Endpoint.VirtualIP: network_id addr;
+          EndpointSpec: mode ports;
+          PortConfig: name protocol target_port published_port publish_mode host_ip;
+          TaskSpec: attachment container generic resources restart placement log_driver networks
+            force_update;
+          NetworkAttachmentSpec: container_id; GenericRuntimeSpec: kind;
+          ResourceRequirements: limits reservations swap_bytes memory_swappiness;
+          Resources: nano_cpus memory_bytes generic;
+          GenericResource: named_resource_spec discrete_resource_spec;
+          NamedGenericResource: kind value; DiscreteGenericResource: kind value;
+          RestartPolicy: condition delay max_attempts window;
+          Placement: constraints preferences platforms max_replicas;
+          PlacementPreference: spread; SpreadOver: spread_descriptor;
+          NetworkAttachmentConfig: target aliases addresses;
+          ContainerSpec: image labels hostname env dir user groups init tty open_stdin read_only
+            stop_signal mounts stop_grace_period secrets configs hosts dns_config healthcheck
+            isolation pidsLimit sysctls capability_add capability_drop ulimits oom_score_adj;
+          ContainerSpec.DNSConfig: nameservers search options; ContainerSpec.Ulimit: name soft hard;
+          HealthConfig: interval timeout retries start_period start_interval;
+          Mount: type source target readonly volume_options;
+          Mount.VolumeOptions: nocopy labels driver_config subpath;
+          SecretReference: secret_id secret_name file; ConfigReference: config_id config_name file;
+          FileTarget: name uid gid mode;
+
+          GetTaskResponse: task; ListTasksResponse: tasks;
+          Task: id meta spec spec_version service_id slot node_id annotations service_annotations
+            status desired_state networks endpoint log_driver assigned_generic_resources
+            job_iteration reason;
+          TaskStatus: timestamp state message err container port_status;
+          ContainerStatus: container_id pid exit_code; PortStatus: ports;
+          NetworkAttachment: network addresses aliases;
+
+          GetNetworkResponse: network addresses_in_use addresses_available;
+          ListNetworksResponse: networks; Network: id meta spec driver_state ipam pending_delete;
+          NetworkSpec: annotations driver_config ipv6_enabled internal ipam attachable ingress
+            network;
+          IPAMOptions: driver configs; IPAMConfig: family subnet range gateway reserved;
+
+          GetSecretResponse: secret; ListSecretsResponse: secrets;
+          GetConfigResponse: config; ListConfigsResponse: configs;
+          Secret: id meta spec internal data_version; SecretSpec: annotations templating driver;
+          Config: id meta spec data_version; ConfigSpec: annotations templating;
+          DataVersion: number superseded prunable revoked;
+
+          ListRevisionsResponse: revisions previous;
+          RevisionSummary: number created_at cause status restored current description changes
+            services user;
+          RevisionSummary.Service: name image secrets configs;
+          DeployStatus: deployment progress submitted services; Progress: state message;
+          Deployment: stack id state started_at start_version rollback_on_failure timeout timed_from
+            done pending failures warnings baseline revision;
+          DeployStep: kind name goal successor action id version since spec_version;
+          ServiceProgress: service_id name goal progress job done total active active_max replicas
+            obstacles blocked stable_in exited crash_loop rollback rollback_cause warnings task_ids
+            advice global;
+          ServiceProgress.Replica: label state stopping error failures;
+          ListMovesResponse: remaining active failures;
+          TaskMove: service_id task_id name from_node to_node status;
+
+          Prediction: fits incomplete incomplete_reason errors changes pending volumes_left quorum
+            losses warnings;
+          RejectedObject: kind name message; NodeLoss: node prediction;
+          TaskChange: service task task_id kind from_node to_node;
+          PendingTask: service task task_id node reason already_pending global;
+          VolumeLeft: service task node volumes lost;
+          PredictedQuorum: managers reachable needed survives;
+          DrainStatus: node_id hostname draining complete warnings started_at deadline tasks
+            volume_moves volume_errors;
+          DrainedTask: task_id service_id name state done forced destination message;
+          MaintenanceStatus: state started_at options nodes current message warnings;
+          MaintenanceStatus.Entry: id name phase;
+          MaintenanceOptions: reboot allow_quorum_loss allow_pending drain_deadline timeout monitor;
+
+          StatsReport: at nodes services tasks; ResourceAmount: nano_cpus memory_bytes;
+          NodeStats: id name status message tasks sampled_tasks usage reserved capacity;
+          ServiceStats: id name tasks sampled_tasks usage reserved limit;
+          TaskStats: id name service_id node_id usage;
+          ImageReport: images warnings;
+          NodeImage: id names size_bytes pulled in_use last_used_at node_id node_name kept_for;
+          ListVolumesResponse: copies warnings;
+          VolumeCopy: name node_id node_name state driver services in_use size_bytes data_left_on
+            move;
+          VolumeMove: id name source_node_id source_node_name destination_node_id
+            destination_node_name state ended message sent_bytes total_bytes started_at;
+          GetCallerResponse: user engine_api grpc; UserSpec: name role stacks networks;
+          """);
+
+  private VisibleFields() {}
+}
