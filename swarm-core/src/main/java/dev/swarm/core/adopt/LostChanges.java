@@ -12,6 +12,7 @@ import dev.swarm.core.model.Task;
 import dev.swarm.core.spec.ServiceMode;
 import dev.swarm.core.spec.Storage;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.StoredKinds;
 import dev.swarm.core.store.Table;
 import dev.swarm.core.text.Printable;
 import docker.swarmkit.v1.Cluster;
@@ -205,6 +206,9 @@ public final class LostChanges {
     unlockKeyUpdate(before, after).ifPresent(effect -> add(Kind.CLUSTER, "unlock key", effect));
     if (!current.invitations().isEmpty()) {
       add(Kind.CLUSTER, "limited join tokens", "will stop working");
+    }
+    if (!current.table(StoredKinds.USERS).isEmpty()) {
+      add(Kind.CLUSTER, "users", "will be deleted, and their credentials will stop working");
     }
     if (!current.stackRevisions().isEmpty()) {
       add(Kind.CLUSTER, "stack revisions", "will be deleted");

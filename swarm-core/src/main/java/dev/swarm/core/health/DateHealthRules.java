@@ -2,21 +2,42 @@ package dev.swarm.core.health;
 
 import dev.swarm.core.codec.TimeRewind;
 import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.core.model.User;
 import dev.swarm.core.pki.CredentialException;
 import dev.swarm.core.pki.RootCertificate;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.StoredKinds;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 
-/** Reports a root CA that expires soon, and a Raft log that is dated in the future. */
+/** Reports a root CA and users that expire soon, and a Raft log that is dated in the future. */
 final class DateHealthRules {
   /** A rotation waits for every node, so it needs time. */
   private static final Duration ROOT_CA_NOTICE = Duration.ofDays(90);
 
+  private static final Duration USER_NOTICE = Duration.ofDays(7);
+
+  /** A shorter-lived user is meant to expire, and would degrade the swarm for much of its life. */
+  private static final Duration USER_LIFETIME_MIN = Duration.ofDays(28);
+
   private DateHealthRules() {}
+
+  static Map<String, Instant> expiringUsers(Snapshot state, Instant now) {
+    if (state.table(StoredKinds.USER_ACCESS).stream()
+        .noneMatch(access -> access.spec().getEnabled())) {
+      return Map.of();
+    }
+    return state.table(StoredKinds.USERS).stream()
+        .filter(user -> !user.isExpired(now) && user.isExpired(now.plus(USER_NOTICE)))
+        .filter(user -> !user.isExpired(user.meta().createdAt().plus(USER_LIFETIME_MIN)))
+        .collect(Collectors.toMap(User::id, User::until));
+  }
 
   static Optional<Instant> rootCaUntil(Snapshot state) {
     if (state.cluster().isEmpty()) {
@@ -45,6 +66,14 @@ final class DateHealthRules {
         .map(until -> Duration.between(facts.at(), until))
         .filter(left -> left.compareTo(ROOT_CA_NOTICE) < 0)
         .ifPresent(left -> problems.add(describeRootCa(left)));
+    new TreeMap<>(facts.expiringUsers())
+        .forEach(
+            (name, until) ->
+                problems.add(
+                    "the credential of user %s expires in %s: run 'swarm user rm %1$s', and create the user again if it is still needed"
+                        .formatted(
+                            name,
+                            DurationAndSizeFormatter.time(Duration.between(facts.at(), until)))));
   }
 
   private static String describeRootCa(Duration left) {

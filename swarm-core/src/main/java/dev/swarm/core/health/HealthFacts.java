@@ -7,6 +7,7 @@ import dev.swarm.core.store.OrchestrationPause;
 import dev.swarm.core.store.Snapshot;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -26,6 +27,7 @@ import java.util.Optional;
  * @param missingData the volumes on which tasks started without their latest data
  * @param lastEntryAt the timestamp of the last Raft entry
  * @param rootCaUntil when the root CA expires; empty if unknown
+ * @param expiringUsers when each user who expires soon does so, by name
  */
 @PublicApi
 public record HealthFacts(
@@ -43,7 +45,8 @@ public record HealthFacts(
     boolean adopting,
     List<MissingData> missingData,
     Instant lastEntryAt,
-    Optional<Instant> rootCaUntil) {
+    Optional<Instant> rootCaUntil,
+    Map<String, Instant> expiringUsers) {
   public HealthFacts {
     managers = List.copyOf(managers);
     nodes = List.copyOf(nodes);
@@ -53,6 +56,7 @@ public record HealthFacts(
     services = List.copyOf(services);
     waits = List.copyOf(waits);
     missingData = List.copyOf(missingData);
+    expiringUsers = Map.copyOf(expiringUsers);
   }
 
   /** Creates the health check input for a cluster whose tasks all have their data. */
@@ -84,7 +88,8 @@ public record HealthFacts(
         adopting,
         List.of(),
         at,
-        Optional.empty());
+        Optional.empty(),
+        Map.of());
   }
 
   /** Creates the health check input for a cluster that is not being adopted. */
@@ -166,6 +171,7 @@ public record HealthFacts(
         OrchestrationPause.isAdoption(state),
         MissingData.of(state),
         state.at(),
-        DateHealthRules.rootCaUntil(state));
+        DateHealthRules.rootCaUntil(state),
+        DateHealthRules.expiringUsers(state, at));
   }
 }

@@ -1,7 +1,7 @@
 package dev.swarm.node.client;
-import dev.swarm.manager.tls.CallingUser;
 
 import dev.swarm.core.retry.Backoff;
+import dev.swarm.manager.tls.CallingUser;
 import dev.swarm.worker.api.ConflictException;
 import dev.swarm.worker.api.InvalidRequestException;
 import dev.swarm.worker.api.PermissionDeniedException;
@@ -47,6 +47,13 @@ final class RetryingManagerConnection {
 
   Channel channel() {
     return manager.get();
+  }
+
+  /** Closes the channel if the client opened it. */
+  void close() {
+    if (manager instanceof RemoteManagers own) {
+      own.close();
+    }
   }
 
   Deadline deadline() {

@@ -3,8 +3,10 @@ package dev.swarm.node.client;
 import com.google.protobuf.Message;
 import dev.swarm.core.PublicApi;
 import dev.swarm.core.spec.RescheduleDelay;
+import dev.swarm.host.tls.UserCredential;
 import dev.swarm.worker.api.ConflictException;
 import dev.swarm.worker.api.InvalidRequestException;
+import dev.swarm.worker.api.PermissionDeniedException;
 import dev.swarm.worker.api.SwarmException;
 import dev.swarm.worker.api.UnavailableException;
 import docker.swarmkit.v1.Cluster;
@@ -15,6 +17,8 @@ import docker.swarmkit.v1.NodeRole;
 import docker.swarmkit.v1.UpdateClusterRequest;
 import io.grpc.Channel;
 import io.grpc.StatusRuntimeException;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -32,8 +36,8 @@ import java.util.function.Supplier;
  * swarm.nodes().setAvailability("host-2", DRAIN);
  * }
  *
- * <p>Methods block, and return SwarmKit's immutable protobuf messages. A client is thread-safe,
- * owns no threads and does not need to be closed.
+ * <p>Methods block, and return SwarmKit's immutable protobuf messages. A client is thread-safe.
+ * Only a client from {@link #connect} owns threads and needs to be closed.
  *
  * <h2>Leader changes</h2>
  *
@@ -51,8 +55,10 @@ import java.util.function.Supplier;
  * the thread's interrupt status set.
  */
 @PublicApi
-public final class SwarmClient {
+public final class SwarmClient implements AutoCloseable {
   private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
+
+  private static final Duration MANAGERS_REFRESH = Duration.ofSeconds(30);
 
   private final RetryingManagerConnection retryingManagerConnection;
 
@@ -76,6 +82,42 @@ public final class SwarmClient {
   public static SwarmClient of(Supplier<? extends Channel> manager) {
     return new SwarmClient(
         new RetryingManagerConnection(Objects.requireNonNull(manager, "manager"), DEFAULT_TIMEOUT));
+  }
+
+  /**
+   * Connects to a swarm as a user. The client moves to another manager if one fails, and learns of
+   * new managers within 30 s. Close it after use.
+   *
+   * @param credentialFile from {@code swarm user create} or {@link Users#create}
+   * @throws IOException if the file is unreadable or malformed
+   * @throws PermissionDeniedException if the credential is revoked, expired or from another swarm,
+   *     or user access is disabled
+   */
+  public static SwarmClient connect(Path credentialFile) throws IOException {
+    UserCredential credential = UserCredential.read(credentialFile);
+    if (credential.grpc().isEmpty()) {
+      throw new IOException(
+          "cannot use " + credentialFile + ": it needs a line 'grpc: HOST:PORT' for a manager");
+    }
+    RemoteManagers managers = new RemoteManagers(credential);
+    RetryingManagerConnection connection = new RetryingManagerConnection(managers, DEFAULT_TIMEOUT);
+    try {
+      managers.start(connection, MANAGERS_REFRESH);
+    } catch (RuntimeException e) {
+      managers.close();
+      throw e;
+    }
+    return new SwarmClient(connection);
+  }
+
+  /**
+   * Closes the connection that {@link #connect} opened, also for the copies from {@link
+   * #withTimeout}. Later requests throw {@link IllegalStateException}. Does nothing for other
+   * clients.
+   */
+  @Override
+  public void close() {
+    retryingManagerConnection.close();
   }
 
   /**
@@ -177,6 +219,11 @@ public final class SwarmClient {
   /** Returns the operations for rolling host maintenance. */
   public Maintenance maintenance() {
     return new Maintenance(retryingManagerConnection);
+  }
+
+  /** Returns the operations on users. */
+  public Users users() {
+    return new Users(retryingManagerConnection);
   }
 
   /** Returns the cluster object: its settings and root CA certificate, without private keys. */
