@@ -29,7 +29,11 @@ public final class StreamingHttpExchange implements Closeable {
    * @throws DaemonUnreachableException if the connection fails
    */
   public static StreamingHttpExchange begin(
-      Endpoint endpoint, String method, RequestTarget requestTarget, byte @Nullable [] body)
+      Endpoint endpoint,
+      String method,
+      RequestTarget requestTarget,
+      Map<String, String> headers,
+      byte @Nullable [] body)
       throws IOException {
     HttpConnection connection = HttpConnection.open(endpoint, CONNECT_TIMEOUT);
     try {
@@ -38,7 +42,7 @@ public final class StreamingHttpExchange implements Closeable {
           connection.exchange(
               method,
               requestTarget.toString(),
-              Map.of(),
+              headers,
               body == null ? null : RequestBody.json(body),
               Duration.ZERO));
     } catch (IOException | RuntimeException e) {

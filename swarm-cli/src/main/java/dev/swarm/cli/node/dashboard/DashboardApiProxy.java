@@ -12,6 +12,7 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedSelectorException;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.io.Content;
@@ -72,7 +73,7 @@ final class DashboardApiProxy {
     }
     try (StreamingHttpExchange exchange =
         StreamingHttpExchange.begin(
-            daemon, request.getMethod(), target(path, request), body(request))) {
+            daemon, request.getMethod(), target(path, request), Map.of(), body(request))) {
       copy(exchange, request, response);
       callback.succeeded();
     } catch (ApiErrorException e) {
