@@ -80,6 +80,7 @@ enum PublicInterfaceKind {
     for (Route route :
         RouteTable.of(
             new AdvertisedApiVersions(null, Optional.empty()),
+            Optional.empty(),
             null,
             null,
             null,

@@ -1,6 +1,8 @@
 package dev.swarm.cli.node.engineapi;
 
+import dev.swarm.cli.node.engineapi.http.ApiClientIdentity;
 import dev.swarm.cli.node.engineapi.http.ApiHandler;
+import dev.swarm.cli.node.engineapi.http.AuthenticationHandler;
 import dev.swarm.cli.node.engineapi.http.DaemonVersionAndHostInfo;
 import dev.swarm.cli.node.engineapi.http.IdleTimeoutDisabler;
 import dev.swarm.cli.node.engineapi.http.JsonErrorHandler;
@@ -13,6 +15,8 @@ import dev.swarm.cli.node.engineapi.routes.LocalSwarmOperations;
 import dev.swarm.cli.node.engineapi.routes.RouteTable;
 import dev.swarm.cli.node.engineapi.routes.SwarmEventConverter;
 import dev.swarm.cli.node.engineapi.routes.SwarmEventWatcher;
+import dev.swarm.core.access.Principal;
+import dev.swarm.core.access.Role;
 import dev.swarm.core.net.HostPort;
 import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.IdSource;
@@ -26,7 +30,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -178,6 +182,7 @@ public final class EngineApiServer implements AutoCloseable {
     List<Route> routes =
         RouteTable.of(
             advertisedApiVersions,
+            engine,
             node,
             leader,
             ids,
@@ -186,11 +191,30 @@ public final class EngineApiServer implements AutoCloseable {
             listenAddresses.exposedAddresses(),
             serving);
     List<Route> dockerRoutes = routes.stream().filter(route -> !route.isExtension()).toList();
-    Function<Connector, List<Route>> served =
-        connector -> tasks.equals(Optional.of(connector)) ? dockerRoutes : routes;
+    // Without the engine, no route can reveal its containers, events or proxy credentials.
+    List<Route> restrictedRoutes =
+        RouteTable.of(
+            advertisedApiVersions,
+            Optional.empty(),
+            node,
+            leader,
+            ids,
+            events,
+            clock,
+            List.of(),
+            serving);
+    BiFunction<Connector, Principal, List<Route>> served =
+        (connector, caller) -> {
+          if (caller.role() != Role.ADMIN) {
+            return restrictedRoutes;
+          }
+          return tasks.equals(Optional.of(connector)) ? dockerRoutes : routes;
+        };
     server.setHandler(
-        new IdleTimeoutDisabler(
-            new ApiHandler(identity, advertisedApiVersions::advertised, served, elsewhere)));
+        new AuthenticationHandler(
+            ApiClientIdentity::administrator,
+            new IdleTimeoutDisabler(
+                new ApiHandler(identity, advertisedApiVersions::advertised, served, elsewhere))));
     server.setErrorHandler(new JsonErrorHandler());
     EngineApiServer running = new EngineApiServer(server, serving, routes);
     try {

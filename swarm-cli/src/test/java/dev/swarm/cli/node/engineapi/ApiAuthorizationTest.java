@@ -134,6 +134,7 @@ class ApiAuthorizationTest {
           POST /swarm/leave
           GET /swarm/unlockkey
           POST /swarm/unlock
+          GET /distribution/{image...}/json
           GET /containers/json
           GET /containers/{id}/json
           POST /containers/create
@@ -161,7 +162,7 @@ class ApiAuthorizationTest {
 
   private static String target(String operation) {
     return "/v1.41"
-        + operation.substring(operation.indexOf(' ') + 1).replaceAll("\\{\\w+}", "x")
+        + operation.substring(operation.indexOf(' ') + 1).replaceAll("\\{[\\w.]+}", "x")
         + "?version=1&stdout=1";
   }
 

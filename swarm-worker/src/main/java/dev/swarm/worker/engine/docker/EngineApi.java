@@ -83,7 +83,7 @@ public final class EngineApi implements AutoCloseable {
     return call(request("GET", path).build());
   }
 
-  JsonNode get(String path, Map<String, String> headers) {
+  public JsonNode get(String path, Map<String, String> headers) {
     return call(request("GET", path).putAllHeaders(headers).build());
   }
 

@@ -1,16 +1,32 @@
 package dev.swarm.cli.node.engineapi.http;
 
+import dev.swarm.core.access.Principal;
+import dev.swarm.core.access.Role;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.channels.SocketChannel;
 import java.security.cert.X509Certificate;
+import java.util.List;
 import jdk.net.ExtendedSocketOptions;
 import org.eclipse.jetty.io.EndPoint;
+import org.eclipse.jetty.server.ConnectionMetaData;
 import org.eclipse.jetty.server.Request;
 
 /** Describes the client of an API request for the audit log, from facts that it cannot forge. */
 public final class ApiClientIdentity {
   private ApiClientIdentity() {}
+
+  /** Returns the administrator that a client of the daemon's own listeners is. */
+  public static Principal administrator(Request request) {
+    // Looking up a Unix user's name can be slow, so it is done once per connection.
+    ConnectionMetaData connection = request.getConnectionMetaData();
+    if (connection.getAttribute(Principal.class.getName()) instanceof Principal known) {
+      return known;
+    }
+    Principal admin = new Principal(of(request), Role.ADMIN, List.of(), List.of());
+    connection.setAttribute(Principal.class.getName(), admin);
+    return admin;
+  }
 
   /** Returns the Unix user, or the address and any certificate subject of a TCP client. */
   public static String of(Request request) {

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.Message;
 import dev.swarm.cli.json.JsonValueWithPath;
 import dev.swarm.cli.json.ProtobufJsonMapping;
+import dev.swarm.core.access.Principal;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -30,6 +31,7 @@ import org.slf4j.LoggerFactory;
 public final class ApiExchange {
   private static final Logger LOG = LoggerFactory.getLogger(ApiExchange.class);
 
+  private final Principal caller;
   private final Request request;
   private final Response response;
   private final Map<String, String> variables;
@@ -37,8 +39,15 @@ public final class ApiExchange {
   private final Fields query;
   private Optional<byte[]> read = Optional.empty();
   private boolean proxied;
+  private boolean auditedLocally;
 
-  ApiExchange(Request request, Response response, Map<String, String> variables, int apiMinor) {
+  ApiExchange(
+      Principal caller,
+      Request request,
+      Response response,
+      Map<String, String> variables,
+      int apiMinor) {
+    this.caller = caller;
     this.request = request;
     this.response = response;
     this.variables = variables;
@@ -52,6 +61,19 @@ public final class ApiExchange {
     } catch (RuntimeException e) {
       throw ApiErrorException.badRequest("the query string is not valid: " + e.getMessage());
     }
+  }
+
+  public Principal caller() {
+    return caller;
+  }
+
+  /** Records the request and its result in this node's audit log. */
+  public void auditLocally() {
+    auditedLocally = true;
+  }
+
+  boolean isAuditedLocally() {
+    return auditedLocally;
   }
 
   public Request request() {

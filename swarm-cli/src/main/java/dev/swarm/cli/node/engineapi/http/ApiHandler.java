@@ -1,10 +1,14 @@
 package dev.swarm.cli.node.engineapi.http;
 
+import dev.swarm.core.access.Principal;
+import dev.swarm.core.access.Role;
+import dev.swarm.manager.tls.CallingUser;
 import java.io.IOException;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.eclipse.jetty.server.Connector;
 import org.eclipse.jetty.server.Handler;
@@ -14,25 +18,26 @@ import org.eclipse.jetty.util.Callback;
 
 /**
  * Dispatches each Engine API request to its route and converts exceptions to error responses.
- * Requests without a route are proxied unchanged to the container engine.
+ * Requests without a route are proxied unchanged to the container engine, for administrators only.
+ * Must run as a {@link CallingUser}.
  */
 public final class ApiHandler extends Handler.Wrapper {
   private final DaemonVersionAndHostInfo identity;
   private final Supplier<DaemonVersionAndHostInfo> advertised;
-  private final Function<Connector, List<Route>> routes;
+  private final BiFunction<Connector, Principal, List<Route>> routes;
 
   /**
    * Creates the handler.
    *
    * @param identity the API versions that this daemon implements
    * @param advertised the API versions that clients may use
-   * @param routes returns the routes for a Jetty connector
+   * @param routes returns the routes for a Jetty connector and a caller
    * @param elsewhere handles requests without a route
    */
   public ApiHandler(
       DaemonVersionAndHostInfo identity,
       Supplier<DaemonVersionAndHostInfo> advertised,
-      Function<Connector, List<Route>> routes,
+      BiFunction<Connector, Principal, List<Route>> routes,
       Handler elsewhere) {
     super(elsewhere);
     this.identity = identity;
@@ -42,6 +47,7 @@ public final class ApiHandler extends Handler.Wrapper {
 
   @Override
   public boolean handle(Request request, Response response, Callback callback) throws Exception {
+    Principal caller = CallingUser.current().orElseThrow();
     RequestPath path;
     try {
       path = RequestPath.parse(request.getHttpURI());
@@ -52,17 +58,51 @@ public final class ApiHandler extends Handler.Wrapper {
           callback);
       return true;
     }
-    for (Route route : routes.apply(request.getConnectionMetaData().getConnector())) {
+    for (Route route : routes.apply(request.getConnectionMetaData().getConnector(), caller)) {
       Optional<Map<String, String>> variables = route.match(request.getMethod(), path.parts());
       if (variables.isPresent()) {
         request.setAttribute(Route.REQUEST_ATTRIBUTE, route);
-        return run(route, variables.get(), path, request, response, callback);
+        return caller.role().includes(route.role())
+            ? run(caller, route, variables.get(), path, request, response, callback)
+            : deny(caller, route.role(), request, response, callback);
       }
     }
+    return proxy(caller, request, response, callback);
+  }
+
+  /** The only way to the container engine, which gives root access to this machine. */
+  private boolean proxy(Principal caller, Request request, Response response, Callback callback)
+      throws Exception {
+    if (caller.role() != Role.ADMIN) {
+      return deny(caller, Role.ADMIN, request, response, callback);
+    }
+    ApiAudit.proxied(caller, request);
     return super.handle(request, response, callback);
   }
 
+  private static boolean deny(
+      Principal caller, Role required, Request request, Response response, Callback callback) {
+    ApiErrorException denial =
+        new ApiErrorException(
+            403,
+            "permission denied: %s %s requires the %s role, but %s has the %s role"
+                .formatted(
+                    request.getMethod(),
+                    ApiAudit.path(request),
+                    name(required),
+                    caller.name(),
+                    name(caller.role())));
+    ApiAudit.denied(caller, request, denial);
+    JsonErrorHandler.send(response, denial, callback);
+    return true;
+  }
+
+  private static String name(Role role) {
+    return role.name().toLowerCase(Locale.ROOT);
+  }
+
   private boolean run(
+      Principal caller,
       Route route,
       Map<String, String> variables,
       RequestPath path,
@@ -79,11 +119,11 @@ public final class ApiHandler extends Handler.Wrapper {
       int apiMinor = path.apiMinor(identity, told);
       requireVersion(route, apiMinor);
       requireNames(route, variables);
-      ApiExchange apiExchange = new ApiExchange(request, response, variables, apiMinor);
-      route.action().run(apiExchange);
+      ApiExchange apiExchange = new ApiExchange(caller, request, response, variables, apiMinor);
+      runAudited(route, apiExchange);
       if (apiExchange.proxied()) {
         response.reset();
-        return super.handle(request, response, callback);
+        return proxy(caller, request, response, callback);
       }
       callback.succeeded();
     } catch (IOException e) {
@@ -93,6 +133,18 @@ public final class ApiHandler extends Handler.Wrapper {
       fail(request, response, callback, e);
     }
     return true;
+  }
+
+  private static void runAudited(Route route, ApiExchange exchange) throws IOException {
+    boolean succeeded = false;
+    try {
+      route.action().run(exchange);
+      succeeded = true;
+    } finally {
+      if (exchange.isAuditedLocally() && !exchange.proxied()) {
+        ApiAudit.ended(exchange.caller(), exchange.request(), succeeded);
+      }
+    }
   }
 
   private static void requireVersion(Route route, int apiMinor) {

@@ -1,5 +1,6 @@
 package dev.swarm.cli.node.engineapi.http;
 
+import dev.swarm.core.access.Role;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -9,15 +10,23 @@ import java.util.Optional;
 /**
  * An Engine API route: an HTTP method, a path pattern and their handler.
  *
- * @param pattern the path's segments; {@code {id}} matches any one segment
+ * @param pattern the path's segments; {@code {id}} matches any one segment, and {@code {image...}}
+ *     one or more
+ * @param role the lowest role that may call the route; the leader may still deny the request
  * @param sinceMinor the minor API version that introduced the route
  * @param isExtension whether Docker's API lacks the route; such routes are not served on the API
  *     socket that is mounted into tasks
  */
 public record Route(
-    String method, List<String> pattern, int sinceMinor, boolean isExtension, Action action) {
+    String method,
+    List<String> pattern,
+    Role role,
+    int sinceMinor,
+    boolean isExtension,
+    Action action) {
 
   public static final String REQUEST_ATTRIBUTE = Route.class.getName();
+  private static final String SEVERAL = "...}";
 
   /** Handles one HTTP request that matched a route. */
   @FunctionalInterface
@@ -25,16 +34,16 @@ public record Route(
     void run(ApiExchange apiExchange) throws IOException;
   }
 
-  public static Route of(String method, String path, Action action) {
-    return new Route(method, List.of(path.substring(1).split("/", -1)), 0, false, action);
+  public static Route of(String method, String path, Role role, Action action) {
+    return new Route(method, List.of(path.substring(1).split("/", -1)), role, 0, false, action);
   }
 
   /**
    * Creates a route for an endpoint that this project adds to Docker's API, such as {@code
    * /swarm/backup}.
    */
-  public static Route extension(String method, String path, Action action) {
-    return new Route(method, of(method, path, action).pattern, 0, true, action);
+  public static Route extension(String method, String path, Role role, Action action) {
+    return new Route(method, of(method, path, role, action).pattern, role, 0, true, action);
   }
 
   public String path() {
@@ -54,22 +63,26 @@ public record Route(
   }
 
   public Route since(int minor) {
-    return new Route(method, pattern, minor, isExtension, action);
+    return new Route(method, pattern, role, minor, isExtension, action);
   }
 
   Optional<Map<String, String>> match(String requestMethod, List<String> path) {
-    if (!method.equals(requestMethod) || path.size() != pattern.size()) {
+    int surplus = path.size() - pattern.size();
+    if (!method.equals(requestMethod) || surplus < 0) {
       return Optional.empty();
     }
     Map<String, String> variables = new HashMap<>();
-    for (int i = 0; i < path.size(); i++) {
-      String expected = pattern.get(i);
+    int at = 0;
+    for (String expected : pattern) {
+      int length = expected.endsWith(SEVERAL) ? 1 + surplus : 1;
       if (expected.startsWith("{")) {
-        variables.put(expected.substring(1, expected.length() - 1), path.get(i));
-      } else if (!expected.equals(path.get(i))) {
+        int end = expected.length() - (expected.endsWith(SEVERAL) ? SEVERAL.length() : 1);
+        variables.put(expected.substring(1, end), String.join("/", path.subList(at, at + length)));
+      } else if (!expected.equals(path.get(at))) {
         return Optional.empty();
       }
+      at += length;
     }
-    return Optional.of(variables);
+    return at == path.size() ? Optional.of(variables) : Optional.empty();
   }
 }

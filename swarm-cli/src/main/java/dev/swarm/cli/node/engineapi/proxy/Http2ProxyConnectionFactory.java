@@ -1,5 +1,6 @@
 package dev.swarm.cli.node.engineapi.proxy;
 
+import dev.swarm.cli.node.engineapi.http.ApiAuthenticator;
 import dev.swarm.cli.node.engineapi.http.ProxiedRequest;
 import java.io.IOException;
 import java.net.UnixDomainSocketAddress;
@@ -40,7 +41,10 @@ final class Http2ProxyConnectionFactory extends AbstractConnectionFactory
 
   static void install(Server server, Path socket) {
     for (Connector connector : server.getConnectors()) {
-      ((AbstractConnector) connector).addConnectionFactory(new Http2ProxyConnectionFactory(socket));
+      if (connector.getBean(ApiAuthenticator.class) == null) {
+        ((AbstractConnector) connector)
+            .addConnectionFactory(new Http2ProxyConnectionFactory(socket));
+      }
       // The preface has no Host header. Jetty would use the socket's path instead, and reject it.
       connector
           .getConnectionFactory(HttpConnectionFactory.class)

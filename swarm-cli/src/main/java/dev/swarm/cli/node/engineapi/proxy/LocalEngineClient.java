@@ -6,6 +6,7 @@ import dev.swarm.cli.node.engineapi.http.ProxiedRequestEncoder;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import org.eclipse.jetty.server.Handler;
@@ -35,6 +36,9 @@ public interface LocalEngineClient {
    * @throws ApiErrorException the engine's error, or 503 if the connection fails
    */
   JsonNode get(String target);
+
+  /** Like {@link #get(String)}, with request headers. */
+  JsonNode get(String target, Map<String, String> headers);
 
   /**
    * Like {@link #get}, for a request that must also work while the engine is stopped or hangs.

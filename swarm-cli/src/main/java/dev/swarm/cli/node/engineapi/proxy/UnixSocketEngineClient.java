@@ -10,6 +10,7 @@ import java.io.InputStream;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
@@ -111,6 +112,11 @@ public final class UnixSocketEngineClient implements LocalEngineClient {
   @Override
   public JsonNode get(String target) {
     return answer(() -> calls.get(target));
+  }
+
+  @Override
+  public JsonNode get(String target, Map<String, String> headers) {
+    return answer(() -> calls.get(target, headers));
   }
 
   @Override

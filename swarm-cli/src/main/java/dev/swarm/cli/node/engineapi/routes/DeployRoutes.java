@@ -75,7 +75,7 @@ final class DeployRoutes {
   /** The Java client streams a large request, and repeats it after a leader change. */
   private Stacks stacks() {
     var _ = swarm.channel(); // fails immediately unless this node is a manager
-    return SwarmClient.of(swarm::channel).stacks();
+    return SwarmClient.of(swarm.channels()).stacks();
   }
 
   private static DeployRequest request(ApiExchange exchange) throws IOException {

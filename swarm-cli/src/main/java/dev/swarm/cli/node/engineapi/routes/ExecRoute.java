@@ -4,17 +4,14 @@ import dev.swarm.cli.http.ExecFrame;
 import dev.swarm.cli.json.InvalidJsonException;
 import dev.swarm.cli.json.RecordJson;
 import dev.swarm.cli.json.SwarmBodies;
-import dev.swarm.cli.node.engineapi.http.ApiClientIdentity;
 import dev.swarm.cli.node.engineapi.http.ApiErrorException;
 import dev.swarm.cli.node.engineapi.http.ApiExchange;
 import dev.swarm.node.client.ExecRequest;
 import dev.swarm.node.client.ExecSession;
 import dev.swarm.node.client.SwarmClient;
-import io.grpc.Channel;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.function.Supplier;
 import org.eclipse.jetty.http.HttpStatus;
 import org.eclipse.jetty.server.HttpStream;
 import org.eclipse.jetty.server.Request;
@@ -26,16 +23,14 @@ final class ExecRoute {
 
   private static final List<Long> DEFAULT_SIZE = List.of(24L, 80L);
 
-  private final LocalSwarmOperations node;
-  private final Supplier<Channel> leader;
+  private final LeaderGrpcClient swarm;
 
-  ExecRoute(LocalSwarmOperations node, Supplier<Channel> leader) {
-    this.node = node;
-    this.leader = leader;
+  ExecRoute(LeaderGrpcClient swarm) {
+    this.swarm = swarm;
   }
 
   void run(ApiExchange exchange) throws IOException {
-    node.requireManager();
+    var _ = swarm.channel(); // fails immediately unless this node is a manager
     ExecRequest command = request(RecordJson.read(SwarmBodies.Exec.class, exchange.body()));
     // A web page cannot set this header, so it cannot run commands through a TCP address.
     if (exchange.header("Upgrade").filter(ExecFrame.PROTOCOL::equalsIgnoreCase).isEmpty()) {
@@ -44,9 +39,9 @@ final class ExecRoute {
     }
     Request request = exchange.request();
     ExecSession session =
-        SwarmClient.of(leader)
+        SwarmClient.of(swarm.channels())
             .withTimeout(START_TIMEOUT)
-            .exec(command.onBehalfOf(ApiClientIdentity.of(request)));
+            .exec(command.onBehalfOf(exchange.caller().name()));
     Request.addCompletionListener(
         request,
         failure -> {

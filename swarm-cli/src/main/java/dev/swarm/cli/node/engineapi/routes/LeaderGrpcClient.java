@@ -1,6 +1,8 @@
 package dev.swarm.cli.node.engineapi.routes;
 
 import dev.swarm.cli.node.engineapi.http.ApiErrorException;
+import dev.swarm.core.access.Principal;
+import dev.swarm.manager.tls.CallingUser;
 import docker.swarmkit.v1.Cluster;
 import docker.swarmkit.v1.ControlGrpc;
 import docker.swarmkit.v1.ControlGrpc.ControlBlockingStub;
@@ -71,10 +73,22 @@ final class LeaderGrpcClient {
     return LogsGrpc.newBlockingStub(channel());
   }
 
-  /** Returns the channel to the leader, and fails like {@link #control}. */
+  /**
+   * Returns the channel to the leader for the request's caller, and fails like {@link #control}.
+   */
   Channel channel() {
-    node.requireManager();
-    return leader.get();
+    return channels().get();
+  }
+
+  /**
+   * Like {@link #channel}, for a client that gets a new channel for each attempt, on any thread.
+   */
+  Supplier<Channel> channels() {
+    Principal caller = CallingUser.current().orElseThrow();
+    return () -> {
+      node.requireManager();
+      return new CallerChannel(leader.get(), caller);
+    };
   }
 
   Cluster cluster() {

@@ -276,6 +276,7 @@ final class NetworkRoutes {
       apiExchange.proxyToEngine();
       return;
     }
+    apiExchange.auditLocally();
     try {
       apiExchange.reply(201, engine.get().post(apiExchange.target(), apiExchange.cachedBody()));
     } catch (ApiErrorException e) {

@@ -1,12 +1,18 @@
 package dev.swarm.cli.node.engineapi.routes;
 
+import static dev.swarm.core.access.Role.ADMIN;
+import static dev.swarm.core.access.Role.DEPLOYER;
+import static dev.swarm.core.access.Role.VIEWER;
+
 import dev.swarm.cli.node.engineapi.http.Route;
 import dev.swarm.cli.node.engineapi.proxy.AdvertisedApiVersions;
+import dev.swarm.cli.node.engineapi.proxy.LocalEngineClient;
 import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.IdSource;
 import io.grpc.Channel;
 import io.grpc.Context;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
@@ -22,11 +28,13 @@ public final class RouteTable {
   /**
    * Returns all routes.
    *
+   * @param engine the engine whose containers, networks, events and settings the routes may use
    * @param open non-loopback listen addresses without TLS, for warnings
    * @param serving cancelled when the server stops
    */
   public static List<Route> of(
       AdvertisedApiVersions advertisedApiVersions,
+      Optional<LocalEngineClient> engine,
       LocalSwarmOperations node,
       Supplier<Channel> leader,
       IdSource ids,
@@ -35,8 +43,7 @@ public final class RouteTable {
       List<String> open,
       Context serving) {
     LeaderGrpcClient client = new LeaderGrpcClient(node, leader);
-    SystemRoutes system =
-        new SystemRoutes(advertisedApiVersions, node, client, advertisedApiVersions.engine(), open);
+    SystemRoutes system = new SystemRoutes(advertisedApiVersions, node, client, engine, open);
     SwarmRoutes swarm = new SwarmRoutes(client, node);
     AdoptionRoutes adoption = new AdoptionRoutes(node);
     HealthRoutes health = new HealthRoutes(node);
@@ -47,123 +54,124 @@ public final class RouteTable {
     DrainRoutes drains = new DrainRoutes(client);
     VolumeRoutes volumes = new VolumeRoutes(client);
     ImageRoutes images = new ImageRoutes(client);
-    ServiceRoutes services = new ServiceRoutes(client, ids, advertisedApiVersions.engine());
+    ServiceRoutes services = new ServiceRoutes(client, ids, engine);
     TaskMoveRoutes moves = new TaskMoveRoutes(client);
     TaskRoutes tasks = new TaskRoutes(client);
     var secrets = new SecretOrConfigRoutes<>(new SecretOperations(client));
     var configs = new SecretOrConfigRoutes<>(new ConfigOperations(client));
     RevisionRoutes revisions = new RevisionRoutes(client);
-    NetworkRoutes networks = new NetworkRoutes(client, node, advertisedApiVersions.engine());
+    NetworkRoutes networks = new NetworkRoutes(client, node, engine);
     DeployRoutes deploys = new DeployRoutes(client, networks);
-    NetworkPruneRoute pruning =
-        new NetworkPruneRoute(client, node, advertisedApiVersions.engine(), clock);
-    ContainerRoutes containers = new ContainerRoutes(node, advertisedApiVersions.engine());
-    NetworkAttachmentRoutes places =
-        new NetworkAttachmentRoutes(node, advertisedApiVersions.engine());
-    EventRoutes events =
-        new EventRoutes(swarmEventWatcher, advertisedApiVersions.engine(), clock, serving);
+    NetworkPruneRoute pruning = new NetworkPruneRoute(client, node, engine, clock);
+    ContainerRoutes containers = new ContainerRoutes(node, engine);
+    NetworkAttachmentRoutes places = new NetworkAttachmentRoutes(node, engine);
+    EventRoutes events = new EventRoutes(swarmEventWatcher, engine, clock, serving);
+    DistributionRoute registries = new DistributionRoute(advertisedApiVersions.engine());
     LogRoutes logs = new LogRoutes(client, serving);
     return List.of(
-        Route.of("GET", "/_ping", system::ping),
-        Route.of("HEAD", "/_ping", system::pingHead),
-        Route.of("GET", "/version", system::version),
-        Route.of("GET", "/info", system::info),
-        Route.of("GET", "/events", events::stream),
-        Route.of("GET", "/swarm", swarm::inspect),
-        Route.extension("GET", "/swarm/health", health::report),
-        Route.extension("GET", "/swarm/stats", new StatsRoutes(client)::report),
-        Route.extension("GET", "/swarm/maintenance", maintenance::inspect),
-        Route.extension("POST", "/swarm/maintenance", maintenance::start),
-        Route.extension("POST", "/swarm/maintenance/advance", maintenance::advance),
-        Route.extension("POST", "/swarm/maintenance/resume", maintenance::resume),
-        Route.extension("POST", "/swarm/maintenance/abort", maintenance::abort),
-        Route.extension("POST", "/swarm/whatif", new WhatIfRoute(client)::predict),
-        Route.extension("GET", "/swarm/join-tokens", invitations::list),
-        Route.extension("POST", "/swarm/join-tokens", invitations::create),
-        Route.extension("DELETE", "/swarm/join-tokens/{id}", invitations::remove),
-        Route.extension("GET", "/swarm/volumes", volumes::list),
-        Route.extension("DELETE", "/swarm/volumes/{name}", volumes::remove),
-        Route.extension("POST", "/swarm/volumes/{name}/resolve", volumes::resolve),
-        Route.extension("POST", "/swarm/volumes/{name}/move", volumes::move),
-        Route.extension("GET", "/swarm/volumes/{name}/move", volumes::moveStatus),
-        Route.extension("POST", "/swarm/volumes/{name}/cancel-move", volumes::cancelMove),
-        Route.extension("POST", "/swarm/volumes/{name}/export", volumes::exportArchive),
-        Route.extension("POST", "/swarm/volumes/{name}/import", volumes::importArchive),
-        Route.extension("GET", "/swarm/images", images::list),
-        Route.extension("POST", "/swarm/images/prune", images::prune),
-        Route.extension("POST", "/swarm/backup", recovery::backup),
-        Route.extension("POST", "/swarm/restore", watched(recovery::restore, swarmEventWatcher)),
-        Route.extension("GET", "/swarm/restore", recovery::describe),
-        Route.extension("POST", "/swarm/restore/finish", recovery::finish),
-        Route.extension("POST", "/swarm/adopt/check", adoption::check),
-        Route.extension("POST", "/swarm/adopt", watched(adoption::adopt, swarmEventWatcher)),
-        Route.extension("GET", "/swarm/adopt", adoption::status),
-        Route.extension("POST", "/swarm/adopt/revert/check", adoption::checkRevert),
-        Route.extension("POST", "/swarm/adopt/revert", adoption::revert),
-        Route.extension("POST", "/swarm/adopt/finish", adoption::finish),
-        Route.of("POST", "/swarm/init", watched(swarm::init, swarmEventWatcher)),
-        Route.of("POST", "/swarm/join", watched(swarm::join, swarmEventWatcher)),
-        Route.extension("POST", "/swarm/rejoin", swarm::rejoin),
-        Route.extension("POST", "/swarm/address", swarm::changeAddress),
-        Route.extension("POST", "/swarm/exec", new ExecRoute(node, leader)::run),
-        Route.of("POST", "/swarm/leave", swarm::leave),
-        Route.of("POST", "/swarm/update", swarm::update),
-        Route.of("GET", "/swarm/unlockkey", swarm::unlockKey),
-        Route.of("POST", "/swarm/unlock", swarm::unlock),
-        Route.of("GET", "/nodes", nodes::list),
-        Route.of("GET", "/nodes/{id}", nodes::inspect),
-        Route.of("DELETE", "/nodes/{id}", nodes::remove),
-        Route.of("POST", "/nodes/{id}/update", nodes::update),
-        Route.extension("POST", "/nodes/{id}/readmit", nodes::readmit),
-        Route.extension("POST", "/nodes/{id}/drain", drains::start),
-        Route.extension("GET", "/nodes/{id}/drain", drains::status),
-        Route.of("GET", "/services", services::list),
-        Route.of("POST", "/services/create", services::create),
-        Route.of("GET", "/services/{id}", services::inspect),
-        Route.of("DELETE", "/services/{id}", services::remove),
-        Route.of("POST", "/services/{id}/update", services::update),
-        Route.of("GET", "/services/{id}/logs", logs::ofService),
-        Route.extension("POST", "/swarm/rebalance", moves::rebalance),
-        Route.extension("POST", "/services/{id}/restart", moves::restart),
-        Route.extension("GET", "/services/{id}/moves", moves::progress),
-        Route.of("GET", "/tasks", tasks::list),
-        Route.of("GET", "/tasks/{id}", tasks::inspect),
-        Route.of("GET", "/tasks/{id}/logs", logs::ofTask),
-        Route.extension("GET", "/stacks/{name}/logs", logs::ofStack),
-        Route.of("GET", "/secrets", secrets::list).since(SECRETS_SINCE),
-        Route.of("POST", "/secrets/create", secrets::create).since(SECRETS_SINCE),
-        Route.of("GET", "/secrets/{id}", secrets::inspect).since(SECRETS_SINCE),
-        Route.of("DELETE", "/secrets/{id}", secrets::remove).since(SECRETS_SINCE),
-        Route.of("POST", "/secrets/{id}/update", secrets::update).since(SECRETS_SINCE),
-        Route.of("GET", "/configs", configs::list).since(CONFIGS_SINCE),
-        Route.of("POST", "/configs/create", configs::create).since(CONFIGS_SINCE),
-        Route.of("GET", "/configs/{id}", configs::inspect).since(CONFIGS_SINCE),
-        Route.of("DELETE", "/configs/{id}", configs::remove).since(CONFIGS_SINCE),
-        Route.of("POST", "/configs/{id}/update", configs::update).since(CONFIGS_SINCE),
-        Route.extension("POST", "/secrets/apply", revisions::applySecret),
-        Route.extension("POST", "/secrets/{id}/rotate", revisions::rotateSecret),
-        Route.extension("POST", "/configs/apply", revisions::applyConfig),
-        Route.extension("POST", "/configs/{id}/rotate", revisions::rotateConfig),
-        Route.extension("POST", "/stacks/{id}/deploy", deploys::deploy),
-        Route.extension("GET", "/stacks/{id}/deploy", deploys::status),
-        Route.extension("POST", "/stacks/{id}/plan", deploys::plan),
-        Route.extension("GET", "/services/{id}/progress", deploys::serviceProgress),
-        Route.extension("GET", "/stacks/{id}/revisions", revisions::list),
-        Route.extension("POST", "/stacks/{id}/revisions", revisions::record),
-        Route.extension("POST", "/stacks/{id}/revisions/finish", revisions::finish),
-        Route.extension("DELETE", "/stacks/{id}/revisions", revisions::remove),
-        Route.extension("POST", "/stacks/{id}/rollback", revisions::rollBack),
-        Route.of("GET", "/containers/json", containers::list),
-        Route.of("GET", "/containers/{id}/json", containers::inspect),
-        Route.of("POST", "/containers/create", places::create),
-        Route.of("POST", "/networks/{id}/connect", places::connect),
-        Route.of("POST", "/networks/{id}/disconnect", places::disconnect),
-        Route.of("GET", "/networks", networks::list),
-        Route.of("GET", "/networks/", networks::list),
-        Route.of("POST", "/networks/create", networks::create),
-        Route.of("POST", "/networks/prune", pruning::prune),
-        Route.of("GET", "/networks/{id}", networks::inspect),
-        Route.of("DELETE", "/networks/{id}", networks::remove));
+        Route.of("GET", "/_ping", VIEWER, system::ping),
+        Route.of("HEAD", "/_ping", VIEWER, system::pingHead),
+        Route.of("GET", "/version", VIEWER, system::version),
+        Route.of("GET", "/info", VIEWER, system::info),
+        Route.of("GET", "/events", VIEWER, events::stream),
+        Route.of("GET", "/swarm", VIEWER, swarm::inspect),
+        Route.extension("GET", "/swarm/health", VIEWER, health::report),
+        Route.extension("GET", "/swarm/stats", VIEWER, new StatsRoutes(client)::report),
+        Route.extension("GET", "/swarm/maintenance", VIEWER, maintenance::inspect),
+        Route.extension("POST", "/swarm/maintenance", ADMIN, maintenance::start),
+        Route.extension("POST", "/swarm/maintenance/advance", ADMIN, maintenance::advance),
+        Route.extension("POST", "/swarm/maintenance/resume", ADMIN, maintenance::resume),
+        Route.extension("POST", "/swarm/maintenance/abort", ADMIN, maintenance::abort),
+        Route.extension("POST", "/swarm/whatif", VIEWER, new WhatIfRoute(client)::predict),
+        Route.extension("GET", "/swarm/join-tokens", ADMIN, invitations::list),
+        Route.extension("POST", "/swarm/join-tokens", ADMIN, invitations::create),
+        Route.extension("DELETE", "/swarm/join-tokens/{id}", ADMIN, invitations::remove),
+        Route.extension("GET", "/swarm/volumes", VIEWER, volumes::list),
+        Route.extension("DELETE", "/swarm/volumes/{name}", ADMIN, volumes::remove),
+        Route.extension("POST", "/swarm/volumes/{name}/resolve", ADMIN, volumes::resolve),
+        Route.extension("POST", "/swarm/volumes/{name}/move", ADMIN, volumes::move),
+        Route.extension("GET", "/swarm/volumes/{name}/move", VIEWER, volumes::moveStatus),
+        Route.extension("POST", "/swarm/volumes/{name}/cancel-move", ADMIN, volumes::cancelMove),
+        Route.extension("POST", "/swarm/volumes/{name}/export", ADMIN, volumes::exportArchive),
+        Route.extension("POST", "/swarm/volumes/{name}/import", ADMIN, volumes::importArchive),
+        Route.extension("GET", "/swarm/images", VIEWER, images::list),
+        Route.extension("POST", "/swarm/images/prune", ADMIN, images::prune),
+        Route.extension("POST", "/swarm/backup", ADMIN, local(recovery::backup)),
+        Route.extension(
+            "POST", "/swarm/restore", ADMIN, local(watched(recovery::restore, swarmEventWatcher))),
+        Route.extension("GET", "/swarm/restore", ADMIN, recovery::describe),
+        Route.extension("POST", "/swarm/restore/finish", ADMIN, recovery::finish),
+        Route.extension("POST", "/swarm/adopt/check", ADMIN, adoption::check),
+        Route.extension(
+            "POST", "/swarm/adopt", ADMIN, local(watched(adoption::adopt, swarmEventWatcher))),
+        Route.extension("GET", "/swarm/adopt", ADMIN, adoption::status),
+        Route.extension("POST", "/swarm/adopt/revert/check", ADMIN, adoption::checkRevert),
+        Route.extension("POST", "/swarm/adopt/revert", ADMIN, local(adoption::revert)),
+        Route.extension("POST", "/swarm/adopt/finish", ADMIN, local(adoption::finish)),
+        Route.of("POST", "/swarm/init", ADMIN, local(watched(swarm::init, swarmEventWatcher))),
+        Route.of("POST", "/swarm/join", ADMIN, local(watched(swarm::join, swarmEventWatcher))),
+        Route.extension("POST", "/swarm/rejoin", ADMIN, local(swarm::rejoin)),
+        Route.extension("POST", "/swarm/address", ADMIN, local(swarm::changeAddress)),
+        Route.extension("POST", "/swarm/exec", DEPLOYER, new ExecRoute(client)::run),
+        Route.of("POST", "/swarm/leave", ADMIN, local(swarm::leave)),
+        Route.of("POST", "/swarm/update", ADMIN, swarm::update),
+        Route.of("GET", "/swarm/unlockkey", ADMIN, local(swarm::unlockKey)),
+        Route.of("POST", "/swarm/unlock", ADMIN, local(swarm::unlock)),
+        Route.of("GET", "/nodes", VIEWER, nodes::list),
+        Route.of("GET", "/nodes/{id}", VIEWER, nodes::inspect),
+        Route.of("DELETE", "/nodes/{id}", ADMIN, nodes::remove),
+        Route.of("POST", "/nodes/{id}/update", ADMIN, nodes::update),
+        Route.extension("POST", "/nodes/{id}/readmit", ADMIN, nodes::readmit),
+        Route.extension("POST", "/nodes/{id}/drain", ADMIN, drains::start),
+        Route.extension("GET", "/nodes/{id}/drain", VIEWER, drains::status),
+        Route.of("GET", "/services", VIEWER, services::list),
+        Route.of("POST", "/services/create", DEPLOYER, services::create),
+        Route.of("GET", "/services/{id}", VIEWER, services::inspect),
+        Route.of("DELETE", "/services/{id}", DEPLOYER, services::remove),
+        Route.of("POST", "/services/{id}/update", DEPLOYER, services::update),
+        Route.of("GET", "/services/{id}/logs", DEPLOYER, logs::ofService),
+        Route.extension("POST", "/swarm/rebalance", ADMIN, moves::rebalance),
+        Route.extension("POST", "/services/{id}/restart", DEPLOYER, moves::restart),
+        Route.extension("GET", "/services/{id}/moves", VIEWER, moves::progress),
+        Route.of("GET", "/tasks", VIEWER, tasks::list),
+        Route.of("GET", "/tasks/{id}", VIEWER, tasks::inspect),
+        Route.of("GET", "/tasks/{id}/logs", DEPLOYER, logs::ofTask),
+        Route.extension("GET", "/stacks/{name}/logs", DEPLOYER, logs::ofStack),
+        Route.of("GET", "/secrets", VIEWER, secrets::list).since(SECRETS_SINCE),
+        Route.of("POST", "/secrets/create", DEPLOYER, secrets::create).since(SECRETS_SINCE),
+        Route.of("GET", "/secrets/{id}", VIEWER, secrets::inspect).since(SECRETS_SINCE),
+        Route.of("DELETE", "/secrets/{id}", DEPLOYER, secrets::remove).since(SECRETS_SINCE),
+        Route.of("POST", "/secrets/{id}/update", DEPLOYER, secrets::update).since(SECRETS_SINCE),
+        Route.of("GET", "/configs", VIEWER, configs::list).since(CONFIGS_SINCE),
+        Route.of("POST", "/configs/create", DEPLOYER, configs::create).since(CONFIGS_SINCE),
+        Route.of("GET", "/configs/{id}", VIEWER, configs::inspect).since(CONFIGS_SINCE),
+        Route.of("DELETE", "/configs/{id}", DEPLOYER, configs::remove).since(CONFIGS_SINCE),
+        Route.of("POST", "/configs/{id}/update", DEPLOYER, configs::update).since(CONFIGS_SINCE),
+        Route.extension("POST", "/secrets/apply", DEPLOYER, revisions::applySecret),
+        Route.extension("POST", "/secrets/{id}/rotate", DEPLOYER, revisions::rotateSecret),
+        Route.extension("POST", "/configs/apply", DEPLOYER, revisions::applyConfig),
+        Route.extension("POST", "/configs/{id}/rotate", DEPLOYER, revisions::rotateConfig),
+        Route.extension("POST", "/stacks/{id}/deploy", DEPLOYER, deploys::deploy),
+        Route.extension("GET", "/stacks/{id}/deploy", VIEWER, deploys::status),
+        Route.extension("POST", "/stacks/{id}/plan", DEPLOYER, deploys::plan),
+        Route.extension("GET", "/services/{id}/progress", VIEWER, deploys::serviceProgress),
+        Route.extension("GET", "/stacks/{id}/revisions", VIEWER, revisions::list),
+        Route.extension("POST", "/stacks/{id}/revisions", DEPLOYER, revisions::record),
+        Route.extension("POST", "/stacks/{id}/revisions/finish", DEPLOYER, revisions::finish),
+        Route.extension("DELETE", "/stacks/{id}/revisions", DEPLOYER, revisions::remove),
+        Route.extension("POST", "/stacks/{id}/rollback", DEPLOYER, revisions::rollBack),
+        Route.of("GET", "/distribution/{image...}/json", DEPLOYER, registries::inspect),
+        Route.of("GET", "/containers/json", ADMIN, containers::list),
+        Route.of("GET", "/containers/{id}/json", ADMIN, containers::inspect),
+        Route.of("POST", "/containers/create", ADMIN, local(places::create)),
+        Route.of("POST", "/networks/{id}/connect", ADMIN, local(places::connect)),
+        Route.of("POST", "/networks/{id}/disconnect", ADMIN, local(places::disconnect)),
+        Route.of("GET", "/networks", VIEWER, networks::list),
+        Route.of("GET", "/networks/", VIEWER, networks::list),
+        Route.of("POST", "/networks/create", DEPLOYER, networks::create),
+        Route.of("POST", "/networks/prune", ADMIN, local(pruning::prune)),
+        Route.of("GET", "/networks/{id}", VIEWER, networks::inspect),
+        Route.of("DELETE", "/networks/{id}", DEPLOYER, networks::remove));
   }
 
   /**
@@ -174,6 +182,14 @@ public final class RouteTable {
     return apiExchange -> {
       action.run(apiExchange);
       events.ensureWatching();
+    };
+  }
+
+  /** Wraps a handler that acts on this node, so that the leader cannot audit the request. */
+  private static Route.Action local(Route.Action action) {
+    return apiExchange -> {
+      apiExchange.auditLocally();
+      action.run(apiExchange);
     };
   }
 }

@@ -1,0 +1,38 @@
+package dev.swarm.cli.node.engineapi.routes;
+
+import dev.swarm.cli.node.engineapi.http.ApiErrorException;
+import dev.swarm.cli.node.engineapi.http.ApiExchange;
+import dev.swarm.cli.node.engineapi.proxy.LocalEngineClient;
+import dev.swarm.core.access.Role;
+import dev.swarm.core.docker.ImageReference;
+import java.io.IOException;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Serves {@code /distribution}, through which clients look up an image's digest in its registry.
+ */
+record DistributionRoute(Optional<LocalEngineClient> engine) {
+  private static final String REGISTRY_AUTH = "X-Registry-Auth";
+
+  void inspect(ApiExchange exchange) throws IOException {
+    if (exchange.caller().role() == Role.ADMIN) {
+      exchange.proxyToEngine();
+      return;
+    }
+    String image = exchange.variable("image");
+    // A valid reference has no characters that could select another path of the engine.
+    Optional<String> flaw = ImageReference.flaw(image);
+    if (flaw.isPresent()) {
+      throw ApiErrorException.badRequest(flaw.get());
+    }
+    if (engine.isEmpty()) {
+      throw ApiErrorException.unavailable(
+          "cannot look up an image: this manager has no container engine");
+    }
+    String escaped = EngineNetworkLookup.escaped(image).replace("%2F", "/");
+    Map<String, String> headers =
+        exchange.header(REGISTRY_AUTH).map(auth -> Map.of(REGISTRY_AUTH, auth)).orElse(Map.of());
+    exchange.reply(200, engine.get().get("/distribution/" + escaped + "/json", headers));
+  }
+}
