@@ -35,7 +35,7 @@ public final class StreamingHttpExchange implements Closeable {
       Map<String, String> headers,
       byte @Nullable [] body)
       throws IOException {
-    HttpConnection connection = HttpConnection.open(endpoint, CONNECT_TIMEOUT);
+    HttpConnection connection = endpoint.open(CONNECT_TIMEOUT);
     try {
       return new StreamingHttpExchange(
           connection,
