@@ -116,6 +116,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
 import io.grpc.inprocess.InProcessChannelBuilder;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -638,6 +639,12 @@ public final class Manager implements AutoCloseable {
   public Optional<Integer> port() {
     GrpcServers open = grpcServers;
     return open == null ? Optional.empty() : open.port();
+  }
+
+  /** Returns the configured address of the gRPC port, if this manager has one. */
+  @PublicApi.Excluded
+  public Optional<InetSocketAddress> listenAddress() {
+    return options.listen();
   }
 
   List<MethodDescriptor<?, ?>> portMethods() {

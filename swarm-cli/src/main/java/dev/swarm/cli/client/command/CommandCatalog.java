@@ -1,4 +1,7 @@
 package dev.swarm.cli.client.command;
+import dev.swarm.cli.client.command.user.UserAccessCommands;
+import dev.swarm.cli.client.command.user.UserCommands;
+import dev.swarm.cli.client.command.user.UserCreateCommand;
 
 import dev.swarm.cli.client.command.adopt.AdoptCommand;
 import dev.swarm.cli.client.command.backup.BackupCommand;
@@ -109,6 +112,12 @@ final class CommandCatalog {
           "ca",
           "unlock",
           "unlock-key",
+          "user enable",
+          "user disable",
+          "user create",
+          "user ls",
+          "user update",
+          "user rm",
           "node add",
           "node ls",
           "node inspect",
@@ -179,7 +188,7 @@ final class CommandCatalog {
 
   static final List<String> GROUPS =
       List.of(
-          "node", "service", "task", "secret", "config", "network", "volume", "image", "stack",
+          "node", "service", "task", "secret", "config", "network", "volume", "image", "stack", "user",
           "context");
 
   /**
@@ -205,7 +214,7 @@ final class CommandCatalog {
                   "secret",
                   "config")),
           new HelpSection("Monitoring", List.of("health", "stats", "whatif", "info", "dashboard")),
-          new HelpSection("Security", List.of("ca", "unlock", "unlock-key")),
+          new HelpSection("Security", List.of("user", "ca", "unlock", "unlock-key")),
           new HelpSection("Backup", List.of("backup", "restore")),
           new HelpSection(
               "This machine",
@@ -243,6 +252,12 @@ final class CommandCatalog {
           case "ca" -> CaCommand.command();
           case "unlock" -> UnlockCommand.command();
           case "unlock-key" -> UnlockKeyCommand.command();
+          case "user enable" -> UserAccessCommands.enable();
+          case "user disable" -> UserAccessCommands.disable();
+          case "user create" -> UserCreateCommand.command();
+          case "user ls", "user list" -> UserCommands.ls();
+          case "user update" -> UserCommands.update();
+          case "user rm", "user remove" -> UserCommands.rm();
           case "node add" -> NodeAddCommand.command();
           case "node ls", "node list" -> NodeLsCommand.command();
           case "node inspect" -> NodeInspectCommand.command();

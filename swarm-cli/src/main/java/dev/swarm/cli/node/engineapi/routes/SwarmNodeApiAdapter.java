@@ -1,4 +1,5 @@
 package dev.swarm.cli.node.engineapi.routes;
+import dev.swarm.cli.node.engineapi.users.ManagerUsers;
 
 import dev.swarm.cli.node.engineapi.http.ApiErrorException;
 import dev.swarm.cli.node.engineapi.http.SwarmExceptionMapper;
@@ -101,6 +102,16 @@ public final class SwarmNodeApiAdapter implements LocalSwarmOperations {
   @Override
   public List<String> warnings() {
     return node.warnings();
+  }
+
+  @Override
+  public Optional<ManagerUsers> users() {
+    return node.manager()
+        .flatMap(
+            manager ->
+                manager
+                    .listenAddress()
+                    .map(address -> new ManagerUsers(manager.users(), address.getAddress())));
   }
 
   @Override
