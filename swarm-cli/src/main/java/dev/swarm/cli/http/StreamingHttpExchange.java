@@ -29,16 +29,20 @@ public final class StreamingHttpExchange implements Closeable {
    * @throws DaemonUnreachableException if the connection fails
    */
   public static StreamingHttpExchange begin(
-      Endpoint endpoint, String method, RequestTarget requestTarget, byte @Nullable [] body)
+      Endpoint endpoint,
+      String method,
+      RequestTarget requestTarget,
+      Map<String, String> headers,
+      byte @Nullable [] body)
       throws IOException {
-    HttpConnection connection = HttpConnection.open(endpoint, CONNECT_TIMEOUT);
+    HttpConnection connection = endpoint.open(CONNECT_TIMEOUT);
     try {
       return new StreamingHttpExchange(
           connection,
           connection.exchange(
               method,
               requestTarget.toString(),
-              Map.of(),
+              headers,
               body == null ? null : RequestBody.json(body),
               Duration.ZERO));
     } catch (IOException | RuntimeException e) {

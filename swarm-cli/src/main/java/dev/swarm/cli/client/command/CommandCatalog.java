@@ -1,4 +1,7 @@
 package dev.swarm.cli.client.command;
+import dev.swarm.cli.client.command.user.UserAccessCommands;
+import dev.swarm.cli.client.command.user.UserCommands;
+import dev.swarm.cli.client.command.user.UserCreateCommand;
 
 import dev.swarm.cli.client.command.adopt.AdoptCommand;
 import dev.swarm.cli.client.command.backup.BackupCommand;
@@ -14,6 +17,7 @@ import dev.swarm.cli.client.command.cluster.LeaveCommand;
 import dev.swarm.cli.client.command.cluster.SwarmUpdateCommand;
 import dev.swarm.cli.client.command.cluster.UnlockCommand;
 import dev.swarm.cli.client.command.cluster.UnlockKeyCommand;
+import dev.swarm.cli.client.command.context.ContextCommands;
 import dev.swarm.cli.client.command.exec.ExecCommand;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.image.ImageCommands;
@@ -61,6 +65,7 @@ import dev.swarm.cli.client.command.stack.StackRmCommand;
 import dev.swarm.cli.client.command.stack.StackRollbackCommand;
 import dev.swarm.cli.client.command.stack.StackServicesCommand;
 import dev.swarm.cli.client.command.stack.StackStatusCommand;
+import dev.swarm.cli.client.command.system.DialStdioCommand;
 import dev.swarm.cli.client.command.system.DoctorCommand;
 import dev.swarm.cli.client.command.system.HealthCommand;
 import dev.swarm.cli.client.command.system.InfoCommand;
@@ -107,6 +112,12 @@ final class CommandCatalog {
           "ca",
           "unlock",
           "unlock-key",
+          "user enable",
+          "user disable",
+          "user create",
+          "user ls",
+          "user update",
+          "user rm",
           "node add",
           "node ls",
           "node inspect",
@@ -167,11 +178,18 @@ final class CommandCatalog {
           "stack rollback",
           "stack rm",
           "stack config",
+          "context create",
+          "context import",
+          "context use",
+          "context ls",
+          "context rm",
           "version",
           "completion");
 
   static final List<String> GROUPS =
-      List.of("node", "service", "task", "secret", "config", "network", "volume", "image", "stack");
+      List.of(
+          "node", "service", "task", "secret", "config", "network", "volume", "image", "stack", "user",
+          "context");
 
   /**
    * A section of {@code swarm --help}, such as "Backup" with {@code backup} and {@code restore}.
@@ -196,10 +214,11 @@ final class CommandCatalog {
                   "secret",
                   "config")),
           new HelpSection("Monitoring", List.of("health", "stats", "whatif", "info", "dashboard")),
-          new HelpSection("Security", List.of("ca", "unlock", "unlock-key")),
+          new HelpSection("Security", List.of("user", "ca", "unlock", "unlock-key")),
           new HelpSection("Backup", List.of("backup", "restore")),
           new HelpSection(
-              "This machine", List.of("daemon", "doctor", "demo", "completion", "version")));
+              "This machine",
+              List.of("context", "daemon", "doctor", "demo", "completion", "version")));
 
   private CommandCatalog() {}
 
@@ -233,6 +252,12 @@ final class CommandCatalog {
           case "ca" -> CaCommand.command();
           case "unlock" -> UnlockCommand.command();
           case "unlock-key" -> UnlockKeyCommand.command();
+          case "user enable" -> UserAccessCommands.enable();
+          case "user disable" -> UserAccessCommands.disable();
+          case "user create" -> UserCreateCommand.command();
+          case "user ls", "user list" -> UserCommands.ls();
+          case "user update" -> UserCommands.update();
+          case "user rm", "user remove" -> UserCommands.rm();
           case "node add" -> NodeAddCommand.command();
           case "node ls", "node list" -> NodeLsCommand.command();
           case "node inspect" -> NodeInspectCommand.command();
@@ -298,6 +323,12 @@ final class CommandCatalog {
           case "stack rollback" -> StackRollbackCommand.command();
           case "stack rm", "stack remove", "stack down" -> StackRmCommand.command();
           case "stack config" -> StackConfigCommand.command();
+          case "context create" -> ContextCommands.create();
+          case "context import" -> ContextCommands.importCredential();
+          case "context use" -> ContextCommands.use();
+          case "context ls", "context list" -> ContextCommands.ls();
+          case "context rm", "context remove" -> ContextCommands.rm();
+          case "system dial-stdio" -> DialStdioCommand.command();
           case "version" -> VersionCommand.command();
           case "completion" -> CompletionCommand.command();
           default -> null;
