@@ -322,12 +322,8 @@ class UserAuthenticationTest {
   @Test
   void disablingAccessEndsStreamsAndClosesThePortToUsers() throws Exception {
     UserCredential user = create();
-    CompletableFuture<Boolean> told = new CompletableFuture<>();
-    var listening = follower.running().users().onAccessChange(() -> told.complete(true));
     assertStreamsEnd(
         user, () -> setAccess(false), Status.Code.UNAUTHENTICATED, "access is disabled");
-    assertTrue(done(told));
-    listening.cancel();
     assertEquals(Optional.empty(), follower.running().users().endpoint());
     assertCannotConnect("does not accept users", user);
   }

@@ -1,4 +1,7 @@
 package dev.swarm.core.pki;
+import java.net.InetAddress;
+import java.util.Optional;
+import org.bouncycastle.asn1.DEROctetString;
 
 import java.io.IOException;
 import java.security.GeneralSecurityException;
@@ -82,7 +85,22 @@ public final class UserAuthority {
   /** Whether a server certificate can contain {@code name}, a host name or an IP address. */
   public static boolean isServerName(String name) {
     return name.length() <= HOST_NAME_CHARS_MAX
-        && (IPAddress.isValid(name) || HOST_NAME.matcher(name).matches());
+        && (address(name).isPresent() || HOST_NAME.matcher(name).matches());
+  }
+
+  /** Requires both parsers to agree, because the JDK alone takes "1" for an address. */
+  private static Optional<byte[]> address(String name) {
+    try {
+      return IPAddress.isValid(name) ? Optional.of(InetAddress.ofLiteral(name).getAddress()) : Optional.empty();
+    } catch (IllegalArgumentException e) {
+      return Optional.empty();
+    }
+  }
+
+  private static GeneralName alternativeName(String name) {
+    return address(name)
+        .map(bytes -> new GeneralName(GeneralName.iPAddress, new DEROctetString(bytes)))
+        .orElseGet(() -> new GeneralName(GeneralName.dNSName, name));
   }
 
   public X509Certificate certificate() {
@@ -118,12 +136,7 @@ public final class UserAuthority {
         Stream.concat(Stream.of(SERVER_NAME), names.stream())
             .filter(UserAuthority::isServerName)
             .distinct()
-            .map(
-                name ->
-                    new GeneralName(
-                        IPAddress.isValid(name) ? GeneralName.iPAddress : GeneralName.dNSName,
-                        name))
-            .toList();
+            .map(UserAuthority::alternativeName).toList();
     X509Certificate leaf =
         issue(
             new X500NameBuilder().addRDN(BCStyle.CN, SERVER_NAME).build(),

@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CallerInterceptor implements ServerInterceptor {
   private static final String SESSION_PEER = "dev.swarm.peer";
+  private static final String NOT_A_MANAGER = "only managers can forward calls on behalf of users";
 
   private final Authority authority;
 
@@ -79,7 +80,11 @@ public final class CallerInterceptor implements ServerInterceptor {
     }
     Optional<PeerCertificate> peer =
         direct instanceof CallerCredentials.Direct node ? node.peer() : Optional.empty();
-    if (claim.isPresent() && peer.isPresent() && ForwardedCaller.isForUser(headers)) {
+    if (claim.isPresent() && ForwardedCaller.isForUser(headers)) {
+      // Without a forwarder, the claim would count as this manager's own.
+      if (peer.isEmpty()) {
+        throw new CredentialException(NOT_A_MANAGER);
+      }
       return new CallerCredentials.User(peer, claim.get());
     }
     Optional<PeerCertificate> origin =
@@ -87,7 +92,7 @@ public final class CallerInterceptor implements ServerInterceptor {
     // An older follower forwards the headers of any caller, so the origin must be a manager too.
     boolean ofManager = origin.filter(node -> node.holder().role() == NodeRole.MANAGER).isPresent();
     if (claim.isPresent() && !(ofManager && claim.get().isOnlyAName())) {
-      throw new CredentialException("only managers can forward calls on behalf of users");
+      throw new CredentialException(NOT_A_MANAGER);
     }
     return new CallerCredentials.Forwarded(peer, origin);
   }

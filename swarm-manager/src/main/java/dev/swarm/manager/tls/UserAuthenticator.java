@@ -47,7 +47,6 @@ public final class UserAuthenticator implements CommitListener {
   private final Executor callbacks;
   private final SecureRandom random = new SecureRandom();
   private final Set<Watch> watches = ConcurrentHashMap.newKeySet();
-  private final Set<Runnable> accessListeners = ConcurrentHashMap.newKeySet();
   private @Nullable Issued issued; // guarded by this
   private boolean polling; // guarded by this
 
@@ -125,12 +124,6 @@ public final class UserAuthenticator implements CommitListener {
     return names;
   }
 
-  /** Calls {@code listener} whenever access may have been enabled, disabled or reconfigured. */
-  public Cancellable onAccessChange(Runnable listener) {
-    accessListeners.add(listener);
-    return () -> accessListeners.remove(listener);
-  }
-
   /**
    * Looks up the holder of a certificate whose key a TLS handshake has proven.
    *
@@ -199,10 +192,8 @@ public final class UserAuthenticator implements CommitListener {
   @Override
   public void committed(Snapshot snapshot, List<Delta> deltas) {
     for (Delta delta : deltas) {
-      if (!delta.of(StoredKinds.USER_ACCESS).isEmpty()) {
+      if (!delta.of(StoredKinds.USER_ACCESS).isEmpty() || !delta.of(StoredKinds.USERS).isEmpty()) {
         restored(snapshot);
-      } else if (!delta.of(StoredKinds.USERS).isEmpty()) {
-        timers.execute(() -> watches.forEach(this::check));
       }
     }
   }
@@ -210,6 +201,5 @@ public final class UserAuthenticator implements CommitListener {
   @Override
   public void restored(Snapshot snapshot) {
     timers.execute(() -> watches.forEach(this::check));
-    accessListeners.forEach(callbacks::execute);
   }
 }
