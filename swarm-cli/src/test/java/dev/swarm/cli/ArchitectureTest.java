@@ -285,6 +285,7 @@ class ArchitectureTest {
           "dev.swarm.cli.client.command.framework.LocalTerminal", // a shutdown hook
           "dev.swarm.cli.client.command.exec.ExecStreams", // blocks on standard input
           "dev.swarm.node.client.Stacks", // the IDs of requests
+          "dev.swarm.node.client.Users", // the same
           "dev.swarm.cli.client.command.stack.DeployPreloader", // loads classes
           // composition roots
           "dev.swarm.manager.Manager",

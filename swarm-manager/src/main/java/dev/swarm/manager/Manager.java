@@ -280,9 +280,11 @@ public final class Manager implements AutoCloseable {
     users =
         new UserAuthenticator(
             control::snapshot,
+            this::upToDate,
             new NodeId(self),
             options.advertise().host(),
             clock,
+            random,
             memberEvents,
             blocking);
     control.listen(users);

@@ -1,4 +1,7 @@
 package dev.swarm.manager;
+import java.util.concurrent.atomic.AtomicReference;
+import dev.swarm.manager.tls.UserAuthenticator;
+import dev.swarm.core.sim.VirtualTime;
 
 import static dev.swarm.manager.LoopbackCluster.done;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -205,6 +208,25 @@ class UserAuthenticationTest {
           assertThrows(PermissionDeniedException.class, () -> stale.run(call)).getMessage();
       assertTrue(message.contains("has been revoked"), message);
     }
+  }
+
+  @Test
+  void aLaggingManagerCatchesUpBeforeItRejectsAUser() throws Exception {
+    var known = new AtomicReference<>(swarm.state());
+    UserCredential user = create();
+    var lagging =
+        new UserAuthenticator(
+            known::get,
+            () -> CompletableFuture.completedStage(known.updateAndGet(_ -> swarm.state())),
+            follower.id(),
+            "127.0.0.1",
+            new SystemClock(),
+            new SecureRandom(),
+            new VirtualTime(Instant.EPOCH),
+            Runnable::run);
+    UserCertificate certificate = UserCertificate.of(user.certificate()).orElseThrow();
+    assertFalse(lagging.accepts(certificate));
+    assertEquals(user.user(), lagging.authenticate(certificate).principal().name());
   }
 
   @Test

@@ -78,7 +78,7 @@ public final class OpenCalls implements ServerInterceptor, CommitListener {
     Optional<AuthenticatedUser> stored = Optional.empty();
     if (claim.orElse(null) instanceof UserClaim.Stored(UserCertificate certificate)) {
       try {
-        stored = Optional.of(authority.users().orElseThrow().authenticate(certificate));
+        stored = Optional.of(authority.users().orElseThrow().lookUp(certificate));
       } catch (CredentialException e) {
         return RejectedCallCloser.close(
             call, Status.UNAUTHENTICATED.withDescription(e.getMessage()));

@@ -1,4 +1,6 @@
 package dev.swarm.manager.tls;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
@@ -30,22 +32,23 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Authenticates users against this manager's cluster state, and reports when they lose access. A
- * follower's state may lag, so the leader checks the user of each gRPC call again. Thread-safe, and
- * never blocks.
+ * follower's state may lag, so the leader checks the user of each gRPC call again. Thread-safe.
  */
 public final class UserAuthenticator implements CommitListener {
   /** Expiry is polled, because the wall clock may jump. */
   private static final Duration CHECK_PERIOD = Duration.ofSeconds(1);
 
+  private static final int CATCH_UP_SECONDS_MAX = 2;
   private static final Duration SERVER_KEYS_REUSE = Duration.ofDays(1);
 
   private final Supplier<Snapshot> state;
+  private final Supplier<CompletionStage<Snapshot>> upToDate;
   private final NodeId self;
   private final String advertisedHost;
   private final Clock clock;
   private final EventLoop timers;
   private final Executor callbacks;
-  private final SecureRandom random = new SecureRandom();
+  private final SecureRandom random;
   private final Set<Watch> watches = ConcurrentHashMap.newKeySet();
   private @Nullable Issued issued; // guarded by this
   private boolean polling; // guarded by this
@@ -75,12 +78,16 @@ public final class UserAuthenticator implements CommitListener {
   /** Creates the authenticator of manager {@code self}. Listeners run on {@code callbacks}. */
   public UserAuthenticator(
       Supplier<Snapshot> state,
+      Supplier<CompletionStage<Snapshot>> upToDate,
       NodeId self,
       String advertisedHost,
       Clock clock,
+      SecureRandom random,
       EventLoop timers,
       Executor callbacks) {
     this.state = state;
+    this.upToDate = upToDate;
+    this.random = random;
     this.self = self;
     this.advertisedHost = advertisedHost;
     this.clock = clock;
@@ -125,20 +132,35 @@ public final class UserAuthenticator implements CommitListener {
   }
 
   /**
-   * Looks up the holder of a certificate whose key a TLS handshake has proven.
+   * Looks up the holder of a certificate whose key a TLS handshake has proven. Before it rejects
+   * one, it blocks for up to 2 s to catch up with the leader, because the user may be new.
    *
    * @throws CredentialException with a user-facing message if access is disabled, or the credential
-   *     is revoked or expired, or is too new for this manager's state
+   *     is revoked or expired
    */
   public AuthenticatedUser authenticate(UserCertificate certificate) throws CredentialException {
+    if (!accepts(certificate)) {
+      var _ =
+          upToDate
+              .get()
+              .handle((_, _) -> true)
+              .toCompletableFuture()
+              .completeOnTimeout(false, CATCH_UP_SECONDS_MAX, TimeUnit.SECONDS)
+              .join();
+    }
+    return lookUp(certificate);
+  }
+
+  /** Like {@link #authenticate}, but never blocks. */
+  AuthenticatedUser lookUp(UserCertificate certificate) throws CredentialException {
     return new AuthenticatedUser(
         certificate, UserControl.authenticate(state.get(), certificate, clock.now()));
   }
 
-  /** Whether {@link #authenticate} would succeed. */
+  /** Whether this manager's state has a valid user with this certificate. Never blocks. */
   public boolean accepts(UserCertificate certificate) {
     try {
-      var _ = authenticate(certificate);
+      var _ = lookUp(certificate);
       return true;
     } catch (CredentialException e) {
       return false;
@@ -174,7 +196,7 @@ public final class UserAuthenticator implements CommitListener {
 
   private void check(Watch watch) {
     try {
-      if (!authenticate(watch.user.certificate()).equals(watch.user)) {
+      if (!lookUp(watch.user.certificate()).equals(watch.user)) {
         String name = watch.user.principal().name();
         end(watch, new Ended("the permissions of user " + name + " have changed; try again", true));
       }
