@@ -87,6 +87,7 @@ enum PublicInterfaceKind {
             null,
             null,
             List.of(),
+            null,
             Context.ROOT)) {
       String since = route.sinceMinor() == 0 ? "" : " since v1." + route.sinceMinor();
       lines.add(route.method() + " " + route.path() + since);

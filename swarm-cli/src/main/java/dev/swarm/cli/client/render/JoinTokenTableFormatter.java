@@ -49,7 +49,7 @@ public final class JoinTokenTableFormatter {
     return ListFormatter.row(fields);
   }
 
-  private static String expires(JsonNode at, Instant now) {
+  static String expires(JsonNode at, Instant now) {
     if (!at.isTextual()) {
       return "never";
     }

@@ -1,6 +1,5 @@
 package dev.swarm.cli.node.engineapi;
 
-import dev.swarm.cli.node.engineapi.http.ApiClientIdentity;
 import dev.swarm.cli.node.engineapi.http.ApiHandler;
 import dev.swarm.cli.node.engineapi.http.AuthenticationHandler;
 import dev.swarm.cli.node.engineapi.http.DaemonVersionAndHostInfo;
@@ -15,6 +14,8 @@ import dev.swarm.cli.node.engineapi.routes.LocalSwarmOperations;
 import dev.swarm.cli.node.engineapi.routes.RouteTable;
 import dev.swarm.cli.node.engineapi.routes.SwarmEventConverter;
 import dev.swarm.cli.node.engineapi.routes.SwarmEventWatcher;
+import dev.swarm.cli.node.engineapi.users.UserConnections;
+import dev.swarm.cli.node.engineapi.users.UserPort;
 import dev.swarm.core.access.Principal;
 import dev.swarm.core.access.Role;
 import dev.swarm.core.net.HostPort;
@@ -29,6 +30,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
@@ -48,6 +50,7 @@ import org.eclipse.jetty.server.SecureRequestCustomizer;
 import org.eclipse.jetty.server.Server;
 import org.eclipse.jetty.server.ServerConnector;
 import org.eclipse.jetty.unixdomain.server.UnixDomainServerConnector;
+import org.eclipse.jetty.util.ssl.SslContextFactory;
 import org.eclipse.jetty.util.thread.VirtualThreadPool;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -75,11 +78,14 @@ public final class EngineApiServer implements AutoCloseable {
   private final Context.CancellableContext serving;
 
   private final List<Route> routes;
+  private final UserPort userPort;
 
-  private EngineApiServer(Server server, Context.CancellableContext serving, List<Route> routes) {
+  private EngineApiServer(
+      Server server, Context.CancellableContext serving, List<Route> routes, UserPort userPort) {
     this.server = server;
     this.serving = serving;
     this.routes = routes;
+    this.userPort = userPort;
   }
 
   /**
@@ -179,6 +185,13 @@ public final class EngineApiServer implements AutoCloseable {
     SwarmEventWatcher events =
         new SwarmEventWatcher(
             node, leader, new SwarmEventConverter(clock), serving, server.getScheduler());
+    UserConnections users = new UserConnections(node::users);
+    UserPort userPort =
+        new UserPort(
+            node::users,
+            users,
+            (address, tls) -> tcpConnector(server, address, Optional.of(tls)),
+            clock);
     List<Route> routes =
         RouteTable.of(
             advertisedApiVersions,
@@ -189,6 +202,7 @@ public final class EngineApiServer implements AutoCloseable {
             events,
             clock,
             listenAddresses.exposedAddresses(),
+            userPort,
             serving);
     List<Route> dockerRoutes = routes.stream().filter(route -> !route.isExtension()).toList();
     // Without the engine, no route can reveal its containers, events or proxy credentials.
@@ -202,6 +216,7 @@ public final class EngineApiServer implements AutoCloseable {
             events,
             clock,
             List.of(),
+            userPort,
             serving);
     BiFunction<Connector, Principal, List<Route>> served =
         (connector, caller) -> {
@@ -212,17 +227,18 @@ public final class EngineApiServer implements AutoCloseable {
         };
     server.setHandler(
         new AuthenticationHandler(
-            ApiClientIdentity::administrator,
+            users::ofAdministrators,
             new IdleTimeoutDisabler(
                 new ApiHandler(identity, advertisedApiVersions::advertised, served, elsewhere))));
     server.setErrorHandler(new JsonErrorHandler());
-    EngineApiServer running = new EngineApiServer(server, serving, routes);
+    EngineApiServer running = new EngineApiServer(server, serving, routes, userPort);
     try {
       server.start();
       for (SocketFile file : files) {
         file.restrict();
       }
       events.ensureWatching();
+      userPort.start(server);
       return running;
     } catch (Exception e) {
       running.close();
@@ -239,6 +255,10 @@ public final class EngineApiServer implements AutoCloseable {
 
   List<String> operations() {
     return routes.stream().map(EngineApiServer::operation).toList();
+  }
+
+  Map<String, Role> roles() {
+    return routes.stream().collect(Collectors.toMap(EngineApiServer::operation, Route::role));
   }
 
   List<String> extensions() {
@@ -272,6 +292,7 @@ public final class EngineApiServer implements AutoCloseable {
   @Override
   public void close() throws IOException {
     var _ = serving.cancel(null);
+    userPort.close();
     try {
       server.stop();
     } catch (Exception e) {
@@ -299,16 +320,26 @@ public final class EngineApiServer implements AutoCloseable {
               + " access to this machine; use a unix socket to restrict access",
           tcpListenAddress);
     }
+    Optional<TlsCertificateFiles> files = tcpListenAddress.tls();
+    ServerConnector connector =
+        tcpConnector(
+            server,
+            tcpListenAddress.address(),
+            files.isPresent() ? Optional.of(files.get().open()) : Optional.empty());
+    files.ifPresent(each -> each.registerWith(connector));
+    return connector;
+  }
+
+  private static ServerConnector tcpConnector(
+      Server server, InetSocketAddress address, Optional<SslContextFactory.Server> tls) {
     ConnectionFactory[] factories =
-        tcpListenAddress.tls().isPresent()
-            ? AbstractConnectionFactory.getFactories(tcpListenAddress.tls().get().open(), http())
-            : new ConnectionFactory[] {http()};
+        AbstractConnectionFactory.getFactories(tls.orElse(null), http());
     var connector = new ServerConnector(server, SELECTORS, SELECTORS, factories);
-    connector.setHost(tcpListenAddress.address().getAddress().getHostAddress());
-    connector.setPort(tcpListenAddress.address().getPort());
+    connector.setHost(address.getAddress().getHostAddress());
+    connector.setPort(address.getPort());
     connector.setIdleTimeout(HEAD_MILLIS_MAX);
-    tcpListenAddress.tls().ifPresent(files -> files.registerWith(connector));
-    server.addBean(new NetworkConnectionLimit(TCP_CONNECTIONS_MAX, connector));
+    // The limit starts and stops with its connector, which may be shorter-lived than the server.
+    connector.addManaged(new NetworkConnectionLimit(TCP_CONNECTIONS_MAX, connector));
     return connector;
   }
 

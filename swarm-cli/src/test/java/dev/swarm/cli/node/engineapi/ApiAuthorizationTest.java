@@ -52,6 +52,12 @@ class ApiAuthorizationTest {
           GET /swarm/join-tokens
           POST /swarm/join-tokens
           DELETE /swarm/join-tokens/{id}
+          GET /swarm/user-access
+          POST /swarm/user-access
+          GET /swarm/users
+          POST /swarm/users
+          POST /swarm/users/{name}/update
+          DELETE /swarm/users/{name}
           GET /swarm/volumes
           DELETE /swarm/volumes/{name}
           POST /swarm/volumes/{name}/resolve
@@ -120,6 +126,7 @@ class ApiAuthorizationTest {
           GET /version
           GET /info
           GET /events
+          GET /swarm/whoami
           POST /swarm/init
           POST /swarm/join
           POST /swarm/address

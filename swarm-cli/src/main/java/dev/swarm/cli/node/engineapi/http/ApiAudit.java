@@ -1,38 +1,45 @@
 package dev.swarm.cli.node.engineapi.http;
 
 import dev.swarm.core.access.Principal;
+import dev.swarm.manager.audit.AuditLog;
+import java.util.Set;
+import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.server.Request;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Writes the audit records of the API requests that the leader never sees. */
 final class ApiAudit {
-  private static final Logger LOG = LoggerFactory.getLogger(ApiAudit.class);
+  private static final Set<String> READS = Set.of("GET", "HEAD");
 
   private ApiAudit() {}
 
-  static void unauthenticated(Request request, ApiErrorException why) {
-    record(ApiClientIdentity.administrator(request), request, why.message());
+  static void denied(String caller, Request request, ApiErrorException why) {
+    AuditLog.SHARED.denied(caller, operation(request), path(request), why.message());
   }
 
-  static void denied(Principal caller, Request request, ApiErrorException why) {
-    record(caller, request, why.message());
-  }
-
+  /** Records a request to the engine, unless it only reads. The proxy does not parse the result. */
   static void proxied(Principal caller, Request request) {
-    record(caller, request, "proxied");
+    // Attaching to a container through a WebSocket is a GET.
+    if (!READS.contains(request.getMethod()) || request.getHeaders().contains(HttpHeader.UPGRADE)) {
+      AuditLog.SHARED.record(caller.name(), operation(request), path(request), "proxied");
+    }
   }
 
+  /** Omits the error message, which may quote a join token. */
   static void ended(Principal caller, Request request, boolean succeeded) {
-    record(caller, request, succeeded ? "ok" : "failed");
+    AuditLog.SHARED.record(
+        caller.name(), operation(request), path(request), succeeded ? "ok" : "failed");
+  }
+
+  static String operation(Request request) {
+    return request.getMethod()
+        + " "
+        + (request.getAttribute(Route.REQUEST_ATTRIBUTE) instanceof Route route
+            ? route.path()
+            : path(request));
   }
 
   /** Omits the query, which can hold secrets such as build arguments. */
-  static String path(Request request) {
+  private static String path(Request request) {
     return String.valueOf(request.getHttpURI().getPath());
-  }
-
-  private static void record(Principal caller, Request request, String result) {
-    LOG.debug("{} {} {}", caller, path(request), result);
   }
 }

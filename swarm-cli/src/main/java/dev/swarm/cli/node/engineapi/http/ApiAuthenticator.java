@@ -1,6 +1,5 @@
 package dev.swarm.cli.node.engineapi.http;
 
-import dev.swarm.core.access.Principal;
 import org.eclipse.jetty.server.Request;
 
 /**
@@ -14,5 +13,5 @@ public interface ApiAuthenticator {
    *
    * @throws ApiErrorException if the caller must not use the API
    */
-  Principal authenticate(Request request);
+  ApiCaller authenticate(Request request);
 }

@@ -17,14 +17,14 @@ public final class ApiClientIdentity {
   private ApiClientIdentity() {}
 
   /** Returns the administrator that a client of the daemon's own listeners is. */
-  public static Principal administrator(Request request) {
+  public static ApiCaller administrator(Request request) {
     // Looking up a Unix user's name can be slow, so it is done once per connection.
     ConnectionMetaData connection = request.getConnectionMetaData();
-    if (connection.getAttribute(Principal.class.getName()) instanceof Principal known) {
+    if (connection.getAttribute(ApiCaller.class.getName()) instanceof ApiCaller known) {
       return known;
     }
-    Principal admin = new Principal(of(request), Role.ADMIN, List.of(), List.of());
-    connection.setAttribute(Principal.class.getName(), admin);
+    ApiCaller admin = ApiCaller.of(new Principal(of(request), Role.ADMIN, List.of(), List.of()));
+    connection.setAttribute(ApiCaller.class.getName(), admin);
     return admin;
   }
 

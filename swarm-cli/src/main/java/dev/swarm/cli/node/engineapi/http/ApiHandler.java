@@ -2,7 +2,6 @@ package dev.swarm.cli.node.engineapi.http;
 
 import dev.swarm.core.access.Principal;
 import dev.swarm.core.access.Role;
-import dev.swarm.manager.tls.CallingUser;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
@@ -19,7 +18,7 @@ import org.eclipse.jetty.util.Callback;
 /**
  * Dispatches each Engine API request to its route and converts exceptions to error responses.
  * Requests without a route are proxied unchanged to the container engine, for administrators only.
- * Must run as a {@link CallingUser}.
+ * Must run behind an {@link AuthenticationHandler}.
  */
 public final class ApiHandler extends Handler.Wrapper {
   private final DaemonVersionAndHostInfo identity;
@@ -47,7 +46,7 @@ public final class ApiHandler extends Handler.Wrapper {
 
   @Override
   public boolean handle(Request request, Response response, Callback callback) throws Exception {
-    Principal caller = CallingUser.current().orElseThrow();
+    Principal caller = ApiCaller.current().principal();
     RequestPath path;
     try {
       path = RequestPath.parse(request.getHttpURI());
@@ -85,14 +84,13 @@ public final class ApiHandler extends Handler.Wrapper {
     ApiErrorException denial =
         new ApiErrorException(
             403,
-            "permission denied: %s %s requires the %s role, but %s has the %s role"
+            "permission denied: %s requires the %s role, but %s has the %s role"
                 .formatted(
-                    request.getMethod(),
-                    ApiAudit.path(request),
+                    ApiAudit.operation(request),
                     name(required),
                     caller.name(),
                     name(caller.role())));
-    ApiAudit.denied(caller, request, denial);
+    ApiAudit.denied(caller.name(), request, denial);
     JsonErrorHandler.send(response, denial, callback);
     return true;
   }

@@ -1,14 +1,12 @@
 package dev.swarm.cli.node.engineapi.http;
 
-import dev.swarm.core.access.Principal;
-import dev.swarm.manager.tls.CallingUser;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
 
-/** Identifies each request's caller, and runs the next handler as that {@link CallingUser}. */
+/** Identifies each request's caller, and runs the next handler as that {@link ApiCaller}. */
 public final class AuthenticationHandler extends Handler.Wrapper {
   private final ApiAuthenticator fallback;
 
@@ -22,15 +20,15 @@ public final class AuthenticationHandler extends Handler.Wrapper {
   public boolean handle(Request request, Response response, Callback callback) throws Exception {
     ApiAuthenticator own =
         request.getConnectionMetaData().getConnector().getBean(ApiAuthenticator.class);
-    Principal caller;
+    ApiCaller caller;
     try {
       caller = (own == null ? fallback : own).authenticate(request);
     } catch (ApiErrorException e) {
-      ApiAudit.unauthenticated(request, e);
+      ApiAudit.denied(ApiClientIdentity.of(request), request, e);
       response.getHeaders().put(HttpHeader.CONNECTION, "close");
       JsonErrorHandler.send(response, e, callback);
       return true;
     }
-    return CallingUser.as(caller).call(() -> super.handle(request, response, callback));
+    return caller.context().call(() -> super.handle(request, response, callback));
   }
 }

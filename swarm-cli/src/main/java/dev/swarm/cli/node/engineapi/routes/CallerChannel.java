@@ -1,7 +1,6 @@
 package dev.swarm.cli.node.engineapi.routes;
 
-import dev.swarm.core.access.Principal;
-import dev.swarm.manager.tls.CallingUser;
+import dev.swarm.cli.node.engineapi.http.ApiCaller;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -16,16 +15,16 @@ import io.grpc.MethodDescriptor;
  */
 final class CallerChannel extends Channel {
   private final Channel leader;
-  private final Principal caller;
+  private final ApiCaller caller;
 
-  CallerChannel(Channel leader, Principal caller) {
+  CallerChannel(Channel leader, ApiCaller caller) {
     this.leader = leader;
     this.caller = caller;
   }
 
   @Override
   public <Q, R> ClientCall<Q, R> newCall(MethodDescriptor<Q, R> method, CallOptions options) {
-    Context context = CallingUser.as(caller);
+    Context context = caller.context();
     Context previous = context.attach();
     try {
       return new SimpleForwardingClientCall<>(leader.newCall(method, options)) {

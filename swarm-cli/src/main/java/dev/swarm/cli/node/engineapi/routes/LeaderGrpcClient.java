@@ -1,8 +1,7 @@
 package dev.swarm.cli.node.engineapi.routes;
 
+import dev.swarm.cli.node.engineapi.http.ApiCaller;
 import dev.swarm.cli.node.engineapi.http.ApiErrorException;
-import dev.swarm.core.access.Principal;
-import dev.swarm.manager.tls.CallingUser;
 import docker.swarmkit.v1.Cluster;
 import docker.swarmkit.v1.ControlGrpc;
 import docker.swarmkit.v1.ControlGrpc.ControlBlockingStub;
@@ -84,7 +83,7 @@ final class LeaderGrpcClient {
    * Like {@link #channel}, for a client that gets a new channel for each attempt, on any thread.
    */
   Supplier<Channel> channels() {
-    Principal caller = CallingUser.current().orElseThrow();
+    ApiCaller caller = ApiCaller.current();
     return () -> {
       node.requireManager();
       return new CallerChannel(leader.get(), caller);

@@ -1,6 +1,7 @@
 package dev.swarm.cli.node.engineapi.routes;
 
 import dev.swarm.cli.node.engineapi.http.ApiErrorException;
+import dev.swarm.cli.node.engineapi.users.ManagerUsers;
 import dev.swarm.core.health.HealthReport;
 import dev.swarm.node.Backup;
 import dev.swarm.node.InitRequest;
@@ -47,6 +48,11 @@ public interface LocalSwarmOperations {
    * manager.
    */
   HealthReport health();
+
+  /** Returns the users of this node's manager; empty unless one is running. Never blocks. */
+  default Optional<ManagerUsers> users() {
+    return Optional.empty();
+  }
 
   /** Returns the warnings about this node that {@code docker info} shows. Never blocks. */
   default List<String> warnings() {

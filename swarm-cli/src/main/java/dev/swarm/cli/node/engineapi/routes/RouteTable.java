@@ -7,6 +7,7 @@ import static dev.swarm.core.access.Role.VIEWER;
 import dev.swarm.cli.node.engineapi.http.Route;
 import dev.swarm.cli.node.engineapi.proxy.AdvertisedApiVersions;
 import dev.swarm.cli.node.engineapi.proxy.LocalEngineClient;
+import dev.swarm.cli.node.engineapi.users.UserPort;
 import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.IdSource;
 import io.grpc.Channel;
@@ -41,15 +42,18 @@ public final class RouteTable {
       SwarmEventWatcher swarmEventWatcher,
       Clock clock,
       List<String> open,
+      UserPort userPort,
       Context serving) {
     LeaderGrpcClient client = new LeaderGrpcClient(node, leader);
-    SystemRoutes system = new SystemRoutes(advertisedApiVersions, node, client, engine, open);
+    SystemRoutes system =
+        new SystemRoutes(advertisedApiVersions, node, client, engine, open, userPort);
     SwarmRoutes swarm = new SwarmRoutes(client, node);
     AdoptionRoutes adoption = new AdoptionRoutes(node);
     HealthRoutes health = new HealthRoutes(node);
     MaintenanceRoutes maintenance = new MaintenanceRoutes(client);
     BackupRestoreRoutes recovery = new BackupRestoreRoutes(node, client);
     JoinTokenRoutes invitations = new JoinTokenRoutes(client);
+    UserRoutes users = new UserRoutes(client, userPort);
     NodeRoutes nodes = new NodeRoutes(client, new RoleChangeWaiter(client, clock));
     DrainRoutes drains = new DrainRoutes(client);
     VolumeRoutes volumes = new VolumeRoutes(client);
@@ -86,6 +90,13 @@ public final class RouteTable {
         Route.extension("GET", "/swarm/join-tokens", ADMIN, invitations::list),
         Route.extension("POST", "/swarm/join-tokens", ADMIN, invitations::create),
         Route.extension("DELETE", "/swarm/join-tokens/{id}", ADMIN, invitations::remove),
+        Route.extension("GET", "/swarm/whoami", VIEWER, users::caller),
+        Route.extension("GET", "/swarm/user-access", ADMIN, users::access),
+        Route.extension("POST", "/swarm/user-access", ADMIN, users::setAccess),
+        Route.extension("GET", "/swarm/users", ADMIN, users::list),
+        Route.extension("POST", "/swarm/users", ADMIN, users::create),
+        Route.extension("POST", "/swarm/users/{name}/update", ADMIN, users::update),
+        Route.extension("DELETE", "/swarm/users/{name}", ADMIN, users::remove),
         Route.extension("GET", "/swarm/volumes", VIEWER, volumes::list),
         Route.extension("DELETE", "/swarm/volumes/{name}", ADMIN, volumes::remove),
         Route.extension("POST", "/swarm/volumes/{name}/resolve", ADMIN, volumes::resolve),

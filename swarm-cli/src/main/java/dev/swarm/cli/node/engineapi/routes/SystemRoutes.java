@@ -14,6 +14,7 @@ import dev.swarm.cli.node.engineapi.http.GrpcToHttpErrorMapper;
 import dev.swarm.cli.node.engineapi.proxy.AdvertisedApiVersions;
 import dev.swarm.cli.node.engineapi.proxy.EngineVersionInfo;
 import dev.swarm.cli.node.engineapi.proxy.LocalEngineClient;
+import dev.swarm.cli.node.engineapi.users.UserPort;
 import dev.swarm.core.doctor.EngineChecks;
 import dev.swarm.worker.api.LocalNodeStatus;
 import docker.swarmkit.v1.ListClustersResponse;
@@ -34,6 +35,7 @@ final class SystemRoutes {
   private final LeaderGrpcClient swarm;
   private final Optional<LocalEngineClient> engine;
   private final List<String> open;
+  private final UserPort userPort;
 
   /**
    * Creates the routes. {@code open} lists the daemon's non-loopback addresses without TLS, about
@@ -44,11 +46,13 @@ final class SystemRoutes {
       LocalSwarmOperations node,
       LeaderGrpcClient swarm,
       Optional<LocalEngineClient> engine,
-      List<String> open) {
+      List<String> open,
+      UserPort userPort) {
     this.advertisedApiVersions = advertisedApiVersions;
     this.node = node;
     this.swarm = swarm;
     this.engine = engine;
+    this.userPort = userPort;
     this.open = List.copyOf(open);
   }
 
@@ -152,6 +156,7 @@ final class SystemRoutes {
     open.forEach(address -> ours.add(warning(address)));
     swarmBlock.path("Warnings").forEach(warning -> ours.add(warning.asText()));
     node.warnings().forEach(warning -> ours.add("WARNING: " + warning));
+    userPort.problem().ifPresent(problem -> ours.add("WARNING: " + problem));
     if (!ours.isEmpty()) {
       // An engine without warnings returns null.
       ArrayNode warnings =

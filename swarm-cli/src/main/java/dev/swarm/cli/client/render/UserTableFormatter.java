@@ -1,0 +1,38 @@
+package dev.swarm.cli.client.render;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+/** Formats the output of {@code swarm user ls}. */
+public final class UserTableFormatter {
+  private static final String DEFAULT_FORMAT =
+      "table {{.Name}}\t{{.Role}}\t{{.Stacks}}\t{{.Networks}}\t{{.Expires}}";
+
+  private UserTableFormatter() {}
+
+  /** Formats the users as a table, or with the {@code --format} value if it is not empty. */
+  public static String render(JsonNode users, String format, Instant now) {
+    Map<String, String> heads = new LinkedHashMap<>();
+    for (String column : List.of("Name", "Role", "Stacks", "Networks", "Expires")) {
+      heads.put(column, column.toUpperCase(Locale.ROOT));
+    }
+    return new ListFormatter(DEFAULT_FORMAT, heads)
+        .render(format, users.valueStream().map(user -> row(user, now)).toList());
+  }
+
+  private static JsonNode row(JsonNode user, Instant now) {
+    Map<String, String> fields = new LinkedHashMap<>();
+    fields.put("Name", user.path("Name").asText());
+    fields.put("Role", user.path("Role").asText());
+    for (String list : List.of("Stacks", "Networks")) {
+      fields.put(
+          list, String.join(",", user.path(list).valueStream().map(JsonNode::asText).toList()));
+    }
+    fields.put("Expires", JoinTokenTableFormatter.expires(user.path("ExpiresAt"), now));
+    return ListFormatter.row(fields);
+  }
+}

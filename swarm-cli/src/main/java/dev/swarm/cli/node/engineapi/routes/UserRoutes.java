@@ -1,0 +1,78 @@
+package dev.swarm.cli.node.engineapi.routes;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.swarm.cli.json.UserJsonMappings;
+import dev.swarm.cli.node.engineapi.http.ApiExchange;
+import dev.swarm.cli.node.engineapi.users.UserPort;
+import dev.swarm.core.access.Principal;
+import dev.swarm.v1.CreateUserRequest;
+import dev.swarm.v1.GetUserAccessRequest;
+import dev.swarm.v1.ListUsersRequest;
+import dev.swarm.v1.RemoveUserRequest;
+import dev.swarm.v1.UpdateUserRequest;
+import dev.swarm.v1.UserAccessSpec;
+import dev.swarm.v1.UserRole;
+import dev.swarm.v1.UserSpec;
+import dev.swarm.v1.UsersGrpc;
+import dev.swarm.v1.UsersGrpc.UsersBlockingStub;
+import java.io.IOException;
+
+/** The routes that manage users and the port on which the managers accept them. */
+record UserRoutes(LeaderGrpcClient swarm, UserPort port) {
+  void caller(ApiExchange exchange) throws IOException {
+    Principal caller = exchange.caller();
+    UserSpec spec =
+        UserSpec.newBuilder()
+            .setName(caller.name())
+            .setRole(UserRole.valueOf("USER_ROLE_" + caller.role().name()))
+            .addAllStacks(caller.stacks())
+            .addAllNetworks(caller.networks())
+            .build();
+    exchange.reply(200, UserJsonMappings.SPEC.write(spec));
+  }
+
+  void access(ApiExchange exchange) throws IOException {
+    UserAccessSpec access = users().getUserAccess(GetUserAccessRequest.getDefaultInstance());
+    exchange.reply(200, UserJsonMappings.ACCESS.write(access));
+  }
+
+  void setAccess(ApiExchange exchange) throws IOException {
+    UserAccessSpec request = exchange.body(UserJsonMappings.ACCESS, UserAccessSpec.class);
+    UserAccessSpec access = users().setUserAccess(request);
+    ObjectNode out = UserJsonMappings.ACCESS.write(access);
+    if (access.getEnabled()) {
+      port.awaitEnabled(access.getPort()).ifPresent(problem -> out.put("Warning", problem));
+    }
+    exchange.reply(200, out);
+  }
+
+  void list(ApiExchange exchange) throws IOException {
+    exchange.replyList(
+        users().listUsers(ListUsersRequest.getDefaultInstance()).getUsersList(),
+        UserJsonMappings.USER::write);
+  }
+
+  void create(ApiExchange exchange) throws IOException {
+    CreateUserRequest request = exchange.body(UserJsonMappings.CREATE, CreateUserRequest.class);
+    exchange.reply(201, UserJsonMappings.CREATED.write(users().createUser(request)));
+  }
+
+  void update(ApiExchange exchange) throws IOException {
+    UpdateUserRequest request =
+        exchange.body(UserJsonMappings.UPDATE, UpdateUserRequest.class).toBuilder()
+            .setName(exchange.variable("name"))
+            .build();
+    exchange.reply(200, UserJsonMappings.USER.write(users().updateUser(request)));
+  }
+
+  void remove(ApiExchange exchange) throws IOException {
+    var _ =
+        users()
+            .removeUser(RemoveUserRequest.newBuilder().setName(exchange.variable("name")).build());
+    exchange.reply(204);
+  }
+
+  private UsersBlockingStub users() {
+    return swarm.stub(UsersGrpc::newBlockingStub);
+  }
+}

@@ -1,0 +1,177 @@
+package dev.swarm.cli.node.engineapi.users;
+
+import dev.swarm.cli.node.engineapi.http.ApiAuthenticator;
+import dev.swarm.core.net.HostPort;
+import dev.swarm.core.pki.UserServerKeys;
+import dev.swarm.core.pki.UserTlsContexts;
+import dev.swarm.core.port.Clock;
+import dev.swarm.core.port.Reason;
+import dev.swarm.manager.tls.UserAuthenticator;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.eclipse.jetty.server.Server;
+import org.eclipse.jetty.server.ServerConnector;
+import org.eclipse.jetty.util.ssl.SslContextFactory;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Keeps the HTTPS port for users open while this node is a manager and user access is enabled. */
+public final class UserPort implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(UserPort.class);
+  private static final Duration CHECK_PERIOD = Duration.ofMillis(500);
+  private static final Duration APPLY_TIMEOUT = Duration.ofSeconds(3);
+
+  /** Creates a listener with the limits of the server's other TCP listeners. */
+  public interface Listeners {
+    ServerConnector create(InetSocketAddress address, SslContextFactory.Server tls);
+  }
+
+  private record Open(
+      InetSocketAddress address,
+      ServerConnector connector,
+      SslContextFactory.Server tls,
+      UserServerKeys keys) {}
+
+  private final Supplier<Optional<ManagerUsers>> users;
+  private final UserConnections connections;
+  private final Listeners listeners;
+  private final Clock clock;
+  private volatile Optional<String> problem = Optional.empty();
+
+  // Guarded by this:
+  private @Nullable Open open;
+  private boolean closed;
+
+  public UserPort(
+      Supplier<Optional<ManagerUsers>> users,
+      UserConnections connections,
+      Listeners listeners,
+      Clock clock) {
+    this.users = users;
+    this.connections = connections;
+    this.listeners = listeners;
+    this.clock = clock;
+  }
+
+  /** Polls, because the manager may stop, its keys are renewed, and a port may become free. */
+  public void start(Server server) {
+    server
+        .getThreadPool()
+        .execute(
+            () -> {
+              do {
+                reconcile();
+                connections.prune();
+              } while (pause(CHECK_PERIOD));
+            });
+  }
+
+  /** Returns why this manager does not accept users although it should. */
+  public Optional<String> problem() {
+    return problem;
+  }
+
+  /**
+   * Waits briefly until this manager has received the setting, and returns any {@link #problem}.
+   */
+  public Optional<String> awaitEnabled(int port) {
+    long startNanos = clock.nanoTime();
+    while (users
+        .get()
+        .flatMap(here -> here.authenticator().endpoint())
+        .filter(wanted -> wanted.port() == port)
+        .isEmpty()) {
+      if (clock.nanoTime() - startNanos > APPLY_TIMEOUT.toNanos()
+          || !pause(Duration.ofMillis(20))) {
+        return Optional.empty();
+      }
+    }
+    reconcile();
+    return problem;
+  }
+
+  /** Returns false if this port is closed permanently. */
+  private synchronized boolean pause(Duration duration) {
+    try {
+      if (!closed) {
+        wait(duration.toMillis());
+      }
+      return !closed;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
+  }
+
+  private synchronized void reconcile() {
+    Optional<String> before = problem;
+    try {
+      Optional<ManagerUsers> here = closed ? Optional.empty() : users.get();
+      Optional<UserAuthenticator.Endpoint> wanted =
+          here.flatMap(each -> each.authenticator().endpoint());
+      if (wanted.isEmpty()) {
+        stop();
+      } else {
+        serve(
+            new InetSocketAddress(here.orElseThrow().address(), wanted.get().port()),
+            wanted.get().keys());
+      }
+      problem = Optional.empty();
+    } catch (Exception e) {
+      String cause = e.getCause() == null ? "" : " (" + Reason.of(e.getCause()) + ")";
+      problem =
+          Optional.of(
+              "this manager cannot accept users: %s%s; free the port, or choose another with 'swarm user enable --port'"
+                  .formatted(Reason.of(e), cause));
+      if (!problem.equals(before)) {
+        LOG.warn("{}", problem.get());
+      }
+    }
+  }
+
+  private void serve(InetSocketAddress address, UserServerKeys keys) throws Exception {
+    Open now = open;
+    if (now != null && now.address().equals(address)) {
+      if (!now.keys().equals(keys)) {
+        now.tls().reload(tls -> tls.setSslContext(UserTlsContexts.server(keys, clock)));
+        open = new Open(address, now.connector(), now.tls(), keys);
+      }
+      return;
+    }
+    stop();
+    SslContextFactory.Server tls = new SslContextFactory.Server();
+    tls.setSslContext(UserTlsContexts.server(keys, clock));
+    tls.setNeedClientAuth(true);
+    ServerConnector connector = listeners.create(address, tls);
+    connector.addBean((ApiAuthenticator) connections::ofUserPort);
+    try {
+      connector.open();
+      connector.start();
+    } catch (Exception e) {
+      connector.stop();
+      connector.close();
+      throw e;
+    }
+    open = new Open(address, connector, tls, keys);
+    LOG.info("accepting users on https://{}", HostPort.of(address));
+  }
+
+  private void stop() throws Exception {
+    Open now = open;
+    open = null;
+    if (now != null) {
+      now.connector().stop();
+      LOG.info("no longer accepting users on https://{}", HostPort.of(now.address()));
+    }
+  }
+
+  @Override
+  public synchronized void close() {
+    closed = true;
+    notifyAll();
+    reconcile();
+  }
+}
