@@ -15,6 +15,7 @@ const bundle = await build({
   entryPoints: [
     { in: "src/main.tsx", out: "dashboard" },
     { in: "src/dashboard.css", out: "dashboard" },
+    { in: "src/sign-in.ts", out: "sign-in" },
   ],
   outdir: "out",
   write: false,

@@ -1,4 +1,4 @@
-// The page itself, and the few that people see who are not signed in. These have no script.
+// The page itself, and the few that people see who are not signed in.
 const page = (title, body, head = "") => `<!doctype html>
 <html lang="en">
 <head>
@@ -19,7 +19,13 @@ const card = (heading, text) => `<main class="door">
 <img src="/icon.svg" alt="" width="40" height="40">
 <h1>${heading}</h1>
 ${text}
-</main>`;
+<div class="credential">
+<label for="credential">Or sign in with the file from <code>swarm user create</code></label>
+<input id="credential" type="file">
+<p id="credential-error" role="alert" class="wrong"></p>
+</div>
+</main>
+<script type="module" src="/sign-in.js"></script>`;
 
 const form = `<form method="post" action="/sign-in">
 <label for="password">Password</label>

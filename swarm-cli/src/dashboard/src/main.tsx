@@ -47,7 +47,7 @@ function View({ route: [view = "", id, tab] }: { route: string[] }) {
 }
 
 function App() {
-  const { connection, loaded, info } = useSwarm();
+  const { connection, loaded, info, caller } = useSwarm();
   const route = useRoute();
   const main = useRef<HTMLElement>(null);
   const place = route.slice(0, 2).join("/");
@@ -91,6 +91,12 @@ function App() {
               ? "reconnecting…"
               : "connecting…"}
         </span>
+        {loaded && caller.Role !== "admin" && (
+          <span class="tag">
+            {caller.Name}:{" "}
+            {caller.Role === "viewer" ? "read-only" : `deployer of ${caller.Stacks?.join(", ")}`}
+          </span>
+        )}
         <button class="quiet" onClick={() => void signOut().finally(() => location.reload())}>
           Sign out
         </button>

@@ -2,7 +2,7 @@ import { useState } from "preact/hooks";
 import { setAvailability, setRole } from "./actions";
 import { Empty, Facts, Labels, Link, Meter, Rows, Search, useClock, useSwarm } from "./parts";
 import { TaskRow } from "./tasks";
-import { nodeName, swarm } from "./swarm";
+import { mayAct, nodeName, swarm } from "./swarm";
 import type { Node, Task } from "./types";
 import { type Sample, Used, useNodeUsage } from "./usage";
 import { alphabetic, bytes, count, cpus, isOver, isWanted } from "./words";
@@ -122,16 +122,18 @@ export function NodePage({ id }: { id: string }) {
       <header class="head">
         <h1>{name}</h1>
         <NodeTag node={node} />
-        <div class="buttons">
-          {node.Spec.Availability !== "active" && <button onClick={set("active")}>Activate</button>}
-          {node.Spec.Availability !== "pause" && <button onClick={set("pause")}>Pause</button>}
-          {node.Spec.Availability !== "drain" && <button onClick={set("drain")}>Drain</button>}
-          {node.Spec.Role === "worker" ? (
-            <button onClick={() => setRole(node, name, "manager")}>Promote</button>
-          ) : (
-            <button onClick={() => setRole(node, name, "worker")}>Demote</button>
-          )}
-        </div>
+        {mayAct("admin") && (
+          <div class="buttons">
+            {node.Spec.Availability !== "active" && <button onClick={set("active")}>Activate</button>}
+            {node.Spec.Availability !== "pause" && <button onClick={set("pause")}>Pause</button>}
+            {node.Spec.Availability !== "drain" && <button onClick={set("drain")}>Drain</button>}
+            {node.Spec.Role === "worker" ? (
+              <button onClick={() => setRole(node, name, "manager")}>Promote</button>
+            ) : (
+              <button onClick={() => setRole(node, name, "worker")}>Demote</button>
+            )}
+          </div>
+        )}
       </header>
       <Facts
         of={[

@@ -4,7 +4,7 @@ import { Logs } from "./logs";
 import { Empty, Facts, Labels, Link, Rows, Search, useClock, useSwarm } from "./parts";
 import { ServiceProgress } from "./progress";
 import { Spec } from "./spec";
-import { nodeName, swarm } from "./swarm";
+import { mayAct, nodeName, swarm } from "./swarm";
 import { TaskRow } from "./tasks";
 import type { Port, Service, Task } from "./types";
 import { MissingData } from "./volumes";
@@ -125,17 +125,19 @@ export function ServicePage({ id, tab = "tasks" }: { id: string; tab?: string })
       <header class="head">
         <h1>{spec.Name}</h1>
         <Tally service={service} />
-        <div class="buttons">
-          {replicas(spec) !== undefined && <button onClick={() => scale(service)}>Scale</button>}
-          {!isProcess(spec) && <button onClick={() => updateImage(service)}>Update image</button>}
-          {service.PreviousSpec && (
-            <button onClick={() => rollback(service)}>Roll back</button>
-          )}
-          <button onClick={() => force(service)}>Restart</button>
-          <button class="danger" onClick={() => removeService(service)}>
-            Remove
-          </button>
-        </div>
+        {mayAct("deployer") && (
+          <div class="buttons">
+            {replicas(spec) !== undefined && <button onClick={() => scale(service)}>Scale</button>}
+            {!isProcess(spec) && <button onClick={() => updateImage(service)}>Update image</button>}
+            {service.PreviousSpec && (
+              <button onClick={() => rollback(service)}>Roll back</button>
+            )}
+            <button onClick={() => force(service)}>Restart</button>
+            <button class="danger" onClick={() => removeService(service)}>
+              Remove
+            </button>
+          </div>
+        )}
       </header>
       <MissingData service={spec.Name} />
       <ServiceProgress service={service} />
@@ -170,7 +172,9 @@ export function ServicePage({ id, tab = "tasks" }: { id: string; tab?: string })
           </a>
         ))}
       </nav>
-      {tab === "logs" ? (
+      {tab === "logs" && !mayAct("deployer") ? (
+        <p class="dim">A viewer cannot read logs.</p>
+      ) : tab === "logs" ? (
         <Logs service={service} />
       ) : tab === "spec" ? (
         <Spec service={service} />

@@ -1,6 +1,7 @@
 import { ApiError, get, lines, stream } from "./api";
 import { type Change, noteChange } from "./changes";
 import type {
+  Caller,
   Info,
   Meta,
   Network,
@@ -41,6 +42,7 @@ export interface Swarm {
   connection: Connection;
   loaded: boolean;
   info: Info;
+  caller: Caller;
   nodes: Map<string, Node>;
   services: Map<string, Service>;
   tasks: Map<string, Task>;
@@ -58,6 +60,7 @@ export const swarm: Swarm = {
   connection: { state: "connecting" },
   loaded: false,
   info: {},
+  caller: { Name: "", Role: "viewer" },
   nodes: new Map(),
   services: new Map(),
   tasks: new Map(),
@@ -252,15 +255,28 @@ function replaceTasks(found: TaskReply[]): void {
 const byId = <T extends Meta>(found: T[]): Map<string, T> =>
   new Map(found.map((object) => [object.ID, object]));
 
+/** An older daemon lacks the route, and has only administrators. */
+const readCaller = (): Promise<Caller> =>
+  get<Caller>("swarm/whoami").catch((failure: unknown) => {
+    if (failure instanceof ApiError && failure.status === 404) return { Name: "", Role: "admin" };
+    throw failure;
+  });
+
+/** Only hides controls. The managers decide, and explain a denial in a deployer's other stacks. */
+export const mayAct = (role: "deployer" | "admin"): boolean =>
+  swarm.caller.Role === "admin" || swarm.caller.Role === role;
+
 async function readEverything(): Promise<void> {
-  const [info, nodes, services, tasks] = await Promise.all([
+  const [info, caller, nodes, services, tasks] = await Promise.all([
     get<Info>("info"),
+    readCaller(),
     get<Node[]>("nodes"),
     get<Service[]>("services"),
     get<TaskReply[]>("tasks"),
     readLists(["networks", "secrets", "configs"]),
   ]);
   swarm.info = info;
+  swarm.caller = caller;
   swarm.nodes = byId(nodes);
   swarm.services = byId(services);
   replaceTasks(tasks);

@@ -152,3 +152,10 @@ export interface Info {
   };
   Warnings?: string[] | null;
 }
+
+/** The response of GET /swarm/whoami. */
+export interface Caller {
+  Name: string;
+  Role: "viewer" | "deployer" | "admin";
+  Stacks?: string[];
+}

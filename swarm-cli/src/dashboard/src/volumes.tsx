@@ -2,7 +2,7 @@ import { useState } from "preact/hooks";
 import { get } from "./api";
 import { useFetched } from "./fetched";
 import { Empty, Link, State } from "./parts";
-import { swarm } from "./swarm";
+import { mayAct, swarm } from "./swarm";
 import { cancelMove, type CopyReference, moveCopy, removeCopy, resolve } from "./volume-actions";
 import { bytes, type Look } from "./words";
 
@@ -143,6 +143,7 @@ function Row({ copy, size }: { copy: Copy; size?: number }) {
 
 /** Omits only the pointless actions. The managers decide on the others, and the dialog shows why. */
 function Actions({ copy }: { copy: Copy }) {
+  if (!mayAct("admin")) return null;
   if (copy.Move && !copy.Move.Ended) {
     return <button onClick={() => cancelMove(copy)}>Cancel move</button>;
   }
@@ -217,9 +218,11 @@ function Notice({ of, done }: { of: Loss; done: () => void }) {
       A task of {Services.join(" or ")} started on {Node}{" "}
       {Outdated ? "on an older copy of" : "without its earlier data in"} volume <b>{Volume}</b>.{" "}
       {DataLeftOn && `The data was left on ${DataLeftOn}. `}
-      <button onClick={() => resolve(Volume, DataLeftOn ? [DataLeftOn, DataLeftOn] : undefined, done)}>
-        Resolve
-      </button>
+      {mayAct("admin") && (
+        <button onClick={() => resolve(Volume, DataLeftOn ? [DataLeftOn, DataLeftOn] : undefined, done)}>
+          Resolve
+        </button>
+      )}
     </p>
   );
 }

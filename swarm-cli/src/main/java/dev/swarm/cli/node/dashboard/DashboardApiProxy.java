@@ -12,9 +12,9 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedSelectorException;
 import java.util.List;
-import java.util.Map;
 import java.util.regex.Pattern;
 import org.eclipse.jetty.http.HttpHeader;
+import org.eclipse.jetty.http.HttpStatus;
 import org.eclipse.jetty.io.Content;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
@@ -44,7 +44,8 @@ final class DashboardApiProxy {
       List.of(
           AllowedRoute.of("GET", "info|events|nodes|services|tasks|networks|secrets|configs"),
           AllowedRoute.of("GET", "(services|tasks)/ID/logs|services/ID/progress"),
-          AllowedRoute.of("GET", "swarm/(health|stats|volumes)|stacks/NAME/(revisions|deploy)"),
+          AllowedRoute.of(
+              "GET", "swarm/(health|stats|volumes|whoami)|stacks/NAME/(revisions|deploy)"),
           AllowedRoute.of("POST", "swarm/whatif|swarm/volumes/NAME/(move|cancel-move|resolve)"),
           AllowedRoute.of("POST", "(services|nodes)/ID/update|nodes/ID/drain"),
           AllowedRoute.of("DELETE", "services/ID|swarm/volumes/NAME"));
@@ -71,9 +72,13 @@ final class DashboardApiProxy {
           callback);
       return;
     }
+    DashboardSession session = DashboardSession.of(request);
     try (StreamingHttpExchange exchange =
         StreamingHttpExchange.begin(
-            daemon, request.getMethod(), target(path, request), Map.of(), body(request))) {
+            daemon, request.getMethod(), target(path, request), session.headers(), body(request))) {
+      if (exchange.reply().status() == HttpStatus.UNAUTHORIZED_401) {
+        session.signOut().run(); // The user was removed, or the credential has expired.
+      }
       copy(exchange, request, response);
       callback.succeeded();
     } catch (ApiErrorException e) {

@@ -80,7 +80,12 @@ public final class DashboardServer implements AutoCloseable {
     Handler inside =
         new IdleTimeoutDisabler(new DashboardContentHandler(files, new DashboardApiProxy(daemon)));
     LoginHandler loginHandler =
-        new LoginHandler(authMethod, new LoginSessions(ids, clock), files, inside);
+        new LoginHandler(
+            authMethod,
+            new CredentialSignIn(daemon, ids, clock),
+            new LoginSessions(ids, clock),
+            files,
+            inside);
     server.setHandler(new SecurityFilter(ownNames, loginHandler));
     server.setErrorHandler(new JsonErrorHandler());
     try {

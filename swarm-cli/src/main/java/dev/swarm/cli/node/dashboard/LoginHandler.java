@@ -2,9 +2,12 @@ package dev.swarm.cli.node.dashboard;
 
 import dev.swarm.cli.node.engineapi.http.ApiErrorException;
 import dev.swarm.cli.node.engineapi.http.JsonErrorHandler;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.Map;
 import java.util.Optional;
 import org.eclipse.jetty.http.HttpCookie;
+import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.io.Content;
 import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.Request;
@@ -26,16 +29,22 @@ final class LoginHandler extends Handler.Wrapper {
    */
   private static final String FORWARD = "forward.html";
 
-  private static final int FORM_BYTES_MAX = 4 * PasswordAuth.LENGTH_MAX;
+  private static final int FORM_BYTES_MAX = Math.max(4 * PasswordAuth.LENGTH_MAX, 8 << 10);
 
   private final AuthMethod authMethod;
+  private final CredentialSignIn credentials;
   private final LoginSessions loginSessions;
   private final StaticFileHandler files;
 
   LoginHandler(
-      AuthMethod authMethod, LoginSessions loginSessions, StaticFileHandler files, Handler inside) {
+      AuthMethod authMethod,
+      CredentialSignIn credentials,
+      LoginSessions loginSessions,
+      StaticFileHandler files,
+      Handler inside) {
     super(inside);
     this.authMethod = authMethod;
+    this.credentials = credentials;
     this.loginSessions = loginSessions;
     this.files = files;
   }
@@ -44,11 +53,24 @@ final class LoginHandler extends Handler.Wrapper {
   public boolean handle(Request request, Response response, Callback callback) throws Exception {
     String path = Request.getPathInContext(request);
     return switch (authMethod) {
-      case AuthMethod.Certificate _ -> super.handle(request, response, callback);
+      case AuthMethod.Certificate _ -> {
+        new DashboardSession(Map.of(), () -> {}).attachTo(request);
+        yield super.handle(request, response, callback);
+      }
+      case OneTimeLinkAuth _, PasswordAuth _
+          when path.equals(CredentialSignIn.CHALLENGE_PATH) && isPost(request) -> {
+        Content.Sink.write(response, true, credentials.challenge(), callback);
+        yield true;
+      }
+      case OneTimeLinkAuth _, PasswordAuth _
+          when path.equals(CredentialSignIn.PATH) && isPost(request) -> {
+        signInUser(request, response, callback);
+        yield true;
+      }
       case OneTimeLinkAuth links when path.equals(OneTimeLinkAuth.PATH) -> {
         String key = Request.extractQueryParameters(request).getValue("key");
         if (key != null && links.take(key)) {
-          startSession(request, response, callback);
+          startSession(Map.of(), request, response, callback);
         } else {
           files.send("link.html", 403, response, callback);
         }
@@ -65,14 +87,15 @@ final class LoginHandler extends Handler.Wrapper {
 
   private boolean handleWithSession(
       String path, Request request, Response response, Callback callback) throws Exception {
-    Optional<String> session = session(request);
+    Optional<DashboardSession> session = session(request);
     if (session.isPresent()) {
       if (path.equals(SIGN_OUT) && isPost(request)) {
-        loginSessions.end(session.get());
+        session.get().signOut().run();
         response.setStatus(204);
         callback.succeeded();
         return true;
       }
+      session.get().attachTo(request);
       return super.handle(request, response, callback);
     }
     if (path.startsWith(DashboardApiProxy.PREFIX)) {
@@ -92,9 +115,18 @@ final class LoginHandler extends Handler.Wrapper {
     return true;
   }
 
-  private void signIn(
-      PasswordAuth passwordAuth, Request request, Response response, Callback callback)
-      throws Exception {
+  private void signInUser(Request request, Response response, Callback callback)
+      throws IOException {
+    // The security filter has checked that a POST has this dashboard's origin.
+    String origin = String.valueOf(request.getHeaders().get(HttpHeader.ORIGIN));
+    try {
+      startSession(credentials.verify(form(request), origin), request, response, callback);
+    } catch (ApiErrorException e) {
+      JsonErrorHandler.send(response, e, callback);
+    }
+  }
+
+  private static Fields form(Request request) throws IOException {
     byte[] form;
     try (var in = Content.Source.asInputStream(request)) {
       form = in.readNBytes(FORM_BYTES_MAX);
@@ -102,17 +134,24 @@ final class LoginHandler extends Handler.Wrapper {
     Fields fields = new Fields();
     UrlEncoded.decodeTo(
         new String(form, StandardCharsets.UTF_8), fields::add, StandardCharsets.UTF_8);
-    String given = Optional.ofNullable(fields.getValue("password")).orElse("");
+    return fields;
+  }
+
+  private void signIn(
+      PasswordAuth passwordAuth, Request request, Response response, Callback callback)
+      throws IOException {
+    String given = Optional.ofNullable(form(request).getValue("password")).orElse("");
     switch (passwordAuth.attempt(given, Request.getRemoteAddr(request))) {
-      case RIGHT -> startSession(request, response, callback);
+      case RIGHT -> startSession(Map.of(), request, response, callback);
       case WRONG -> files.send("wrong.html", 403, response, callback);
       case TOO_MANY -> files.send("too-many.html", 429, response, callback);
     }
   }
 
-  private void startSession(Request request, Response response, Callback callback) {
+  private void startSession(
+      Map<String, String> headers, Request request, Response response, Callback callback) {
     HttpCookie cookie =
-        HttpCookie.build(cookieName(request), loginSessions.begin())
+        HttpCookie.build(cookieName(request), loginSessions.begin(headers))
             .path("/")
             .httpOnly(true)
             .secure(request.isSecure())
@@ -122,12 +161,17 @@ final class LoginHandler extends Handler.Wrapper {
     files.send(FORWARD, 200, response, callback);
   }
 
-  private Optional<String> session(Request request) {
+  private Optional<DashboardSession> session(Request request) {
     String name = cookieName(request);
     return Request.getCookies(request).stream()
         .filter(cookie -> cookie.getName().equals(name))
         .map(HttpCookie::getValue)
-        .filter(loginSessions::isOpen)
+        .flatMap(
+            id ->
+                loginSessions
+                    .use(id)
+                    .map(headers -> new DashboardSession(headers, () -> loginSessions.end(id)))
+                    .stream())
         .findFirst();
   }
 

@@ -5,6 +5,7 @@ import dev.swarm.core.port.IdSource;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * The dashboard's sign-in sessions, each identified by a random cookie value. They are kept in
@@ -19,43 +20,43 @@ final class LoginSessions {
   private final IdSource ids;
   private final Clock clock;
 
-  /** The time of each session's last use, least recently used first. */
-  private final Map<String, Long> seenNanos =
+  /** The sessions, least recently used first. */
+  private final Map<String, Session> sessions =
       new LinkedHashMap<>(16, 0.75f, true) {
         private static final long serialVersionUID = 1;
 
         @Override
-        protected boolean removeEldestEntry(Map.Entry<String, Long> eldest) {
+        protected boolean removeEldestEntry(Map.Entry<String, Session> eldest) {
           return size() > COUNT_MAX;
         }
       };
+
+  private record Session(Map<String, String> headers, long seenNanos) {}
 
   LoginSessions(IdSource ids, Clock clock) {
     this.ids = ids;
     this.clock = clock;
   }
 
-  synchronized String begin() {
+  /** Starts a session whose API requests carry {@code headers}; none for an administrator. */
+  synchronized String begin(Map<String, String> headers) {
     String session = ids.next();
-    seenNanos.put(session, clock.nanoTime());
+    sessions.put(session, new Session(headers, clock.nanoTime()));
     return session;
   }
 
-  /** Returns whether the session is valid, and if so resets its idle timeout. */
-  synchronized boolean isOpen(String session) {
-    Long seen = seenNanos.get(session);
-    if (seen == null) {
-      return false;
+  /** Returns the headers of a valid session, and resets its idle timeout. */
+  synchronized Optional<Map<String, String>> use(String session) {
+    Session found = sessions.remove(session);
+    if (found == null || clock.nanoTime() - found.seenNanos() > IDLE_MAX.toNanos()) {
+      return Optional.empty();
     }
-    if (clock.nanoTime() - seen > IDLE_MAX.toNanos()) {
-      seenNanos.remove(session);
-      return false;
-    }
-    seenNanos.put(session, clock.nanoTime());
-    return true;
+    sessions.put(session, new Session(found.headers(), clock.nanoTime()));
+    return Optional.of(found.headers());
   }
 
-  synchronized void end(String session) {
-    seenNanos.remove(session);
+  /** Returns whether the session was valid. */
+  synchronized boolean end(String session) {
+    return use(session).isPresent() && sessions.remove(session) != null;
   }
 }

@@ -25,6 +25,7 @@ final class StaticFileHandler {
           "index.html",
           "dashboard.js",
           "dashboard.css",
+          "sign-in.js",
           "icon.svg",
           "link.html",
           "forward.html",
@@ -33,7 +34,8 @@ final class StaticFileHandler {
           "too-many.html");
 
   /** The assets of the sign-in pages, which need no authentication. */
-  private static final Set<String> PUBLIC_PATHS = Set.of("/dashboard.css", "/icon.svg");
+  private static final Set<String> PUBLIC_PATHS =
+      Set.of("/dashboard.css", "/icon.svg", "/sign-in.js");
 
   private final Map<String, byte[]> files = new TreeMap<>();
 

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.swarm.host.SystemClock;
 import dev.swarm.manager.RandomIds;
+import dev.swarm.cli.http.Endpoint;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -32,6 +33,7 @@ class LoginHandlerTest {
     server.setHandler(
         new LoginHandler(
             new OneTimeLinkAuth(ids),
+            new CredentialSignIn(Endpoint.parse("/unused.sock"), ids, new SystemClock()),
             new LoginSessions(ids, new SystemClock()),
             new StaticFileHandler(),
             new Handler.Abstract() {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.core.sim.VirtualTime;
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
@@ -16,24 +17,24 @@ class LoginSessionsTest {
 
   @Test
   void sessionExpiresOnlyAfterTheIdleTimeout() {
-    String session = loginSessions.begin();
+    String session = loginSessions.begin(Map.of());
     for (int i = 0; i < 3; i++) {
       time.pass(LoginSessions.IDLE_MAX.minus(Duration.ofMinutes(1)));
-      assertTrue(loginSessions.isOpen(session));
+      assertTrue(loginSessions.use(session).isPresent());
     }
     time.pass(LoginSessions.IDLE_MAX.plus(Duration.ofMinutes(1)));
-    assertFalse(loginSessions.isOpen(session));
+    assertFalse(loginSessions.use(session).isPresent());
   }
 
   @Test
   void leastRecentlyUsedSessionIsEvictedAtTheLimit() {
-    String used = loginSessions.begin();
-    String unused = loginSessions.begin();
-    assertTrue(loginSessions.isOpen(used));
+    String used = loginSessions.begin(Map.of());
+    String unused = loginSessions.begin(Map.of());
+    assertTrue(loginSessions.use(used).isPresent());
     for (int i = 0; i < LoginSessions.COUNT_MAX - 1; i++) {
-      var _ = loginSessions.begin();
+      var _ = loginSessions.begin(Map.of());
     }
-    assertTrue(loginSessions.isOpen(used));
-    assertFalse(loginSessions.isOpen(unused));
+    assertTrue(loginSessions.use(used).isPresent());
+    assertFalse(loginSessions.use(unused).isPresent());
   }
 }
