@@ -80,12 +80,14 @@ enum PublicInterfaceKind {
     for (Route route :
         RouteTable.of(
             new AdvertisedApiVersions(null, Optional.empty()),
+            Optional.empty(),
             null,
             null,
             null,
             null,
             null,
             List.of(),
+            null,
             Context.ROOT)) {
       String since = route.sinceMinor() == 0 ? "" : " since v1." + route.sinceMinor();
       lines.add(route.method() + " " + route.path() + since);
