@@ -110,11 +110,12 @@ final class LocalManagerRunner implements ManagerRole {
   }
 
   @Override
-  public void start(Startup.Kind kind) throws IOException {
-    if (kind == Startup.Kind.RESUME) {
+  public void start(Startup startup) throws IOException {
+    if (startup.kind() == Startup.Kind.RESUME) {
       resume();
     } else {
-      Waits.await(startFirst().ready(), READY_TIMEOUT, "this node's swarm manager did not start");
+      Waits.await(
+          startFirst().ready(), startup.patience(), "this node's swarm manager did not start");
       firstReady.run();
     }
   }

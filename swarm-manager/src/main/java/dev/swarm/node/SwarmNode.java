@@ -1,6 +1,7 @@
 package dev.swarm.node;
 
 import com.google.protobuf.ByteString;
+import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
 import dev.swarm.core.health.HealthReport;
 import dev.swarm.core.pki.UnlockKeyText;
@@ -108,6 +109,7 @@ public final class SwarmNode implements AutoCloseable {
    *     {@code --data-dir}; created if missing
    */
   public static Builder builder(Path dataDir) {
+    Arguments.notNull("dataDir", dataDir);
     return new Builder(dataDir);
   }
 
@@ -122,6 +124,7 @@ public final class SwarmNode implements AutoCloseable {
 
   /** Creates a swarm with the default options; see {@link #init(InitRequest)}. */
   public String init(String advertiseAddr) {
+    Arguments.notNull("advertiseAddr", advertiseAddr);
     return init(InitRequest.of(advertiseAddr));
   }
 
@@ -134,6 +137,7 @@ public final class SwarmNode implements AutoCloseable {
    *     request forces a new cluster
    */
   public String init(InitRequest request) {
+    Arguments.notNull("request", request);
     return initializer.init(request);
   }
 
@@ -158,7 +162,14 @@ public final class SwarmNode implements AutoCloseable {
 
   /** Joins a swarm with the default options; see {@link #join(JoinRequest)}. */
   public void join(String token, String... managers) {
+    Arguments.notNull("token", token, "managers", managers);
     join(JoinRequest.of(token, managers));
+  }
+
+  /** Joins a swarm with a timeout of 60 seconds; see {@link #join(JoinRequest, Duration)}. */
+  public void join(JoinRequest request) {
+    Arguments.notNull("request", request);
+    join(request, NodeLifecycle.JOIN_TIMEOUT);
   }
 
   /**
@@ -166,11 +177,12 @@ public final class SwarmNode implements AutoCloseable {
    *
    * @throws InvalidRequestException if the token or an address is invalid
    * @throws NodeStateException if the node is already in a swarm
-   * @throws UnavailableException after 20 seconds; the node then keeps trying in the background,
+   * @throws UnavailableException after the timeout; the node then keeps trying in the background,
    *     even after a restart, until {@link #leave} is called
    */
-  public void join(JoinRequest request) {
-    lifecycle.join(request);
+  public void join(JoinRequest request, Duration timeout) {
+    Arguments.notNull("request", request, "timeout", timeout);
+    lifecycle.join(request, timeout);
   }
 
   /**
@@ -180,6 +192,7 @@ public final class SwarmNode implements AutoCloseable {
    *     pass an empty string
    */
   public void rejoin(List<String> managers, String token) {
+    Arguments.notNull("managers", managers, "token", token);
     lifecycle.rejoin(managers, token);
   }
 
@@ -200,6 +213,7 @@ public final class SwarmNode implements AutoCloseable {
    * @throws InvalidUnlockKeyException if the key does not decrypt the node's keys
    */
   public void unlock(String key) {
+    Arguments.notNull("key", key);
     lifecycle.unlock(key);
   }
 
@@ -232,11 +246,13 @@ public final class SwarmNode implements AutoCloseable {
    * @param listen the manager's new listen address; empty to keep the current one
    */
   public void changeAddress(String advertise, String listen) {
+    Arguments.notNull("advertise", advertise, "listen", listen);
     lifecycle.changeAddress(advertise, listen);
   }
 
   /** Replaces the builder's listen and advertise addresses, for a later init, restore or join. */
   public void setDefaultAddresses(String listen, String advertise) {
+    Arguments.notNull("listen", listen, "advertise", advertise);
     lifecycle.setDefaults(new AddressDefaults(listen, advertise));
   }
 
@@ -251,6 +267,7 @@ public final class SwarmNode implements AutoCloseable {
    * @param key the key of an earlier backup, or empty for a new key
    */
   public Backup backup(String key) {
+    Arguments.notNull("key", key);
     try {
       return backupCodec.create(
           Waits.await(
@@ -267,6 +284,7 @@ public final class SwarmNode implements AutoCloseable {
 
   /** Restores a swarm with the default options; see {@link #restore(RestoreRequest)}. */
   public String restore(InputStream backup, String key, String advertiseAddr) {
+    Arguments.notNull("backup", backup, "key", key, "advertiseAddr", advertiseAddr);
     return restore(new RestoreRequest("", advertiseAddr, "", key, backup));
   }
 
@@ -278,6 +296,7 @@ public final class SwarmNode implements AutoCloseable {
    * @throws NodeStateException if the node is already in a swarm
    */
   public String restore(RestoreRequest request) {
+    Arguments.notNull("request", request);
     return initializer.restore(request);
   }
 
@@ -383,6 +402,7 @@ public final class SwarmNode implements AutoCloseable {
    * @return empty if the node is not in a swarm, has no Docker Engine, or finds no such network
    */
   public Optional<ContainerAttachment> attachContainer(AttachmentRequest request) {
+    Arguments.notNull("request", request);
     return lifecycle.membership().flatMap(member -> member.attachments().attach(request));
   }
 
@@ -391,6 +411,7 @@ public final class SwarmNode implements AutoCloseable {
    * attachment also expires by itself.
    */
   public void releaseAttachment(ContainerAttachment attachment) {
+    Arguments.notNull("attachment", attachment);
     lifecycle.membership().ifPresent(member -> member.attachments().release(attachment));
   }
 
@@ -432,6 +453,7 @@ public final class SwarmNode implements AutoCloseable {
      * The node does not close the engine. A node without engines gets no tasks.
      */
     public Builder engine(Engine engine) {
+      Arguments.notNull("engine", engine);
       config.addEngine(engine);
       engines.add(engine);
       return this;
@@ -442,12 +464,14 @@ public final class SwarmNode implements AutoCloseable {
      * stops.
      */
     public Builder engineFactory(EngineFactory factory) {
+      Arguments.notNull("factory", factory);
       config.addEngineFactory(factory);
       return this;
     }
 
     /** Runs container tasks on Docker Engine, which takes precedence over other engines. */
     public Builder docker(DockerRuntime runtime) {
+      Arguments.notNull("runtime", runtime);
       config.setDocker(runtime);
       docker = runtime;
       return this;
@@ -455,6 +479,7 @@ public final class SwarmNode implements AutoCloseable {
 
     /** Sets the default advertise address. Without one, the node chooses an address. */
     public Builder advertise(String address) {
+      Arguments.notNull("address", address);
       config.setAdvertise(address);
       return this;
     }
@@ -467,24 +492,28 @@ public final class SwarmNode implements AutoCloseable {
 
     /** The node's host name in the cluster. The default is the name of the machine. */
     public Builder hostname(String name) {
+      Arguments.notNull("name", name);
       config.setHostname(name);
       return this;
     }
 
     /** Where the node listens while it is a manager. The default is {@code 0.0.0.0:2377}. */
     public Builder listen(String address) {
+      Arguments.notNull("address", address);
       config.setListen(address);
       return this;
     }
 
     /** Sets the receiver of the manager's metrics. By default, none are collected. */
     public Builder measures(Measures receiver) {
+      Arguments.notNull("receiver", receiver);
       measures = receiver;
       return this;
     }
 
     /** Overrides the cluster's certificate lifetime for the certificates that this node issues. */
     public Builder certificateValidity(Validity validity) {
+      Arguments.notNull("validity", validity);
       certificateValidity = Optional.of(validity);
       return this;
     }
@@ -499,6 +528,7 @@ public final class SwarmNode implements AutoCloseable {
      * Starts the node, which reconnects to the swarm recorded in its data directory, if any.
      *
      * @throws IOException if the directory cannot be read, or another node uses it
+     * @throws InvalidRequestException if another open node uses one of the engines
      */
     public SwarmNode start() throws IOException {
       SwarmNode node = open();

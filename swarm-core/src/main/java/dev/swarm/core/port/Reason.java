@@ -25,7 +25,8 @@ public final class Reason {
       cause = inner;
       inner = cause.getCause();
     }
-    String message = cause.getMessage();
+    String message =
+        cause instanceof CommandLineError worded ? worded.commandLineMessage() : cause.getMessage();
     String said = message == null ? "" : CLASS.matcher(message).replaceAll("").strip();
     String kind = kind(cause);
     if (said.isEmpty()) {

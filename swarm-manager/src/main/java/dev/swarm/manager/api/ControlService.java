@@ -105,7 +105,7 @@ public final class ControlService extends UnsupportedControlMethods {
 
   @Override
   public void removeNode(RemoveNodeRequest request, StreamObserver<RemoveNodeResponse> observer) {
-    Replies.submit(requests, NodeControl.remove(request), observer);
+    Replies.submit(requests, NodeControl.remove(request, settings.voters()::votes), observer);
   }
 
   @Override

@@ -1,11 +1,13 @@
 package dev.swarm.manager.members;
 
+import dev.swarm.core.control.node.NodeControl;
 import dev.swarm.core.control.node.RoleDecisions;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.plan.Requests;
+import dev.swarm.core.port.Cancellable;
 import dev.swarm.core.port.EventLoop;
 import dev.swarm.core.port.Reason;
 import dev.swarm.core.port.ReplicatedLog;
@@ -17,7 +19,10 @@ import docker.swarmkit.v1.NodeRole;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -31,12 +36,17 @@ import org.slf4j.LoggerFactory;
  * manager role, so that it can renew its certificate and join the Raft group. A demoted node first
  * leaves the group, so that no voter lacks manager permissions.
  *
+ * <p>A manager that gave up or died while joining is removed from the swarm.
+ *
  * <p>Joins and demotions are serialized; otherwise a demoted node could stay a voter and count
  * against the quorum forever. Level-triggered: failures are retried. Runs on an event loop.
  */
 public final class RoleKeeper implements CommitListener {
   private static final Logger LOG = LoggerFactory.getLogger(RoleKeeper.class);
   private static final Duration RETRY = Duration.ofSeconds(1);
+
+  /** Counted from the node's last request to this leader. Allows for a restart of its host. */
+  static final Duration JOIN_ABANDONED_AFTER = Duration.ofMinutes(5);
 
   private final ReplicatedLog log;
   private final Requests requests;
@@ -45,6 +55,8 @@ public final class RoleKeeper implements CommitListener {
   private final Runnable membersChanged;
   private final Set<NodeId> toCheck = new TreeSet<>(); // on the event loop
   private final Deque<PendingJoin> entering = new ArrayDeque<>(); // on the event loop
+  private final Map<NodeId, Cancellable> joinTimers = new HashMap<>(); // on the event loop
+  private final Set<NodeId> abandoned = new HashSet<>(); // on the event loop
   private boolean busy; // on the event loop
   private volatile boolean leading;
 
@@ -77,6 +89,9 @@ public final class RoleKeeper implements CommitListener {
                 .filter(RoleDecisions::differs)
                 .map(Node::id)
                 .forEach(toCheck::add);
+            requests.snapshot().nodes().stream()
+                .filter(RoleDecisions::isUnfinishedJoin)
+                .forEach(node -> awaitJoin(node.id()));
             // The previous leader may have added a voter and not finished its role change.
             log.peers().forEach(peer -> toCheck.add(new NodeId(peer.id())));
             startNext();
@@ -117,6 +132,10 @@ public final class RoleKeeper implements CommitListener {
     if (!leading) {
       return;
     }
+    deltas.stream()
+        .flatMap(delta -> delta.nodes().stream())
+        .filter(node -> node.before().isEmpty() && RoleDecisions.isUnfinishedJoin(node.latest()))
+        .forEach(node -> events.execute(() -> awaitJoin(node.latest().id())));
     List<NodeId> changed =
         deltas.stream()
             .flatMap(delta -> delta.nodes().stream())
@@ -136,6 +155,28 @@ public final class RoleKeeper implements CommitListener {
   @Override
   public void restored(Snapshot snapshot) {
     leading(leading);
+  }
+
+  /** Starts, or starts again, the time that a node has to finish its join. */
+  private void awaitJoin(NodeId id) {
+    abandoned.remove(id);
+    Optional.ofNullable(joinTimers.remove(id)).ifPresent(Cancellable::cancel);
+    if (isUnfinishedJoin(id)) {
+      joinTimers.put(
+          id,
+          events.schedule(
+              JOIN_ABANDONED_AFTER,
+              () -> {
+                joinTimers.remove(id);
+                abandoned.add(id);
+                toCheck.add(id);
+                startNext();
+              }));
+    }
+  }
+
+  private boolean isUnfinishedJoin(NodeId id) {
+    return requests.snapshot().nodes().find(id).filter(RoleDecisions::isUnfinishedJoin).isPresent();
   }
 
   /** Starts the next Raft membership change. Raft allows only one at a time. */
@@ -172,6 +213,11 @@ public final class RoleKeeper implements CommitListener {
                 events.execute(
                     () -> {
                       busy = false;
+                      NodeId id = new NodeId(one.peer.id());
+                      awaitJoin(id);
+                      if (!requests.snapshot().nodes().contains(id)) {
+                        toCheck.add(id); // it was removed meanwhile, and must not stay a voter
+                      }
                       if (failure == null) {
                         one.done.complete(null);
                         membersChanged.run();
@@ -189,7 +235,7 @@ public final class RoleKeeper implements CommitListener {
   private Optional<CompletionStage<?>> change(NodeId id) {
     return switch (RoleDecisions.next(
         requests.snapshot().nodes().find(id), votes(id), id.value().equals(self))) {
-      case NOTHING -> Optional.empty();
+      case NOTHING -> removeIfAbandoned(id);
       case RECORD_MANAGER -> {
         LOG.info("setting the role of node {} to manager in the cluster state", id);
         yield Optional.of(requests.submit(RoleDecisions.record(id, NodeRole.MANAGER)));
@@ -205,6 +251,18 @@ public final class RoleKeeper implements CommitListener {
           Optional.of(leave(id).thenCompose(done -> recordWorker(id)));
       case LEAVE_LOG -> Optional.of(leave(id));
     };
+  }
+
+  private Optional<CompletionStage<?>> removeIfAbandoned(NodeId id) {
+    if (!abandoned.contains(id) || votes(id) || !isUnfinishedJoin(id)) {
+      abandoned.remove(id);
+      return Optional.empty();
+    }
+    LOG.info("removing node {}, which did not finish joining as a manager", id);
+    return Optional.of(
+        requests
+            .submit(NodeControl.removeUnfinishedJoin(id))
+            .thenRun(() -> events.execute(() -> abandoned.remove(id))));
   }
 
   private CompletionStage<Boolean> recordWorker(NodeId id) {

@@ -1,5 +1,6 @@
 package dev.swarm.worker.api;
 
+import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
 import docker.swarmkit.v1.NodeSpec;
 import java.util.List;
@@ -24,27 +25,44 @@ public record JoinRequest(
     String joinToken,
     NodeSpec.Availability availability) {
   public JoinRequest {
+    Arguments.notNull(
+        "listenAddr",
+        listenAddr,
+        "advertiseAddr",
+        advertiseAddr,
+        "dataPathAddr",
+        dataPathAddr,
+        "remoteAddrs",
+        remoteAddrs,
+        "joinToken",
+        joinToken,
+        "availability",
+        availability);
     remoteAddrs = List.copyOf(remoteAddrs);
   }
 
   /** A request with the default addresses and availability. */
   public static JoinRequest of(String joinToken, String... managers) {
+    Arguments.notNull("joinToken", joinToken, "managers", managers);
     return new JoinRequest("", "", "", List.of(managers), joinToken, NodeSpec.Availability.ACTIVE);
   }
 
   /** Sets {@code --advertise-addr}. */
   public JoinRequest withAdvertiseAddr(String address) {
+    Arguments.notNull("address", address);
     return new JoinRequest(listenAddr, address, dataPathAddr, remoteAddrs, joinToken, availability);
   }
 
   /** Sets {@code --data-path-addr}. */
   public JoinRequest withDataPathAddr(String address) {
+    Arguments.notNull("address", address);
     return new JoinRequest(
         listenAddr, advertiseAddr, address, remoteAddrs, joinToken, availability);
   }
 
   /** Sets {@code --availability}. */
   public JoinRequest withAvailability(NodeSpec.Availability initial) {
+    Arguments.notNull("initial", initial);
     return new JoinRequest(
         listenAddr, advertiseAddr, dataPathAddr, remoteAddrs, joinToken, initial);
   }

@@ -15,6 +15,7 @@ import docker.swarmkit.v1.NodeCAGrpc;
 import docker.swarmkit.v1.NodeCertificateStatusRequest;
 import docker.swarmkit.v1.NodeCertificateStatusResponse;
 import io.grpc.Channel;
+import io.grpc.ClientInterceptors;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -59,12 +60,18 @@ final class CertificateEnrollment {
    */
   NodeIdentity enroll(Channel channel, RootCertificate root, IssueNodeCertificateRequest order)
       throws JoinException, InterruptedException {
+    return enroll(channel, root, order, true);
+  }
+
+  NodeIdentity enroll(
+      Channel channel, RootCertificate root, IssueNodeCertificateRequest order, boolean canManage)
+      throws JoinException, InterruptedException {
     KeyPair keys = PrivateKeys.generate(random);
     ByteString request = ByteString.copyFrom(CertificateRequest.create(keys, random).pem());
     long startNanos = clock.nanoTime();
     String nodeId =
         issue(
-            channel,
+            canManage ? asManagerProgram(channel) : channel,
             order.toBuilder().setCsr(request).setFeatureLevel(FeatureLevel.known()).build());
     Optional<ByteString> chain = Optional.empty();
     while (chain.isEmpty()) {
@@ -143,13 +150,17 @@ final class CertificateEnrollment {
     }
   }
 
-  private static NodeCAGrpc.NodeCABlockingStub stub(Channel channel) {
+  private static Channel asManagerProgram(Channel channel) {
     Metadata program = new Metadata();
     program.put(
         Metadata.Key.of(ManagerProgram.HEADER, Metadata.ASCII_STRING_MARSHALLER),
         ManagerProgram.LOG_VERSION);
+    return ClientInterceptors.intercept(
+        channel, MetadataUtils.newAttachHeadersInterceptor(program));
+  }
+
+  private static NodeCAGrpc.NodeCABlockingStub stub(Channel channel) {
     return NodeCAGrpc.newBlockingStub(channel)
-        .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(program))
         .withDeadlineAfter(CALL_SECONDS_MAX, TimeUnit.SECONDS)
         .withMaxInboundMessageSize(REPLY_BYTES_MAX);
   }

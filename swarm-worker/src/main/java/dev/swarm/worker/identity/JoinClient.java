@@ -37,6 +37,16 @@ public final class JoinClient {
   public NodeIdentity join(
       HostPort manager, Optional<JoinToken> token, NodeSpec.Availability availability)
       throws JoinException, InterruptedException {
+    return join(manager, token, availability, true);
+  }
+
+  /** Unless {@code canManage}, the manager refuses a manager token as a failed precondition. */
+  public NodeIdentity join(
+      HostPort manager,
+      Optional<JoinToken> token,
+      NodeSpec.Availability availability,
+      boolean canManage)
+      throws JoinException, InterruptedException {
     RootCertificate root = fetchRoot(manager, token);
     ManagedChannel channel = channels.openAnonymous(manager, root);
     try {
@@ -47,7 +57,8 @@ public final class JoinClient {
               IssueNodeCertificateRequest.newBuilder()
                   .setToken(token.map(JoinToken::format).orElse(""))
                   .setAvailability(availability)
-                  .build());
+                  .build(),
+              canManage);
       if (token.isEmpty()) {
         throw new JoinException(
             JoinException.Kind.REFUSED,

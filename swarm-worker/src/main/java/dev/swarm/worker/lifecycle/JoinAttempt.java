@@ -88,7 +88,7 @@ final class JoinAttempt {
   }
 
   private void failed(SwarmException why) {
-    lastError = String.valueOf(why.getMessage());
+    lastError = why.commandLineMessage();
     entered.completeExceptionally(why);
   }
 

@@ -2,6 +2,7 @@ package dev.swarm.worker.lifecycle;
 
 import dev.swarm.core.net.HostPort;
 import dev.swarm.core.pki.CredentialException;
+import dev.swarm.core.pki.IdentityHolder;
 import dev.swarm.core.pki.JoinToken;
 import dev.swarm.core.pki.NodeIdentity;
 import dev.swarm.core.port.Clock;
@@ -16,16 +17,25 @@ import dev.swarm.worker.identity.JoinClient;
 import dev.swarm.worker.identity.JoinException;
 import dev.swarm.worker.identity.KeyPassphrase;
 import dev.swarm.worker.identity.UnlockKeyClient;
+import docker.swarmkit.v1.ControlGrpc;
 import docker.swarmkit.v1.NodeRole;
+import docker.swarmkit.v1.RemoveNodeRequest;
+import io.grpc.ManagedChannel;
+import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Obtains a node certificate from a manager with a join or readmission token. */
 final class JoinTokenExchange {
+  private static final Logger LOG = LoggerFactory.getLogger(JoinTokenExchange.class);
+  private static final int WITHDRAW_SECONDS_MAX = 5;
   private static final int UNLOCK_KEY_ATTEMPTS = 10;
   private static final Duration UNLOCK_KEY_RETRY_DELAY = Duration.ofSeconds(1);
 
@@ -40,12 +50,12 @@ final class JoinTokenExchange {
    * @throws JoinException the most significant failure: a refusal outranks a timeout
    */
   static IssuedIdentity join(
-      JoinRequest request, Clock clock, SecureRandom random, Executor callbacks)
+      JoinRequest request, boolean canManage, Clock clock, SecureRandom random, Executor callbacks)
       throws JoinException, InterruptedException {
     Optional<JoinToken> token = token(request.joinToken());
     return ask(
         request.remoteAddrs(),
-        (client, manager) -> client.join(manager, token, request.availability()),
+        (client, manager) -> client.join(manager, token, request.availability(), canManage),
         clock,
         random,
         callbacks);
@@ -107,6 +117,35 @@ final class JoinTokenExchange {
       Thread.currentThread().interrupt();
       throw new UnavailableException(
           "interrupted while fetching the swarm's unlock key from a manager");
+    }
+  }
+
+  /**
+   * Removes the node that a manager's failed join has created. If that fails too, the leader
+   * removes the node later. Blocks, even if the join was interrupted.
+   */
+  static void withdraw(IssuedIdentity issued, Clock clock, Executor callbacks) {
+    if (issued.identity().role() != NodeRole.MANAGER) {
+      return;
+    }
+    var _ = Thread.interrupted();
+    String nodeId = issued.identity().nodeId();
+    try (DispatcherChannels channels = new DispatcherChannels(callbacks, clock)) {
+      ManagedChannel channel =
+          channels.open(issued.manager(), new IdentityHolder(issued.identity(), clock));
+      try {
+        var _ =
+            ControlGrpc.newBlockingStub(channel)
+                .withDeadlineAfter(WITHDRAW_SECONDS_MAX, TimeUnit.SECONDS)
+                .removeNode(RemoveNodeRequest.newBuilder().setNodeId(nodeId).build());
+      } catch (StatusRuntimeException e) {
+        LOG.info(
+            "the managers did not confirm the removal of node {} after its failed join: {}",
+            nodeId,
+            e.getMessage());
+      } finally {
+        channel.shutdownNow();
+      }
     }
   }
 

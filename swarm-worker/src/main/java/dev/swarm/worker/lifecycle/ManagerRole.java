@@ -3,10 +3,12 @@ package dev.swarm.worker.lifecycle;
 import dev.swarm.core.pki.IdentityHolder;
 import dev.swarm.core.port.AgentLink;
 import dev.swarm.core.port.EventLoop;
+import dev.swarm.worker.api.SwarmException;
 import dev.swarm.worker.identity.MembershipFiles;
 import dev.swarm.worker.identity.NodeDirectory;
 import docker.swarmkit.v1.NodeRole;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -21,6 +23,11 @@ public interface ManagerRole extends AutoCloseable {
   @FunctionalInterface
   interface Factory {
     ManagerRole create(Context context);
+
+    /** Returns why no manager could start at {@code listen} now, if that is known in advance. */
+    default Optional<SwarmException> obstacle(InetSocketAddress listen) {
+      return ListenProbe.obstacle(listen);
+    }
   }
 
   /**
@@ -46,7 +53,7 @@ public interface ManagerRole extends AutoCloseable {
   }
 
   /** Starts the manager of a node that already has a manager certificate. Blocks. */
-  void start(Startup.Kind kind) throws IOException;
+  void start(Startup startup) throws IOException;
 
   /** Starts or stops the manager to match the current certificate. Does not block. */
   void reconcile();

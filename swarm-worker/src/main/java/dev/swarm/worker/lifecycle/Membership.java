@@ -163,22 +163,27 @@ public final class Membership implements AutoCloseable {
       throws IOException {
     Membership membership = new Membership(host, identity, state, startup);
     try {
-      membership.startParts();
+      membership.startParts(startup);
       return membership;
     } catch (IOException | RuntimeException e) {
+      if (startup.kind() == Startup.Kind.JOIN && membership.manager.isReady()) {
+        // The caller deletes the Raft log, and a voter without one would count against the quorum.
+        var _ = Thread.interrupted();
+        membership.manager.leaveRaftGroup();
+      }
       membership.close();
       throw e;
     }
   }
 
-  private void startParts() throws IOException {
+  private void startParts(Startup startup) throws IOException {
     NodeDirectory.State completed = AddressMonitor.now().completed(state);
     if (!completed.equals(state)) {
       state = completed;
       storeState();
     }
     if (isManager()) {
-      manager.start(kind);
+      manager.start(startup);
     } else {
       // The node may have stopped between a demotion and the removal of the manager's files.
       directory.deleteManager();

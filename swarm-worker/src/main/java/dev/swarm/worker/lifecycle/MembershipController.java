@@ -64,7 +64,11 @@ final class MembershipController {
     return true;
   }
 
-  Startup startup(Startup.Kind kind, Optional<KeyPassphrase> unlock) {
+  ManagerRole.Factory managers() {
+    return managers;
+  }
+
+  private Startup startup(Startup.Kind kind, Optional<KeyPassphrase> unlock) {
     return new Startup(kind, unlock, managers);
   }
 

@@ -2,7 +2,10 @@ package dev.swarm.worker.lifecycle;
 
 import dev.swarm.core.port.AgentLink;
 import dev.swarm.worker.api.InvalidRequestException;
+import dev.swarm.worker.api.SwarmException;
+import io.grpc.Context;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -14,13 +17,29 @@ public record NoManager(ManagerRole.Context context) implements ManagerRole {
       "this node has the manager role, but this application embeds only the worker"
           + " library: demote the node, or embed the SwarmNode class instead";
 
+  private static final String MANAGER_TOKEN =
+      "cannot join with a manager token, because this application embeds only the worker library:"
+          + " use the worker token";
+
+  public static final Factory FACTORY =
+      new Factory() {
+        @Override
+        public ManagerRole create(Context context) {
+          return new NoManager(context);
+        }
+
+        @Override
+        public Optional<SwarmException> obstacle(InetSocketAddress listen) {
+          return Optional.of(new InvalidRequestException(MANAGER_TOKEN));
+        }
+      };
+
   @Override
-  public void start(Startup.Kind kind) {
-    if (kind == Startup.Kind.JOIN) {
+  public void start(Startup startup) {
+    // Only Docker Engine managers issue a manager certificate to a node that cannot use it.
+    if (startup.kind() == Startup.Kind.JOIN) {
       throw new InvalidRequestException(
-          "cannot join with a manager token, because this application embeds only the"
-              + " worker library: use the worker token, and remove the node that this attempt"
-              + " created");
+          MANAGER_TOKEN + ", and remove the node that this attempt created");
     }
   }
 

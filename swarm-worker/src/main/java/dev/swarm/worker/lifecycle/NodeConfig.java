@@ -4,6 +4,7 @@ import dev.swarm.worker.api.EngineFactory;
 import dev.swarm.worker.api.InvalidRequestException;
 import dev.swarm.worker.engine.Engine;
 import dev.swarm.worker.engine.ForwardingEngine;
+import dev.swarm.worker.engine.LeasedEngine;
 import dev.swarm.worker.runtime.DockerRuntime;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -16,6 +17,7 @@ import java.util.Optional;
 public final class NodeConfig {
   final Path dataDir;
   final List<EngineFactory> engines = new ArrayList<>();
+  final List<Engine> borrowed = new ArrayList<>();
   DockerRuntime docker = DockerRuntime.withoutEngine().build();
   AddressDefaults addresses = new AddressDefaults(AddressDefaults.STANDARD_LISTEN, "");
   Optional<String> hostname = Optional.empty();
@@ -27,16 +29,24 @@ public final class NodeConfig {
 
   /** Adds an engine that the caller owns. The node never closes it. */
   public void addEngine(Engine engine) {
-    engines.add(
-        (_, _) ->
-            new ForwardingEngine(engine) {
-              @Override
-              public void close() {}
-            });
+    borrowed.add(engine);
+    engines.add((_, _) -> new LeasedEngine(engine));
   }
 
   public void addEngineFactory(EngineFactory factory) {
-    engines.add(factory);
+    engines.add(
+        (nodeId, directory) -> {
+          Engine engine = factory.open(nodeId, directory);
+          EngineClaim claim = new EngineClaim(List.of(engine));
+          return new ForwardingEngine(engine) {
+            @Override
+            public void close() {
+              try (claim) {
+                super.close();
+              }
+            }
+          };
+        });
   }
 
   public void setDocker(DockerRuntime runtime) {

@@ -39,6 +39,10 @@ import org.slf4j.LoggerFactory;
  * cluster accepts the node, and are deleted if the start then fails. Thread-safe.
  */
 public final class NodeLifecycle implements AutoCloseable {
+  /** Enough for several managers that join together on a busy machine. */
+  public static final Duration JOIN_TIMEOUT = Duration.ofSeconds(60);
+
+  private static final Duration JOIN_TIMEOUT_MAX = Duration.ofDays(365); // fits in nanoseconds
   private static final Logger LOG = LoggerFactory.getLogger(NodeLifecycle.class);
   private static final Duration OPERATION_END_TIMEOUT = Duration.ofSeconds(40);
   private static final String NO_SWARM = "This node is not part of a swarm";
@@ -46,6 +50,7 @@ public final class NodeLifecycle implements AutoCloseable {
   private final NodeStateMachine machine = new NodeStateMachine();
   private final ExecutorService blocking = Executors.newVirtualThreadPerTaskExecutor();
   private final DirectoryLock lock;
+  private final EngineClaim engines;
   private final NodeRuntime runtime;
   private final NodeDirectory directory;
   private final MembershipController membershipController;
@@ -60,8 +65,15 @@ public final class NodeLifecycle implements AutoCloseable {
     directory = new NodeDirectory(config.dataDir, random);
     lock = DirectoryLock.acquire(config.dataDir);
     try {
+      engines = new EngineClaim(config.borrowed);
+    } catch (RuntimeException e) {
+      lock.close();
+      throw e;
+    }
+    try {
       runtime = new NodeRuntime(config.dataDir, config.docker, config.engines);
     } catch (IOException | RuntimeException | LinkageError e) {
+      engines.close();
       lock.close();
       throw e;
     }
@@ -104,7 +116,8 @@ public final class NodeLifecycle implements AutoCloseable {
       directory
           .join()
           .ifPresentOrElse(
-              swarmJoiner::startAttempt, () -> machine.changeTo(new NodeState.Inactive()));
+              request -> swarmJoiner.startAttempt(request, JOIN_TIMEOUT),
+              () -> machine.changeTo(new NodeState.Inactive()));
     }
   }
 
@@ -250,8 +263,11 @@ public final class NodeLifecycle implements AutoCloseable {
     membershipController.abandon(nodeId, removeTasks, commit, blocking);
   }
 
-  public void join(JoinRequest request) {
-    swarmJoiner.join(request);
+  public void join(JoinRequest request, Duration timeout) {
+    if (!timeout.isPositive()) {
+      throw new InvalidRequestException("the join's timeout must be positive, but is " + timeout);
+    }
+    swarmJoiner.join(request, timeout.compareTo(JOIN_TIMEOUT_MAX) > 0 ? JOIN_TIMEOUT_MAX : timeout);
   }
 
   /** Reconnects to this node's swarm. A non-empty readmission token also gets a new certificate. */
@@ -287,7 +303,7 @@ public final class NodeLifecycle implements AutoCloseable {
         restartAt(member, after);
       }
     } catch (SwarmException e) {
-      LOG.warn("the move to this machine's new address is incomplete: {}", e.getMessage());
+      LOG.warn("the move to this machine's new address is incomplete: {}", e.commandLineMessage());
     } finally {
       member.stay();
       operation.unlock();
@@ -402,6 +418,7 @@ public final class NodeLifecycle implements AutoCloseable {
       return;
     }
     try (lock;
+        engines;
         runtime) {
       if (last instanceof NodeState.Joining(JoinAttempt attempt)) {
         attempt.cancel();

@@ -1,6 +1,7 @@
 package dev.swarm.worker.lifecycle;
 
 import dev.swarm.worker.identity.KeyPassphrase;
+import java.time.Duration;
 import java.util.Optional;
 
 /**
@@ -8,8 +9,20 @@ import java.util.Optional;
  *
  * @param unlock the key that encrypts a manager's keys on disk; empty if autolock is off
  * @param manager creates the part of the node that acts as a manager
+ * @param patience how long a new manager may take to become ready; at least 30 s
  */
-public record Startup(Kind kind, Optional<KeyPassphrase> unlock, ManagerRole.Factory manager) {
+public record Startup(
+    Kind kind, Optional<KeyPassphrase> unlock, ManagerRole.Factory manager, Duration patience) {
+  private static final Duration PATIENCE_MIN = Duration.ofSeconds(30);
+
+  public Startup {
+    patience = patience.compareTo(PATIENCE_MIN) < 0 ? PATIENCE_MIN : patience;
+  }
+
+  public Startup(Kind kind, Optional<KeyPassphrase> unlock, ManagerRole.Factory manager) {
+    this(kind, unlock, manager, PATIENCE_MIN);
+  }
+
   public enum Kind {
     /** The node becomes the only manager of a new, restored or forced cluster. */
     BOOTSTRAP,

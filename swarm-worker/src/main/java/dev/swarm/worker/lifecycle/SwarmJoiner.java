@@ -11,9 +11,11 @@ import dev.swarm.worker.api.LocalNodeStatus;
 import dev.swarm.worker.api.NodeStateException;
 import dev.swarm.worker.api.SwarmException;
 import dev.swarm.worker.api.UnavailableException;
+import dev.swarm.worker.identity.JoinException;
 import dev.swarm.worker.identity.KeyPassphrase;
 import dev.swarm.worker.identity.MembershipFiles;
 import dev.swarm.worker.identity.NodeDirectory;
+import io.grpc.Status;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
@@ -55,21 +57,18 @@ final class SwarmJoiner {
     this.blocking = blocking;
   }
 
-  /**
-   * Saves the join request to disk, and waits up to 20 s for the join. A leave can cancel it
-   * meanwhile.
-   */
-  void join(JoinRequest request) {
+  /** Saves the join request to disk, and waits for the join. A leave can cancel it meanwhile. */
+  void join(JoinRequest request, Duration timeout) {
     long startNanos = clock.nanoTime();
-    JoinAttempt attempt = machine.call(() -> begin(request));
+    JoinAttempt attempt = machine.call(() -> begin(request, timeout));
     boolean joined;
     try {
-      joined = attempt.await(Membership.REGISTRATION_TIMEOUT);
+      joined = attempt.await(timeout);
     } catch (SwarmException refusal) {
       cancel(attempt);
       throw refusal;
     }
-    Duration left = Membership.REGISTRATION_TIMEOUT.minusNanos(clock.nanoTime() - startNanos);
+    Duration left = timeout.minusNanos(clock.nanoTime() - startNanos);
     if (!joined || !machine.membership().map(now -> now.awaitRegistered(left)).orElse(false)) {
       throw new UnavailableException(
           "Timeout was reached before node joined. The attempt to join the swarm will continue in"
@@ -78,7 +77,7 @@ final class SwarmJoiner {
     }
   }
 
-  private JoinAttempt begin(JoinRequest request) {
+  private JoinAttempt begin(JoinRequest request, Duration timeout) {
     if (!(machine.current() instanceof NodeState.Inactive)) {
       throw NodeLifecycle.alreadyMember();
     }
@@ -90,7 +89,7 @@ final class SwarmJoiner {
       throw new SwarmException(
           "cannot save the join request to the data directory: " + e.getMessage(), e);
     }
-    return startAttempt(request);
+    return startAttempt(request, timeout);
   }
 
   /** Rejects an invalid join request before a manager creates a node for it. */
@@ -106,18 +105,62 @@ final class SwarmJoiner {
   }
 
   /** Starts to join in the background, with a request that is already saved. */
-  JoinAttempt startAttempt(JoinRequest request) {
+  JoinAttempt startAttempt(JoinRequest request, Duration timeout) {
     JoinAttempt attempt =
         new JoinAttempt(
-            () -> JoinTokenExchange.join(request, clock, random, blocking),
-            issuedIdentity -> enter(request, issuedIdentity),
+            () -> requestCertificate(request),
+            issuedIdentity -> enterOrWithdraw(request, issuedIdentity, timeout),
             Thread::sleep);
     machine.changeTo(new NodeState.Joining(attempt));
     attempt.start(blocking);
     return attempt;
   }
 
-  private void enter(JoinRequest request, JoinTokenExchange.IssuedIdentity issuedIdentity)
+  /**
+   * A token does not show its role, so a node that cannot start a manager says so, and the swarm
+   * refuses a manager token before it creates a node.
+   */
+  private JoinTokenExchange.IssuedIdentity requestCertificate(JoinRequest request)
+      throws JoinException, InterruptedException {
+    Optional<SwarmException> obstacle =
+        membershipController
+            .managers()
+            .obstacle(NodeAddresses.listen(defaults.get().listenFor(request.listenAddr())));
+    try {
+      return JoinTokenExchange.join(request, obstacle.isEmpty(), clock, random, blocking);
+    } catch (JoinException e) {
+      if (obstacle.isPresent()
+          && Status.fromThrowable(e).getCode() == Status.Code.FAILED_PRECONDITION) {
+        throw obstacle.get();
+      }
+      throw e;
+    }
+  }
+
+  private void enterOrWithdraw(
+      JoinRequest request, JoinTokenExchange.IssuedIdentity issuedIdentity, Duration timeout)
+      throws InterruptedException {
+    try {
+      enter(request, issuedIdentity, timeout);
+    } catch (InterruptedException | RuntimeException e) {
+      // A node that was closed halfway keeps its certificate, and continues at its next start.
+      if (!hasStoredState()) {
+        JoinTokenExchange.withdraw(issuedIdentity, clock, blocking);
+      }
+      throw e;
+    }
+  }
+
+  private boolean hasStoredState() {
+    try {
+      return directory.state().isPresent();
+    } catch (IOException unreadable) {
+      return false;
+    }
+  }
+
+  private void enter(
+      JoinRequest request, JoinTokenExchange.IssuedIdentity issuedIdentity, Duration timeout)
       throws InterruptedException {
     String listenText = defaults.get().listenFor(request.listenAddr());
     InetSocketAddress listen = NodeAddresses.listen(listenText);
@@ -143,7 +186,12 @@ final class SwarmJoiner {
                               new LocalNodeStatus.Peer("", issuedIdentity.manager().toString()))),
                       requested,
                       request.dataPathAddr()),
-              membershipController.startup(Startup.Kind.JOIN, unlock));
+              // Half, so that the caller learns why the manager failed, and not only of a timeout.
+              new Startup(
+                  Startup.Kind.JOIN,
+                  unlock,
+                  membershipController.managers(),
+                  timeout.dividedBy(2)));
       directory.forgetJoin();
     } catch (IOException e) {
       LOG.warn(

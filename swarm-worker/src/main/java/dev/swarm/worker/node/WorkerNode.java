@@ -1,5 +1,6 @@
 package dev.swarm.worker.node;
 
+import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
 import dev.swarm.worker.api.EngineFactory;
 import dev.swarm.worker.api.InvalidRequestException;
@@ -17,6 +18,7 @@ import dev.swarm.worker.lifecycle.NodeLifecycle;
 import dev.swarm.worker.runtime.DockerRuntime;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 
 /**
@@ -48,6 +50,7 @@ public final class WorkerNode implements AutoCloseable {
    * created if missing.
    */
   public static Builder builder(Path dataDir) {
+    Arguments.notNull("dataDir", dataDir);
     return new Builder(dataDir);
   }
 
@@ -72,7 +75,14 @@ public final class WorkerNode implements AutoCloseable {
 
   /** Joins a swarm with the default options; see {@link #join(JoinRequest)}. */
   public void join(String token, String... managers) {
+    Arguments.notNull("token", token, "managers", managers);
     join(JoinRequest.of(token, managers));
+  }
+
+  /** Joins a swarm with a timeout of 60 seconds; see {@link #join(JoinRequest, Duration)}. */
+  public void join(JoinRequest request) {
+    Arguments.notNull("request", request);
+    join(request, NodeLifecycle.JOIN_TIMEOUT);
   }
 
   /**
@@ -80,11 +90,12 @@ public final class WorkerNode implements AutoCloseable {
    *
    * @throws InvalidRequestException if the token or an address is invalid
    * @throws NodeStateException if the node is already in a swarm
-   * @throws UnavailableException after 20 seconds; the node then keeps trying in the background,
+   * @throws UnavailableException after the timeout; the node then keeps trying in the background,
    *     even after a restart, until {@link #leave} is called
    */
-  public void join(JoinRequest request) {
-    lifecycle.join(request);
+  public void join(JoinRequest request, Duration timeout) {
+    Arguments.notNull("request", request, "timeout", timeout);
+    lifecycle.join(request, timeout);
   }
 
   /**
@@ -94,6 +105,7 @@ public final class WorkerNode implements AutoCloseable {
    *     pass an empty string
    */
   public void rejoin(List<String> managers, String token) {
+    Arguments.notNull("managers", managers, "token", token);
     lifecycle.rejoin(managers, token);
   }
 
@@ -113,6 +125,7 @@ public final class WorkerNode implements AutoCloseable {
    * @throws InvalidUnlockKeyException if the key does not decrypt the node's keys
    */
   public void unlock(String key) {
+    Arguments.notNull("key", key);
     lifecycle.unlock(key);
   }
 
@@ -143,18 +156,21 @@ public final class WorkerNode implements AutoCloseable {
      * The node does not close the engine. A node without engines gets no tasks.
      */
     public Builder engine(Engine engine) {
+      Arguments.notNull("engine", engine);
       config.addEngine(engine);
       return this;
     }
 
     /** Adds an engine that the node opens when its agent starts and closes when it stops. */
     public Builder engineFactory(EngineFactory factory) {
+      Arguments.notNull("factory", factory);
       config.addEngineFactory(factory);
       return this;
     }
 
     /** Runs container tasks on Docker Engine, which takes precedence over other engines. */
     public Builder docker(DockerRuntime runtime) {
+      Arguments.notNull("runtime", runtime);
       config.setDocker(runtime);
       return this;
     }
@@ -163,6 +179,7 @@ public final class WorkerNode implements AutoCloseable {
      * Sets the advertise address for join requests that have none. By default the node chooses one.
      */
     public Builder advertise(String address) {
+      Arguments.notNull("address", address);
       config.setAdvertise(address);
       return this;
     }
@@ -175,6 +192,7 @@ public final class WorkerNode implements AutoCloseable {
 
     /** The node's host name in the cluster. The default is the name of the machine. */
     public Builder hostname(String name) {
+      Arguments.notNull("name", name);
       config.setHostname(name);
       return this;
     }
@@ -183,9 +201,10 @@ public final class WorkerNode implements AutoCloseable {
      * Starts the node, and resumes the membership in its directory if there is one.
      *
      * @throws IOException if the directory cannot be read, or another node uses it
+     * @throws InvalidRequestException if another open node uses one of the engines
      */
     public WorkerNode start() throws IOException {
-      NodeLifecycle lifecycle = new NodeLifecycle(config, NoManager::new);
+      NodeLifecycle lifecycle = new NodeLifecycle(config, NoManager.FACTORY);
       lifecycle.resumeOrClose();
       return new WorkerNode(lifecycle);
     }

@@ -5,6 +5,7 @@ import dev.swarm.node.SwarmNode;
 import dev.swarm.v1.BootstrapSwarm;
 import dev.swarm.worker.api.JoinRequest;
 import dev.swarm.worker.api.LocalNodeStatus;
+import java.time.Duration;
 import java.util.Optional;
 
 /**
@@ -15,6 +16,8 @@ import java.util.Optional;
  */
 public record SwarmNodeBootstrapAdapter(SwarmNode node, String advertised)
     implements BootstrapNodeOperations {
+  private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(20);
+
   @Override
   public MembershipState membershipState() {
     return switch (node.phase()) {
@@ -34,7 +37,8 @@ public record SwarmNodeBootstrapAdapter(SwarmNode node, String advertised)
   public void join(BootstrapSwarm swarm, String advertise) {
     node.join(
         JoinRequest.of(swarm.getWorkerToken(), swarm.getManagersList().toArray(String[]::new))
-            .withAdvertiseAddr(advertised.isEmpty() ? advertise : ""));
+            .withAdvertiseAddr(advertised.isEmpty() ? advertise : ""),
+        JOIN_TIMEOUT);
   }
 
   @Override

@@ -27,6 +27,7 @@ import docker.swarmkit.v1.UpdateNodeResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /** Handles requests to update, promote, demote and remove nodes. */
 public final class NodeControl {
@@ -134,19 +135,37 @@ public final class NodeControl {
    * alive requires force.
    */
   public static Decision<RemoveNodeResponse> remove(RemoveNodeRequest request) {
+    return remove(request, _ -> true);
+  }
+
+  /** Also removes a manager that is left over from a failed join, unless it {@code votes}. */
+  public static Decision<RemoveNodeResponse> remove(
+      RemoveNodeRequest request, Predicate<NodeId> votes) {
     return (draft, context) -> {
       Optional<Node> found = draft.nodes().find(new NodeId(request.getNodeId()));
       if (found.isEmpty()) {
         return Verdict.reject(Refuse.notFound(KIND, request.getNodeId()));
       }
       Node node = found.get();
+      boolean leftOver = RoleDecisions.isUnfinishedJoin(node) && !votes.test(node.id());
       return irremovable(node, request.getForce())
+          .filter(_ -> !leftOver)
           .map(Verdict::<RemoveNodeResponse>reject)
           .orElseGet(
               () ->
                   Verdict.accept(
                       removal(node, draft, context),
                       snapshot -> RemoveNodeResponse.getDefaultInstance()));
+    };
+  }
+
+  /** Removes a node that is no Raft voter, if its join is still unfinished. */
+  public static Decision<Boolean> removeUnfinishedJoin(NodeId id) {
+    return (draft, context) -> {
+      Optional<Node> node = draft.nodes().find(id).filter(RoleDecisions::isUnfinishedJoin);
+      return Verdict.accept(
+          node.map(found -> removal(found, draft, context)).orElse(List.of()),
+          _ -> node.isPresent());
     };
   }
 

@@ -7,6 +7,7 @@ import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
+import docker.swarmkit.v1.NodeDescription;
 import docker.swarmkit.v1.NodeRole;
 import java.util.List;
 import java.util.Optional;
@@ -32,6 +33,15 @@ public final class RoleDecisions {
 
   public static boolean differs(Node node) {
     return node.role() != node.spec().getDesiredRole();
+  }
+
+  /**
+   * Whether a node got a manager certificate with a join token, and has never registered. Unless it
+   * is a Raft voter, such a node holds nothing that the swarm needs.
+   */
+  public static boolean isUnfinishedJoin(Node node) {
+    return node.certificate().getRole() == NodeRole.MANAGER
+        && node.description().equals(NodeDescription.getDefaultInstance());
   }
 
   /**

@@ -27,6 +27,6 @@ public final class SwarmExceptionMapper {
           case NodeStateException _, UnavailableException _, JoinRefusedException _ -> 503;
           default -> 500;
         };
-    return new ApiErrorException(status, String.valueOf(failure.getMessage()));
+    return new ApiErrorException(status, failure.commandLineMessage());
   }
 }

@@ -29,6 +29,9 @@ import java.util.function.Supplier;
  * limited time. After that time, the status is "pending" and operations fail with status 503.
  */
 public final class SwarmNodeApiAdapter implements LocalSwarmOperations {
+  /** Docker Engine's limit, which its clients expect. */
+  private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(20);
+
   private static final String LOADING =
       "This node is still loading its swarm state after a restart; try again shortly";
 
@@ -130,7 +133,7 @@ public final class SwarmNodeApiAdapter implements LocalSwarmOperations {
 
   @Override
   public void join(JoinRequest request) {
-    run(() -> node.join(request));
+    run(() -> node.join(request, JOIN_TIMEOUT));
   }
 
   @Override
