@@ -1,5 +1,6 @@
 package dev.swarm.compose;
 
+import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
 import dev.swarm.core.deploy.StackNamespace;
 import dev.swarm.core.deploy.StackSource;
@@ -35,6 +36,7 @@ public final class ComposeFile implements StackSource {
    * @throws IOException if the file cannot be read, is not text, or is larger than 4 MiB
    */
   public static ComposeFile read(Path file) throws IOException {
+    Arguments.notNull("file", file);
     return read(List.of(file), System.getenv());
   }
 
@@ -47,6 +49,7 @@ public final class ComposeFile implements StackSource {
    */
   public static ComposeFile read(List<Path> files, Map<String, String> variables)
       throws IOException {
+    Arguments.notNull("files", files, "variables", variables);
     if (files.isEmpty()) {
       throw new IllegalArgumentException("specify at least one Compose file");
     }
@@ -59,6 +62,7 @@ public final class ComposeFile implements StackSource {
    * Messages call the file {@code stdin}. The caller closes the stream.
    */
   public static ComposeFile read(InputStream in, Map<String, String> variables) throws IOException {
+    Arguments.notNull("in", in, "variables", variables);
     return ComposeProject.load(List.of(ComposeProject.STDIN), in, variables, true).file();
   }
 
@@ -71,6 +75,7 @@ public final class ComposeFile implements StackSource {
    */
   @Override
   public StackSpec toSpec(String stack, boolean ordered) {
+    Arguments.notNull("stack", stack);
     StackNamespace namespace = StackNamespace.named(stack);
     StackSpec.Builder spec = StackSpec.newBuilder();
     ComposeServiceConverter services = new ComposeServiceConverter(project, namespace);

@@ -1,5 +1,6 @@
 package dev.swarm.node;
 
+import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
 import docker.swarmkit.v1.ClusterSpec;
 import docker.swarmkit.v1.NodeSpec;
@@ -34,11 +35,25 @@ public record InitRequest(
     List<String> defaultAddrPool,
     int subnetSize) {
   public InitRequest {
+    Arguments.notNull(
+        "listenAddr",
+        listenAddr,
+        "advertiseAddr",
+        advertiseAddr,
+        "dataPathAddr",
+        dataPathAddr,
+        "settings",
+        settings,
+        "availability",
+        availability,
+        "defaultAddrPool",
+        defaultAddrPool);
     defaultAddrPool = List.copyOf(defaultAddrPool);
   }
 
   /** A request with this advertise address and the defaults for all other options. */
   public static InitRequest of(String advertiseAddr) {
+    Arguments.notNull("advertiseAddr", advertiseAddr);
     return new InitRequest(
         "",
         advertiseAddr,
@@ -54,6 +69,7 @@ public record InitRequest(
 
   /** Sets {@code --data-path-addr} and {@code --data-path-port}. */
   public InitRequest withDataPath(String address, int port) {
+    Arguments.notNull("address", address);
     return new InitRequest(
         listenAddr,
         advertiseAddr,
@@ -84,6 +100,7 @@ public record InitRequest(
 
   /** Sets the function that edits the cluster spec during init. */
   public InitRequest withSettings(UnaryOperator<ClusterSpec> change) {
+    Arguments.notNull("change", change);
     return new InitRequest(
         listenAddr,
         advertiseAddr,
@@ -114,6 +131,7 @@ public record InitRequest(
 
   /** Sets {@code --availability}. */
   public InitRequest withAvailability(NodeSpec.Availability initial) {
+    Arguments.notNull("initial", initial);
     return new InitRequest(
         listenAddr,
         advertiseAddr,
@@ -129,6 +147,7 @@ public record InitRequest(
 
   /** Sets {@code --default-addr-pool} and {@code --default-addr-pool-mask-length}. */
   public InitRequest withAddressPools(List<String> pools, int prefixLength) {
+    Arguments.notNull("pools", pools);
     return new InitRequest(
         listenAddr,
         advertiseAddr,

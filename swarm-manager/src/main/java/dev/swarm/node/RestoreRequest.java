@@ -1,5 +1,6 @@
 package dev.swarm.node;
 
+import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
 import java.io.InputStream;
 
@@ -12,6 +13,20 @@ import java.io.InputStream;
 @PublicApi
 public record RestoreRequest(
     String listenAddr, String advertiseAddr, String dataPathAddr, String key, InputStream backup) {
+  public RestoreRequest {
+    Arguments.notNull(
+        "listenAddr",
+        listenAddr,
+        "advertiseAddr",
+        advertiseAddr,
+        "dataPathAddr",
+        dataPathAddr,
+        "key",
+        key,
+        "backup",
+        backup);
+  }
+
   @Override
   public String toString() {
     return "RestoreRequest[listenAddr=" + listenAddr + ", advertiseAddr=" + advertiseAddr + "]";

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.core.pki.Validity;
+import dev.swarm.core.port.Reason;
 import dev.swarm.node.client.SwarmClient;
 import dev.swarm.worker.api.InvalidRequestException;
 import dev.swarm.worker.api.InvalidUnlockKeyException;
@@ -173,7 +174,10 @@ class SwarmNodeTest {
   void secondNodeOnTheSameDataDirectoryIsRejected() throws Exception {
     SwarmNode first = nodes.start("node");
     IOException refusal = assertThrows(IOException.class, () -> nodes.start("node"));
-    assertTrue(String.valueOf(refusal.getMessage()).startsWith("another daemon uses"));
+    assertTrue(
+        String.valueOf(refusal.getMessage())
+            .endsWith("start this node with a different data directory"));
+    assertTrue(Reason.of(refusal).matches("another daemon uses .* a different --data-dir"));
 
     first.close();
 

@@ -4,6 +4,7 @@ import dev.swarm.core.model.Network;
 import dev.swarm.core.model.Payload;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.plan.Rejection;
+import dev.swarm.core.spec.TaskFiles;
 import dev.swarm.core.store.Snapshot;
 import docker.swarmkit.v1.NetworkAttachmentConfig;
 import docker.swarmkit.v1.ServiceSpec;
@@ -20,20 +21,33 @@ public final class References {
   private static final Set<String> PREDEFINED = Set.of("host", "bridge", "none");
 
   private static final int USERS_NAMED_MAX = 10;
+  private static final int GENERIC_FILES_LEVEL = 7;
 
   private References() {}
 
   /** Checks that every secret, config and network of the service exists. */
   public static Optional<Rejection> check(ServiceSpec spec, Snapshot snapshot) {
-    return secrets(spec.getTask(), snapshot)
+    return supported(spec.getTask(), snapshot)
+        .or(() -> secrets(spec.getTask(), snapshot))
         .or(() -> configs(spec.getTask(), snapshot))
         .or(() -> Checks.each(networks(spec).toList(), target -> network(target, snapshot)));
+  }
+
+  /** An older leader would neither send them to the task nor know that they are in use. */
+  private static Optional<Rejection> supported(TaskSpec task, Snapshot snapshot) {
+    return task.hasGeneric() && TaskFiles.any(task) && snapshot.featureLevel() < GENERIC_FILES_LEVEL
+        ? Optional.of(
+            Refuse.precondition(
+                "cannot give secrets or configs to runtime '%s': that requires feature level %d, and the cluster has level %d; upgrade all managers"
+                    .formatted(
+                        task.getGeneric().getKind(), GENERIC_FILES_LEVEL, snapshot.featureLevel())))
+        : Checks.OK;
   }
 
   private static Optional<Rejection> secrets(TaskSpec task, Snapshot snapshot) {
     return missing(
         "secret",
-        task.getContainer().getSecretsList().stream()
+        TaskFiles.secrets(task).stream()
             .filter(r -> !named(snapshot.secrets().find(r.getSecretId()), r.getSecretName()))
             .map(r -> r.getSecretName())
             .toList());
@@ -42,7 +56,7 @@ public final class References {
   private static Optional<Rejection> configs(TaskSpec task, Snapshot snapshot) {
     return missing(
         "config",
-        task.getContainer().getConfigsList().stream()
+        TaskFiles.configs(task).stream()
             .filter(r -> !named(snapshot.configs().find(r.getConfigId()), r.getConfigName()))
             .map(r -> r.getConfigName())
             .toList());
@@ -85,12 +99,12 @@ public final class References {
   }
 
   public static boolean usesSecret(ServiceSpec spec, String id) {
-    return spec.getTask().getContainer().getSecretsList().stream()
+    return TaskFiles.secrets(spec.getTask()).stream()
         .anyMatch(reference -> reference.getSecretId().equals(id));
   }
 
   public static boolean usesConfig(ServiceSpec spec, String id) {
-    return spec.getTask().getContainer().getConfigsList().stream()
+    return TaskFiles.configs(spec.getTask()).stream()
         .anyMatch(reference -> reference.getConfigId().equals(id));
   }
 

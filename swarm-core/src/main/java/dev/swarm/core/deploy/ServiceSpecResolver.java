@@ -3,10 +3,10 @@ package dev.swarm.core.deploy;
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.spec.HostAddresses;
+import dev.swarm.core.spec.TaskFiles;
 import dev.swarm.v1.DataKind;
 import dev.swarm.v1.StackService;
 import docker.swarmkit.v1.ConfigReference;
-import docker.swarmkit.v1.ContainerSpec;
 import docker.swarmkit.v1.NetworkAttachmentConfig;
 import docker.swarmkit.v1.SecretReference;
 import docker.swarmkit.v1.ServiceSpec;
@@ -27,8 +27,8 @@ record ServiceSpecResolver(StackCluster cluster) {
     for (NetworkAttachmentConfig.Builder network : task.getNetworksBuilderList()) {
       network.setTarget(networkId(network.getTarget()));
     }
+    resolveReferences(task);
     if (task.hasContainer()) {
-      resolveReferences(task.getContainerBuilder());
       ImagePinning.choose(wanted, stored, spec).ifPresent(cluster::warn);
     }
     ServiceSpec resolved = spec.build();
@@ -49,15 +49,19 @@ record ServiceSpecResolver(StackCluster cluster) {
                             .formatted(name))));
   }
 
-  private void resolveReferences(ContainerSpec.Builder container) throws RejectedException {
-    for (SecretReference.Builder secret : container.getSecretsBuilderList()) {
+  private void resolveReferences(TaskSpec.Builder task) throws RejectedException {
+    for (SecretReference.Builder secret : TaskFiles.editSecrets(task)) {
       secret.setSecretId(dataId(DataKind.DATA_KIND_SECRET, "secret", secret.getSecretName()));
     }
-    for (ConfigReference.Builder config : container.getConfigsBuilderList()) {
+    for (ConfigReference.Builder config : TaskFiles.editConfigs(task)) {
       String given = config.getConfigId().isEmpty() ? config.getConfigName() : config.getConfigId();
       config.setConfigId(dataId(DataKind.DATA_KIND_CONFIG, "config", config.getConfigName()));
-      if (container.getPrivileges().getCredentialSpec().getConfig().equals(given)) {
-        container.getPrivilegesBuilder().getCredentialSpecBuilder().setConfig(config.getConfigId());
+      if (task.hasContainer()
+          && task.getContainer().getPrivileges().getCredentialSpec().getConfig().equals(given)) {
+        task.getContainerBuilder()
+            .getPrivilegesBuilder()
+            .getCredentialSpecBuilder()
+            .setConfig(config.getConfigId());
       }
     }
   }

@@ -7,12 +7,14 @@ import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.StoppingTasks;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Determines from its task history whether one replica of a service, such as {@code web.2}, is
@@ -91,6 +93,20 @@ final class ReplicaSlotHealth {
     return current.isPresent()
         ? !vacantSince(current.get()).plus(START_GRACE).isAfter(now)
         : hasGivenUp();
+  }
+
+  /** Names this replica's tasks that should have stopped long ago, each with its node. */
+  Stream<String> stuckTasks() {
+    return tasks.stream()
+        .filter(StoppingTasks::isStopping)
+        .filter(
+            task ->
+                state
+                    .nodes()
+                    .find(task.node())
+                    .filter(node -> StoppingTasks.isStuck(task, node, now))
+                    .isPresent())
+        .map(task -> "task " + task.id() + " on node " + state.nodeName(task.node()));
   }
 
   private boolean hasGivenUp() {
@@ -196,6 +212,10 @@ final class ReplicaSlotHealth {
       if (task.attempt().hasRun() && !task.isRunnable()) {
         break; // Older errors were followed by a successful start.
       }
+    }
+    Optional<Task> previous = current.flatMap(task -> StoppingTasks.on(state, task, task.node()));
+    if (previous.isPresent()) {
+      return StoppingTasks.explain(state, previous.get());
     }
     return current
         .map(task -> "the task is " + task.state().name().toLowerCase(Locale.ROOT))

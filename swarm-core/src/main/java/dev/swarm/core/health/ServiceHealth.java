@@ -22,6 +22,7 @@ import java.util.Optional;
  * @param crashLooping replicas whose tasks keep failing
  * @param reason the latest error of one overdue or crash-looping replica; empty if there is none
  * @param pausedUpdate the status message of a paused update or rollback
+ * @param stuckTasks the tasks that still run long after their stop grace period, each with its node
  */
 @PublicApi
 public record ServiceHealth(
@@ -31,7 +32,19 @@ public record ServiceHealth(
     int overdue,
     int crashLooping,
     String reason,
-    Optional<String> pausedUpdate) {
+    Optional<String> pausedUpdate,
+    List<String> stuckTasks) {
+  /** Creates the health of a service whose tasks all stop when asked. */
+  public ServiceHealth(
+      String name,
+      int desired,
+      int running,
+      int overdue,
+      int crashLooping,
+      String reason,
+      Optional<String> pausedUpdate) {
+    this(name, desired, running, overdue, crashLooping, reason, pausedUpdate, List.of());
+  }
 
   /** Returns the health of every service, sorted by name. */
   public static List<ServiceHealth> of(Snapshot state, Instant now) {
@@ -46,8 +59,10 @@ public record ServiceHealth(
     int running = 0;
     List<ReplicaSlotHealth> overdue = new ArrayList<>();
     List<ReplicaSlotHealth> looping = new ArrayList<>();
+    List<String> stuck = new ArrayList<>();
     for (Slot slot : state.tasksOf(service.id()).slots().keys()) {
       ReplicaSlotHealth health = new ReplicaSlotHealth(state, service, slot, now);
+      health.stuckTasks().forEach(stuck::add);
       if (!health.isDesired()) {
         continue;
       }
@@ -72,7 +87,8 @@ public record ServiceHealth(
                 .min(Comparator.comparing(ReplicaSlotHealth::slot))
                 .map(ReplicaSlotHealth::reason)
                 .orElse(""),
-        service.updateStatus().filter(ServiceHealth::isPaused).map(UpdateStatus::getMessage));
+        service.updateStatus().filter(ServiceHealth::isPaused).map(UpdateStatus::getMessage),
+        stuck.stream().sorted().toList());
   }
 
   private static boolean isPaused(UpdateStatus status) {

@@ -2,7 +2,9 @@ package dev.swarm.core.health;
 
 import java.util.List;
 
-/** Reports a service that is crash-looping, lacks replicas or has a paused update. */
+/**
+ * Reports a service that is crash-looping, lacks replicas, or has a stuck task or a paused update.
+ */
 final class ServiceHealthRules {
   private ServiceHealthRules() {}
 
@@ -13,11 +15,20 @@ final class ServiceHealthRules {
    */
   static void judge(ServiceHealth service, long explained, List<String> problems) {
     String name = service.name();
+    List<String> stuck = service.stuckTasks();
+    if (!stuck.isEmpty()) {
+      problems.add(
+          "service %s: %s%s did not stop when asked, and may block a replacement: end the task's container, process or thread on its node, or restart the program that runs the task"
+              .formatted(
+                  name,
+                  stuck.getFirst(),
+                  stuck.size() > 1 ? " (and " + (stuck.size() - 1) + " more)" : ""));
+    }
     if (service.isCrashLooping()) {
       problems.add(
           "service %s is in a crash loop, with %d of %d tasks running (%s): find the cause with 'swarm service logs %s' and 'swarm service ps --no-trunc %s', then update or roll back the service"
               .formatted(name, service.running(), service.desired(), service.reason(), name, name));
-    } else if (service.overdue() > explained) {
+    } else if (service.overdue() > explained + stuck.size()) {
       problems.add(
           "service %s stays below its desired replica count, with %d of %d tasks running (%s): find the cause with 'swarm service ps --no-trunc %s'; 'swarm service update --force %s' restarts its tasks"
               .formatted(name, service.running(), service.desired(), service.reason(), name, name));

@@ -13,15 +13,11 @@ import dev.swarm.core.spec.Storage;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoppingTasks;
 import dev.swarm.core.volume.VolumeRule;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 
 /** Decides whether, and how long, a replacement task must wait for its predecessors to stop. */
 final class ReplacementStartPolicy {
-  /** Time for a node to kill a task after its grace period and report that. */
-  private static final Duration KILL_MARGIN = Duration.ofSeconds(30);
-
   private ReplacementStartPolicy() {}
 
   /**
@@ -86,7 +82,7 @@ final class ReplacementStartPolicy {
     Instant asked = stopping.meta().updatedAt();
     return later(
         asked.plus(SlotReconciler.OLD_TASK_TIMEOUT),
-        asked.plus(StopGrace.of(stopping.template().spec())).plus(KILL_MARGIN));
+        asked.plus(StopGrace.of(stopping.template().spec())).plus(StoppingTasks.KILL_MARGIN));
   }
 
   /**

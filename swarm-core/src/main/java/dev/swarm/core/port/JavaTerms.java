@@ -14,6 +14,8 @@ public final class JavaTerms {
   /** A command's argument, such as a name. */
   private static final String ARG = " ([^\\s'\"]+)";
 
+  private static final String METHOD_AHEAD = "(?=[a-z]\\w+\\((?:\\)|\"|true|false|request|List))";
+
   private static final List<Term> TERMS =
       List.of(
           phrase("Use the \"docker info\" command", "Call status()"),
@@ -69,8 +71,8 @@ public final class JavaTerms {
           phrase(
               "another daemon uses (.*): start this daemon",
               "another node uses $1: start this node"),
-          flag("data-dir", "data directory"),
-          flag("advertise-addr", "the builder's advertise()"),
+          phrase("(?<=^|different |another )--data-dir", "data directory"),
+          phrase("(?<=specify one with )--advertise-addr", "the builder's advertise()"),
           flag("force-new-cluster", "InitRequest.withForceNewCluster()"),
           flag("no-exec", "exec(false)"),
           flag("rerun-jobs", "rerunJobs = true"),
@@ -87,8 +89,8 @@ public final class JavaTerms {
           phrase("--system(?= \\(the label)", "system()"),
           phrase("--(?:on-disconnect|reschedule-after) \\((the label [^)]*)\\)", "$1"),
           // The commands above are methods now.
-          phrase("\\brun (?=[a-z]\\w+\\()", "call "),
-          phrase("\\bRun (?=[a-z]\\w+\\()", "Call "));
+          phrase("\\brun " + METHOD_AHEAD, "call "),
+          phrase("\\bRun " + METHOD_AHEAD, "Call "));
 
   private JavaTerms() {}
 

@@ -177,9 +177,21 @@ public final class ServiceConvergence {
                     .thenComparing(task -> task.status().err().isEmpty()))
             .limit(OBSTACLES_MAX)
             .toList();
-    obstacles.forEach(task -> out.addObstacles(seen.describe(task)));
+    List<Task> stopping = seen.stopping();
+    // A replacement that only shows its state usually waits for its predecessor.
+    Predicate<Task> hasReason =
+        task -> ServiceObservation.hasFailed(task) || !task.status().err().isEmpty();
+    Stream.of(
+            obstacles.stream().filter(hasReason).map(seen::describe),
+            stopping.stream().map(seen::describeStopping),
+            obstacles.stream().filter(hasReason.negate()).map(seen::describe))
+        .flatMap(texts -> texts)
+        .limit(OBSTACLES_MAX)
+        .forEach(out::addObstacles);
     out.setBlocked(
-        hasNoNode() || obstacles.stream().anyMatch(task -> !task.status().err().isEmpty()));
+        hasNoNode()
+            || stopping.stream().anyMatch(task -> seen.isStuck(task, now))
+            || obstacles.stream().anyMatch(task -> !task.status().err().isEmpty()));
     out.setCrashLoop(
         matching(replica -> replica.failures() >= CRASH_LOOP_FAILURES).findAny().isPresent());
     out.setExited(out.getTotal() > 0 && all(ReplicaHistory::ended));

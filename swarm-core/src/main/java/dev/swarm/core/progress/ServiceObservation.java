@@ -7,9 +7,11 @@ import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.model.TaskStatus;
+import dev.swarm.core.store.StoppingTasks;
 import dev.swarm.core.text.Printable;
 import dev.swarm.core.text.StatusWarnings;
 import docker.swarmkit.v1.NodeDescription;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -61,14 +63,38 @@ record ServiceObservation(
     return hasFailed(task) || task.state() == TaskState.COMPLETE;
   }
 
+  /** Returns the replaced tasks that have not stopped yet, on nodes that can report their end. */
+  List<Task> stopping() {
+    return tasks.stream()
+        .filter(task -> StoppingTasks.isStopping(task) && task.desired() != TaskState.REMOVE)
+        .filter(task -> !task.state().isBefore(TaskState.STARTING))
+        .filter(task -> nodes.apply(task.node()).filter(Node::isReady).isPresent())
+        .toList();
+  }
+
+  boolean isStuck(Task task, Instant now) {
+    return nodes
+        .apply(task.node())
+        .filter(node -> StoppingTasks.isStuck(task, node, now))
+        .isPresent();
+  }
+
+  String describeStopping(Task task) {
+    return describe(task, "the previous task " + task.id() + " was asked to stop, but still runs");
+  }
+
   /** Returns a text such as {@code task web.2 on node host1: task: non-zero exit (1)}. */
   String describe(Task task) {
+    return describe(task, condition(task));
+  }
+
+  private String describe(Task task, String condition) {
     String slot =
         task.slot() instanceof Slot.Replica(int number) && !service.mode().isJob()
             ? "." + number
             : "";
     String node = task.node().isNone() ? "" : " on node " + nodeName(task.node());
-    return Printable.of("task " + service.name() + slot + node + ": " + condition(task));
+    return Printable.of("task " + service.name() + slot + node + ": " + condition);
   }
 
   String nodeName(NodeId id) {

@@ -1,9 +1,14 @@
 package dev.swarm.core.store;
 
 import dev.swarm.core.model.HealthCheckError;
+import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
+import dev.swarm.core.spec.StopGrace;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
@@ -14,6 +19,9 @@ import java.util.Optional;
 public final class StoppingTasks {
   /** The text in a FAILED task's error by which Docker Engine reports a failed stop. */
   private static final String STOP_FAILED = "cannot stop container";
+
+  /** Time for a node to kill a task after its grace period and report that. */
+  public static final Duration KILL_MARGIN = Duration.ofSeconds(30);
 
   private StoppingTasks() {}
 
@@ -26,8 +34,22 @@ public final class StoppingTasks {
       return List.of();
     }
     return snapshot.tasksIn(next.serviceId(), next.slot()).stream()
-        .filter(task -> (!task.isRunnable() && task.occupiesNode()) || failedToStop(task, next))
+        .filter(task -> isStopping(task) || failedToStop(task, next))
         .toList();
+  }
+
+  /** Whether the task was marked for shutdown, and its node has not reported its end. */
+  public static boolean isStopping(Task task) {
+    return !task.isRunnable() && task.occupiesNode();
+  }
+
+  /** Whether a task on a connected node is still stopping, although it should have been killed. */
+  public static boolean isStuck(Task task, Node node, Instant now) {
+    if (!isStopping(task) || !node.isReady()) {
+      return false;
+    }
+    Instant asked = Collections.max(List.of(task.meta().updatedAt(), node.status().since()));
+    return asked.plus(StopGrace.of(task.template().spec())).plus(KILL_MARGIN).isBefore(now);
   }
 
   /**

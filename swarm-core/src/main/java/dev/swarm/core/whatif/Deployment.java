@@ -10,6 +10,7 @@ import dev.swarm.core.model.Payload;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.plan.Rejection;
+import dev.swarm.core.spec.TaskFiles;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.Table;
@@ -123,9 +124,7 @@ record Deployment(
     ServiceSpec.Builder spec = proposed.toBuilder();
     if (spec.hasTask()) {
       resolveNetworks(spec.getTaskBuilder(), stored, snapshot);
-    }
-    if (spec.getTask().hasContainer()) {
-      complete(spec.getTaskBuilder().getContainerBuilder(), stored.getContainer(), snapshot);
+      complete(spec.getTaskBuilder(), stored.getContainer(), snapshot);
     }
     if (old.isEmpty()) {
       return simulation.submit(
@@ -154,19 +153,19 @@ record Deployment(
   }
 
   /** Fills in omitted or new secret and config IDs, and the stored registry credentials. */
-  private void complete(ContainerSpec.Builder container, ContainerSpec stored, Snapshot snapshot) {
-    for (var reference : container.getSecretsBuilderList()) {
+  private void complete(TaskSpec.Builder task, ContainerSpec stored, Snapshot snapshot) {
+    for (var reference : TaskFiles.editSecrets(task)) {
       if (reference.getSecretId().isEmpty() || secrets.contains(reference.getSecretName())) {
         idOf(snapshot.secrets(), reference.getSecretName()).ifPresent(reference::setSecretId);
       }
     }
-    for (var reference : container.getConfigsBuilderList()) {
+    for (var reference : TaskFiles.editConfigs(task)) {
       if (reference.getConfigId().isEmpty() || configs.contains(reference.getConfigName())) {
         idOf(snapshot.configs(), reference.getConfigName()).ifPresent(reference::setConfigId);
       }
     }
-    if (stored.hasPullOptions() && !container.hasPullOptions()) {
-      container.setPullOptions(stored.getPullOptions());
+    if (stored.hasPullOptions() && task.hasContainer() && !task.getContainer().hasPullOptions()) {
+      task.getContainerBuilder().setPullOptions(stored.getPullOptions());
     }
   }
 

@@ -11,10 +11,12 @@ import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.model.TaskStatus;
+import dev.swarm.core.progress.ServiceConvergence;
 import dev.swarm.core.spec.RescheduleDelay;
 import dev.swarm.core.stage.ClusterFixture;
 import dev.swarm.core.stage.ServiceSpecFixtures;
 import dev.swarm.core.store.Change;
+import dev.swarm.v1.ServiceProgressRequest;
 import docker.swarmkit.v1.Mount;
 import docker.swarmkit.v1.RestartPolicy.RestartCondition;
 import docker.swarmkit.v1.ServiceSpec;
@@ -266,6 +268,34 @@ class ServiceHealthTest {
     end(web, TaskState.FAILED, "non-zero exit (1)");
     assertOnlyProblem("service web: update paused due to failure", "swarm service rollback web");
     clusterFixture.update(web, ServiceSpecFixtures.image(WEB, "fixed"));
+    clusterFixture.run();
+    assertHealthy();
+  }
+
+  @Test
+  void taskThatDoesNotStopIsNamedWithItsNode() {
+    ServiceId web = start(WEB);
+    Task old = clusterFixture.liveTasks(web).getFirst();
+    ServiceSpec.Builder restarted = WEB.toBuilder();
+    restarted.getTaskBuilder().setForceUpdate(1);
+    clusterFixture.update(web, restarted.build());
+    clusterFixture.settle();
+    clusterFixture.tasks(web).stream().filter(Task::isHeld).forEach(next -> clusterFixture.report(next.id(), TaskState.READY));
+    clusterFixture.settle();
+    clusterFixture.advanceTime(Duration.ofSeconds(40));
+    assertHealthy();
+
+    clusterFixture.advanceTime(Duration.ofMinutes(5));
+
+    String name = clusterFixture.snapshot().nodeName(node);
+    assertOnlyProblem("service web: task " + old.id() + " on node " + name + " did not stop");
+    var request = ServiceProgressRequest.newBuilder().setServiceId(web.value()).build();
+    var progress =
+        ServiceConvergence.of(clusterFixture.snapshot(), request, clusterFixture.now())
+            .orElseThrow();
+    assertTrue(progress.getBlocked());
+    assertTrue(
+        progress.getProgress().getMessage().contains(name + ": the previous task " + old.id()));
     clusterFixture.run();
     assertHealthy();
   }

@@ -4,6 +4,7 @@ import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskId;
 import dev.swarm.core.model.TaskState;
+import dev.swarm.core.spec.TaskFiles;
 import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.wire.ContainerOptionFallback;
@@ -14,7 +15,6 @@ import docker.swarmkit.v1.AssignmentChange.AssignmentAction;
 import docker.swarmkit.v1.AssignmentsMessage;
 import docker.swarmkit.v1.Config;
 import docker.swarmkit.v1.ConfigReference;
-import docker.swarmkit.v1.ContainerSpec;
 import docker.swarmkit.v1.Driver;
 import docker.swarmkit.v1.Secret;
 import docker.swarmkit.v1.SecretReference;
@@ -80,10 +80,8 @@ final class SentAssignmentsTracker {
 
   /** Returns whether the task has secrets or configs that its node must hold. */
   private static boolean needsDependencies(Task task) {
-    ContainerSpec spec = task.template().spec().getContainer();
-    return spec.getSecretsCount() + spec.getConfigsCount() > 0
-        && task.isRunnable()
-        && !task.state().isTerminal();
+
+    return TaskFiles.any(task.template().spec()) && task.isRunnable() && !task.state().isTerminal();
   }
 
   /** Returns the first message, which contains all of the node's assignments. */
@@ -247,12 +245,18 @@ final class SentAssignmentsTracker {
   }
 
   private static List<String> secretsOf(Task task) {
-    ContainerSpec spec = task.template().spec().getContainer();
-    return spec.getSecretsList().stream().map(SecretReference::getSecretId).distinct().toList();
+
+    return TaskFiles.secrets(task.template().spec()).stream()
+        .map(SecretReference::getSecretId)
+        .distinct()
+        .toList();
   }
 
   private static List<String> configsOf(Task task) {
-    ContainerSpec spec = task.template().spec().getContainer();
-    return spec.getConfigsList().stream().map(ConfigReference::getConfigId).distinct().toList();
+
+    return TaskFiles.configs(task.template().spec()).stream()
+        .map(ConfigReference::getConfigId)
+        .distinct()
+        .toList();
   }
 }

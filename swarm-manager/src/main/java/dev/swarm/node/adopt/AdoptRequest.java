@@ -1,5 +1,6 @@
 package dev.swarm.node.adopt;
 
+import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
 import dev.swarm.worker.api.InvalidRequestException;
 import java.nio.file.Path;
@@ -21,6 +22,7 @@ public record AdoptRequest(Optional<Path> from, String unlockKey, Duration grace
   private static final Duration GRACE_MAX = Duration.ofHours(24);
 
   public AdoptRequest {
+    Arguments.notNull("from", from, "unlockKey", unlockKey, "grace", grace);
     if (from.isPresent() && !from.get().isAbsolute()) {
       throw new InvalidRequestException(
           "cannot adopt from %s: the path must be absolute".formatted(from.get()));
@@ -37,16 +39,19 @@ public record AdoptRequest(Optional<Path> from, String unlockKey, Duration grace
 
   /** Sets {@code --from}. */
   public AdoptRequest withFrom(Path directory) {
+    Arguments.notNull("directory", directory);
     return new AdoptRequest(Optional.of(directory), unlockKey, grace);
   }
 
   /** Sets the unlock key, {@code SWMKEY-1-…}. */
   public AdoptRequest withUnlockKey(String key) {
+    Arguments.notNull("key", key);
     return new AdoptRequest(from, key, grace);
   }
 
   /** Sets {@code --grace}. */
   public AdoptRequest withGrace(Duration period) {
+    Arguments.notNull("period", period);
     return new AdoptRequest(from, unlockKey, period);
   }
 

@@ -1,5 +1,6 @@
 package dev.swarm.node.adopt;
 
+import dev.swarm.core.Arguments;
 import dev.swarm.core.adopt.AdoptionFacts;
 import dev.swarm.core.adopt.AdoptionReport;
 import dev.swarm.core.adopt.RevertPreview;
@@ -129,6 +130,7 @@ public final class AdoptionWorkflow implements Adoption, AutoCloseable {
 
   @Override
   public AdoptionPreview check(AdoptRequest request) {
+    Arguments.notNull("request", request);
     LocalEngine.Observation engine = context.engine().observe();
     DockerSource source = DockerSource.locate(request, journal.read(), engine);
     PreparedAdoption prepared = prepare(source, request, engine);
@@ -172,6 +174,7 @@ public final class AdoptionWorkflow implements Adoption, AutoCloseable {
 
   @Override
   public AdoptionStatus adopt(AdoptRequest request) {
+    Arguments.notNull("request", request);
     return lifecycle.exclusively(
         () -> {
           if (journal.read().filter(entry -> isRepeated(request, entry)).isPresent()) {
@@ -332,11 +335,13 @@ public final class AdoptionWorkflow implements Adoption, AutoCloseable {
 
   @Override
   public RevertPreview previewRevert(String unlockKey) {
+    Arguments.notNull("unlockKey", unlockKey);
     return revert.preview(requireEntry("revert"), unlockKey);
   }
 
   @Override
   public AdoptionStatus revert(String unlockKey) {
+    Arguments.notNull("unlockKey", unlockKey);
     return lifecycle.exclusively(
         () -> {
           JournalEntry entry = requireEntry("revert");

@@ -1,6 +1,7 @@
 package dev.swarm.node.client;
 
 import com.google.protobuf.ByteString;
+import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
 import dev.swarm.core.model.VersionNames;
 import dev.swarm.v1.ApplyDataRequest;
@@ -45,6 +46,7 @@ public final class Configs extends SwarmObjects<Config> {
    * @throws AlreadyExistsException if the name is in use
    */
   public Config create(String name, byte[] data) {
+    Arguments.notNull("name", name, "data", data);
     return create(
         ConfigSpec.newBuilder()
             .setAnnotations(Specs.named(name))
@@ -58,6 +60,7 @@ public final class Configs extends SwarmObjects<Config> {
    * @throws AlreadyExistsException if the name is in use
    */
   public Config create(ConfigSpec spec) {
+    Arguments.notNull("spec", spec);
     var request = CreateConfigRequest.newBuilder().setSpec(spec).build();
     return createOnce(
         spec.getAnnotations().getName(),
@@ -72,6 +75,7 @@ public final class Configs extends SwarmObjects<Config> {
    * @param dryRun whether to only report what would be done
    */
   public ApplyDataResponse apply(ConfigSpec spec, boolean dryRun) {
+    Arguments.notNull("spec", spec);
     return new RevisionCalls(connection)
         .apply(ApplyDataRequest.newBuilder().setConfig(spec).setDryRun(dryRun));
   }
@@ -83,6 +87,7 @@ public final class Configs extends SwarmObjects<Config> {
    * @throws NotFoundException if the config does not exist
    */
   public Rotation rotate(String nameOrId, byte[] data, boolean rerunJobs) {
+    Arguments.notNull("nameOrId", nameOrId, "data", data);
     String name = VersionNames.original(get(nameOrId).getSpec().getAnnotations().getName());
     return new RevisionCalls(connection).rotate(DataKind.DATA_KIND_CONFIG, name, data, rerunJobs);
   }
@@ -93,6 +98,7 @@ public final class Configs extends SwarmObjects<Config> {
    * @throws NotFoundException if the config does not exist
    */
   public Config setLabels(String nameOrId, Map<String, String> labels) {
+    Arguments.notNull("nameOrId", nameOrId, "labels", labels);
     return updateSpec(
         nameOrId,
         Config::getSpec,
@@ -119,6 +125,7 @@ public final class Configs extends SwarmObjects<Config> {
    * @throws InvalidRequestException if a service uses the config
    */
   public void remove(String nameOrId) {
+    Arguments.notNull("nameOrId", nameOrId);
     removeOnce(
         nameOrId,
         (control, id) ->

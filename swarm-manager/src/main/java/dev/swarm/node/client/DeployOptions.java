@@ -1,5 +1,6 @@
 package dev.swarm.node.client;
 
+import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
 import dev.swarm.core.deploy.ResolveImage;
 import dev.swarm.core.deploy.StackNamespace;
@@ -58,6 +59,7 @@ public final class DeployOptions {
 
   /** Makes the managers fail the deploy if it has not converged after this time. */
   public DeployOptions timeout(Duration timeout) {
+    Arguments.notNull("timeout", timeout);
     return with(request.toBuilder().setTimeout(Durations.toWire(timeout)));
   }
 
@@ -68,6 +70,7 @@ public final class DeployOptions {
 
   /** Sets when to ask the registry for the digests of images. */
   public DeployOptions resolveImage(ResolveImage when) {
+    Arguments.notNull("when", when);
     return new DeployOptions(request, ordered, when, credentials);
   }
 
@@ -77,6 +80,7 @@ public final class DeployOptions {
    * @param registry the host and port as in the image names; {@code docker.io} for Docker Hub
    */
   public DeployOptions registryAuth(String registry, String username, String password) {
+    Arguments.notNull("registry", registry, "username", username, "password", password);
     Map<String, String> all = new HashMap<>(credentials);
     all.put(
         registryOf(registry + "/image"),

@@ -1,5 +1,6 @@
 package dev.swarm.node.client;
 
+import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.v1.DrainNodeRequest;
@@ -21,6 +22,7 @@ public final class DrainOptions {
 
   /** Sets the time after which the remaining tasks are stopped; at most 7 days. */
   public DrainOptions deadline(Duration deadline) {
+    Arguments.notNull("deadline", deadline);
     return new DrainOptions(request.toBuilder().setDeadline(Durations.toWire(deadline)));
   }
 

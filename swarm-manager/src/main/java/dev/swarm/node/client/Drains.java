@@ -1,5 +1,6 @@
 package dev.swarm.node.client;
 
+import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
 import dev.swarm.core.progress.DrainProgress;
 import dev.swarm.v1.DrainNodeRequest;
@@ -35,12 +36,14 @@ public final class Drains {
    *     behind, and the options do not accept that
    */
   public DrainStatus start(String nameOrId, DrainOptions options) {
+    Arguments.notNull("nameOrId", nameOrId, "options", options);
     DrainNodeRequest request = options.requestFor(idOf(nameOrId));
     return connection.callService(DrainsGrpc::newBlockingStub, stub -> stub.drainNode(request));
   }
 
   /** Returns which replicas have left the node, and what the others wait for. */
   public DrainStatus status(String nameOrId) {
+    Arguments.notNull("nameOrId", nameOrId);
     return status(connection, idOf(nameOrId));
   }
 
@@ -59,6 +62,7 @@ public final class Drains {
    *     moved, once all other moves have ended
    */
   public DrainStatus await(String nameOrId, Duration timeout) {
+    Arguments.notNull("nameOrId", nameOrId, "timeout", timeout);
     String id = idOf(nameOrId);
     return ConditionPoller.await(
         connection,

@@ -1,5 +1,6 @@
 package dev.swarm.node.client;
 
+import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
 import dev.swarm.v1.ExecStart;
 import dev.swarm.v1.TerminalSize;
@@ -21,16 +22,19 @@ public final class ExecRequest {
    * @param command the program and its arguments; no shell interprets them
    */
   public static ExecRequest of(String target, List<String> command) {
+    Arguments.notNull("target", target, "command", command);
     return new ExecRequest(ExecStart.newBuilder().setTarget(target).addAllCommand(command));
   }
 
   /** Returns a request like {@link #of(String, List)}. */
   public static ExecRequest of(String target, String... command) {
+    Arguments.notNull("target", target, "command", command);
     return of(target, List.of(command));
   }
 
   /** Selects the service's task on this node. */
   public ExecRequest onNode(String nameOrId) {
+    Arguments.notNull("nameOrId", nameOrId);
     return new ExecRequest(start.toBuilder().setNode(nameOrId));
   }
 
@@ -47,6 +51,7 @@ public final class ExecRequest {
 
   /** Names the application's user in the audit log, in addition to the calling manager. */
   public ExecRequest onBehalfOf(String user) {
+    Arguments.notNull("user", user);
     return new ExecRequest(start.toBuilder().setUser(user));
   }
 

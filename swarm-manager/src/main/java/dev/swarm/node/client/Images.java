@@ -1,5 +1,6 @@
 package dev.swarm.node.client;
 
+import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
 import dev.swarm.core.spec.ImagePrunePolicy.Setting;
 import dev.swarm.v1.ImageReport;
@@ -34,6 +35,7 @@ public final class Images {
 
   /** Returns the operations on one node's images. The settings always apply to all nodes. */
   public Images onNode(String nameOrId) {
+    Arguments.notNull("nameOrId", nameOrId);
     if (nameOrId.isBlank()) {
       throw new IllegalArgumentException("the node's name or ID must not be blank");
     }
@@ -70,6 +72,7 @@ public final class Images {
    * @param percent from {@code 1} to {@code 99}, or {@code off}
    */
   public void setPruneThreshold(String percent) {
+    Arguments.notNull("percent", percent);
     set(Setting.THRESHOLD, percent);
   }
 
@@ -79,6 +82,7 @@ public final class Images {
    * @param age a duration such as {@code 168h}, or {@code off}
    */
   public void setPruneAfter(String age) {
+    Arguments.notNull("age", age);
     set(Setting.AFTER, age);
   }
 

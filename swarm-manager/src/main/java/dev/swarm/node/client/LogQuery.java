@@ -1,5 +1,6 @@
 package dev.swarm.node.client;
 
+import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.worker.api.SwarmException;
@@ -43,6 +44,7 @@ public final class LogQuery {
    * Returns a query that omits lines from before {@code time}, by the clock of each task's node.
    */
   public LogQuery since(Instant time) {
+    Arguments.notNull("time", time);
     return new LogQuery(options.toBuilder().setSince(Durations.toWire(time)));
   }
 

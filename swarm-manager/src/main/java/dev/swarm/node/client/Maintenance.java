@@ -1,5 +1,6 @@
 package dev.swarm.node.client;
 
+import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.v1.AbortMaintenanceRequest;
@@ -47,6 +48,7 @@ public final class Maintenance {
 
   /** Maintains every node of the swarm. */
   public MaintenanceStatus runOnAll(MaintenanceSettings settings, HostMaintainer maintainer) {
+    Arguments.notNull("settings", settings, "maintainer", maintainer);
     return start(StartMaintenanceRequest.newBuilder().setAll(true), settings, maintainer);
   }
 
@@ -57,6 +59,7 @@ public final class Maintenance {
    */
   public MaintenanceStatus run(
       List<String> nodes, MaintenanceSettings settings, HostMaintainer maintainer) {
+    Arguments.notNull("nodes", nodes, "settings", settings, "maintainer", maintainer);
     var request = StartMaintenanceRequest.newBuilder();
     nodes.forEach(node -> request.addNodeIds(new Nodes(connection).get(node).getId()));
     return start(request, settings, maintainer);
@@ -64,12 +67,14 @@ public final class Maintenance {
 
   /** Continues the unfinished run at its current node. Its previous client loses control. */
   public MaintenanceStatus resume(MaintenanceSettings settings, HostMaintainer maintainer) {
+    Arguments.notNull("settings", settings, "maintainer", maintainer);
     var request = ResumeMaintenanceRequest.newBuilder().setOptions(settings.options()).build();
     return drive(call(connection, stub -> stub.resumeMaintenance(request)), maintainer);
   }
 
   /** Like {@link #resume}, but restores the current node's availability and leaves it out. */
   public MaintenanceStatus skipAndResume(MaintenanceSettings settings, HostMaintainer maintainer) {
+    Arguments.notNull("settings", settings, "maintainer", maintainer);
     // After a lost response, a retry must not skip a second node.
     String node = status().getCurrent().getId();
     var request =

@@ -1,5 +1,6 @@
 package dev.swarm.node.client;
 
+import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.v1.MaintenanceOptions;
@@ -42,17 +43,20 @@ public final class MaintenanceSettings {
 
   /** Sets when a drain stops the tasks that have not moved. The default is 5 minutes. */
   public MaintenanceSettings withDrainDeadline(Duration deadline) {
+    Arguments.notNull("deadline", deadline);
     return new MaintenanceSettings(
         options.toBuilder().setDrainDeadline(Durations.toWire(deadline)));
   }
 
   /** Sets the limit of each wait, such as for a reboot. The default is 10 minutes. */
   public MaintenanceSettings withTimeout(Duration timeout) {
+    Arguments.notNull("timeout", timeout);
     return new MaintenanceSettings(options.toBuilder().setTimeout(Durations.toWire(timeout)));
   }
 
   /** Sets how long health must be no worse than before, after each node. The default is 15 s. */
   public MaintenanceSettings withMonitor(Duration monitor) {
+    Arguments.notNull("monitor", monitor);
     return new MaintenanceSettings(options.toBuilder().setMonitor(Durations.toWire(monitor)));
   }
 

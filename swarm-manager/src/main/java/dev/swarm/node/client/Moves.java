@@ -1,5 +1,6 @@
 package dev.swarm.node.client;
 
+import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
 import dev.swarm.core.progress.PolledMoves;
 import dev.swarm.core.spec.Durations;
@@ -37,6 +38,7 @@ public final class Moves {
    * @throws NotFoundException if a service does not exist
    */
   public MovePlan planRebalance(String... services) {
+    Arguments.notNull("services", services);
     return rebalance(true, services);
   }
 
@@ -48,6 +50,7 @@ public final class Moves {
    * @throws NotFoundException if a service does not exist
    */
   public MovePlan rebalance(String... services) {
+    Arguments.notNull("services", services);
     return rebalance(false, services);
   }
 
@@ -65,6 +68,7 @@ public final class Moves {
    * @throws NotFoundException if the service does not exist
    */
   public MovePlan restart(String service) {
+    Arguments.notNull("service", service);
     return restartOn(service, "");
   }
 
@@ -74,6 +78,7 @@ public final class Moves {
    * @throws NotFoundException if the service or the node does not exist
    */
   public MovePlan restart(String service, String node) {
+    Arguments.notNull("service", service, "node", node);
     return restartOn(service, new Nodes(connection).get(node).getId());
   }
 
@@ -96,6 +101,7 @@ public final class Moves {
    * @throws WaitTimeoutException if the timeout expires; the moves continue
    */
   public void await(MovePlan plan, Duration timeout) {
+    Arguments.notNull("plan", plan, "timeout", timeout);
     PolledMoves moves = new PolledMoves(plan);
     var request = ListMovesRequest.newBuilder().setSinceMillis(plan.getStartedAtMillis());
     var _ =

@@ -1,5 +1,6 @@
 package dev.swarm.node.client;
 
+import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
 import docker.swarmkit.v1.NetworkSpec;
 import java.util.function.Consumer;
@@ -18,6 +19,7 @@ public final class NetworkBuilder {
 
   /** Adds a subnet such as {@code 10.1.0.0/24}. By default, the managers allocate a subnet. */
   public NetworkBuilder subnet(String cidr) {
+    Arguments.notNull("cidr", cidr);
     return spec(network -> network.getIpamBuilder().addConfigsBuilder().setSubnet(cidr));
   }
 
@@ -33,16 +35,19 @@ public final class NetworkBuilder {
 
   /** Sets a driver option, like {@code network create --opt}. */
   public NetworkBuilder option(String key, String value) {
+    Arguments.notNull("key", key, "value", value);
     return spec(network -> network.getDriverConfigBuilder().putOptions(key, value));
   }
 
   /** Sets a label. */
   public NetworkBuilder label(String key, String value) {
+    Arguments.notNull("key", key, "value", value);
     return spec(network -> network.getAnnotationsBuilder().putLabels(key, value));
   }
 
   /** Edits the full protobuf spec. */
   public NetworkBuilder spec(Consumer<NetworkSpec.Builder> edit) {
+    Arguments.notNull("edit", edit);
     edit.accept(spec);
     return this;
   }

@@ -1,5 +1,6 @@
 package dev.swarm.node.client;
 
+import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
 import dev.swarm.worker.api.InvalidRequestException;
 import docker.swarmkit.v1.ControlGrpc.ControlBlockingStub;
@@ -38,6 +39,7 @@ public final class Networks extends SwarmObjects<Network> {
    * @see Specs#overlay
    */
   public Network create(NetworkBuilder network) {
+    Arguments.notNull("network", network);
     return create(network.build());
   }
 
@@ -47,6 +49,7 @@ public final class Networks extends SwarmObjects<Network> {
    * @throws AlreadyExistsException if the name is in use
    */
   public Network create(NetworkSpec spec) {
+    Arguments.notNull("spec", spec);
     var request = CreateNetworkRequest.newBuilder().setSpec(spec).build();
     return createOnce(
         spec.getAnnotations().getName(),
@@ -61,6 +64,7 @@ public final class Networks extends SwarmObjects<Network> {
    * @throws InvalidRequestException if a service or a task uses the network
    */
   public void remove(String nameOrId) {
+    Arguments.notNull("nameOrId", nameOrId);
     removeOnce(
         nameOrId,
         (control, id) ->

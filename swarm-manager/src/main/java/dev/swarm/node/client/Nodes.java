@@ -1,5 +1,6 @@
 package dev.swarm.node.client;
 
+import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
 import dev.swarm.core.progress.NodeProgress;
 import dev.swarm.core.progress.Progresses;
@@ -58,6 +59,7 @@ public final class Nodes extends SwarmObjects<Node> {
    * @throws ConflictException if concurrent updates prevent this update
    */
   public Node update(String nameOrId, Consumer<NodeSpec.Builder> edit) {
+    Arguments.notNull("nameOrId", nameOrId, "edit", edit);
     return updateSpec(
         nameOrId,
         Node::getSpec,
@@ -85,11 +87,13 @@ public final class Nodes extends SwarmObjects<Node> {
    * @see #awaitDrained
    */
   public Node setAvailability(String nameOrId, NodeSpec.Availability availability) {
+    Arguments.notNull("nameOrId", nameOrId, "availability", availability);
     return update(nameOrId, spec -> spec.setAvailability(availability));
   }
 
   /** Sets a label, which placement constraints can match as {@code node.labels.KEY}. */
   public Node setLabel(String nameOrId, String key, String value) {
+    Arguments.notNull("nameOrId", nameOrId, "key", key, "value", value);
     return update(nameOrId, spec -> spec.getAnnotationsBuilder().putLabels(key, value));
   }
 
@@ -99,6 +103,7 @@ public final class Nodes extends SwarmObjects<Node> {
    * @see #awaitReady
    */
   public Node promote(String nameOrId) {
+    Arguments.notNull("nameOrId", nameOrId);
     return update(nameOrId, spec -> spec.setDesiredRole(NodeRole.MANAGER));
   }
 
@@ -109,6 +114,7 @@ public final class Nodes extends SwarmObjects<Node> {
    * @see #awaitReady
    */
   public Node demote(String nameOrId) {
+    Arguments.notNull("nameOrId", nameOrId);
     return update(nameOrId, spec -> spec.setDesiredRole(NodeRole.WORKER));
   }
 
@@ -118,6 +124,7 @@ public final class Nodes extends SwarmObjects<Node> {
    * @throws InvalidRequestException if the node is a manager or may still be running
    */
   public void remove(String nameOrId) {
+    Arguments.notNull("nameOrId", nameOrId);
     remove(nameOrId, false);
   }
 
@@ -135,6 +142,7 @@ public final class Nodes extends SwarmObjects<Node> {
    * @throws InvalidRequestException if the node is a manager
    */
   public void forceRemove(String nameOrId) {
+    Arguments.notNull("nameOrId", nameOrId);
     remove(nameOrId, true);
   }
 
@@ -146,6 +154,7 @@ public final class Nodes extends SwarmObjects<Node> {
    * @throws WaitTimeoutException if the timeout expires; the message gives the node's state
    */
   public Node awaitReady(String nameOrId, Duration timeout) {
+    Arguments.notNull("nameOrId", nameOrId, "timeout", timeout);
     // Another node can join under a removed node's name, but never with its ID.
     AtomicBoolean isId = new AtomicBoolean();
     return ConditionPoller.await(
@@ -175,6 +184,7 @@ public final class Nodes extends SwarmObjects<Node> {
    * @throws WaitTimeoutException if the timeout expires; the message lists the remaining tasks
    */
   public void awaitDrained(String nameOrId, Duration timeout) {
+    Arguments.notNull("nameOrId", nameOrId, "timeout", timeout);
     Node before = get(nameOrId);
     var _ =
         ConditionPoller.await(

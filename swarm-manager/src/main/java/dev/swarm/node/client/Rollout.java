@@ -1,5 +1,6 @@
 package dev.swarm.node.client;
 
+import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
 import dev.swarm.core.progress.PolledService;
 import dev.swarm.core.progress.ServiceConvergence;
@@ -55,6 +56,7 @@ public final class Rollout {
    * @throws IllegalStateException if the service is a job
    */
   public List<Task> awaitRunning(Duration timeout) {
+    Arguments.notNull("timeout", timeout);
     if (ServiceMode.parse(service.getSpec()).isJob()) {
       throw new IllegalStateException("service " + name() + " is a job: use awaitCompletion");
     }
@@ -72,6 +74,7 @@ public final class Rollout {
    * @throws IllegalStateException if the service is not a job
    */
   public List<Task> awaitCompletion(Duration timeout) {
+    Arguments.notNull("timeout", timeout);
     if (!ServiceMode.parse(service.getSpec()).isJob()) {
       throw new IllegalStateException("service " + name() + " is not a job: use awaitRunning");
     }

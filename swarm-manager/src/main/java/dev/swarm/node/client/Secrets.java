@@ -1,6 +1,7 @@
 package dev.swarm.node.client;
 
 import com.google.protobuf.ByteString;
+import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
 import dev.swarm.core.model.VersionNames;
 import dev.swarm.v1.ApplyDataRequest;
@@ -44,6 +45,7 @@ public final class Secrets extends SwarmObjects<Secret> {
    * @throws AlreadyExistsException if the name is in use
    */
   public Secret create(String name, byte[] data) {
+    Arguments.notNull("name", name, "data", data);
     return create(
         SecretSpec.newBuilder()
             .setAnnotations(Specs.named(name))
@@ -57,6 +59,7 @@ public final class Secrets extends SwarmObjects<Secret> {
    * @throws AlreadyExistsException if the name is in use
    */
   public Secret create(SecretSpec spec) {
+    Arguments.notNull("spec", spec);
     var request = CreateSecretRequest.newBuilder().setSpec(spec).build();
     return createOnce(
         spec.getAnnotations().getName(),
@@ -73,6 +76,7 @@ public final class Secrets extends SwarmObjects<Secret> {
    * @param dryRun whether to only report what would be done
    */
   public ApplyDataResponse apply(SecretSpec spec, boolean dryRun) {
+    Arguments.notNull("spec", spec);
     return new RevisionCalls(connection)
         .apply(ApplyDataRequest.newBuilder().setSecret(spec).setDryRun(dryRun));
   }
@@ -84,6 +88,7 @@ public final class Secrets extends SwarmObjects<Secret> {
    * @throws NotFoundException if the secret does not exist
    */
   public Rotation rotate(String nameOrId, byte[] data, boolean rerunJobs) {
+    Arguments.notNull("nameOrId", nameOrId, "data", data);
     String name = VersionNames.original(get(nameOrId).getSpec().getAnnotations().getName());
     return new RevisionCalls(connection).rotate(DataKind.DATA_KIND_SECRET, name, data, rerunJobs);
   }
@@ -94,6 +99,7 @@ public final class Secrets extends SwarmObjects<Secret> {
    * @throws NotFoundException if the secret does not exist
    */
   public Secret setLabels(String nameOrId, Map<String, String> labels) {
+    Arguments.notNull("nameOrId", nameOrId, "labels", labels);
     return write(nameOrId, spec -> spec.getAnnotationsBuilder().clearLabels().putAllLabels(labels));
   }
 
@@ -104,6 +110,7 @@ public final class Secrets extends SwarmObjects<Secret> {
    * @throws InvalidRequestException if a service uses the secret
    */
   public void remove(String nameOrId) {
+    Arguments.notNull("nameOrId", nameOrId);
     removeOnce(
         nameOrId,
         (control, id) ->

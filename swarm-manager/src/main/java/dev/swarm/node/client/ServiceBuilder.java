@@ -2,6 +2,9 @@ package dev.swarm.node.client;
 
 import com.google.protobuf.Any;
 import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
+import com.google.protobuf.StringValue;
+import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
 import dev.swarm.core.spec.AutoRebalance;
 import dev.swarm.core.spec.ContainerOption;
@@ -9,6 +12,7 @@ import dev.swarm.core.spec.Durations;
 import dev.swarm.core.spec.PlacementRules;
 import dev.swarm.core.spec.Privilege;
 import dev.swarm.core.spec.SystemService;
+import dev.swarm.core.spec.TaskFiles;
 import dev.swarm.v1.ProcessSpec;
 import docker.swarmkit.v1.ConfigReference;
 import docker.swarmkit.v1.ContainerSpec;
@@ -81,6 +85,7 @@ public final class ServiceBuilder {
 
   /** Moves replicas to a new or returning node once it has been stable for {@code delay}. */
   public ServiceBuilder rebalanceAfter(Duration delay) {
+    Arguments.notNull("delay", delay);
     return label(AutoRebalance.LABEL, delay.toSeconds() + "s");
   }
 
@@ -101,12 +106,14 @@ public final class ServiceBuilder {
 
   /** Sets a label on the service. */
   public ServiceBuilder label(String key, String value) {
+    Arguments.notNull("key", key, "value", value);
     spec.getAnnotationsBuilder().putLabels(key, value);
     return this;
   }
 
   /** Adds a placement constraint, such as {@code node.role==worker}. */
   public ServiceBuilder constraint(String expression) {
+    Arguments.notNull("expression", expression);
     Placement.Builder placement = spec.getTaskBuilder().getPlacementBuilder();
     if (!placement.getConstraintsList().contains(expression)) {
       placement.addConstraints(expression);
@@ -120,11 +127,13 @@ public final class ServiceBuilder {
    * @param pattern a service name with the wildcards {@code *} and {@code ?}
    */
   public ServiceBuilder conflicts(String pattern) {
+    Arguments.notNull("pattern", pattern);
     return addToLabel(PlacementRules.CONFLICTS_LABEL, pattern);
   }
 
   /** Runs the tasks only on nodes that have a task of another service. */
   public ServiceBuilder with(String service) {
+    Arguments.notNull("service", service);
     return addToLabel(PlacementRules.WITH_LABEL, service);
   }
 
@@ -140,11 +149,13 @@ public final class ServiceBuilder {
 
   /** Requests GPUs, such as {@code all} or {@code 2}, which needs {@link Privilege#GPUS}. */
   public ServiceBuilder gpus(String request) {
+    Arguments.notNull("request", request);
     return option(ContainerOption.GPUS, request);
   }
 
   /** Adds a host device, such as {@code /dev/fuse}, which needs {@link Privilege#DEVICES}. */
   public ServiceBuilder device(String device) {
+    Arguments.notNull("device", device);
     return addToOption(ContainerOption.DEVICES, device);
   }
 
@@ -152,6 +163,7 @@ public final class ServiceBuilder {
    * Adds a security option. All but {@code no-new-privileges} need {@link Privilege#SECURITY_OPT}.
    */
   public ServiceBuilder securityOption(String option) {
+    Arguments.notNull("option", option);
     return addToOption(ContainerOption.SECURITY_OPT, option);
   }
 
@@ -185,6 +197,7 @@ public final class ServiceBuilder {
 
   /** Sets when a task that has exited is replaced. The default is {@code ANY}, after 5 s. */
   public ServiceBuilder restart(RestartPolicy.RestartCondition condition, Duration delay) {
+    Arguments.notNull("condition", condition, "delay", delay);
     spec.getTaskBuilder()
         .getRestartBuilder()
         .setCondition(condition)
@@ -194,6 +207,7 @@ public final class ServiceBuilder {
 
   /** Attaches the tasks to a network. */
   public ServiceBuilder network(String nameOrId) {
+    Arguments.notNull("nameOrId", nameOrId);
     TaskSpec.Builder task = spec.getTaskBuilder();
     if (task.getNetworksList().stream().noneMatch(other -> other.getTarget().equals(nameOrId))) {
       task.addNetworksBuilder().setTarget(nameOrId);
@@ -223,21 +237,25 @@ public final class ServiceBuilder {
 
   /** Sets the container's image. */
   public ServiceBuilder image(String image) {
+    Arguments.notNull("image", image);
     return container(container -> container.setImage(image));
   }
 
   /** Replaces the image's entrypoint. */
   public ServiceBuilder entrypoint(String... entrypoint) {
+    Arguments.notNull("entrypoint", entrypoint);
     return container(container -> container.clearCommand().addAllCommand(List.of(entrypoint)));
   }
 
   /** Replaces the image's command, like the arguments after the image in {@code service create}. */
   public ServiceBuilder args(String... args) {
+    Arguments.notNull("args", args);
     return container(container -> container.clearArgs().addAllArgs(List.of(args)));
   }
 
   /** Sets an environment variable of a container or a process. */
   public ServiceBuilder env(String name, String value) {
+    Arguments.notNull("name", name, "value", value);
     Any payload = spec.getTask().getGeneric().getPayload();
     if (!payload.is(ProcessSpec.class)) {
       return container(
@@ -249,10 +267,7 @@ public final class ServiceBuilder {
     try {
       ProcessSpec process = payload.unpack(ProcessSpec.class);
       List<String> env = withVariable(process.getEnvList(), name, value);
-      spec.getTaskBuilder()
-          .getGenericBuilder()
-          .setPayload(Any.pack(process.toBuilder().clearEnv().addAllEnv(env).build()));
-      return this;
+      return payload(process.toBuilder().clearEnv().addAllEnv(env).build());
     } catch (InvalidProtocolBufferException e) {
       throw new IllegalStateException("the service's process spec is malformed", e);
     }
@@ -260,6 +275,7 @@ public final class ServiceBuilder {
 
   /** Mounts a named volume in the container, replacing any other mount at {@code target}. */
   public ServiceBuilder volume(String name, String target) {
+    Arguments.notNull("name", name, "target", target);
     Mount mount =
         Mount.newBuilder().setType(Mount.Type.VOLUME).setSource(name).setTarget(target).build();
     return container(
@@ -270,39 +286,69 @@ public final class ServiceBuilder {
         });
   }
 
-  /** Mounts a secret in the container at {@code /run/secrets/NAME}. */
+  /** Gives the tasks a secret under its own name; see {@link #secret(String, String)}. */
   public ServiceBuilder secret(String name) {
+    Arguments.notNull("name", name);
     return secret(name, name);
   }
 
   /**
-   * Mounts a secret in the container, replacing any other secret at {@code target}.
+   * Gives the tasks a secret, replacing any other secret at {@code target}.
    *
-   * @param target an absolute path, or a path relative to {@code /run/secrets}
+   * @param target in a container, an absolute path or a path relative to {@code /run/secrets}; for
+   *     a custom engine, the name by which the task asks for the secret
    */
   public ServiceBuilder secret(String name, String target) {
+    Arguments.notNull("name", name, "target", target);
     var secret = SecretReference.newBuilder().setSecretName(name).setFile(file(target)).build();
-    return container(
-        container -> {
-          List<SecretReference> secrets =
-              put(container.getSecretsList(), secret, s -> s.getFile().getName().equals(target));
-          container.clearSecrets().addAllSecrets(secrets);
-        });
+    List<SecretReference> secrets =
+        put(TaskFiles.secrets(spec.getTask()), secret, s -> s.getFile().getName().equals(target));
+    return spec.getTask().hasGeneric()
+        ? task(task -> task.getGenericBuilder().clearSecrets().addAllSecrets(secrets))
+        : container(container -> container.clearSecrets().addAllSecrets(secrets));
   }
 
-  /** Mounts a config in the container, replacing any other config at the path {@code target}. */
+  /**
+   * Gives the tasks a config, replacing any other config at {@code target}.
+   *
+   * @param target in a container, a path; for a custom engine, the name by which the task asks for
+   *     the config
+   */
   public ServiceBuilder config(String name, String target) {
+    Arguments.notNull("name", name, "target", target);
     var config = ConfigReference.newBuilder().setConfigName(name).setFile(file(target)).build();
-    return container(
-        container -> {
-          List<ConfigReference> configs =
-              put(container.getConfigsList(), config, c -> c.getFile().getName().equals(target));
-          container.clearConfigs().addAllConfigs(configs);
-        });
+    List<ConfigReference> configs =
+        put(TaskFiles.configs(spec.getTask()), config, c -> c.getFile().getName().equals(target));
+    return spec.getTask().hasGeneric()
+        ? task(task -> task.getGenericBuilder().clearConfigs().addAllConfigs(configs))
+        : container(container -> container.clearConfigs().addAllConfigs(configs));
+  }
+
+  /** Replaces the payload for a custom engine with text; see {@link #payload(Message)}. */
+  public ServiceBuilder payload(String payload) {
+    Arguments.notNull("payload", payload);
+    return payload(StringValue.of(payload));
+  }
+
+  /**
+   * Replaces the payload for a custom engine.
+   *
+   * @throws IllegalStateException if the service runs containers
+   */
+  public ServiceBuilder payload(Message payload) {
+    Arguments.notNull("payload", payload);
+    if (!spec.getTask().hasGeneric()) {
+      throw new IllegalStateException(
+          "cannot change the payload: service %s runs containers"
+              .formatted(spec.getAnnotations().getName()));
+    }
+    spec.getTaskBuilder().getGenericBuilder().setPayload(Any.pack(payload));
+    return this;
   }
 
   /** Edits the container's protobuf spec. */
   public ServiceBuilder container(Consumer<ContainerSpec.Builder> edit) {
+    Arguments.notNull("edit", edit);
     if (!spec.getTask().hasContainer()) {
       throw new IllegalStateException(
           "cannot change a container setting: service %s does not run containers"
@@ -314,12 +360,14 @@ public final class ServiceBuilder {
 
   /** Edits the tasks' protobuf spec. */
   public ServiceBuilder task(Consumer<TaskSpec.Builder> edit) {
+    Arguments.notNull("edit", edit);
     edit.accept(spec.getTaskBuilder());
     return this;
   }
 
   /** Edits the full protobuf spec. */
   public ServiceBuilder spec(Consumer<ServiceSpec.Builder> edit) {
+    Arguments.notNull("edit", edit);
     edit.accept(spec);
     return this;
   }

@@ -1,11 +1,12 @@
 package dev.swarm.node.client;
 
+import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
 import dev.swarm.core.deploy.StackNamespace;
+import dev.swarm.core.spec.TaskFiles;
 import dev.swarm.worker.api.ConflictException;
 import dev.swarm.worker.api.InvalidRequestException;
 import docker.swarmkit.v1.ConfigReference;
-import docker.swarmkit.v1.ContainerSpec;
 import docker.swarmkit.v1.ControlGrpc.ControlBlockingStub;
 import docker.swarmkit.v1.CreateServiceRequest;
 import docker.swarmkit.v1.GetServiceRequest;
@@ -51,6 +52,7 @@ public final class Services extends SwarmObjects<Service> {
    * @see Specs
    */
   public Rollout create(ServiceBuilder service) {
+    Arguments.notNull("service", service);
     return create(service.build());
   }
 
@@ -61,6 +63,7 @@ public final class Services extends SwarmObjects<Service> {
    * @throws NotFoundException if a secret or config does not exist
    */
   public Rollout create(ServiceSpec spec) {
+    Arguments.notNull("spec", spec);
     ServiceSpec resolved = resolveReferences(spec);
     var request = CreateServiceRequest.newBuilder().setSpec(resolved).build();
     return new Rollout(
@@ -80,6 +83,7 @@ public final class Services extends SwarmObjects<Service> {
    * @throws ConflictException if concurrent updates prevent this update
    */
   public Rollout update(String nameOrId, Consumer<ServiceBuilder> edit) {
+    Arguments.notNull("nameOrId", nameOrId, "edit", edit);
     return write(
         nameOrId,
         UpdateServiceRequest.Rollback.NONE,
@@ -96,6 +100,7 @@ public final class Services extends SwarmObjects<Service> {
    * @throws NotFoundException if the service does not exist
    */
   public Rollout scale(String nameOrId, int replicas) {
+    Arguments.notNull("nameOrId", nameOrId);
     return update(nameOrId, service -> service.replicas(replicas));
   }
 
@@ -106,6 +111,7 @@ public final class Services extends SwarmObjects<Service> {
    * @throws NotFoundException if the service does not exist
    */
   public Rollout restart(String nameOrId) {
+    Arguments.notNull("nameOrId", nameOrId);
     return update(
         nameOrId, service -> service.task(task -> task.setForceUpdate(task.getForceUpdate() + 1)));
   }
@@ -117,6 +123,7 @@ public final class Services extends SwarmObjects<Service> {
    * @throws InvalidRequestException if the service has no previous spec
    */
   public Rollout rollback(String nameOrId) {
+    Arguments.notNull("nameOrId", nameOrId);
     return write(nameOrId, UpdateServiceRequest.Rollback.PREVIOUS, Service::getPreviousSpec);
   }
 
@@ -127,6 +134,7 @@ public final class Services extends SwarmObjects<Service> {
    * @throws InvalidRequestException if it is a system service
    */
   public void remove(String nameOrId) {
+    Arguments.notNull("nameOrId", nameOrId);
     remove(nameOrId, RemoveServiceRequest.newBuilder());
   }
 
@@ -140,6 +148,7 @@ public final class Services extends SwarmObjects<Service> {
    * @throws NotFoundException if the service does not exist
    */
   public void forceRemove(String nameOrId) {
+    Arguments.notNull("nameOrId", nameOrId);
     remove(nameOrId, RemoveServiceRequest.newBuilder().setForce(true));
   }
 
@@ -149,6 +158,7 @@ public final class Services extends SwarmObjects<Service> {
    * @throws NotFoundException if the service does not exist
    */
   public Rollout rollout(String nameOrId) {
+    Arguments.notNull("nameOrId", nameOrId);
     return new Rollout(connection, get(nameOrId));
   }
 
@@ -159,6 +169,7 @@ public final class Services extends SwarmObjects<Service> {
    * @throws NotFoundException if the service does not exist
    */
   public Feed<LogLine> logs(String nameOrId, LogQuery query) {
+    Arguments.notNull("nameOrId", nameOrId, "query", query);
     return LogLineSource.open(
         connection, LogSelector.newBuilder().addServiceIds(get(nameOrId).getId()).build(), query);
   }
@@ -170,6 +181,7 @@ public final class Services extends SwarmObjects<Service> {
    * @throws NotFoundException if the stack has no services
    */
   public Feed<LogLine> stackLogs(String stack, LogQuery query) {
+    Arguments.notNull("stack", stack, "query", query);
     // An empty label value would match every stack.
     List<Service> services =
         stack.isEmpty() ? List.of() : list(Map.of(StackNamespace.LABEL, stack));
@@ -205,17 +217,17 @@ public final class Services extends SwarmObjects<Service> {
 
   /** Fills in missing secret and config IDs, because managers require both the name and the ID. */
   private ServiceSpec resolveReferences(ServiceSpec spec) {
-    if (!spec.getTask().hasContainer()) {
+    if (!TaskFiles.any(spec.getTask())) {
       return spec;
     }
     ServiceSpec.Builder resolved = spec.toBuilder();
-    ContainerSpec.Builder container = resolved.getTaskBuilder().getContainerBuilder();
-    for (SecretReference.Builder reference : container.getSecretsBuilderList()) {
+
+    for (SecretReference.Builder reference : TaskFiles.editSecrets(resolved.getTaskBuilder())) {
       if (reference.getSecretId().isEmpty()) {
         reference.setSecretId(new Secrets(connection).get(reference.getSecretName()).getId());
       }
     }
-    for (ConfigReference.Builder reference : container.getConfigsBuilderList()) {
+    for (ConfigReference.Builder reference : TaskFiles.editConfigs(resolved.getTaskBuilder())) {
       if (reference.getConfigId().isEmpty()) {
         reference.setConfigId(new Configs(connection).get(reference.getConfigName()).getId());
       }

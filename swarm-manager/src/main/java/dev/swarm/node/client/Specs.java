@@ -3,6 +3,7 @@ package dev.swarm.node.client;
 import com.google.protobuf.Any;
 import com.google.protobuf.Message;
 import com.google.protobuf.StringValue;
+import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
 import dev.swarm.v1.ProcessSpec;
 import docker.swarmkit.v1.Annotations;
@@ -24,6 +25,7 @@ public final class Specs {
 
   /** Starts the spec of a service whose tasks are containers. It has one replica by default. */
   public static ServiceBuilder container(String name, String image) {
+    Arguments.notNull("name", name, "image", image);
     return service(name).task(task -> task.getContainerBuilder().setImage(image));
   }
 
@@ -34,6 +36,7 @@ public final class Specs {
    * @param command the executable and its arguments, which no shell interprets
    */
   public static ServiceBuilder process(String name, String... command) {
+    Arguments.notNull("name", name, "command", command);
     return generic(
         name, "process", ProcessSpec.newBuilder().addAllCommand(List.of(command)).build());
   }
@@ -45,6 +48,7 @@ public final class Specs {
    * @param payload sent as a {@link StringValue}; only the engine interprets it
    */
   public static ServiceBuilder generic(String name, String runtime, String payload) {
+    Arguments.notNull("name", name, "runtime", runtime, "payload", payload);
     return generic(name, runtime, StringValue.of(payload));
   }
 
@@ -55,17 +59,20 @@ public final class Specs {
    * @param payload only the engine interprets it
    */
   public static ServiceBuilder generic(String name, String runtime, Message payload) {
+    Arguments.notNull("name", name, "runtime", runtime, "payload", payload);
     return service(name)
         .task(task -> task.getGenericBuilder().setKind(runtime).setPayload(Any.pack(payload)));
   }
 
   /** Returns a builder initialized with an existing service spec. */
   public static ServiceBuilder from(ServiceSpec spec) {
+    Arguments.notNull("spec", spec);
     return new ServiceBuilder(spec.toBuilder());
   }
 
   /** Starts the spec of an overlay network. */
   public static NetworkBuilder overlay(String name) {
+    Arguments.notNull("name", name);
     NetworkSpec.Builder spec = NetworkSpec.newBuilder().setAnnotations(named(name));
     spec.getDriverConfigBuilder().setName("overlay");
     return new NetworkBuilder(spec);

@@ -1,6 +1,7 @@
 package dev.swarm.node.client;
 
 import com.google.protobuf.ByteString;
+import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
 import dev.swarm.core.deploy.StackSource;
 import dev.swarm.v1.ServiceProgressRequest;
@@ -27,18 +28,21 @@ public final class StackBuilder implements StackSource {
 
   /** Adds a service. */
   public StackBuilder service(ServiceBuilder service) {
+    Arguments.notNull("service", service);
     spec.addServicesBuilder().setSpec(service.build());
     return this;
   }
 
   /** Adds a network, which a deploy creates unless the stack has it. */
   public StackBuilder network(NetworkBuilder network) {
+    Arguments.notNull("network", network);
     spec.addNetworks(network.build());
     return this;
   }
 
   /** Adds a secret. If its data has changed, a deploy creates a new version. */
   public StackBuilder secret(String name, byte[] data) {
+    Arguments.notNull("name", name, "data", data);
     spec.addSecretsBuilder()
         .setData(ByteString.copyFrom(data))
         .getAnnotationsBuilder()
@@ -48,6 +52,7 @@ public final class StackBuilder implements StackSource {
 
   /** Adds a config. If its data has changed, a deploy creates a new version. */
   public StackBuilder config(String name, byte[] data) {
+    Arguments.notNull("name", name, "data", data);
     spec.addConfigsBuilder()
         .setData(ByteString.copyFrom(data))
         .getAnnotationsBuilder()
@@ -62,6 +67,7 @@ public final class StackBuilder implements StackSource {
    */
   public StackBuilder dependsOn(
       String service, String dependency, ServiceProgressRequest.Goal goal) {
+    Arguments.notNull("service", service, "dependency", dependency, "goal", goal);
     spec.getServicesBuilderList().stream()
         .filter(each -> each.getSpec().getAnnotations().getName().equals(service))
         .findAny()
@@ -77,6 +83,7 @@ public final class StackBuilder implements StackSource {
   /** Returns the objects that were added. Their dependencies always apply. */
   @Override
   public StackSpec toSpec(String stack, boolean ordered) {
+    Arguments.notNull("stack", stack);
     return spec.build();
   }
 }

@@ -1,5 +1,6 @@
 package dev.swarm.node.client;
 
+import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
 import dev.swarm.v1.DeployResponse;
 import dev.swarm.v1.DeployStatus;
@@ -48,6 +49,7 @@ public final class StackDeploy {
    * @throws NotFoundException if the stack was removed
    */
   public DeployStatus await(Duration timeout) {
+    Arguments.notNull("timeout", timeout);
     String what = "the deploy of stack " + response.getStatus().getDeployment().getStack();
     return ConditionPoller.await(
         connection,

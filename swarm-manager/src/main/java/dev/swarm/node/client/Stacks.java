@@ -1,5 +1,6 @@
 package dev.swarm.node.client;
 
+import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
 import dev.swarm.core.deploy.StackSource;
 import dev.swarm.v1.DeployRequest;
@@ -53,6 +54,7 @@ public final class Stacks {
 
   /** Deploys a stack with the default options. */
   public StackDeploy deploy(String stack, StackSource source) {
+    Arguments.notNull("stack", stack, "source", source);
     return deploy(stack, source, DeployOptions.defaults());
   }
 
@@ -66,6 +68,7 @@ public final class Stacks {
    * @throws AlreadyExistsException if a name or a published port is in use outside the stack
    */
   public StackDeploy deploy(String stack, StackSource source, DeployOptions options) {
+    Arguments.notNull("stack", stack, "source", source, "options", options);
     DeployResponse response = deploy(options.requestFor(stack, source, connection)).response();
     return new StackDeploy(
         connection,
@@ -74,6 +77,7 @@ public final class Stacks {
 
   /** Deploys a complete request, without looking up images. */
   public StackDeploy deploy(DeployRequest request) {
+    Arguments.notNull("request", request);
     // With an ID, a retry after a lost response cannot run a job twice or undo a newer deploy.
     String id = request.getId().isEmpty() ? UUID.randomUUID().toString() : request.getId();
     return new StackDeploy(
@@ -82,6 +86,7 @@ public final class Stacks {
 
   /** Returns what a deploy with the default options would do, and changes nothing. */
   public StackPlan plan(String stack, StackSource source) {
+    Arguments.notNull("stack", stack, "source", source);
     return plan(stack, source, DeployOptions.defaults());
   }
 
@@ -90,6 +95,7 @@ public final class Stacks {
    * are the errors of the plan's prediction.
    */
   public StackPlan plan(String stack, StackSource source, DeployOptions options) {
+    Arguments.notNull("stack", stack, "source", source, "options", options);
     return StackPlan.newBuilder()
         .addAllWarnings(source.warnings())
         .mergeFrom(plan(options.requestFor(stack, source, connection)))
@@ -98,6 +104,7 @@ public final class Stacks {
 
   /** Plans a complete request, without looking up images. */
   public StackPlan plan(DeployRequest request) {
+    Arguments.notNull("request", request);
     return new DeployCalls(connection).plan(request);
   }
 
@@ -107,6 +114,7 @@ public final class Stacks {
    * @throws NotFoundException if the stack has no deploy
    */
   public StackDeploy latestDeploy(String stack) {
+    Arguments.notNull("stack", stack);
     return new StackDeploy(
         connection,
         DeployResponse.newBuilder()
@@ -116,6 +124,7 @@ public final class Stacks {
 
   /** Returns the stack's revisions, oldest first. */
   public List<RevisionSummary> history(String stack) {
+    Arguments.notNull("stack", stack);
     return list(stack).getRevisionsList();
   }
 
@@ -125,6 +134,7 @@ public final class Stacks {
    * @return the revision that describes the services; empty if the stack has none
    */
   public OptionalLong record(String stack) {
+    Arguments.notNull("stack", stack);
     var request =
         RecordRevisionRequest.newBuilder()
             .setStack(stack)
@@ -140,6 +150,7 @@ public final class Stacks {
    * @throws NotFoundException if the revision does not exist
    */
   public void finish(String stack, long revision, boolean succeeded) {
+    Arguments.notNull("stack", stack);
     var request =
         FinishRevisionRequest.newBuilder()
             .setStack(stack)
@@ -156,6 +167,7 @@ public final class Stacks {
    * @throws NotFoundException if there is no such revision
    */
   public Rollback rollback(String stack) {
+    Arguments.notNull("stack", stack);
     // Fix the number first: a retry after a lost response would otherwise undo the rollback.
     long previous = list(stack).getPrevious();
     if (previous == 0) {
@@ -174,6 +186,7 @@ public final class Stacks {
    * @throws IllegalArgumentException if {@code revision} is not positive
    */
   public Rollback rollback(String stack, long revision, boolean rerunJobs) {
+    Arguments.notNull("stack", stack);
     if (revision < 1) {
       throw new IllegalArgumentException("the revision must be positive, but is " + revision);
     }
@@ -193,6 +206,7 @@ public final class Stacks {
 
   /** Removes all revisions of a stack, and ends its deploy. Its services are not affected. */
   public void removeHistory(String stack) {
+    Arguments.notNull("stack", stack);
     var request = RemoveRevisionsRequest.newBuilder().setStack(stack).build();
     var _ = calls.call(stub -> stub.removeRevisions(request));
   }

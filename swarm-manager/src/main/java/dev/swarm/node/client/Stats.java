@@ -1,5 +1,6 @@
 package dev.swarm.node.client;
 
+import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
 import dev.swarm.v1.GetStatsRequest;
 import dev.swarm.v1.StatsGrpc;
@@ -29,6 +30,7 @@ public final class Stats {
    * @throws NotFoundException if the service does not exist
    */
   public StatsReport ofService(String nameOrId) {
+    Arguments.notNull("nameOrId", nameOrId);
     String id = new Services(connection).get(nameOrId).getId();
     return get(GetStatsRequest.newBuilder().addServiceIds(id).setTasks(true));
   }
@@ -39,6 +41,7 @@ public final class Stats {
    * @throws NotFoundException if the node does not exist
    */
   public StatsReport ofNode(String nameOrId) {
+    Arguments.notNull("nameOrId", nameOrId);
     String id = new Nodes(connection).get(nameOrId).getId();
     return get(GetStatsRequest.newBuilder().addNodeIds(id).setTasks(true));
   }

@@ -1,6 +1,7 @@
 package dev.swarm.node.client;
 
 import com.google.protobuf.Message;
+import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
 import dev.swarm.worker.api.InvalidRequestException;
 import docker.swarmkit.v1.ControlGrpc.ControlBlockingStub;
@@ -60,6 +61,7 @@ public abstract sealed class SwarmObjects<T extends Message>
    * @param labels an empty value matches any value of that label
    */
   public final List<T> list(Map<String, String> labels) {
+    Arguments.notNull("labels", labels);
     return connection.call(control -> fetch(control, List.of(), labels));
   }
 
@@ -69,6 +71,7 @@ public abstract sealed class SwarmObjects<T extends Message>
    * @throws InvalidRequestException if several objects have that name
    */
   public final Optional<T> find(String nameOrId) {
+    Arguments.notNull("nameOrId", nameOrId);
     if (nameOrId.isEmpty()) {
       return Optional.empty(); // would match nodes that have not reported a hostname yet
     }
@@ -86,6 +89,7 @@ public abstract sealed class SwarmObjects<T extends Message>
    * @throws InvalidRequestException if several objects have that name
    */
   public final T get(String nameOrId) {
+    Arguments.notNull("nameOrId", nameOrId);
     return find(nameOrId)
         .orElseThrow(
             () -> new NotFoundException("%s %s not found".formatted(kind, nameOrId), null));

@@ -1,5 +1,6 @@
 package dev.swarm.node.client;
 
+import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
 import docker.swarmkit.v1.ControlGrpc.ControlBlockingStub;
 import docker.swarmkit.v1.GetTaskRequest;
@@ -38,6 +39,7 @@ public final class Tasks extends SwarmObjects<Task> {
    * @throws NotFoundException if the service does not exist
    */
   public List<Task> ofService(String nameOrId) {
+    Arguments.notNull("nameOrId", nameOrId);
     String id = new Services(connection).get(nameOrId).getId();
     return matching(filters -> filters.addServiceIds(id));
   }
@@ -48,12 +50,14 @@ public final class Tasks extends SwarmObjects<Task> {
    * @throws NotFoundException if the node does not exist
    */
   public List<Task> onNode(String nameOrId) {
+    Arguments.notNull("nameOrId", nameOrId);
     String id = new Nodes(connection).get(nameOrId).getId();
     return matching(filters -> filters.addNodeIds(id));
   }
 
   /** Returns the tasks that match every filter that {@code filters} sets, sorted by ID. */
   public List<Task> matching(Consumer<ListTasksRequest.Filters.Builder> filters) {
+    Arguments.notNull("filters", filters);
     var request = ListTasksRequest.newBuilder();
     filters.accept(request.getFiltersBuilder());
     return connection.call(control -> control.listTasks(request.build())).getTasksList();
@@ -65,6 +69,7 @@ public final class Tasks extends SwarmObjects<Task> {
    * @throws NotFoundException if the task does not exist
    */
   public Feed<LogLine> logs(String nameOrId, LogQuery query) {
+    Arguments.notNull("nameOrId", nameOrId, "query", query);
     return LogLineSource.open(
         connection, LogSelector.newBuilder().addTaskIds(get(nameOrId).getId()).build(), query);
   }

@@ -1,5 +1,6 @@
 package dev.swarm.node.client;
 
+import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
 import dev.swarm.core.progress.MoveProgress;
 import dev.swarm.manager.volume.ArchiveCall;
@@ -54,6 +55,7 @@ public final class Volumes {
 
   /** Returns the operations on one node's copies. */
   public Volumes onNode(String nameOrId) {
+    Arguments.notNull("nameOrId", nameOrId);
     if (nameOrId.isBlank()) {
       throw new IllegalArgumentException("the node's name or ID must not be blank");
     }
@@ -87,6 +89,7 @@ public final class Volumes {
    * @throws InvalidRequestException if the copy is in use, or is an existing service's current copy
    */
   public void remove(String name) {
+    Arguments.notNull("name", name);
     remove(name, false);
   }
 
@@ -95,6 +98,7 @@ public final class Volumes {
    * copy on an unreachable node.
    */
   public void forceRemove(String name) {
+    Arguments.notNull("name", name);
     remove(name, true);
   }
 
@@ -124,6 +128,7 @@ public final class Volumes {
    * @return what changed, for users
    */
   public String resolve(String name) {
+    Arguments.notNull("name", name);
     ResolveVolumeRequest request =
         ResolveVolumeRequest.newBuilder().setName(name).setKeepNode(node).build();
     return call(connection, stub -> stub.resolveVolume(request)).getMessage();
@@ -136,6 +141,7 @@ public final class Volumes {
    * @throws InvalidRequestException if the tasks or the data cannot move to the destination
    */
   public VolumeMove move(String name, String destination) {
+    Arguments.notNull("name", name, "destination", destination);
     MoveVolumeRequest request =
         MoveVolumeRequest.newBuilder()
             .setVolume(reference(name))
@@ -146,11 +152,13 @@ public final class Volumes {
 
   /** Returns a volume's running move, or else its last one. */
   public VolumeMove moveStatus(String name) {
+    Arguments.notNull("name", name);
     return call(connection, stub -> stub.getVolumeMove(reference(name)));
   }
 
   /** Cancels a volume's move, and returns its status. */
   public VolumeMove cancelMove(String name) {
+    Arguments.notNull("name", name);
     return call(connection, stub -> stub.cancelVolumeMove(reference(name)));
   }
 
@@ -163,6 +171,7 @@ public final class Volumes {
    * @throws WaitTimeoutException if the timeout expires; the message says what the move waits for
    */
   public VolumeMove awaitMove(VolumeMove move, Duration timeout, Consumer<VolumeMove> progress) {
+    Arguments.notNull("move", move, "timeout", timeout, "progress", progress);
     VolumeReference source = onNode(move.getSourceNodeId()).reference(move.getName());
     String goal = "volume " + move.getName() + " to move to " + move.getDestinationNodeName();
     AtomicReference<VolumeMove> last = new AtomicReference<>(VolumeMove.getDefaultInstance());
@@ -191,11 +200,13 @@ public final class Volumes {
    * @throws IOException if the transfer fails; discard what was written
    */
   public VolumeTransferStarted exportTo(String name, OutputStream out) throws IOException {
+    Arguments.notNull("name", name, "out", out);
     return export(name, false, out);
   }
 
   /** Like {@link #exportTo}, but stops the tasks that use the volume until the export ends. */
   public VolumeTransferStarted exportStoppedTo(String name, OutputStream out) throws IOException {
+    Arguments.notNull("name", name, "out", out);
     return export(name, true, out);
   }
 
@@ -219,6 +230,7 @@ public final class Volumes {
    * @throws IOException if the transfer fails; the volume then has either none or all of the data
    */
   public void importFrom(String name, InputStream archive) throws IOException {
+    Arguments.notNull("name", name, "archive", archive);
     ImportVolumeRequest request =
         ImportVolumeRequest.newBuilder().setVolume(reference(name)).build();
     try (ArchiveCall call =

@@ -1,5 +1,6 @@
 package dev.swarm.node.client;
 
+import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
 import dev.swarm.v1.Prediction;
 import dev.swarm.v1.WhatIfGrpc;
@@ -38,6 +39,7 @@ public final class WhatIfQuery {
    * is on that node; see {@code VolumeLeft.getLost}.
    */
   public WhatIfQuery lose(String node) {
+    Arguments.notNull("node", node);
     return with(WhatIfRequest.newBuilder().addLose(node).build());
   }
 
@@ -50,6 +52,7 @@ public final class WhatIfQuery {
 
   /** Adds the drain of a node. */
   public WhatIfQuery drain(String node) {
+    Arguments.notNull("node", node);
     return with(WhatIfRequest.newBuilder().addDrain(node).build());
   }
 
@@ -59,6 +62,7 @@ public final class WhatIfQuery {
    * @throws IllegalArgumentException if {@code replicas} is negative
    */
   public WhatIfQuery scale(String service, int replicas) {
+    Arguments.notNull("service", service);
     if (replicas < 0) {
       throw new IllegalArgumentException("the replicas must not be negative, but are " + replicas);
     }
@@ -67,16 +71,19 @@ public final class WhatIfQuery {
 
   /** Adds the creation of a service, or the update of the service with the spec's name. */
   public WhatIfQuery deploy(ServiceSpec spec) {
+    Arguments.notNull("spec", spec);
     return with(WhatIfRequest.newBuilder().addServices(spec).build());
   }
 
   /** Adds the removal of a service. */
   public WhatIfQuery remove(String service) {
+    Arguments.notNull("service", service);
     return with(WhatIfRequest.newBuilder().addRemoveServices(service).build());
   }
 
   /** Adds all events of a request, such as new networks, secrets and configs. */
   public WhatIfQuery with(WhatIfRequest events) {
+    Arguments.notNull("events", events);
     return new WhatIfQuery(connection, request.toBuilder().mergeFrom(events).build());
   }
 

@@ -5,9 +5,12 @@ import static docker.swarmkit.v1.NodeRole.WORKER;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.port.ReplicatedLog.Peer;
 import dev.swarm.core.store.Change;
+import docker.swarmkit.v1.Certificate;
+import docker.swarmkit.v1.NodeDescription;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -366,5 +369,61 @@ class RoleChangeTest {
 
   private void assertVotersAreManagers() {
     log.peers.forEach(peer -> assertEquals(MANAGER, cluster.role(peer.id()), peer.id()));
+  }
+
+  private void joining(String id) {
+    Certificate issued = Certificate.newBuilder().setRole(MANAGER).build();
+    cluster.commit(
+        new Change.PutNode(FakeCluster.node(id, MANAGER, MANAGER).withCertificate(issued)));
+    time.run();
+  }
+
+  private List<String> nodeIds() {
+    return cluster.snapshot().nodes().stream().map(Node::idText).sorted().toList();
+  }
+
+  @Test
+  void managerThatDiedWhileJoiningIsRemovedUnlessItVotesOrHasRegistered() {
+    joining("before-election");
+    lead();
+    List.of("dead", "registered", "voter").forEach(this::joining);
+    NodeDescription host = NodeDescription.newBuilder().setHostname("host").build();
+    cluster.commit(new Change.PutNode(cluster.get("registered").withDescription(host)));
+    log.peers.add(new Peer("voter", "voter:2377"));
+
+    time.pass(RoleKeeper.JOIN_ABANDONED_AFTER.minusSeconds(1));
+    assertEquals(5, nodeIds().size());
+    time.pass(RETRY);
+
+    assertEquals(List.of("registered", "self", "voter"), nodeIds());
+    assertTrue(time.isIdle());
+  }
+
+  @Test
+  void managerThatStillTriesToJoinIsKept() {
+    lead();
+    joining("slow");
+    var _ = keeper.enter(new Peer("slow", "slow:1"));
+    time.pass(RoleKeeper.JOIN_ABANDONED_AFTER.multipliedBy(2));
+
+    log.open("add slow at slow:1").completeExceptionally(new IOException("too slow"));
+    time.pass(RoleKeeper.JOIN_ABANDONED_AFTER.minusSeconds(1));
+
+    assertEquals(List.of("self", "slow"), nodeIds());
+  }
+
+  @Test
+  void nodeThatIsRemovedWhileItJoinsDoesNotStayAVoter() {
+    lead();
+    joining("m");
+    var _ = keeper.enter(new Peer("m", "m:1"));
+    time.run();
+    cluster.commit(new Change.RemoveNode(new NodeId("m")));
+
+    log.peers.add(new Peer("m", "m:1"));
+    log.open("add m at m:1").complete(null);
+    time.run();
+
+    log.assertOpen("remove m");
   }
 }

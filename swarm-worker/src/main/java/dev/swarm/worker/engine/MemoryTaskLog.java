@@ -5,6 +5,8 @@ import dev.swarm.core.port.Clock;
 import dev.swarm.core.spec.Durations;
 import docker.swarmkit.v1.LogMessage;
 import docker.swarmkit.v1.LogStream;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,11 +33,28 @@ final class MemoryTaskLog {
     this.clock = clock;
   }
 
-  synchronized void append(String line) {
+  void append(String line) {
+    append(LogStream.LOG_STREAM_STDOUT, line);
+  }
+
+  /**
+   * Adds a stack trace to the error stream. A long one is cut, so that its start is not evicted.
+   */
+  void append(Throwable failure) {
+    StringWriter trace = new StringWriter();
+    failure.printStackTrace(new PrintWriter(trace));
+    trace
+        .toString()
+        .lines()
+        .limit(LINES_MAX / 2)
+        .forEach(line -> append(LogStream.LOG_STREAM_STDERR, line));
+  }
+
+  private synchronized void append(LogStream stream, String line) {
     LogMessage message =
         LogMessage.newBuilder()
             .setTimestamp(Durations.toWire(clock.now()))
-            .setStream(LogStream.LOG_STREAM_STDOUT)
+            .setStream(stream)
             .setData(
                 ByteString.copyFromUtf8(
                     line.substring(0, Math.min(line.length(), LINE_CHARS_MAX)) + "\n"))
@@ -105,7 +124,9 @@ final class MemoryTaskLog {
       while (next < Math.min(count, limit) && demand > 0 && readers.contains(this)) {
         LogMessage line = take();
         Instant time = Durations.toJava(line.getTimestamp());
-        if (options.stdout() && options.since().filter(time::isBefore).isEmpty()) {
+        boolean wanted =
+            line.getStream() == LogStream.LOG_STREAM_STDERR ? options.stderr() : options.stdout();
+        if (wanted && options.since().filter(time::isBefore).isEmpty()) {
           demand--;
           subscriber.onNext(line);
         }

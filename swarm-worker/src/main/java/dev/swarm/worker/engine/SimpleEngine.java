@@ -1,7 +1,9 @@
 package dev.swarm.worker.engine;
 
+import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
 import dev.swarm.core.control.NameRules;
+import dev.swarm.core.spec.TaskFiles;
 import dev.swarm.host.SystemClock;
 import docker.swarmkit.v1.EngineDescription;
 import docker.swarmkit.v1.LogMessage;
@@ -12,7 +14,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -60,6 +61,7 @@ public abstract class SimpleEngine implements Engine {
 
   private final String runtime;
   private final Map<String, Run> runs = new ConcurrentHashMap<>();
+  private final Map<String, PreparedFiles> prepared = new ConcurrentHashMap<>();
   private boolean closed;
 
   /**
@@ -70,6 +72,7 @@ public abstract class SimpleEngine implements Engine {
    * @throws IllegalArgumentException if no service could request that runtime
    */
   protected SimpleEngine(String runtime) {
+    Arguments.notNull("runtime", runtime);
     this.runtime = runtime.toLowerCase(Locale.ROOT);
     if (!this.runtime.equals(CONTAINER)) {
       NameRules.runtime(runtime)
@@ -82,7 +85,7 @@ public abstract class SimpleEngine implements Engine {
 
   /** Returns an engine that runs {@code body} for each task of a runtime. */
   public static SimpleEngine of(String runtime, Body body) {
-    Objects.requireNonNull(body, "body");
+    Arguments.notNull("body", body);
     return new SimpleEngine(runtime) {
       @Override
       protected void run(TaskContext task) throws Exception {
@@ -93,7 +96,8 @@ public abstract class SimpleEngine implements Engine {
 
   /**
    * Runs one task. The task is running until this method ends: it completes if the method returns,
-   * and fails if the method throws. The service's restart policy decides what happens next.
+   * and fails if the method throws, with the stack trace in its service logs. The service's restart
+   * policy decides what happens next.
    *
    * <p>To stop the task, the engine interrupts the thread. The method must then return or throw,
    * because a thread cannot be killed. Tasks run concurrently.
@@ -118,6 +122,11 @@ public abstract class SimpleEngine implements Engine {
 
   @Override
   public final CompletionStage<Unit> prepare(Task task, Dependencies dependencies) {
+    try {
+      prepared.put(task.getId(), PreparedFiles.of(task, dependencies));
+    } catch (EngineException e) {
+      return CompletableFuture.failedFuture(e);
+    }
     return CompletableFuture.completedFuture(Unit.NONE);
   }
 
@@ -127,7 +136,15 @@ public abstract class SimpleEngine implements Engine {
       return CompletableFuture.failedFuture(
           new EngineException("cannot start the task: this node's task engine has been shut down"));
     }
-    runs.computeIfAbsent(task.getId(), _ -> launch(task));
+    PreparedFiles files = prepared.remove(task.getId());
+    if (files == null && TaskFiles.any(task.getSpec()) && !runs.containsKey(task.getId())) {
+      return CompletableFuture.failedFuture(
+          new EngineException(
+              "cannot start the task: its secrets and configs were lost when this node's task"
+                  + " engine was restarted"));
+    }
+    runs.computeIfAbsent(
+        task.getId(), _ -> launch(task, files == null ? PreparedFiles.NONE : files));
     return CompletableFuture.completedFuture(Unit.NONE);
   }
 
@@ -191,18 +208,19 @@ public abstract class SimpleEngine implements Engine {
     }
   }
 
-  private Run launch(Task task) {
+  private Run launch(Task task, PreparedFiles files) {
     MemoryTaskLog log = new MemoryTaskLog(new SystemClock());
     CompletableFuture<Exit> exit = new CompletableFuture<>();
     Runnable body =
         () -> {
           String failure = "";
           try {
-            run(new TaskContext(task, log));
+            run(new TaskContext(task, log, files));
           } catch (InterruptedException e) {
             failure = "the task was interrupted";
           } catch (Throwable e) {
             failure = e.toString();
+            log.append(e);
             LOG.warn("task {} failed", task.getId(), e);
           } finally {
             log.end();
@@ -213,6 +231,7 @@ public abstract class SimpleEngine implements Engine {
   }
 
   private CompletionStage<?> interrupt(String taskId) {
+    prepared.remove(taskId);
     Run run = runs.get(taskId);
     if (run == null) {
       return CompletableFuture.completedFuture(null);

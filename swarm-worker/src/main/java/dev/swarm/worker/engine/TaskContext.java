@@ -1,21 +1,26 @@
 package dev.swarm.worker.engine;
 
 import com.google.protobuf.Any;
+import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.StringValue;
+import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
 import docker.swarmkit.v1.Task;
+import java.util.Map;
 
 /** Gives the code of a {@link SimpleEngine} access to its task. Instances are thread-safe. */
 @PublicApi
 public final class TaskContext {
   private final Task task;
   private final MemoryTaskLog log;
+  private final PreparedFiles files;
 
-  TaskContext(Task task, MemoryTaskLog log) {
+  TaskContext(Task task, MemoryTaskLog log, PreparedFiles files) {
     this.task = task;
     this.log = log;
+    this.files = files;
   }
 
   /** Returns the task, including its spec and its service's name and labels. */
@@ -38,6 +43,7 @@ public final class TaskContext {
    * @throws EngineException if the payload has another type or is malformed
    */
   public <T extends Message> T payload(Class<T> type) {
+    Arguments.notNull("type", type);
     Any payload = task.getSpec().getGeneric().getPayload();
     try {
       return payload.unpack(type);
@@ -50,10 +56,43 @@ public final class TaskContext {
   }
 
   /**
+   * Returns the content of one of the service's secrets.
+   *
+   * @param target the secret's target in the service's spec, by default its name
+   * @throws EngineException if the service has no such secret
+   */
+  public byte[] secret(String target) {
+    Arguments.notNull("target", target);
+    return read("secret", files.secrets(), target);
+  }
+
+  /**
+   * Returns the content of one of the service's configs.
+   *
+   * @param target the config's target in the service's spec
+   * @throws EngineException if the service has no such config
+   */
+  public byte[] config(String target) {
+    Arguments.notNull("target", target);
+    return read("config", files.configs(), target);
+  }
+
+  private static byte[] read(String kind, Map<String, ByteString> contents, String target) {
+    ByteString content = contents.get(target);
+    if (content == null) {
+      throw new EngineException(
+          "the service has no %s with the target '%s': add it with ServiceBuilder.%1$s()"
+              .formatted(kind, target));
+    }
+    return content.toByteArray();
+  }
+
+  /**
    * Adds text to the task's service logs. The engine keeps each task's last 1,000 lines in memory,
    * and truncates a line after 16,384 characters.
    */
   public void log(String text) {
+    Arguments.notNull("text", text);
     (text + "\n").lines().forEach(log::append);
   }
 }

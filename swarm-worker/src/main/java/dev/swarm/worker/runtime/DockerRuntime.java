@@ -1,5 +1,6 @@
 package dev.swarm.worker.runtime;
 
+import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
 import dev.swarm.core.spec.Privilege;
 import dev.swarm.worker.engine.Engine;
@@ -50,6 +51,7 @@ public final class DockerRuntime {
    *     start later
    */
   public static Builder builder(Path socket) {
+    Arguments.notNull("socket", socket);
     return new Builder(Optional.of(socket.toAbsolutePath()));
   }
 
@@ -125,6 +127,7 @@ public final class DockerRuntime {
      * @param pluginDirectory where the engine finds plugins, usually {@code /run/docker/plugins}
      */
     public Builder overlayNetworks(Path pluginDirectory) {
+      Arguments.notNull("pluginDirectory", pluginDirectory);
       this.pluginDirectory = Optional.of(pluginDirectory);
       return this;
     }
@@ -137,6 +140,7 @@ public final class DockerRuntime {
      */
     @PublicApi.Excluded
     public Builder inheritedPlugin(EnginePlugin plugin) {
+      Arguments.notNull("plugin", plugin);
       inheritedPlugin = Optional.of(plugin);
       return this;
     }
@@ -155,6 +159,7 @@ public final class DockerRuntime {
 
     /** A Docker configuration directory with this node's own registry credentials. */
     public Builder registryConfig(Path directory) {
+      Arguments.notNull("directory", directory);
       registryConfig = Optional.of(directory);
       return this;
     }
@@ -170,18 +175,21 @@ public final class DockerRuntime {
 
     /** The privileges that tasks may have on this node. None by default. */
     public Builder allowPrivileges(Set<Privilege> allowed) {
+      Arguments.notNull("allowed", allowed);
       privileges = Set.copyOf(allowed);
       return this;
     }
 
     /** Receives a notification for each image pull, for metrics. */
     public Builder imagePulls(ImagePulls listener) {
+      Arguments.notNull("listener", listener);
       pulls = listener;
       return this;
     }
 
     /** Wraps the engine, for example to adjust tasks before their containers are created. */
     public Builder decorator(UnaryOperator<Engine> wrapper) {
+      Arguments.notNull("wrapper", wrapper);
       decorator = wrapper;
       return this;
     }

@@ -4,8 +4,8 @@ import com.google.protobuf.Timestamp;
 import dev.swarm.core.model.RestartDelay;
 import dev.swarm.core.model.TaskId;
 import dev.swarm.core.spec.RestartPolicy;
+import dev.swarm.core.spec.TaskFiles;
 import dev.swarm.worker.engine.Dependencies;
-import docker.swarmkit.v1.ContainerSpec;
 import docker.swarmkit.v1.Task;
 import java.time.Duration;
 import java.time.Instant;
@@ -51,10 +51,10 @@ final class LocalRestartPolicy {
   }
 
   private static boolean hasAll(Task task, Dependencies known) {
-    ContainerSpec container = task.getSpec().getContainer();
-    return container.getSecretsList().stream()
+
+    return TaskFiles.secrets(task.getSpec()).stream()
             .allMatch(secret -> known.secret(secret.getSecretId(), task.getId()).isPresent())
-        && container.getConfigsList().stream()
+        && TaskFiles.configs(task.getSpec()).stream()
             .allMatch(config -> known.config(config.getConfigId()).isPresent());
   }
 

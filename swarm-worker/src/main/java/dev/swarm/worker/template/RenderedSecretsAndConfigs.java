@@ -1,6 +1,7 @@
 package dev.swarm.worker.template;
 
 import com.google.protobuf.ByteString;
+import dev.swarm.core.spec.TaskFiles;
 import dev.swarm.core.template.TaskContext;
 import dev.swarm.core.template.Template;
 import dev.swarm.core.template.TemplateError;
@@ -8,7 +9,6 @@ import dev.swarm.worker.engine.Dependencies;
 import dev.swarm.worker.engine.EngineException;
 import docker.swarmkit.v1.Config;
 import docker.swarmkit.v1.ConfigReference;
-import docker.swarmkit.v1.ContainerSpec;
 import docker.swarmkit.v1.Driver;
 import docker.swarmkit.v1.Secret;
 import docker.swarmkit.v1.SecretReference;
@@ -36,11 +36,11 @@ final class RenderedSecretsAndConfigs implements Dependencies {
   }
 
   static boolean isTemplated(Task task, Dependencies stored) {
-    ContainerSpec spec = task.getSpec().getContainer();
-    return spec.getSecretsList().stream()
+
+    return TaskFiles.secrets(task.getSpec()).stream()
             .flatMap(ref -> stored.secret(ref.getSecretId(), task.getId()).stream())
             .anyMatch(secret -> secret.getSpec().hasTemplating())
-        || spec.getConfigsList().stream()
+        || TaskFiles.configs(task.getSpec()).stream()
             .flatMap(ref -> stored.config(ref.getConfigId()).stream())
             .anyMatch(config -> config.getSpec().hasTemplating());
   }
@@ -92,13 +92,9 @@ final class RenderedSecretsAndConfigs implements Dependencies {
     }
   }
 
-  private ContainerSpec spec() {
-    return task.getSpec().getContainer();
-  }
-
   private String env(List<Object> arguments) {
     String prefix = name(arguments) + "=";
-    return spec().getEnvList().stream()
+    return task.getSpec().getContainer().getEnvList().stream()
         .filter(entry -> entry.startsWith(prefix))
         .map(entry -> entry.substring(prefix.length()))
         .findFirst()
@@ -107,7 +103,7 @@ final class RenderedSecretsAndConfigs implements Dependencies {
 
   private String secretAt(List<Object> arguments) {
     String target = name(arguments);
-    return spec().getSecretsList().stream()
+    return TaskFiles.secrets(task.getSpec()).stream()
         .filter(reference -> reference.hasFile() && reference.getFile().getName().equals(target))
         .map(SecretReference::getSecretId)
         .findFirst()
@@ -120,7 +116,7 @@ final class RenderedSecretsAndConfigs implements Dependencies {
 
   private String configAt(List<Object> arguments) {
     String target = name(arguments);
-    return spec().getConfigsList().stream()
+    return TaskFiles.configs(task.getSpec()).stream()
         .filter(reference -> reference.hasFile() && reference.getFile().getName().equals(target))
         .map(ConfigReference::getConfigId)
         .findFirst()

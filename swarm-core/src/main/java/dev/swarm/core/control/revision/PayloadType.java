@@ -7,13 +7,13 @@ import dev.swarm.core.model.Config;
 import dev.swarm.core.model.Payload;
 import dev.swarm.core.model.Secret;
 import dev.swarm.core.plan.Decision;
+import dev.swarm.core.spec.TaskFiles;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.Table;
 import dev.swarm.v1.DataKind;
 import dev.swarm.v1.DataVersion;
 import docker.swarmkit.v1.ConfigReference;
-import docker.swarmkit.v1.ContainerSpec;
 import docker.swarmkit.v1.CreateConfigRequest;
 import docker.swarmkit.v1.CreateSecretRequest;
 import docker.swarmkit.v1.SecretReference;
@@ -80,12 +80,12 @@ enum PayloadType {
   }
 
   List<Reference> references(TaskSpec task) {
-    ContainerSpec container = task.getContainer();
+
     return this == SECRET
-        ? container.getSecretsList().stream()
+        ? TaskFiles.secrets(task).stream()
             .map(secret -> new Reference(secret.getSecretId(), secret.getSecretName()))
             .toList()
-        : container.getConfigsList().stream()
+        : TaskFiles.configs(task).stream()
             .map(config -> new Reference(config.getConfigId(), config.getConfigName()))
             .toList();
   }
@@ -98,18 +98,21 @@ enum PayloadType {
       return spec;
     }
     ServiceSpec.Builder changed = spec.toBuilder();
-    ContainerSpec.Builder container = changed.getTaskBuilder().getContainerBuilder();
-    String credentialSpec = container.getPrivileges().getCredentialSpec().getConfig();
+    TaskSpec.Builder task = changed.getTaskBuilder();
+    String credentialSpec = task.getContainer().getPrivileges().getCredentialSpec().getConfig();
     for (int i = 0; i < after.size(); i++) {
       Reference next = after.get(i);
       if (this == SECRET) {
-        SecretReference.Builder secret = container.getSecretsBuilder(i);
+        SecretReference.Builder secret = TaskFiles.editSecrets(task).get(i);
         secret.setSecretId(next.id()).setSecretName(next.name());
       } else {
-        ConfigReference.Builder config = container.getConfigsBuilder(i);
+        ConfigReference.Builder config = TaskFiles.editConfigs(task).get(i);
         config.setConfigId(next.id()).setConfigName(next.name());
-        if (credentialSpec.equals(before.get(i).id())) {
-          container.getPrivilegesBuilder().getCredentialSpecBuilder().setConfig(next.id());
+        if (task.hasContainer() && credentialSpec.equals(before.get(i).id())) {
+          task.getContainerBuilder()
+              .getPrivilegesBuilder()
+              .getCredentialSpecBuilder()
+              .setConfig(next.id());
         }
       }
     }

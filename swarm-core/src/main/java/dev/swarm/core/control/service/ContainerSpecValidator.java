@@ -114,7 +114,7 @@ final class ContainerSpecValidator {
     return Checks.durationAtLeast(period, HEALTH_DURATION_MIN, "1ms", what);
   }
 
-  private static Optional<Rejection> secrets(List<SecretReference> secrets) {
+  static Optional<Rejection> secrets(List<SecretReference> secrets) {
     return Checks.each(secrets, ContainerSpecValidator::secret)
         .or(
             () ->
@@ -131,7 +131,7 @@ final class ContainerSpecValidator {
         secret.hasFile() && !secret.getFile().getName().isEmpty());
   }
 
-  private static Optional<Rejection> configs(List<ConfigReference> configs) {
+  static Optional<Rejection> configs(List<ConfigReference> configs) {
     return Checks.each(configs, ContainerSpecValidator::config)
         .or(
             () ->

@@ -4,6 +4,7 @@ import dev.swarm.core.control.Checks;
 import dev.swarm.core.control.References;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.spec.HostAddresses;
+import dev.swarm.core.spec.TaskFiles;
 import docker.swarmkit.v1.PortConfig;
 import docker.swarmkit.v1.ResourceRequirements;
 import docker.swarmkit.v1.Resources;
@@ -33,6 +34,11 @@ final class ProcessServiceValidator {
                     true,
                     "the process runtime does not support networks: a process uses the network of"
                         + " its node"))
+        .or(
+            () ->
+                Checks.refuseIf(
+                    TaskFiles.any(task.requested()),
+                    "the process runtime does not support secrets or configs"))
         .or(() -> limits(task.at(TaskSpec::getResources)))
         .or(
             () ->

@@ -65,7 +65,9 @@ final class TaskSpecValidator {
                     generic.getPayload().getTypeUrl().isEmpty(),
                     "runtime '"
                         + generic.getKind()
-                        + "' needs a payload with a type URL in the task spec"));
+                        + "' needs a payload with a type URL in the task spec"))
+        .or(() -> ContainerSpecValidator.secrets(generic.getSecretsList()))
+        .or(() -> ContainerSpecValidator.configs(generic.getConfigsList()));
   }
 
   private static Optional<Rejection> resources(ResourceRequirements required) {
