@@ -26,6 +26,7 @@ import dev.swarm.core.port.ReplicatedLog.Peer;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.host.SystemClock;
 import dev.swarm.host.ThreadEventLoop;
+import dev.swarm.host.grpc.GrpcProviders;
 import dev.swarm.manager.api.ControlService;
 import dev.swarm.manager.api.ControlSettings;
 import dev.swarm.manager.api.DeploysService;
@@ -270,6 +271,7 @@ public final class Manager implements AutoCloseable {
     watch = new WatchService(blocking);
     control.listen(watch);
     String name = "swarm-" + ids.next();
+    GrpcProviders.registerMissing();
     localChannel = InProcessChannelBuilder.forName(name).build();
     ownCheckup = new OwnCheckup(log.log(), localChannel, options.directory(), clock, blocking);
     checkup =
