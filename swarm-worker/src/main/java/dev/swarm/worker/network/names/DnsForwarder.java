@@ -24,8 +24,6 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.random.RandomGenerator;
-import org.xbill.DNS.Header;
-import org.xbill.DNS.Rcode;
 
 /**
  * Forwards DNS queries to upstream servers with their transport and options unchanged. Each query
@@ -94,9 +92,7 @@ final class DnsForwarder {
    */
   byte[] ask(DnsQuery dnsQuery, List<Server> servers, Transport transport) {
     long deadline = clock.nanoTime() + timeout.toNanos();
-    byte[] result =
-        DnsResponseEncoder.failure(
-            dnsQuery.header(), Optional.of(dnsQuery.asked()), Rcode.SERVFAIL);
+    byte[] result = DnsResponseEncoder.failure(dnsQuery, DnsWire.SERVFAIL);
     CompletableFuture<Void> answered = new CompletableFuture<>();
     List<Attempt> attempts = new ArrayList<>();
     try {
@@ -168,8 +164,8 @@ final class DnsForwarder {
    * Whether the reply is final. Only SERVFAIL and REFUSED make the forwarder try the next server.
    */
   private static boolean isAnswer(byte[] reply) {
-    int code = reply[3] & 0xf;
-    return code != Rcode.SERVFAIL && code != Rcode.REFUSED;
+    int code = DnsWire.responseCode(reply);
+    return code != DnsWire.SERVFAIL && code != DnsWire.REFUSED;
   }
 
   private byte[] exchange(DnsQuery dnsQuery, Server server, Transport transport, int millis)
@@ -226,16 +222,15 @@ final class DnsForwarder {
   private static boolean answers(byte[] reply, byte[] question, DnsQuery dnsQuery) {
     // A server that cannot parse a query, such as one with EDNS, may return only a header.
     boolean unparsed =
-        reply.length == Header.LENGTH
-            && (reply[3] & 0xf) != Rcode.NOERROR
-            && (reply[3] & 0xf) != Rcode.NXDOMAIN;
-    int end =
-        Header.LENGTH + (unparsed ? 0 : dnsQuery.asked().getName().length() + 2 * Short.BYTES);
+        reply.length == DnsWire.HEADER_BYTES
+            && DnsWire.responseCode(reply) != DnsWire.NOERROR
+            && DnsWire.responseCode(reply) != DnsWire.NXDOMAIN;
+    int end = unparsed ? DnsWire.HEADER_BYTES : dnsQuery.questionEnd();
     if (reply.length < end || question.length < end) {
       return false;
     }
     boolean same = reply[0] == question[0] && reply[1] == question[1] && reply[2] < 0;
-    for (int i = Header.LENGTH; i < end; i++) {
+    for (int i = DnsWire.HEADER_BYTES; i < end; i++) {
       same &= lower(reply[i]) == lower(question[i]);
     }
     return same;

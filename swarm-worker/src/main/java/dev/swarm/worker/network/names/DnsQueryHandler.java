@@ -8,13 +8,11 @@ import dev.swarm.worker.network.names.DnsForwarder.Transport;
 import dev.swarm.worker.network.names.DnsQuery.ParseResult;
 import dev.swarm.worker.network.names.UpstreamSelector.Server;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.xbill.DNS.Rcode;
 
 /**
  * Handles DNS queries from containers: answers swarm names, and forwards the rest to upstream
@@ -85,14 +83,14 @@ final class DnsQueryHandler {
   private Outcome answer(String network, Ipv4 asking, DnsQuery dnsQuery, Transport transport) {
     Question question = dnsQuery.question();
     if (dnsQuery.isTransfer()) {
-      return new Outcome.Reply(failure(dnsQuery, Rcode.NOTIMP));
+      return new Outcome.Reply(DnsResponseEncoder.failure(dnsQuery, DnsWire.NOTIMP));
     }
     Answer answer;
     try {
       answer = lookup.answer(network, asking, question, random.nextInt());
     } catch (RuntimeException fault) {
       LOG.error("cannot answer DNS query {}", question, fault);
-      return new Outcome.Reply(failure(dnsQuery, Rcode.SERVFAIL));
+      return new Outcome.Reply(DnsResponseEncoder.failure(dnsQuery, DnsWire.SERVFAIL));
     }
     if (answer instanceof Answer.Elsewhere elsewhere) {
       return new Outcome.Forward(dnsQuery, elsewhere, transport);
@@ -113,10 +111,6 @@ final class DnsQueryHandler {
 
   /** Returns SERVFAIL, for use when too many queries are being forwarded. */
   static byte[] busy(Outcome.Forward forward) {
-    return failure(forward.query(), Rcode.SERVFAIL);
-  }
-
-  private static byte[] failure(DnsQuery dnsQuery, int code) {
-    return DnsResponseEncoder.failure(dnsQuery.header(), Optional.of(dnsQuery.asked()), code);
+    return DnsResponseEncoder.failure(forward.query(), DnsWire.SERVFAIL);
   }
 }

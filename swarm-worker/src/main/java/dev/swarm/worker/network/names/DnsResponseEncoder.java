@@ -1,89 +1,110 @@
 package dev.swarm.worker.network.names;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.swarm.core.names.Answer;
 import dev.swarm.core.network.Ipv4;
+import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
-import org.xbill.DNS.ARecord;
-import org.xbill.DNS.DClass;
-import org.xbill.DNS.Flags;
-import org.xbill.DNS.Header;
-import org.xbill.DNS.Message;
-import org.xbill.DNS.Name;
-import org.xbill.DNS.OPTRecord;
-import org.xbill.DNS.PTRRecord;
-import org.xbill.DNS.Rcode;
-import org.xbill.DNS.Record;
-import org.xbill.DNS.Section;
-import org.xbill.DNS.TextParseException;
 
 /** Encodes DNS responses. */
 final class DnsResponseEncoder {
-  private static final int PAYLOAD = 1232;
-  // A pointer to the name, type, class, time to live, length and address.
-  private static final int ADDRESS_BYTES = 16;
+  // A pointer to the name, type, class, time to live and length.
+  private static final int RECORD_BYTES = 12;
 
   private DnsResponseEncoder() {}
 
-  /** Omits addresses that do not fit in {@code bytesMax}, and then sets the truncation flag. */
-  static byte[] of(DnsQuery dnsQuery, Answer answer, int bytesMax) {
-    Message reply = empty(dnsQuery.header(), Optional.of(dnsQuery.asked()));
-    if (dnsQuery.extended()) {
-      reply.addRecord(new OPTRecord(PAYLOAD, 0, 0), Section.ADDITIONAL);
-    }
-    switch (answer) {
-      case Answer.Addresses(List<Ipv4> addresses) -> add(reply, dnsQuery, addresses, bytesMax);
-      case Answer.Pointer(String name) -> add(reply, dnsQuery, name);
-      case Answer.NoRecords _ -> {}
-      case Answer.Stranger _, Answer.Elsewhere _ -> reply.getHeader().setRcode(Rcode.REFUSED);
-    }
-    return reply.toWire();
+  /** Omits records that do not fit in {@code bytesMax}, and then sets the truncation flag. */
+  static byte[] of(DnsQuery query, Answer answer, int bytesMax) {
+    return switch (answer) {
+      case Answer.Addresses(List<Ipv4> addresses) ->
+          records(
+              query,
+              DnsWire.TYPE_A,
+              addresses.stream().map(DnsResponseEncoder::address).toList(),
+              bytesMax);
+      case Answer.Pointer(String name) ->
+          name(name)
+              .map(target -> records(query, DnsWire.TYPE_PTR, List.of(target), bytesMax))
+              // The name is not valid in DNS, so the address has no PTR record.
+              .orElseGet(() -> withoutRecords(query, DnsWire.NXDOMAIN));
+      case Answer.NoRecords _ -> withoutRecords(query, DnsWire.NOERROR);
+      case Answer.Stranger _, Answer.Elsewhere _ -> withoutRecords(query, DnsWire.REFUSED);
+    };
   }
 
-  static byte[] failure(Header query, Optional<Record> asked, int code) {
-    Message reply = empty(query, asked);
-    reply.getHeader().setRcode(code);
-    return reply.toWire();
+  static byte[] failure(DnsQuery query, int code) {
+    return begin(query, code, 0, 0, false).array();
   }
 
-  private static Message empty(Header query, Optional<Record> asked) {
-    Message reply = new Message(query.getID());
-    Header header = reply.getHeader();
-    header.setFlag(Flags.QR);
-    header.setFlag(Flags.RA);
-    header.setOpcode(query.getOpcode());
-    if (query.getFlag(Flags.RD)) {
-      header.setFlag(Flags.RD);
+  /** Returns the error response to a message whose question was not parsed. */
+  static byte[] headerOnly(byte[] query, int code) {
+    return header(query, code, DnsWire.HEADER_BYTES).array();
+  }
+
+  private static byte[] withoutRecords(DnsQuery query, int code) {
+    return end(query, begin(query, code, 0, 0, query.extended()));
+  }
+
+  /** The values must not be empty, and must have one size. */
+  private static byte[] records(DnsQuery query, int type, List<byte[]> values, int bytesMax) {
+    int room = bytesMax - query.questionEnd() - (query.extended() ? DnsWire.OPT_BYTES : 0);
+    int each = RECORD_BYTES + values.getFirst().length;
+    int count = Math.min(values.size(), room / each);
+    int flags = count < values.size() ? DnsWire.FLAG_TRUNCATED : 0;
+    ByteBuffer reply = begin(query, flags, count, count * each, query.extended());
+    for (byte[] value : values.subList(0, count)) {
+      DnsWire.putFields(reply, DnsWire.COMPRESSED | DnsWire.HEADER_BYTES, type, DnsWire.CLASS_IN);
+      reply.putInt((int) Answer.TIME_TO_LIVE.toSeconds()).putShort((short) value.length).put(value);
     }
-    asked.ifPresent(record -> reply.addRecord(record, Section.QUESTION));
+    return end(query, reply);
+  }
+
+  /** Allocates the response, and writes its header and the question as it was received. */
+  private static ByteBuffer begin(
+      DnsQuery query, int flags, int answers, int answerBytes, boolean extended) {
+    int size = query.questionEnd() + answerBytes + (extended ? DnsWire.OPT_BYTES : 0);
+    ByteBuffer reply = header(query.bytes(), flags, size);
+    DnsWire.putFields(reply, 1, answers, 0, extended ? 1 : 0);
+    return reply.put(
+        query.bytes(), DnsWire.HEADER_BYTES, query.questionEnd() - DnsWire.HEADER_BYTES);
+  }
+
+  private static byte[] end(DnsQuery query, ByteBuffer reply) {
+    if (query.extended()) {
+      DnsWire.putOpt(reply, DnsQuery.EXTENDED_BYTES, 0);
+    }
+    return reply.array();
+  }
+
+  private static ByteBuffer header(byte[] query, int flags, int size) {
+    ByteBuffer asked = ByteBuffer.wrap(query);
+    int id = DnsWire.field(asked);
+    int echoed = DnsWire.field(asked) & (DnsWire.OPCODE_BITS | DnsWire.FLAG_RECURSION_DESIRED);
+    ByteBuffer reply = ByteBuffer.allocate(size);
+    DnsWire.putFields(
+        reply, id, echoed | flags | DnsWire.FLAG_RESPONSE | DnsWire.FLAG_RECURSION_AVAILABLE);
     return reply;
   }
 
-  private static void add(Message reply, DnsQuery dnsQuery, List<Ipv4> addresses, int bytesMax) {
-    int fitting = (bytesMax - reply.toWire().length) / ADDRESS_BYTES;
-    if (addresses.size() > fitting) {
-      reply.getHeader().setFlag(Flags.TC);
-    }
-    for (Ipv4 address : addresses.subList(0, Math.min(fitting, addresses.size()))) {
-      byte[] bytes = ByteBuffer.allocate(Integer.BYTES).putInt(address.bits()).array();
-      reply.addRecord(
-          new ARecord(dnsQuery.asked().getName(), DClass.IN, seconds(), bytes), Section.ANSWER);
-    }
+  private static byte[] address(Ipv4 address) {
+    return ByteBuffer.allocate(Integer.BYTES).putInt(address.bits()).array();
   }
 
-  private static void add(Message reply, DnsQuery dnsQuery, String name) {
-    try {
-      Name target = Name.fromString(name, Name.root);
-      reply.addRecord(
-          new PTRRecord(dnsQuery.asked().getName(), DClass.IN, seconds(), target), Section.ANSWER);
-    } catch (TextParseException e) {
-      // The name is not valid in DNS, so the address has no PTR record.
-      reply.getHeader().setRcode(Rcode.NXDOMAIN);
+  /** Returns nothing if a label is empty or too long, or the name is too long. */
+  private static Optional<byte[]> name(String name) {
+    ByteArrayOutputStream encoded = new ByteArrayOutputStream();
+    for (String label : name.replaceFirst("[.]$", "").split("[.]", -1)) {
+      byte[] bytes = label.getBytes(UTF_8);
+      if (bytes.length == 0 || bytes.length > DnsWire.LABEL_BYTES_MAX) {
+        return Optional.empty();
+      }
+      encoded.write(bytes.length);
+      encoded.writeBytes(bytes);
     }
-  }
-
-  private static long seconds() {
-    return Answer.TIME_TO_LIVE.toSeconds();
+    encoded.write(0);
+    return Optional.of(encoded.toByteArray()).filter(all -> all.length <= DnsWire.NAME_BYTES_MAX);
   }
 }

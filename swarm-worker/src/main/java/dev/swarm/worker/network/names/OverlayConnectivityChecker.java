@@ -8,21 +8,13 @@ import dev.swarm.core.network.NetworkState;
 import dev.swarm.worker.network.names.DnsForwarder.Transport;
 import dev.swarm.worker.network.names.UpstreamSelector.Server;
 import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.xbill.DNS.DClass;
-import org.xbill.DNS.GenericEDNSOption;
-import org.xbill.DNS.Message;
-import org.xbill.DNS.Name;
-import org.xbill.DNS.OPTRecord;
-import org.xbill.DNS.Rcode;
-import org.xbill.DNS.Record;
-import org.xbill.DNS.Section;
-import org.xbill.DNS.Type;
 
 /**
  * Detects blocked overlay traffic and MTU problems between this node and other nodes, except Docker
@@ -38,6 +30,7 @@ final class OverlayConnectivityChecker {
   private static final int IP_AND_UDP_BYTES = 28;
   private static final int PADDING = 12; // RFC 7830
   private static final int PADDING_HEADER_BYTES = 4;
+  private static final int ROOT_QUESTION_BYTES = 5;
 
   private final DnsForwarder dnsForwarder;
   private final int port;
@@ -148,25 +141,22 @@ final class OverlayConnectivityChecker {
       throw new IllegalStateException("cannot build a DNS query of " + bytes + " bytes");
     }
     // The forwarder reports a timeout as SERVFAIL.
-    return (dnsForwarder.ask(dnsQuery, List.of(server), Transport.UDP)[3] & 0xf) != Rcode.SERVFAIL;
+    byte[] reply = dnsForwarder.ask(dnsQuery, List.of(server), Transport.UDP);
+    return DnsWire.responseCode(reply) != DnsWire.SERVFAIL;
   }
 
+  /** Returns a query for the root's name servers, padded to {@code bytes} if it is smaller. */
   private static byte[] question(int bytes) {
-    Message message = Message.newQuery(Record.newRecord(Name.root, Type.NS, DClass.IN));
-    OPTRecord plain = new OPTRecord(DnsQuery.BYTES_MAX, 0, 0);
-    message.addRecord(plain, Section.ADDITIONAL);
-    int padding = bytes - message.toWire().length - PADDING_HEADER_BYTES;
+    int plain = DnsWire.HEADER_BYTES + ROOT_QUESTION_BYTES + DnsWire.OPT_BYTES;
+    int padding = bytes - plain - PADDING_HEADER_BYTES;
+    ByteBuffer message = ByteBuffer.allocate(padding > 0 ? bytes : plain);
+    // The forwarder chooses the ID. One question and one additional record follow.
+    DnsWire.putFields(message, 0, DnsWire.FLAG_RECURSION_DESIRED, 1, 0, 0, 1);
+    DnsWire.putFields(message.put((byte) 0), DnsWire.TYPE_NS, DnsWire.CLASS_IN);
+    DnsWire.putOpt(message, DnsQuery.BYTES_MAX, message.capacity() - plain);
     if (padding > 0) {
-      message.removeRecord(plain, Section.ADDITIONAL);
-      message.addRecord(
-          new OPTRecord(
-              DnsQuery.BYTES_MAX,
-              0,
-              0,
-              0,
-              List.of(new GenericEDNSOption(PADDING, new byte[padding]))),
-          Section.ADDITIONAL);
+      DnsWire.putFields(message, PADDING, padding);
     }
-    return message.toWire();
+    return message.array();
   }
 }

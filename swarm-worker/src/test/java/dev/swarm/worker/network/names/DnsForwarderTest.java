@@ -71,11 +71,7 @@ class DnsForwarderTest {
   }
 
   private static Optional<byte[]> failing(byte[] query) {
-    return Optional.of(
-        DnsResponseEncoder.failure(
-            DnsMessages.read(query).header(),
-            Optional.of(DnsMessages.read(query).asked()),
-            Rcode.SERVFAIL));
+    return Optional.of(DnsResponseEncoder.failure(DnsMessages.read(query), Rcode.SERVFAIL));
   }
 
   @ParameterizedTest
@@ -173,10 +169,7 @@ class DnsForwarderTest {
     dnsForwarder = forwarder(Duration.ofMinutes(1));
     try (FakeDnsServer old =
             new FakeDnsServer(
-                query ->
-                    Optional.of(
-                        DnsResponseEncoder.failure(
-                            DnsMessages.read(query).header(), Optional.empty(), Rcode.FORMERR)));
+                query -> Optional.of(DnsResponseEncoder.headerOnly(query, Rcode.FORMERR)));
         FakeDnsServer next =
             new FakeDnsServer(query -> Optional.of(DnsMessages.answer(query, "192.0.2.2")))) {
       assertEquals(Rcode.FORMERR, ask(Transport.UDP, old, next).getRcode());

@@ -64,9 +64,7 @@ class OverlayConnectivityCheckerTest {
 
   private static Optional<byte[]> refusal(byte[] question) {
     DnsQuery dnsQuery = DnsMessages.read(question);
-    return Optional.of(
-        DnsResponseEncoder.failure(
-            dnsQuery.header(), Optional.of(dnsQuery.asked()), Rcode.REFUSED));
+    return Optional.of(DnsResponseEncoder.failure(dnsQuery, Rcode.REFUSED));
   }
 
   private static OverlayConnectivityChecker check(FakeDnsServer resolver) {
