@@ -4,6 +4,7 @@ import dev.swarm.core.net.HostPort;
 import dev.swarm.core.pki.IdentityHolder;
 import dev.swarm.core.pki.PeerIdentity;
 import dev.swarm.core.wire.MessageLimits;
+import dev.swarm.host.grpc.GrpcProviders;
 import dev.swarm.host.tls.TolerantSslContext;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
@@ -51,6 +52,7 @@ public final class ManagerChannels {
    * latest certificate. The caller must shut the channel down.
    */
   public ManagedChannel open(HostPort manager) {
+    GrpcProviders.registerMissing();
     return NettyChannelBuilder.forAddress(manager.host(), manager.port())
         .sslContext(sslContext)
         .overrideAuthority(PeerIdentity.MANAGER_NAME)

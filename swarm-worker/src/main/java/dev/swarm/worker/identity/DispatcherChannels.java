@@ -7,6 +7,7 @@ import dev.swarm.core.pki.RootCertificate;
 import dev.swarm.core.pki.TlsContexts;
 import dev.swarm.core.port.Clock;
 import dev.swarm.core.wire.MessageLimits;
+import dev.swarm.host.grpc.GrpcProviders;
 import dev.swarm.host.tls.NativeClientSslContext;
 import dev.swarm.host.tls.TolerantSslContext;
 import io.grpc.ManagedChannel;
@@ -110,6 +111,7 @@ public final class DispatcherChannels implements AutoCloseable {
   }
 
   private NettyChannelBuilder builder(HostPort manager, String authority, SslContext sslContext) {
+    GrpcProviders.registerMissing();
     return NettyChannelBuilder.forAddress(manager.host(), manager.port())
         .sslContext(sslContext)
         .overrideAuthority(authority)
