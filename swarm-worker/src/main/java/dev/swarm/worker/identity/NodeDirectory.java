@@ -1,14 +1,12 @@
 package dev.swarm.worker.identity;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
 import dev.swarm.core.net.HostPort;
 import dev.swarm.core.network.AddressOrigin;
 import dev.swarm.core.network.IpAddress;
 import dev.swarm.core.pki.NodeIdentity;
-import dev.swarm.host.DurableFiles;
 import dev.swarm.worker.api.JoinRequest;
 import dev.swarm.worker.api.LocalNodeStatus;
 import dev.swarm.worker.disk.ForeignTree;
@@ -27,7 +25,6 @@ import java.util.Optional;
 
 /** A node's swarm state files, under {@code swarm/} in its data directory. */
 public final class NodeDirectory {
-  private static final ObjectMapper JSON = new ObjectMapper();
   private static final String JOIN = "join.json";
 
   private final Path root;
@@ -122,25 +119,29 @@ public final class NodeDirectory {
     if (!Files.exists(file)) {
       return Optional.empty();
     }
-    JsonNode json = JSON.readTree(Files.readAllBytes(file));
+    JsonObject json = JsonFile.read(file);
     List<LocalNodeStatus.Peer> managers = new ArrayList<>();
-    for (JsonNode peer : json.path("managers")) {
+    for (JsonElement peer : JsonFile.elements(json, "managers")) {
       managers.add(
-          new LocalNodeStatus.Peer(peer.path("node_id").asText(), peer.path("addr").asText()));
+          new LocalNodeStatus.Peer(JsonFile.text(peer, "node_id"), JsonFile.text(peer, "addr")));
     }
     Map<IpAddress, AddressOrigin> origins = new HashMap<>();
-    for (JsonNode origin : json.path("origins")) {
+    for (JsonElement origin : JsonFile.elements(json, "origins")) {
       AddressOrigin read =
-          new AddressOrigin(origin.path("interface").asText(), origin.path("follows").asBoolean());
-      IpAddress.parse(origin.path("addr").asText())
+          new AddressOrigin(
+              JsonFile.text(origin, "interface"),
+              Boolean.parseBoolean(JsonFile.text(origin, "follows")));
+      IpAddress.parse(JsonFile.text(origin, "addr"))
           .ifPresent(address -> origins.put(address, read));
     }
-    String advertise = json.path("advertise").asText();
+    String advertise = JsonFile.text(json, "advertise");
     return Optional.of(
         new State(
-            json.path("listen").asText(),
+            JsonFile.text(json, "listen"),
             advertise,
-            json.path("data_path").asText(HostPort.manager(advertise).host()),
+            json.has("data_path")
+                ? JsonFile.text(json, "data_path")
+                : HostPort.manager(advertise).host(),
             managers,
             origins));
   }
@@ -151,17 +152,17 @@ public final class NodeDirectory {
     if (!Files.exists(file)) {
       return Optional.empty();
     }
-    JsonNode json = JSON.readTree(Files.readAllBytes(file));
+    JsonObject json = JsonFile.read(file);
     List<String> remotes = new ArrayList<>();
-    json.path("remotes").forEach(remote -> remotes.add(remote.asText()));
+    JsonFile.elements(json, "remotes").forEach(remote -> remotes.add(JsonFile.text(remote)));
     return Optional.of(
         new JoinRequest(
-            json.path("listen").asText(),
-            json.path("advertise").asText(),
-            json.path("data_path").asText(),
+            JsonFile.text(json, "listen"),
+            JsonFile.text(json, "advertise"),
+            JsonFile.text(json, "data_path"),
             remotes,
-            json.path("token").asText(),
-            availability(json.path("availability").asText())));
+            JsonFile.text(json, "token"),
+            availability(JsonFile.text(json, "availability"))));
   }
 
   private static NodeSpec.Availability availability(String name) {
@@ -172,14 +173,16 @@ public final class NodeDirectory {
   }
 
   public void storeJoin(JoinRequest request) throws IOException {
-    ObjectNode json = JSON.createObjectNode();
-    json.put("listen", request.listenAddr());
-    json.put("advertise", request.advertiseAddr());
-    json.put("data_path", request.dataPathAddr());
-    request.remoteAddrs().forEach(json.putArray("remotes")::add);
-    json.put("token", request.joinToken());
-    json.put("availability", request.availability().name());
-    write(JOIN, json);
+    JsonObject json = new JsonObject();
+    json.addProperty("listen", request.listenAddr());
+    json.addProperty("advertise", request.advertiseAddr());
+    json.addProperty("data_path", request.dataPathAddr());
+    JsonArray remotes = new JsonArray();
+    request.remoteAddrs().forEach(remotes::add);
+    json.add("remotes", remotes);
+    json.addProperty("token", request.joinToken());
+    json.addProperty("availability", request.availability().name());
+    JsonFile.write(root.resolve(JOIN), json);
   }
 
   public void forgetJoin() throws IOException {
@@ -187,30 +190,28 @@ public final class NodeDirectory {
   }
 
   public void store(State state) throws IOException {
-    ObjectNode json = JSON.createObjectNode();
-    json.put("listen", state.listen());
-    json.put("advertise", state.advertise());
-    json.put("data_path", state.dataPath());
-    ArrayNode managers = json.putArray("managers");
+    JsonObject json = new JsonObject();
+    json.addProperty("listen", state.listen());
+    json.addProperty("advertise", state.advertise());
+    json.addProperty("data_path", state.dataPath());
+    JsonArray managers = new JsonArray();
     for (LocalNodeStatus.Peer peer : state.managers()) {
-      managers.addObject().put("node_id", peer.nodeId()).put("addr", peer.addr());
+      JsonObject entry = new JsonObject();
+      entry.addProperty("node_id", peer.nodeId());
+      entry.addProperty("addr", peer.addr());
+      managers.add(entry);
     }
-    ArrayNode origins = json.putArray("origins");
-    state
-        .origins()
-        .forEach(
-            (address, origin) ->
-                origins
-                    .addObject()
-                    .put("addr", address.toString())
-                    .put("interface", origin.device())
-                    .put("follows", origin.follows()));
-    write("state.json", json);
-  }
-
-  private void write(String name, ObjectNode json) throws IOException {
-    byte[] bytes = JSON.writerWithDefaultPrettyPrinter().writeValueAsBytes(json);
-    DurableFiles.replace(root.resolve(name), bytes);
+    json.add("managers", managers);
+    JsonArray origins = new JsonArray();
+    for (Map.Entry<IpAddress, AddressOrigin> origin : state.origins().entrySet()) {
+      JsonObject entry = new JsonObject();
+      entry.addProperty("addr", origin.getKey().toString());
+      entry.addProperty("interface", origin.getValue().device());
+      entry.addProperty("follows", origin.getValue().follows());
+      origins.add(entry);
+    }
+    json.add("origins", origins);
+    JsonFile.write(root.resolve("state.json"), json);
   }
 
   /**
