@@ -10,6 +10,11 @@
   </parent>
   <artifactId>swarm-proto</artifactId>
   <name>Swarm wire messages</name>
+  <description>The protobuf messages and gRPC stubs of SwarmKit's and Swarm's APIs.</description>
+
+  <properties>
+    <module.name>dev.swarm.proto</module.name>
+  </properties>
 
   <dependencies>
     <dependency>
@@ -27,6 +32,13 @@
     <dependency>
       <groupId>io.grpc</groupId>
       <artifactId>grpc-protobuf</artifactId>
+      <exclusions>
+        <!-- 2.8 MB that only gRPC's StatusProto uses. -->
+        <exclusion>
+          <groupId>com.google.api.grpc</groupId>
+          <artifactId>proto-google-common-protos</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>io.grpc</groupId>
@@ -74,4 +86,38 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>release</id>
+      <activation>
+        <property>
+          <name>env.CI</name>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-jar-plugin</artifactId>
+            <executions>
+              <execution>
+                <!-- The commented definitions document the 550,000 generated lines better and
+                     faster than Javadoc would. Repositories require a jar with this classifier. -->
+                <id>definitions</id>
+                <goals>
+                  <goal>jar</goal>
+                </goals>
+                <configuration>
+                  <classifier>javadoc</classifier>
+                  <classesDirectory>${project.basedir}/src/main/protobuf</classesDirectory>
+                  <archive combine.self="override"/>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -10,8 +10,12 @@
   </parent>
   <artifactId>swarm-cli</artifactId>
   <name>Swarm program</name>
+  <description>The swarm command, its daemon and its packages.</description>
 
   <properties>
+    <module.name>dev.swarm.cli</module.name>
+    <!-- Only the libraries are published. -->
+    <maven.deploy.skip>true</maven.deploy.skip>
     <!-- As Debian names it; the runtime in the packages is that of the machine that builds. -->
     <package.architecture>${os.arch}</package.architecture>
     <!-- On other platforms the native libraries do not load, and the daemon uses the JDK's. -->
@@ -217,6 +221,7 @@
     <dependency>
       <groupId>dnsjava</groupId>
       <artifactId>dnsjava</artifactId>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>com.tngtech.archunit</groupId>

@@ -10,6 +10,11 @@
   </parent>
   <artifactId>swarm-core</artifactId>
   <name>Swarm core</name>
+  <description>Cluster state, scheduling, deploys and Compose files.</description>
+
+  <properties>
+    <module.name>dev.swarm.core</module.name>
+  </properties>
 
   <dependencies>
     <dependency>
@@ -23,6 +28,13 @@
     <dependency>
       <groupId>org.jetbrains.kotlinx</groupId>
       <artifactId>kotlinx-collections-immutable-jvm</artifactId>
+      <exclusions>
+        <!-- Unused, and on a module path its name collides with that of gRPC's Android annotations. -->
+        <exclusion>
+          <groupId>org.jetbrains</groupId>
+          <artifactId>annotations</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>org.pcollections</groupId>
@@ -35,6 +47,16 @@
     <dependency>
       <groupId>org.bouncycastle</groupId>
       <artifactId>bcpkix-jdk18on</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.grpc</groupId>
+      <artifactId>grpc-api</artifactId>
+      <optional>true</optional> <!-- only for dev.swarm.host.grpc -->
+    </dependency>
+    <dependency>
+      <groupId>io.grpc</groupId>
+      <artifactId>grpc-core</artifactId>
+      <optional>true</optional> <!-- only for dev.swarm.host.grpc -->
     </dependency>
     <dependency>
       <groupId>io.netty</groupId>

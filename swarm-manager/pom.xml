@@ -10,8 +10,10 @@
   </parent>
   <artifactId>swarm-manager</artifactId>
   <name>Swarm manager</name>
+  <description>A manager or worker node for Java programs, and the Java client.</description>
 
   <properties>
+    <module.name>dev.swarm.manager</module.name>
     <!-- SwarmNodeTest waits 40 s for certificates to expire, so it must not come last. -->
     <test.fixed.order>reversealphabetical</test.fixed.order>
   </properties>

@@ -10,6 +10,11 @@
   </parent>
   <artifactId>swarm-worker</artifactId>
   <name>Swarm worker</name>
+  <description>A worker node for Java programs, which runs tasks on Docker Engine or on the program's own engine.</description>
+
+  <properties>
+    <module.name>dev.swarm.worker</module.name>
+  </properties>
 
   <dependencies>
     <dependency>
@@ -101,8 +106,8 @@
       <artifactId>jackson-databind</artifactId>
     </dependency>
     <dependency>
-      <groupId>dnsjava</groupId>
-      <artifactId>dnsjava</artifactId>
+      <groupId>com.google.code.gson</groupId>
+      <artifactId>gson</artifactId>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
@@ -123,6 +128,11 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>dnsjava</groupId>
+      <artifactId>dnsjava</artifactId>
+      <scope>test</scope> <!-- it registers a resolver provider for the whole JVM -->
+    </dependency>
+    <dependency>
       <!-- The shared test code uses it. The test scope would hide it from swarm-core at run time. -->
       <groupId>org.bouncycastle</groupId>
       <artifactId>bcprov-jdk18on</artifactId>
@@ -134,6 +144,45 @@
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>build-helper-maven-plugin</artifactId>
+      </plugin>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- Compiled on its own into a versioned directory, so that the sources, the tests and
+                 fat jars stay on the class path. Maven's own JDK, from 17 on, must read it. -->
+            <id>module-descriptor</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <executable>javac</executable>
+              <arguments>
+                <argument>--release=17</argument>
+                <argument>-Xlint:-requires-transitive-automatic</argument>
+                <argument>--module-path</argument>
+                <classpath/>
+                <argument>--patch-module=${module.name}=${project.build.outputDirectory}</argument>
+                <argument>-d</argument>
+                <argument>${project.build.outputDirectory}/META-INF/versions/17</argument>
+                <argument>${project.basedir}/src/main/module/module-info.java</argument>
+              </arguments>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <configuration>
+          <archive>
+            <manifestEntries>
+              <Multi-Release>true</Multi-Release>
+            </manifestEntries>
+          </archive>
+        </configuration>
       </plugin>
     </plugins>
   </build>
