@@ -74,6 +74,9 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>
+          <!-- The names of variables and parameters would enlarge this jar by a tenth. -->
+          <debuglevel>source,lines</debuglevel>
+          <parameters>false</parameters>
           <showWarnings>false</showWarnings>
           <compilerArgs combine.self="override">
             <arg>-J-XX:TieredStopAtLevel=1</arg>
