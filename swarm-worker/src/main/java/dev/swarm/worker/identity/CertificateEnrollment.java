@@ -1,4 +1,6 @@
 package dev.swarm.worker.identity;
+import static java.util.Objects.requireNonNullElse;
+import dev.swarm.worker.library.GrpcStatusText;
 
 import com.google.protobuf.ByteString;
 import dev.swarm.core.model.FeatureLevel;
@@ -24,7 +26,6 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Obtains one certificate from a manager: sends a signing request (CSR) for a new key, then polls
@@ -159,13 +160,19 @@ final class CertificateEnrollment {
       throw new InterruptedException(
           "interrupted while waiting for a manager's response to a join or certificate request");
     }
-    String text = sanitize(e.getStatus().getDescription());
-    return switch (e.getStatus().getCode()) {
+    Status status = e.getStatus();
+    String text = sanitize(GrpcStatusText.of(status));
+    Throwable root = GrpcStatusText.rootCause(e);
+    if (root instanceof LinkageError) { // gRPC can report this as UNAVAILABLE
+      return localFailure(text, e);
+    }
+    return switch (status.getCode()) {
       case INVALID_ARGUMENT -> new JoinException(JoinException.Kind.TOKEN, text, e);
       case UNAVAILABLE ->
           new JoinException(
               JoinException.Kind.UNREACHABLE,
-              "the manager cannot be reached: " + rootCauseMessage(e),
+              "the manager cannot be reached: "
+                  + sanitize(requireNonNullElse(root.getMessage(), root.getClass().getSimpleName())),
               e);
       case ABORTED, RESOURCE_EXHAUSTED ->
           new JoinException(
@@ -173,25 +180,23 @@ final class CertificateEnrollment {
       case DEADLINE_EXCEEDED ->
           new JoinException(
               JoinException.Kind.TIMEOUT, "timed out: the manager did not respond in time", e);
+      // gRPC uses these codes for its own failures, on either side.
+      case UNKNOWN, INTERNAL, CANCELLED ->
+          status.getCause() != null
+              ? localFailure(text, e)
+              : new JoinException(JoinException.Kind.REFUSED, "the request failed: " + text, e);
       default ->
           new JoinException(
               JoinException.Kind.REFUSED, "the manager refused the request: " + text, e);
     };
   }
 
-  /** The wrapping exceptions have only generic I/O messages. */
-  private static String rootCauseMessage(Throwable thrown) {
-    Throwable at = thrown;
-    for (int depth = 0; at.getCause() != null && depth < 16; depth++) {
-      at = at.getCause();
-    }
-    return at.getMessage() == null ? at.getClass().getSimpleName() : sanitize(at.getMessage());
+  private static JoinException localFailure(String text, StatusRuntimeException e) {
+    return new JoinException(
+        JoinException.Kind.LOCAL, "the request failed on this node: " + text, e);
   }
 
-  private static String sanitize(@Nullable String text) {
-    if (text == null || text.isBlank()) {
-      return "no reason given";
-    }
+  private static String sanitize(String text) {
     String line = text.replaceAll("\\p{Cntrl}+", " ").strip();
     return line.length() > TEXT_MAX ? line.substring(0, TEXT_MAX) + "…" : line;
   }

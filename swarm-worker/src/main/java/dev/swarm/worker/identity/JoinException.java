@@ -12,6 +12,8 @@ public final class JoinException extends Exception {
     /** The manager rejected the request as invalid, usually because of a wrong token secret. */
     TOKEN,
     TIMEOUT,
+    /** The request failed on this node, for example because a library is missing. */
+    LOCAL,
     /** The manager refused the request, or this node rejected the manager's reply. */
     REFUSED;
 
@@ -19,7 +21,7 @@ public final class JoinException extends Exception {
     public boolean mayPass() {
       return switch (this) {
         case UNREACHABLE, TIMEOUT -> true;
-        case ADDRESS, FINGERPRINT, TOKEN, REFUSED -> false;
+        case ADDRESS, FINGERPRINT, LOCAL, TOKEN, REFUSED -> false;
       };
     }
   }

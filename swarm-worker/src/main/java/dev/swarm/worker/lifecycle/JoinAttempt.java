@@ -76,9 +76,9 @@ final class JoinAttempt {
       failed(e);
     } catch (InterruptedException e) {
       failed(new UnavailableException(CANCELLED));
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | LinkageError e) {
       LOG.error("this node failed to join the swarm", e);
-      failed(new SwarmException("this node failed to join the swarm: " + e.getMessage()));
+      failed(new SwarmException("this node failed to join the swarm: " + e, e));
     } finally {
       synchronized (this) {
         thread = Optional.empty();

@@ -163,6 +163,7 @@ final class JoinTokenExchange {
     return switch (e.kind()) {
       case ADDRESS, TOKEN, FINGERPRINT -> new InvalidRequestException(e.getMessage(), e);
       case UNREACHABLE, TIMEOUT -> new UnavailableException(e.getMessage(), e);
+      case LOCAL -> new SwarmException(e.getMessage(), e);
       case REFUSED -> new JoinRefusedException(e.getMessage(), e);
     };
   }

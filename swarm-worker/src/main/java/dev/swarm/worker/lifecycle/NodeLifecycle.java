@@ -1,4 +1,5 @@
 package dev.swarm.worker.lifecycle;
+import dev.swarm.worker.library.LibraryCheck;
 
 import dev.swarm.core.pki.CredentialException;
 import dev.swarm.core.pki.NodeIdentity;
@@ -54,6 +55,7 @@ public final class NodeLifecycle implements AutoCloseable {
 
   /** Locks the data directory and starts any overlay networking. Call {@link #resume} next. */
   public NodeLifecycle(NodeConfig config, ManagerRole.Factory managers) throws IOException {
+    LibraryCheck.run();
     Clock clock = new SystemClock();
     SecureRandom random = new SecureRandom();
     defaults = config.addresses;

@@ -51,11 +51,25 @@ class JoinAttemptTest {
             pauses.stream().map(Duration::toMillis).toList());
         assertEquals(UnavailableException.class, end.getClass());
       }
-      case ADDRESS, FINGERPRINT, TOKEN, REFUSED -> {
+      case ADDRESS, FINGERPRINT, LOCAL, TOKEN, REFUSED -> {
         assertEquals(List.of(), pauses);
         assertEquals("because", String.valueOf(end.getMessage()));
       }
     }
+  }
+
+  @Test
+  void missingClassEndsTheAttemptAndIsNamed() {
+    JoinAttempt attempt =
+        new JoinAttempt(
+            () -> {
+              throw new NoClassDefFoundError("io/netty/Gone");
+            },
+            issuedIdentity -> {},
+            pause -> {});
+    attempt.start(Runnable::run);
+    SwarmException end = assertThrows(SwarmException.class, () -> attempt.await(Duration.ZERO));
+    assertTrue(String.valueOf(end.getMessage()).endsWith("NoClassDefFoundError: io/netty/Gone"));
   }
 
   @Test
