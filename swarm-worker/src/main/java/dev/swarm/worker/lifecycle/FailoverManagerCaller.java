@@ -1,4 +1,5 @@
 package dev.swarm.worker.lifecycle;
+import dev.swarm.worker.library.GrpcStatusText;
 
 import dev.swarm.worker.api.UnavailableException;
 import io.grpc.Status;
@@ -26,7 +27,7 @@ final class FailoverManagerCaller {
         if (code != Status.Code.UNAVAILABLE && code != Status.Code.DEADLINE_EXCEEDED) {
           throw e;
         }
-        failures.add(address + ": " + e.getStatus().getDescription());
+        failures.add(address + ": " + GrpcStatusText.of(e.getStatus()));
       }
     }
     throw new UnavailableException(

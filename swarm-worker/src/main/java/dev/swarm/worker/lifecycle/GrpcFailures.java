@@ -1,4 +1,5 @@
 package dev.swarm.worker.lifecycle;
+import dev.swarm.worker.library.GrpcStatusText;
 
 import dev.swarm.worker.api.InvalidRequestException;
 import dev.swarm.worker.api.PermissionDeniedException;
@@ -14,7 +15,7 @@ public final class GrpcFailures {
 
   public static SwarmException translate(StatusRuntimeException failure) {
     Status status = failure.getStatus();
-    String message = Objects.requireNonNullElse(status.getDescription(), status.getCode().name());
+    String message = GrpcStatusText.of(status);
     return switch (status.getCode()) {
       case INVALID_ARGUMENT, FAILED_PRECONDITION, OUT_OF_RANGE ->
           new InvalidRequestException(message, failure);

@@ -1,4 +1,5 @@
 package dev.swarm.worker.session;
+import dev.swarm.worker.library.GrpcStatusText;
 
 import dev.swarm.core.PublicApi;
 import dev.swarm.core.port.AgentLink;
@@ -271,10 +272,8 @@ public final class GrpcAgentLink implements AgentLink {
 
   private static String text(Throwable error) {
     Status status = Status.fromThrowable(error);
-    String description = status.getDescription();
-    return description == null
-        ? status.getCode().name()
-        : status.getCode().name() + ": " + description;
+    String text = GrpcStatusText.of(status);
+    return status.getDescription() == null ? text : status.getCode().name() + ": " + text;
   }
 
   private static final class Publication

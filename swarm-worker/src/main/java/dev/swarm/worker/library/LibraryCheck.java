@@ -1,0 +1,7 @@
+package dev.swarm.worker.library;
+
+public final class LibraryCheck {
+  private LibraryCheck() {}
+
+  public static void run() {}
+}
