@@ -11,6 +11,7 @@
   <modules>
     <module>cluster</module>
     <module>worker</module>
+    <module>spring-boot</module>
   </modules>
 
   <properties>
@@ -63,6 +64,14 @@
         </configuration>
       </plugin>
       <plugin>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <version>3.6.1</version>
+      </plugin>
+      <plugin>
+        <artifactId>maven-jar-plugin</artifactId>
+        <version>3.4.2</version>
+      </plugin>
+      <plugin>
         <!-- Run an example with: java -cp "target/classes:$(cat target/classpath)" CLASS -->
         <artifactId>maven-dependency-plugin</artifactId>
         <version>3.9.0</version>
@@ -73,6 +82,7 @@
               <goal>build-classpath</goal>
             </goals>
             <configuration>
+              <includeScope>runtime</includeScope>
               <outputFile>${project.build.directory}/classpath</outputFile>
             </configuration>
           </execution>

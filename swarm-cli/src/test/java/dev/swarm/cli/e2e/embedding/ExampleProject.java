@@ -10,6 +10,7 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.jar.JarEntry;
@@ -24,6 +25,7 @@ import org.slf4j.Logger;
 final class ExampleProject {
   private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
   private static final Duration BUILD_LIMIT = Duration.ofMinutes(5);
+  private static final String SHORT_LIVED_JVM = "-XX:+UseSerialGC -XX:TieredStopAtLevel=1";
 
   /**
    * A module of this build.
@@ -42,7 +44,7 @@ final class ExampleProject {
               "swarm-manager",
               "swarm-manager",
               Manager.class,
-              "dev/swarm/(manager|node)|META-INF/services/org.apache.ratis"));
+              "dev/swarm/(manager|node|testkit)|META-INF/services/org.apache.ratis"));
 
   private final Path project;
 
@@ -50,7 +52,12 @@ final class ExampleProject {
     this.project = project;
   }
 
-  static ExampleProject build(Path directory) throws IOException {
+  /**
+   * Compiles and tests the example.
+   *
+   * @param packages whether to build the shaded jar and the Spring Boot modules too
+   */
+  static ExampleProject build(Path directory, boolean packages) throws IOException {
     Path repository = directory.resolve("repository");
     linkThirdPartyArtifacts(repository);
     install(repository.resolve("dev/swarm"));
@@ -59,32 +66,37 @@ final class ExampleProject {
     for (Path file : files(sources, "(?!(.*/)?target/).*")) {
       copy(sources.resolve(file), project.resolve(file));
     }
+    addModule(project, "boot-bom-first");
+    List<String> maven =
+        new ArrayList<>(List.of("mvn", "-B", "-q", "-Dmaven.repo.local=" + repository));
+    maven.addAll(List.of("-f", "" + project, "-DargLine=" + SHORT_LIVED_JVM));
+    maven.addAll(packages ? List.of("package") : List.of("-pl", "cluster,worker", "test"));
     ExternalCommands.run(
-            List.of(
-                "mvn",
-                "-B",
-                "-q",
-                "-Dmaven.repo.local=" + repository,
-                "-f",
-                "" + project,
-                "compile"),
-            Map.of(
-                "JAVA_HOME",
-                System.getProperty("java.home"),
-                "MAVEN_OPTS",
-                "-XX:+UseSerialGC -XX:TieredStopAtLevel=1"),
+            maven,
+            Map.of("JAVA_HOME", System.getProperty("java.home"), "MAVEN_OPTS", SHORT_LIVED_JVM),
             BUILD_LIMIT)
         .ok();
     return new ExampleProject(project);
   }
 
+  /** A file that the build wrote to the module's {@code target} directory. */
+  Path built(String module, String file) {
+    return project.resolve(module, "target", file);
+  }
+
   String classPath(String module) throws IOException {
-    Path target = project.resolve(module).resolve("target");
-    return target.resolve("classes") + ":" + Files.readString(target.resolve("classpath"));
+    return built(module, "classes") + ":" + Files.readString(built(module, "classpath"));
   }
 
   List<String> command(String module, String... mainClassAndArguments) throws IOException {
     return JavaCommand.command(classPath(module), mainClassAndArguments);
+  }
+
+  private static void addModule(Path project, String name) throws IOException {
+    copy(Path.of("src/test/resources/embedding", name + ".xml"), project.resolve(name, "pom.xml"));
+    Path pom = project.resolve("pom.xml");
+    String modules = "<module>" + name + "</module></modules>";
+    Files.writeString(pom, Files.readString(pom).replace("</modules>", modules));
   }
 
   private static void linkThirdPartyArtifacts(Path repository) throws IOException {

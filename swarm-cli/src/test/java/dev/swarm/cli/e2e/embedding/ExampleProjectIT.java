@@ -5,52 +5,125 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.swarm.cli.e2e.lab.ExternalCommands;
+import dev.swarm.cli.e2e.lab.Poller;
 import dev.swarm.node.SwarmNode;
 import dev.swarm.node.client.SwarmClient;
 import dev.swarm.testing.FreePorts;
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** The documented examples, built as a separate Maven project against this build's artifacts. */
+@Execution(ExecutionMode.CONCURRENT)
 final class ExampleProjectIT {
   private static final Duration LIMIT = Duration.ofMinutes(3);
+  private static final boolean PACKAGES =
+      Boolean.parseBoolean(System.getenv("CI")) || Boolean.getBoolean("example.packages");
 
-  @Test
-  void examplesBuildAndRun(@TempDir Path directory) throws Exception {
-    ExampleProject project = ExampleProject.build(directory);
+  @TempDir static Path build;
+  private static ExampleProject project;
 
-    twoNodesDrainTheWorker(project, directory.resolve("two-nodes"));
-    workerNeedsOnlyTheWorkerModule(project, directory);
-    composeFileIsDeployed(project, directory.resolve("stack"));
+  @BeforeAll
+  static void buildProject() throws IOException {
+    project = ExampleProject.build(build, PACKAGES);
   }
 
-  private static void composeFileIsDeployed(ExampleProject project, Path data) throws IOException {
+  @Test
+  void composeFileIsDeployed(@TempDir Path data) throws IOException {
     String file = "../examples/embedding/cluster/shop.yml";
-    List<String> command =
-        project.command(
-            "cluster", "DeployStack", data.toString(), "127.0.0.1:" + FreePorts.port(), file);
+    List<String> command = project.command("cluster", "DeployStack", "" + data, address(), file);
     assertEquals(
         List.of("plans shop_db", "plans shop_web", "shop_db runs 1", "shop_web runs 2"),
         ExternalCommands.run(command, Map.of(), LIMIT).ok().lines().toList());
   }
 
-  private static void twoNodesDrainTheWorker(ExampleProject project, Path data) throws IOException {
-    String address = "127.0.0.1:" + FreePorts.port();
+  @Test
+  void twoNodesRunFromAClassPath(@TempDir Path data) throws IOException {
+    String address = address();
+    assertWorkerIsDrained(
+        project.command("cluster", "TwoNodes", "" + data, address), data, address);
+  }
 
-    List<String> printed =
-        ExternalCommands.run(
-                project.command("cluster", "TwoNodes", data.toString(), address), Map.of(), LIMIT)
-            .ok()
-            .lines()
-            .toList();
+  @Test
+  void twoNodesRunFromAShadedJar(@TempDir Path data) throws IOException {
+    assumePackages();
+    String address = address();
+    Path jar = project.built("cluster", "cluster-1-shaded.jar");
+    assertWorkerIsDrained(JavaCommand.jar(jar, "" + data, address), data, address);
+  }
+
+  @Test
+  void springBootJarRunsAJobAndStops(@TempDir Path directory) throws Exception {
+    assumePackages();
+    int port = FreePorts.port();
+    Path log = directory.resolve("boot.log");
+    List<String> command =
+        JavaCommand.jar(
+            project.built("spring-boot", "greeter.jar"),
+            "--server.port=" + port,
+            "--swarm.address=" + address(),
+            "--swarm.directory=" + directory.resolve("node"));
+    Process boot =
+        new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile()).start();
+    try (HttpClient http = HttpClient.newHttpClient()) {
+      Poller.await(
+          "the application to start or exit",
+          LIMIT,
+          () -> !boot.isAlive() || Files.readString(log).contains("Started GreeterApplication"));
+      HttpRequest greet =
+          HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/greetings/world"))
+              .POST(HttpRequest.BodyPublishers.noBody())
+              .build();
+      String reply = http.send(greet, HttpResponse.BodyHandlers.ofString()).body();
+      assertTrue(reply.matches("ran on \\w{25}"), reply);
+
+      boot.destroy();
+      assertTrue(boot.waitFor(LIMIT), "the JVM exits after SIGTERM");
+    } finally {
+      boot.destroyForcibly().waitFor();
+      System.out.println(Files.readString(log));
+    }
+  }
+
+  @Test
+  void nettyOfSpringBootFailsTheStartAndCreatesNothing(@TempDir Path directory) throws IOException {
+    assumePackages();
+    Path data = directory.resolve("data");
+    List<String> command = project.command("boot-bom-first", "TwoNodes", "" + data, address());
+
+    String error = ExternalCommands.run(command, Map.of(), LIMIT).err();
+
+    assertTrue(error.contains("SwarmException: cannot start the node: Netty"), error);
+    assertTrue(error.contains("io.netty:netty-bom:"), error);
+    assertFalse(Files.exists(data));
+  }
+
+  private static void assumePackages() {
+    assumeTrue(PACKAGES, "the shaded and Spring Boot examples need -Dexample.packages or CI=true");
+  }
+
+  private static String address() {
+    return "127.0.0.1:" + FreePorts.port();
+  }
+
+  private static void assertWorkerIsDrained(List<String> twoNodes, Path data, String address)
+      throws IOException {
+    List<String> printed = ExternalCommands.run(twoNodes, Map.of(), LIMIT).ok().lines().toList();
 
     try (SwarmNode manager = SwarmNode.builder(data.resolve("a")).listen(address).start()) {
       String line = "runs on " + manager.id();
@@ -58,13 +131,13 @@ final class ExampleProjectIT {
     }
   }
 
-  private static void workerNeedsOnlyTheWorkerModule(ExampleProject project, Path directory)
-      throws IOException, InterruptedException {
+  @Test
+  void workerNeedsOnlyTheWorkerModule(@TempDir Path directory) throws Exception {
     String classPath = project.classPath("worker");
     for (String library : List.of("swarm-manager", "ratis", "jetty", "docker-java", "micrometer")) {
       assertFalse(classPath.contains("/" + library), classPath);
     }
-    String address = "127.0.0.1:" + FreePorts.port();
+    String address = address();
     Path log = directory.resolve("worker.log");
     try (SwarmNode manager = SwarmNode.builder(directory.resolve("m")).listen(address).start()) {
       manager.init(address);

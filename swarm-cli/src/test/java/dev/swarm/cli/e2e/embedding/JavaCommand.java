@@ -1,5 +1,6 @@
 package dev.swarm.cli.e2e.embedding;
 
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -8,11 +9,19 @@ final class JavaCommand {
   private JavaCommand() {}
 
   static List<String> command(String classPath, String... mainClassAndArguments) {
+    return java("-cp", classPath, mainClassAndArguments);
+  }
+
+  static List<String> jar(Path jar, String... arguments) {
+    return java("-jar", jar.toString(), arguments);
+  }
+
+  private static List<String> java(String option, String path, String... arguments) {
     List<String> words = new ArrayList<>();
     words.add(System.getProperty("java.home") + "/bin/java");
     words.addAll(List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
-    words.addAll(List.of("--enable-native-access=ALL-UNNAMED", "-cp", classPath));
-    words.addAll(List.of(mainClassAndArguments));
+    words.addAll(List.of("--enable-native-access=ALL-UNNAMED", option, path));
+    words.addAll(List.of(arguments));
     return words;
   }
 }
