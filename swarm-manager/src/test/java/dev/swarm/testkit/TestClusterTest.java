@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.common.base.Throwables;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.spec.OnDisconnect;
 import dev.swarm.node.client.Rollout;
@@ -19,6 +20,7 @@ import dev.swarm.node.client.SwarmClient;
 import dev.swarm.worker.engine.Engine;
 import dev.swarm.worker.engine.ForwardingEngine;
 import dev.swarm.worker.engine.SimpleEngine;
+import dev.swarm.worker.engine.Unit;
 import docker.swarmkit.v1.Mount;
 import docker.swarmkit.v1.NodeStatus;
 import docker.swarmkit.v1.RestartPolicy.RestartCondition;
@@ -27,6 +29,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.IntStream;
@@ -80,7 +83,7 @@ class TestClusterTest {
   @Test
   void killedNodeGoesDownAfterItsHeartbeatTimeoutAndItsTaskMoves(TestCluster cluster) {
     TestNode node = run(cluster, container("web", "web"));
-    cluster.advance(ofDays(1)); // must not look like a pause, which extends the timeout
+    cluster.advance(ofDays(1)); // skipping time must not extend the timeout
 
     node.kill();
     assertEquals(1, stops.size());
@@ -126,6 +129,20 @@ class TestClusterTest {
     Instant created =
         Durations.toJava(client.configs().create("late", new byte[] {1}).getMeta().getCreatedAt());
     assertEquals(30, Duration.between(before.minusMillis(1), created).toDays());
+  }
+
+  @Test
+  void atMostOneTaskSurvivesWithASlowHeartbeat(TestCluster cluster) {
+    cluster
+        .client()
+        .updateCluster(
+            spec ->
+                spec.getDispatcherBuilder().setHeartbeatPeriod(Durations.toWire(ofSeconds(10))));
+    run(cluster, container("db", "db").label(OnDisconnect.LABEL, "stop=1m"));
+
+    cluster.advance(ofMinutes(10));
+
+    assertEquals(List.of(), stops);
   }
 
   @Test
@@ -212,6 +229,38 @@ class TestClusterTest {
       assertTrue(text.contains("stop web.1."), text);
     } finally {
       released.complete(null);
+    }
+  }
+
+  @Test
+  void interruptedAdvanceShowsTheEngineMethodThatBlocks() {
+    CompletableFuture<Void> blocked = new CompletableFuture<>();
+    try (TestCluster cluster =
+        TestCluster.start(
+            1,
+            node ->
+                new ForwardingEngine(engine(node)) {
+                  @Override
+                  public CompletionStage<Unit> start(Task task) {
+                    blocked.complete(null);
+                    released.join();
+                    return super.start(task);
+                  }
+                })) {
+      var _ =
+          CompletableFuture.runAsync(
+              () -> cluster.client().services().create(container("web", "web")),
+              Thread::startVirtualThread);
+      blocked.join();
+
+      Thread.currentThread().interrupt();
+      Exception stuck = assertThrows(IllegalStateException.class, () -> cluster.advance(ofDays(1)));
+      released.complete(null);
+
+      assertTrue(Thread.interrupted());
+      String trace = Throwables.getStackTraceAsString(stuck);
+      assertTrue(trace.contains("gave up waiting for the clock to advance by PT24H"), trace);
+      assertTrue(trace.contains(".start(TestClusterTest.java"), trace);
     }
   }
 
