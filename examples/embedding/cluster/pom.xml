@@ -45,13 +45,8 @@
                 </filter>
               </filters>
               <transformers>
-                <!-- Several gRPC jars have files of the same name in META-INF/services. -->
-                <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
                   <mainClass>TwoNodes</mainClass>
-                  <manifestEntries>
-                    <Multi-Release>true</Multi-Release>
-                  </manifestEntries>
                 </transformer>
               </transformers>
             </configuration>

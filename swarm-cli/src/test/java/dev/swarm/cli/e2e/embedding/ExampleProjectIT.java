@@ -1,4 +1,7 @@
 package dev.swarm.cli.e2e.embedding;
+import java.util.ArrayList;
+import java.util.zip.ZipFile;
+import static org.junit.jupiter.api.Assertions.assertNull;
 
 import static dev.swarm.node.client.Specs.generic;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -137,14 +140,35 @@ final class ExampleProjectIT {
     for (String library : List.of("swarm-manager", "ratis", "jetty", "docker-java", "micrometer")) {
       assertFalse(classPath.contains("/" + library), classPath);
     }
+    assertWorkerRunsAJob(WorkerPackaging.withExclusions(classPath), directory);
+  }
+
+  @Test
+  void modularWorkerNeedsNoAddedModules(@TempDir Path directory) throws Exception {
+    Path classes = directory.resolve("classes");
+    assertWorkerRunsAJob(WorkerPackaging.modular(project.classPath("worker"), classes), directory);
+  }
+
+  @Test
+  void noLibraryRegistersAResolverForTheJvm() throws IOException {
+    for (String entry : project.classPath("cluster").split(":")) {
+      if (entry.endsWith(".jar")) {
+        try (ZipFile jar = new ZipFile(entry)) {
+          assertNull(
+              jar.getEntry("META-INF/services/java.net.spi.InetAddressResolverProvider"), entry);
+        }
+      }
+    }
+  }
+
+  private static void assertWorkerRunsAJob(List<String> command, Path directory) throws Exception {
     String address = address();
     Path log = directory.resolve("worker.log");
     try (SwarmNode manager = SwarmNode.builder(directory.resolve("m")).listen(address).start()) {
       manager.init(address);
       SwarmClient swarm = manager.client().withTimeout(LIMIT);
-      ProcessBuilder builder =
-          new ProcessBuilder(
-              project.command("worker", "JoinAsWorker", "" + directory.resolve("w"), address));
+      ProcessBuilder builder = new ProcessBuilder(new ArrayList<>(command));
+      builder.command().addAll(List.of("" + directory.resolve("w"), address));
       builder.environment().put("JOIN_TOKEN", swarm.joinTokens().worker());
       Process worker = builder.redirectErrorStream(true).redirectOutput(log.toFile()).start();
       try {

@@ -16,6 +16,10 @@ final class JavaCommand {
     return java("-jar", jar.toString(), arguments);
   }
 
+  static List<String> module(String modulePath, String main) {
+    return java("-p", modulePath, "-m", main);
+  }
+
   private static List<String> java(String option, String path, String... arguments) {
     List<String> words = new ArrayList<>();
     words.add(System.getProperty("java.home") + "/bin/java");
