@@ -1,6 +1,6 @@
 package dev.swarm.worker.identity;
+
 import static java.util.Objects.requireNonNullElse;
-import dev.swarm.worker.library.GrpcStatusText;
 
 import com.google.protobuf.ByteString;
 import dev.swarm.core.model.FeatureLevel;
@@ -11,6 +11,7 @@ import dev.swarm.core.pki.NodeIdentity;
 import dev.swarm.core.pki.PrivateKeys;
 import dev.swarm.core.pki.RootCertificate;
 import dev.swarm.core.port.Clock;
+import dev.swarm.worker.library.GrpcStatusText;
 import docker.swarmkit.v1.IssuanceStatus;
 import docker.swarmkit.v1.IssueNodeCertificateRequest;
 import docker.swarmkit.v1.NodeCAGrpc;
@@ -172,7 +173,8 @@ final class CertificateEnrollment {
           new JoinException(
               JoinException.Kind.UNREACHABLE,
               "the manager cannot be reached: "
-                  + sanitize(requireNonNullElse(root.getMessage(), root.getClass().getSimpleName())),
+                  + sanitize(
+                      requireNonNullElse(root.getMessage(), root.getClass().getSimpleName())),
               e);
       case ABORTED, RESOURCE_EXHAUSTED ->
           new JoinException(

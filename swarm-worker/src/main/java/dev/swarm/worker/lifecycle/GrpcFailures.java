@@ -1,13 +1,12 @@
 package dev.swarm.worker.lifecycle;
-import dev.swarm.worker.library.GrpcStatusText;
 
 import dev.swarm.worker.api.InvalidRequestException;
 import dev.swarm.worker.api.PermissionDeniedException;
 import dev.swarm.worker.api.SwarmException;
 import dev.swarm.worker.api.UnavailableException;
+import dev.swarm.worker.library.GrpcStatusText;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import java.util.Objects;
 
 /** Converts gRPC errors to the matching subclass of {@link SwarmException}. */
 public final class GrpcFailures {

@@ -1,5 +1,4 @@
 package dev.swarm.worker.lifecycle;
-import dev.swarm.worker.library.LibraryCheck;
 
 import dev.swarm.core.pki.CredentialException;
 import dev.swarm.core.pki.NodeIdentity;
@@ -19,6 +18,7 @@ import dev.swarm.worker.api.SwarmException;
 import dev.swarm.worker.api.UnavailableException;
 import dev.swarm.worker.identity.KeyPassphrase;
 import dev.swarm.worker.identity.NodeDirectory;
+import dev.swarm.worker.library.LibraryCheck;
 import dev.swarm.worker.runtime.NodeRuntime;
 import java.io.IOException;
 import java.security.SecureRandom;

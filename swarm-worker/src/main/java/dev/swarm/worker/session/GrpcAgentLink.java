@@ -1,5 +1,4 @@
 package dev.swarm.worker.session;
-import dev.swarm.worker.library.GrpcStatusText;
 
 import dev.swarm.core.PublicApi;
 import dev.swarm.core.port.AgentLink;
@@ -22,6 +21,7 @@ import dev.swarm.v1.TellTasksRequest;
 import dev.swarm.v1.TellTasksResponse;
 import dev.swarm.v1.VolumeFrame;
 import dev.swarm.v1.VolumesGrpc;
+import dev.swarm.worker.library.GrpcStatusText;
 import docker.swarmkit.v1.AssignmentsMessage;
 import docker.swarmkit.v1.AssignmentsRequest;
 import docker.swarmkit.v1.DispatcherGrpc;

@@ -40,7 +40,8 @@ class CertificateEnrollmentTest {
   void statusThatGrpcItselfMayProduceDoesNotBlameTheManager() throws InterruptedException {
     assertEquals(
         "the request failed: Could not find policy 'pick_first'",
-        failure(Status.INTERNAL.withDescription("Could not find policy 'pick_first'")).getMessage());
+        failure(Status.INTERNAL.withDescription("Could not find policy 'pick_first'"))
+            .getMessage());
   }
 
   @Test
