@@ -10,8 +10,10 @@
   </parent>
   <artifactId>swarm-manager</artifactId>
   <name>Swarm manager</name>
+  <description>A manager or worker node for Java programs, and the Java client.</description>
 
   <properties>
+    <module.name>dev.swarm.manager</module.name>
     <!-- SwarmNodeTest waits 40 s for certificates to expire, so it must not come last. -->
     <test.fixed.order>reversealphabetical</test.fixed.order>
   </properties>
@@ -139,6 +141,11 @@
     <dependency>
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.junit.jupiter</groupId>
+      <artifactId>junit-jupiter-api</artifactId>
+      <scope>provided</scope> <!-- only for dev.swarm.testkit; a program's tests bring their own -->
     </dependency>
     <dependency>
       <groupId>org.junit.jupiter</groupId>

@@ -1,5 +1,7 @@
 package dev.swarm.worker.identity;
 
+import static java.util.Objects.requireNonNullElse;
+
 import com.google.protobuf.ByteString;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.pki.CertificateRequest;
@@ -9,6 +11,7 @@ import dev.swarm.core.pki.NodeIdentity;
 import dev.swarm.core.pki.PrivateKeys;
 import dev.swarm.core.pki.RootCertificate;
 import dev.swarm.core.port.Clock;
+import dev.swarm.worker.library.GrpcStatusText;
 import docker.swarmkit.v1.IssuanceStatus;
 import docker.swarmkit.v1.IssueNodeCertificateRequest;
 import docker.swarmkit.v1.NodeCAGrpc;
@@ -25,7 +28,6 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Obtains one certificate from a manager: sends a signing request (CSR) for a new key, then polls
@@ -170,13 +172,20 @@ final class CertificateEnrollment {
       throw new InterruptedException(
           "interrupted while waiting for a manager's response to a join or certificate request");
     }
-    String text = sanitize(e.getStatus().getDescription());
-    return switch (e.getStatus().getCode()) {
+    Status status = e.getStatus();
+    String text = sanitize(GrpcStatusText.of(status));
+    Throwable root = GrpcStatusText.rootCause(e);
+    if (root instanceof LinkageError) { // gRPC can report this as UNAVAILABLE
+      return localFailure(text, e);
+    }
+    return switch (status.getCode()) {
       case INVALID_ARGUMENT -> new JoinException(JoinException.Kind.TOKEN, text, e);
       case UNAVAILABLE ->
           new JoinException(
               JoinException.Kind.UNREACHABLE,
-              "the manager cannot be reached: " + rootCauseMessage(e),
+              "the manager cannot be reached: "
+                  + sanitize(
+                      requireNonNullElse(root.getMessage(), root.getClass().getSimpleName())),
               e);
       case ABORTED, RESOURCE_EXHAUSTED ->
           new JoinException(
@@ -184,25 +193,23 @@ final class CertificateEnrollment {
       case DEADLINE_EXCEEDED ->
           new JoinException(
               JoinException.Kind.TIMEOUT, "timed out: the manager did not respond in time", e);
+      // gRPC uses these codes for its own failures, on either side.
+      case UNKNOWN, INTERNAL, CANCELLED ->
+          status.getCause() != null
+              ? localFailure(text, e)
+              : new JoinException(JoinException.Kind.REFUSED, "the request failed: " + text, e);
       default ->
           new JoinException(
               JoinException.Kind.REFUSED, "the manager refused the request: " + text, e);
     };
   }
 
-  /** The wrapping exceptions have only generic I/O messages. */
-  private static String rootCauseMessage(Throwable thrown) {
-    Throwable at = thrown;
-    for (int depth = 0; at.getCause() != null && depth < 16; depth++) {
-      at = at.getCause();
-    }
-    return at.getMessage() == null ? at.getClass().getSimpleName() : sanitize(at.getMessage());
+  private static JoinException localFailure(String text, StatusRuntimeException e) {
+    return new JoinException(
+        JoinException.Kind.LOCAL, "the request failed on this node: " + text, e);
   }
 
-  private static String sanitize(@Nullable String text) {
-    if (text == null || text.isBlank()) {
-      return "no reason given";
-    }
+  private static String sanitize(String text) {
     String line = text.replaceAll("\\p{Cntrl}+", " ").strip();
     return line.length() > TEXT_MAX ? line.substring(0, TEXT_MAX) + "…" : line;
   }

@@ -1,6 +1,7 @@
 package dev.swarm.worker.lifecycle;
 
 import dev.swarm.worker.api.UnavailableException;
+import dev.swarm.worker.library.GrpcStatusText;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.util.ArrayList;
@@ -26,7 +27,7 @@ final class FailoverManagerCaller {
         if (code != Status.Code.UNAVAILABLE && code != Status.Code.DEADLINE_EXCEEDED) {
           throw e;
         }
-        failures.add(address + ": " + e.getStatus().getDescription());
+        failures.add(address + ": " + GrpcStatusText.of(e.getStatus()));
       }
     }
     throw new UnavailableException(

@@ -4,9 +4,9 @@ import dev.swarm.worker.api.InvalidRequestException;
 import dev.swarm.worker.api.PermissionDeniedException;
 import dev.swarm.worker.api.SwarmException;
 import dev.swarm.worker.api.UnavailableException;
+import dev.swarm.worker.library.GrpcStatusText;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import java.util.Objects;
 
 /** Converts gRPC errors to the matching subclass of {@link SwarmException}. */
 public final class GrpcFailures {
@@ -14,7 +14,7 @@ public final class GrpcFailures {
 
   public static SwarmException translate(StatusRuntimeException failure) {
     Status status = failure.getStatus();
-    String message = Objects.requireNonNullElse(status.getDescription(), status.getCode().name());
+    String message = GrpcStatusText.of(status);
     return switch (status.getCode()) {
       case INVALID_ARGUMENT, FAILED_PRECONDITION, OUT_OF_RANGE ->
           new InvalidRequestException(message, failure);

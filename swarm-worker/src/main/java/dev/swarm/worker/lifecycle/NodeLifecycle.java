@@ -18,6 +18,7 @@ import dev.swarm.worker.api.SwarmException;
 import dev.swarm.worker.api.UnavailableException;
 import dev.swarm.worker.identity.KeyPassphrase;
 import dev.swarm.worker.identity.NodeDirectory;
+import dev.swarm.worker.library.LibraryCheck;
 import dev.swarm.worker.runtime.NodeRuntime;
 import java.io.IOException;
 import java.security.SecureRandom;
@@ -59,6 +60,7 @@ public final class NodeLifecycle implements AutoCloseable {
 
   /** Locks the data directory and starts any overlay networking. Call {@link #resume} next. */
   public NodeLifecycle(NodeConfig config, ManagerRole.Factory managers) throws IOException {
+    LibraryCheck.run();
     Clock clock = new SystemClock();
     SecureRandom random = new SecureRandom();
     defaults = config.addresses;
