@@ -30,6 +30,7 @@ import dev.swarm.core.port.ReplicatedLog.Peer;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.host.SystemClock;
 import dev.swarm.host.ThreadEventLoop;
+import dev.swarm.host.grpc.GrpcProviders;
 import dev.swarm.manager.api.ControlService;
 import dev.swarm.manager.api.ControlSettings;
 import dev.swarm.manager.api.DeploysService;
@@ -304,6 +305,7 @@ public final class Manager implements AutoCloseable {
             blocking);
     control.listen(users);
     String name = "swarm-" + ids.next();
+    GrpcProviders.registerMissing();
     localChannel = InProcessChannelBuilder.forName(name).build();
     ownCheckup = new OwnCheckup(log.log(), localChannel, options.directory(), clock, blocking);
     checkup =

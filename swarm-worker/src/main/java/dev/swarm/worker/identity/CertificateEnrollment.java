@@ -1,5 +1,7 @@
 package dev.swarm.worker.identity;
 
+import static java.util.Objects.requireNonNullElse;
+
 import com.google.protobuf.ByteString;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.pki.CertificateRequest;
@@ -9,12 +11,14 @@ import dev.swarm.core.pki.NodeIdentity;
 import dev.swarm.core.pki.PrivateKeys;
 import dev.swarm.core.pki.RootCertificate;
 import dev.swarm.core.port.Clock;
+import dev.swarm.worker.library.GrpcStatusText;
 import docker.swarmkit.v1.IssuanceStatus;
 import docker.swarmkit.v1.IssueNodeCertificateRequest;
 import docker.swarmkit.v1.NodeCAGrpc;
 import docker.swarmkit.v1.NodeCertificateStatusRequest;
 import docker.swarmkit.v1.NodeCertificateStatusResponse;
 import io.grpc.Channel;
+import io.grpc.ClientInterceptors;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -24,7 +28,6 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Obtains one certificate from a manager: sends a signing request (CSR) for a new key, then polls
@@ -59,12 +62,18 @@ final class CertificateEnrollment {
    */
   NodeIdentity enroll(Channel channel, RootCertificate root, IssueNodeCertificateRequest order)
       throws JoinException, InterruptedException {
+    return enroll(channel, root, order, true);
+  }
+
+  NodeIdentity enroll(
+      Channel channel, RootCertificate root, IssueNodeCertificateRequest order, boolean canManage)
+      throws JoinException, InterruptedException {
     KeyPair keys = PrivateKeys.generate(random);
     ByteString request = ByteString.copyFrom(CertificateRequest.create(keys, random).pem());
     long startNanos = clock.nanoTime();
     String nodeId =
         issue(
-            channel,
+            canManage ? asManagerProgram(channel) : channel,
             order.toBuilder().setCsr(request).setFeatureLevel(FeatureLevel.known()).build());
     Optional<ByteString> chain = Optional.empty();
     while (chain.isEmpty()) {
@@ -143,13 +152,17 @@ final class CertificateEnrollment {
     }
   }
 
-  private static NodeCAGrpc.NodeCABlockingStub stub(Channel channel) {
+  private static Channel asManagerProgram(Channel channel) {
     Metadata program = new Metadata();
     program.put(
         Metadata.Key.of(ManagerProgram.HEADER, Metadata.ASCII_STRING_MARSHALLER),
         ManagerProgram.LOG_VERSION);
+    return ClientInterceptors.intercept(
+        channel, MetadataUtils.newAttachHeadersInterceptor(program));
+  }
+
+  private static NodeCAGrpc.NodeCABlockingStub stub(Channel channel) {
     return NodeCAGrpc.newBlockingStub(channel)
-        .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(program))
         .withDeadlineAfter(CALL_SECONDS_MAX, TimeUnit.SECONDS)
         .withMaxInboundMessageSize(REPLY_BYTES_MAX);
   }
@@ -159,13 +172,20 @@ final class CertificateEnrollment {
       throw new InterruptedException(
           "interrupted while waiting for a manager's response to a join or certificate request");
     }
-    String text = sanitize(e.getStatus().getDescription());
-    return switch (e.getStatus().getCode()) {
+    Status status = e.getStatus();
+    String text = sanitize(GrpcStatusText.of(status));
+    Throwable root = GrpcStatusText.rootCause(e);
+    if (root instanceof LinkageError) { // gRPC can report this as UNAVAILABLE
+      return localFailure(text, e);
+    }
+    return switch (status.getCode()) {
       case INVALID_ARGUMENT -> new JoinException(JoinException.Kind.TOKEN, text, e);
       case UNAVAILABLE ->
           new JoinException(
               JoinException.Kind.UNREACHABLE,
-              "the manager cannot be reached: " + rootCauseMessage(e),
+              "the manager cannot be reached: "
+                  + sanitize(
+                      requireNonNullElse(root.getMessage(), root.getClass().getSimpleName())),
               e);
       case ABORTED, RESOURCE_EXHAUSTED ->
           new JoinException(
@@ -173,25 +193,23 @@ final class CertificateEnrollment {
       case DEADLINE_EXCEEDED ->
           new JoinException(
               JoinException.Kind.TIMEOUT, "timed out: the manager did not respond in time", e);
+      // gRPC uses these codes for its own failures, on either side.
+      case UNKNOWN, INTERNAL, CANCELLED ->
+          status.getCause() != null
+              ? localFailure(text, e)
+              : new JoinException(JoinException.Kind.REFUSED, "the request failed: " + text, e);
       default ->
           new JoinException(
               JoinException.Kind.REFUSED, "the manager refused the request: " + text, e);
     };
   }
 
-  /** The wrapping exceptions have only generic I/O messages. */
-  private static String rootCauseMessage(Throwable thrown) {
-    Throwable at = thrown;
-    for (int depth = 0; at.getCause() != null && depth < 16; depth++) {
-      at = at.getCause();
-    }
-    return at.getMessage() == null ? at.getClass().getSimpleName() : sanitize(at.getMessage());
+  private static JoinException localFailure(String text, StatusRuntimeException e) {
+    return new JoinException(
+        JoinException.Kind.LOCAL, "the request failed on this node: " + text, e);
   }
 
-  private static String sanitize(@Nullable String text) {
-    if (text == null || text.isBlank()) {
-      return "no reason given";
-    }
+  private static String sanitize(String text) {
     String line = text.replaceAll("\\p{Cntrl}+", " ").strip();
     return line.length() > TEXT_MAX ? line.substring(0, TEXT_MAX) + "…" : line;
   }

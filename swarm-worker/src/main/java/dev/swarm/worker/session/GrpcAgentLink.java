@@ -21,6 +21,7 @@ import dev.swarm.v1.TellTasksRequest;
 import dev.swarm.v1.TellTasksResponse;
 import dev.swarm.v1.VolumeFrame;
 import dev.swarm.v1.VolumesGrpc;
+import dev.swarm.worker.library.GrpcStatusText;
 import docker.swarmkit.v1.AssignmentsMessage;
 import docker.swarmkit.v1.AssignmentsRequest;
 import docker.swarmkit.v1.DispatcherGrpc;
@@ -271,10 +272,8 @@ public final class GrpcAgentLink implements AgentLink {
 
   private static String text(Throwable error) {
     Status status = Status.fromThrowable(error);
-    String description = status.getDescription();
-    return description == null
-        ? status.getCode().name()
-        : status.getCode().name() + ": " + description;
+    String text = GrpcStatusText.of(status);
+    return status.getDescription() == null ? text : status.getCode().name() + ": " + text;
   }
 
   private static final class Publication
