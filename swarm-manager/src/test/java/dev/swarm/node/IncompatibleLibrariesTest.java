@@ -85,7 +85,8 @@ class IncompatibleLibrariesTest {
     Path services = Files.createDirectories(directory.resolve("jar/META-INF/services"));
     Files.writeString(services.resolve("java.net.spi.InetAddressResolverProvider"), "lost.Dns");
     URL[] jar = {directory.resolve("jar").toUri().toURL()};
-    try (URLClassLoader program = new URLClassLoader(jar, fatJarWithout("none"))) {
+    try (URLClassLoader program =
+        new URLClassLoader(jar, fatJarWithout("META-INF/services/java.net"))) {
       assertRejected(WorkerNode.class, program, "lost.Dns", "Multi-Release: true");
     }
   }
