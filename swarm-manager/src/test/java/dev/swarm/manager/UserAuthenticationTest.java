@@ -1,7 +1,4 @@
 package dev.swarm.manager;
-import java.util.concurrent.atomic.AtomicReference;
-import dev.swarm.manager.tls.UserAuthenticator;
-import dev.swarm.core.sim.VirtualTime;
 
 import static dev.swarm.manager.LoopbackCluster.done;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -18,6 +15,7 @@ import dev.swarm.core.pki.NodeIdentity;
 import dev.swarm.core.pki.UserAuthority;
 import dev.swarm.core.pki.UserCertificate;
 import dev.swarm.core.pki.UserTlsContexts;
+import dev.swarm.core.sim.VirtualTime;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.StoredKinds;
 import dev.swarm.core.user.UserSpecs;
@@ -27,6 +25,7 @@ import dev.swarm.host.tls.UserCredential;
 import dev.swarm.manager.LoopbackCluster.Machine;
 import dev.swarm.manager.tls.CallingUser;
 import dev.swarm.manager.tls.ForwardedCaller;
+import dev.swarm.manager.tls.UserAuthenticator;
 import dev.swarm.node.client.ExecRequest;
 import dev.swarm.node.client.SwarmClient;
 import dev.swarm.v1.ForwardedUser;
@@ -66,6 +65,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import javax.net.ssl.SSLContext;
@@ -205,7 +205,8 @@ class UserAuthenticationTest {
         List.<Runnable>of(
             client::cluster, client::events, () -> client.exec(ExecRequest.of("web", "date")))) {
       String message =
-          assertThrows(PermissionDeniedException.class, () -> stale.run(call)).getMessage();
+          String.valueOf(
+              assertThrows(PermissionDeniedException.class, () -> stale.run(call)).getMessage());
       assertTrue(message.contains("has been revoked"), message);
     }
   }
@@ -416,7 +417,9 @@ class UserAuthenticationTest {
   private void assertCannotConnect(String message, UserCredential user) throws IOException {
     Path file = Files.writeString(directory.resolve("credential"), user.format());
     String actual =
-        assertThrows(PermissionDeniedException.class, () -> SwarmClient.connect(file)).getMessage();
+        String.valueOf(
+            assertThrows(PermissionDeniedException.class, () -> SwarmClient.connect(file))
+                .getMessage());
     assertTrue(actual.contains(message), actual);
   }
 

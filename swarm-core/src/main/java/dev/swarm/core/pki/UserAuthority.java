@@ -1,9 +1,7 @@
 package dev.swarm.core.pki;
-import java.net.InetAddress;
-import java.util.Optional;
-import org.bouncycastle.asn1.DEROctetString;
 
 import java.io.IOException;
+import java.net.InetAddress;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.PrivateKey;
@@ -14,8 +12,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.bouncycastle.asn1.DEROctetString;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x500.X500NameBuilder;
 import org.bouncycastle.asn1.x500.style.BCStyle;
@@ -91,7 +91,9 @@ public final class UserAuthority {
   /** Requires both parsers to agree, because the JDK alone takes "1" for an address. */
   private static Optional<byte[]> address(String name) {
     try {
-      return IPAddress.isValid(name) ? Optional.of(InetAddress.ofLiteral(name).getAddress()) : Optional.empty();
+      return IPAddress.isValid(name)
+          ? Optional.of(InetAddress.ofLiteral(name).getAddress())
+          : Optional.empty();
     } catch (IllegalArgumentException e) {
       return Optional.empty();
     }
@@ -136,7 +138,8 @@ public final class UserAuthority {
         Stream.concat(Stream.of(SERVER_NAME), names.stream())
             .filter(UserAuthority::isServerName)
             .distinct()
-            .map(UserAuthority::alternativeName).toList();
+            .map(UserAuthority::alternativeName)
+            .toList();
     X509Certificate leaf =
         issue(
             new X500NameBuilder().addRDN(BCStyle.CN, SERVER_NAME).build(),

@@ -208,9 +208,26 @@ class UserControlTest {
   /** A failure here would close the managers' port to the nodes too. */
   @Test
   void noNameKeepsAManagerFromIssuingItsServerCertificate() throws Exception {
-    List<String> names = List.of("", "1", "my_host", "höst", "1.2.3.04", "1.2.3.4.", ":::", "1::2::3", ":1::", "1::2:", "::ffff:192.0.2.1", "fe80::1%eth0", "10.0.0.0/8");
-    var certificate = UserAuthority.create(RANDOM).issueServer(names, swarm.now, RANDOM).certificate();
-    assertEquals(1 + names.stream().filter(UserAuthority::isServerName).count(), certificate.getSubjectAlternativeNames().size());
+    List<String> names =
+        List.of(
+            "",
+            "1",
+            "my_host",
+            "höst",
+            "1.2.3.04",
+            "1.2.3.4.",
+            ":::",
+            "1::2::3",
+            ":1::",
+            "1::2:",
+            "::ffff:192.0.2.1",
+            "fe80::1%eth0",
+            "10.0.0.0/8");
+    var certificate =
+        UserAuthority.create(RANDOM).issueServer(names, swarm.now, RANDOM).certificate();
+    assertEquals(
+        1 + names.stream().filter(UserAuthority::isServerName).count(),
+        certificate.getSubjectAlternativeNames().size());
   }
 
   @Test

@@ -50,8 +50,9 @@ class UserCredentialTest {
             text.replace(credential.authorityPem(), credential().authorityPem()),
             text + " ".repeat(70_000))) {
       String message =
-          assertThrows(IllegalArgumentException.class, () -> UserCredential.parse(damaged))
-              .getMessage();
+          String.valueOf(
+              assertThrows(IllegalArgumentException.class, () -> UserCredential.parse(damaged))
+                  .getMessage());
       assertTrue(
           message.startsWith("this is not a credential file") && message.length() < 150, message);
     }

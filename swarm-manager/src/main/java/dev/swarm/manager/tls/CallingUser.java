@@ -37,8 +37,9 @@ public final class CallingUser {
   }
 
   /**
-   * Returns a context with the current user, but without the current cancellation, deadline or other
-   * values. Use it instead of {@link Context#ROOT}, in which calls would be an administrator's.
+   * Returns a context with the current user, but without the current cancellation, deadline or
+   * other values. Use it instead of {@link Context#ROOT}, in which calls would be an
+   * administrator's.
    */
   public static Context detached() {
     return Context.ROOT.withValues(KEY, KEY.get(), CLAIM, CLAIM.get());

@@ -1,6 +1,4 @@
 package dev.swarm.manager.tls;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
@@ -24,8 +22,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;

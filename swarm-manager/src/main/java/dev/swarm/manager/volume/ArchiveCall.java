@@ -1,7 +1,7 @@
 package dev.swarm.manager.volume;
-import dev.swarm.manager.tls.CallingUser;
 
 import dev.swarm.host.VolumeStream;
+import dev.swarm.manager.tls.CallingUser;
 import dev.swarm.v1.ExportVolumeRequest;
 import dev.swarm.v1.ImportVolumeRequest;
 import dev.swarm.v1.VolumeFrame;

@@ -1,9 +1,9 @@
 package dev.swarm.node.client;
-import dev.swarm.manager.tls.CallingUser;
 
 import com.google.protobuf.ByteString;
 import dev.swarm.core.PublicApi;
 import dev.swarm.core.wire.ExecProtocol;
+import dev.swarm.manager.tls.CallingUser;
 import dev.swarm.v1.ExecGrpc;
 import dev.swarm.v1.ExecInput;
 import dev.swarm.v1.ExecOutput;
