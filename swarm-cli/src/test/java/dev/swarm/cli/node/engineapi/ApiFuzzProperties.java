@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.swarm.cli.node.engineapi.http.DaemonVersionAndHostInfo;
+import dev.swarm.cli.node.engineapi.http.HostFacts;
 import dev.swarm.host.SystemClock;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -63,7 +64,8 @@ class ApiFuzzProperties {
       SERVER =
           EngineApiServer.start(
               new EngineApiServer.ListenAddresses(List.of(CLIENT.socket()), List.of()),
-              new DaemonVersionAndHostInfo("0.1.0", 24, 47, "host", "amd64", 2, 1 << 30),
+              new DaemonVersionAndHostInfo(
+                  "0.1.0", 24, 47, "amd64", () -> new HostFacts("host", 2, 1 << 30)),
               NODE,
               LEADER::channel,
               () -> "abcdefghijklmnopqrstuvwxy",

@@ -1,6 +1,7 @@
 package dev.swarm.cli.node.engineapi;
 
 import dev.swarm.cli.node.engineapi.http.DaemonVersionAndHostInfo;
+import dev.swarm.cli.node.engineapi.http.HostFacts;
 import dev.swarm.cli.node.engineapi.proxy.UnixSocketEngineClient;
 import dev.swarm.core.port.Clock;
 import dev.swarm.host.SystemClock;
@@ -37,7 +38,8 @@ final class ApiServerFixture implements AutoCloseable {
         EngineApiServer.start(
             new EngineApiServer.ListenAddresses(List.of(client.socket()), tcp)
                 .withTaskSocket(task.socket()),
-            new DaemonVersionAndHostInfo("0.1.0", 24, 47, "host", "amd64", 2, 1 << 30),
+            new DaemonVersionAndHostInfo(
+                "0.1.0", 24, 47, "amd64", () -> new HostFacts("host", 2, 1 << 30)),
             node,
             leader::channel,
             () -> "abcdefghijklmnopqrstuvwxy",

@@ -6,8 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.Timestamp;
 import dev.swarm.cli.node.engineapi.http.DaemonVersionAndHostInfo;
+import dev.swarm.cli.node.engineapi.http.HostFacts;
 import dev.swarm.cli.node.engineapi.http.HttpBodyCodec;
 import dev.swarm.host.SystemClock;
 import dev.swarm.node.InitRequest;
@@ -51,8 +53,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 class EngineApiServerTest {
   private static final String WEB =
       "{\"Name\":\"web\",\"TaskTemplate\":{\"ContainerSpec\":{\"Image\":\"busybox\"}}}";
-  private static final DaemonVersionAndHostInfo IDENTITY =
-      new DaemonVersionAndHostInfo("0.1.0", 24, 47, "host", "amd64", 2, 1 << 30);
+  private volatile HostFacts host = new HostFacts("host", 2, 1 << 30);
+  private final DaemonVersionAndHostInfo identity =
+      new DaemonVersionAndHostInfo("0.1.0", 24, 47, "amd64", () -> host);
 
   @TempDir Path directory;
   private final FakeNode node = new FakeNode();
@@ -70,7 +73,7 @@ class EngineApiServerTest {
   private EngineApiServer startOn(Path... sockets) throws IOException {
     return EngineApiServer.start(
         new EngineApiServer.ListenAddresses(List.of(sockets), List.of()),
-        IDENTITY,
+        identity,
         node,
         leader::channel,
         () -> "abcdefghijklmnopqrstuvwxy",
@@ -99,14 +102,6 @@ class EngineApiServerTest {
     assertEquals(200, head.status());
     assertEquals("inactive", head.headers().get("swarm"));
     assertEquals("", head.text());
-  }
-
-  @Test
-  void serverIdentityReportsHostMemoryNameAndApiVersion() throws IOException {
-    DaemonVersionAndHostInfo machine = DaemonVersionAndHostInfo.ofThisMachine("0.1.0");
-    assertTrue(machine.memoryBytes() > 1 << 20);
-    assertFalse(machine.hostname().isEmpty());
-    assertEquals("1.52", machine.apiVersion());
   }
 
   @Test
@@ -537,5 +532,15 @@ class EngineApiServerTest {
     assertEquals(3, request.getNodeVersion().getIndex());
     assertEquals(NodeSpec.Membership.ACCEPTED, request.getSpec().getMembership());
     assertEquals(NodeSpec.Availability.DRAIN, request.getSpec().getAvailability());
+  }
+
+  @Test
+  void infoWithoutAnEngineFollowsTheMachine() throws IOException {
+    assertEquals("host", client.get("/info").json().path("Name").textValue());
+    host = new HostFacts("renamed", 8, 4096);
+    JsonNode info = client.get("/info").json();
+    assertEquals("renamed", info.path("Name").textValue());
+    assertEquals(8, info.path("NCPU").intValue());
+    assertEquals(4096, info.path("MemTotal").longValue());
   }
 }

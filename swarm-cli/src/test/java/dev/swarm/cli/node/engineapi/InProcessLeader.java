@@ -1,6 +1,7 @@
 package dev.swarm.cli.node.engineapi;
 
 import dev.swarm.cli.node.engineapi.http.DaemonVersionAndHostInfo;
+import dev.swarm.cli.node.engineapi.http.HostFacts;
 import dev.swarm.core.control.node.Voters;
 import dev.swarm.core.loop.Controllers;
 import dev.swarm.core.plan.Verdict;
@@ -139,7 +140,8 @@ final class InProcessLeader implements AutoCloseable {
   EngineApiServer serveApi(Path socket, FakeNode node, int apiMinor) throws IOException {
     return EngineApiServer.start(
         new EngineApiServer.ListenAddresses(List.of(socket), List.of()),
-        new DaemonVersionAndHostInfo("0.1.0", 24, apiMinor, "host", "amd64", 2, 1 << 30),
+        new DaemonVersionAndHostInfo(
+            "0.1.0", 24, apiMinor, "amd64", () -> new HostFacts("host", 2, 1 << 30)),
         node,
         this::channel,
         () -> "abcdefghijklmnopqrstuvwxy",

@@ -13,6 +13,7 @@ import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.node.daemon.InProcessNodes;
 import dev.swarm.cli.node.engineapi.EngineApiServer;
 import dev.swarm.cli.node.engineapi.http.DaemonVersionAndHostInfo;
+import dev.swarm.cli.node.engineapi.http.HostFacts;
 import dev.swarm.cli.node.engineapi.routes.SwarmNodeApiAdapter;
 import dev.swarm.cli.terminal.Sleeper;
 import dev.swarm.host.SystemClock;
@@ -71,7 +72,8 @@ final class StackTestCluster implements AutoCloseable {
     server =
         EngineApiServer.start(
             new EngineApiServer.ListenAddresses(List.of(socket), List.of()),
-            new DaemonVersionAndHostInfo("0.1.0", 24, 47, "host", "amd64", 2, 1 << 30),
+            new DaemonVersionAndHostInfo(
+                "0.1.0", 24, 47, "amd64", () -> new HostFacts("host", 2, 1 << 30)),
             adapter,
             adapter::leader,
             new RandomIds(new SecureRandom()),
