@@ -52,13 +52,13 @@ record DnsQuery(
       return new ParseResult.Refused(DnsResponseEncoder.headerOnly(bytes, DnsWire.NOTIMP));
     }
     try {
-      return new ParseResult.Asked(readSections(message));
+      return new ParseResult.Asked(readSections(bytes, message));
     } catch (BufferUnderflowException | IllegalArgumentException malformed) {
       return new ParseResult.Refused(DnsResponseEncoder.headerOnly(bytes, DnsWire.FORMERR));
     }
   }
 
-  private static DnsQuery readSections(ByteBuffer message) {
+  private static DnsQuery readSections(byte[] bytes, ByteBuffer message) {
     if (DnsWire.field(message) != 1) {
       throw new IllegalArgumentException("a DNS query must have one question");
     }
@@ -82,7 +82,7 @@ record DnsQuery(
       }
     }
     boolean transfer = type == DnsWire.TYPE_AXFR || type == DnsWire.TYPE_IXFR;
-    return new DnsQuery(message.array(), questionEnd, question, transfer, bytesMax, extended);
+    return new DnsQuery(bytes, questionEnd, question, transfer, bytesMax, extended);
   }
 
   /**

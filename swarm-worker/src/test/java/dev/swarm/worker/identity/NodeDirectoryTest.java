@@ -1,0 +1,48 @@
+package dev.swarm.worker.identity;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class NodeDirectoryTest {
+  @TempDir Path data;
+
+  private NodeDirectory with(String file, String text) throws IOException {
+    NodeDirectory directory = new NodeDirectory(data, new SecureRandom());
+    directory.create();
+    Files.writeString(directory.root().resolve(file), text);
+    return directory;
+  }
+
+  @Test
+  void absentFieldsOfTheStateGetDefaults() throws IOException {
+    NodeDirectory directory = with("state.json", "{\"advertise\" : \"10.0.0.1:2377\"}");
+
+    assertEquals(
+        Optional.of(new NodeDirectory.State("", "10.0.0.1:2377", "10.0.0.1", List.of())),
+        directory.state());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "[]", "{\"token\": \"SWMTKN-1"})
+  void damagedFileIsNamedWithoutItsContent(String text) throws IOException {
+    NodeDirectory directory = with("join.json", text);
+
+    IOException error = assertThrows(IOException.class, directory::join);
+
+    assertTrue(error.toString().contains("join.json"), error::toString);
+    assertFalse((error + " " + error.getCause()).contains("SWMTKN"));
+  }
+}
