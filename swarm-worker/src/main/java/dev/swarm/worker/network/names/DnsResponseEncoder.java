@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Encodes DNS responses. */
+@SuppressWarnings("ByteBufferBackingArray") // every buffer is allocated here, at its final size
 final class DnsResponseEncoder {
   // A pointer to the name, type, class, time to live and length.
   private static final int RECORD_BYTES = 12;
