@@ -3,6 +3,8 @@ package dev.swarm.manager;
 import static java.util.stream.Collectors.toCollection;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.swarm.core.access.Principal;
+import dev.swarm.core.access.Role;
 import dev.swarm.core.model.Cluster;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.pki.CertificateAuthority;
@@ -15,8 +17,10 @@ import dev.swarm.core.pki.PrivateKeys;
 import dev.swarm.core.pki.RootCertificate;
 import dev.swarm.core.pki.Validity;
 import dev.swarm.core.store.Change;
+import dev.swarm.core.user.UserSpecs;
 import dev.swarm.host.SystemClock;
 import dev.swarm.manager.LoopbackCluster.Machine;
+import dev.swarm.v1.ForwardedUser;
 import docker.swarmkit.v1.BlacklistedCertificate;
 import docker.swarmkit.v1.NodeRole;
 import docker.swarmkit.v1.RootCA;
@@ -58,7 +62,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Tests authorization of every gRPC method on the manager's port for every kind of caller, over
- * real connections. A method that is missing from the tables must be for managers only.
+ * real connections. Every method must be in one of the tables.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class GrpcAuthorizationTest {
@@ -92,6 +96,55 @@ class GrpcAuthorizationTest {
           Health/Check ManagerCheckup/CheckManager ManagerCheckup/TellFeatureLevel
           Raft/RequestVote Raft/StartLeaderElection Raft/Heartbeat Raft/AppendEntries
           Raft/InstallSnapshot Raft/ReadSnapshot
+          """);
+
+  private static final Set<String> FOR_VIEWERS =
+      rows(
+          """
+          Control/GetNode Control/ListNodes Control/GetTask Control/ListTasks Control/GetService
+          Control/ListServices Control/ListServiceStatuses Control/GetNetwork Control/ListNetworks
+          Control/GetCluster Control/ListClusters Control/GetSecret Control/ListSecrets
+          Control/GetConfig Control/ListConfigs Watch/Watch Stats/GetStats Images/ListImages
+          Volumes/ListVolumes Volumes/GetVolumeMove Maintenance/GetMaintenance WhatIf/Predict
+          Revisions/ListRevisions Deploys/GetDeploy Deploys/GetServiceProgress
+          Drains/GetDrainStatus TaskMoves/ListMoves Users/GetCaller
+          """);
+
+  private static final Set<String> FOR_DEPLOYERS =
+      rows(
+          """
+          Control/CreateService Control/UpdateService Control/RemoveService Control/CreateNetwork
+          Control/RemoveNetwork Control/CreateSecret Control/UpdateSecret Control/RemoveSecret
+          Control/CreateConfig Control/UpdateConfig Control/RemoveConfig Logs/SubscribeLogs Exec/Run
+          Images/ResolveImage Revisions/ApplyData Revisions/RotateData Revisions/RollBackStack
+          Revisions/RecordRevision Revisions/FinishRevision Revisions/RemoveRevisions
+          Deploys/Deploy Deploys/PlanDeploy TaskMoves/RestartService
+          """);
+
+  private static final Set<String> FOR_ADMINS =
+      rows(
+          """
+          CA/GetUnlockKey Control/UpdateNode Control/RemoveNode Control/RemoveTask
+          Control/UpdateCluster Volumes/RemoveVolume Volumes/ResolveVolume Volumes/MoveVolume
+          Volumes/CancelVolumeMove Volumes/ExportVolume Volumes/ImportVolume Images/PruneImages
+          Maintenance/StartMaintenance Maintenance/AdvanceMaintenance Maintenance/ResumeMaintenance
+          Maintenance/AbortMaintenance Recovery/ReadIndex Recovery/DescribeRestore
+          Recovery/FinishRestore Recovery/ReadmitNode Invitations/CreateInvitation
+          Invitations/ListInvitations Invitations/RemoveInvitation Drains/DrainNode
+          TaskMoves/Rebalance Users/GetUserAccess Users/SetUserAccess Users/CreateUser
+          Users/ListUsers Users/UpdateUser Users/RemoveUser
+          """);
+
+  /** The managers' own methods, and SwarmKit's that are not implemented. */
+  private static final Set<String> FOR_NO_USER =
+      rows(
+          """
+          ClusterCheckup/ConfirmRead ClusterCheckup/CommitNothing ClusterCheckup/ListBeats
+          ClusterCheckup/ListSilences Managers/Prepare Managers/Enter
+          Control/GetExtension Control/CreateExtension Control/RemoveExtension Control/GetResource
+          Control/UpdateResource Control/ListResources Control/CreateResource Control/RemoveResource
+          Control/CreateVolume Control/GetVolume Control/UpdateVolume Control/ListVolumes
+          Control/RemoveVolume
           """);
 
   private static Set<String> rows(String text) {
@@ -300,6 +353,49 @@ class GrpcAuthorizationTest {
       close(channel);
     }
     assertEquals(expected, letIn);
+  }
+
+  /** Returns the channel on which the follower forwards the calls of a user. */
+  private Channel forwarding(Channel toLeader, Role role) {
+    Metadata headers = new Metadata();
+    headers.put(
+        Metadata.Key.of("swarm-user-bin", Metadata.BINARY_BYTE_MARSHALLER),
+        ForwardedUser.newBuilder()
+            .setSpec(UserSpecs.of(new Principal("u", role, List.of("shop"), List.of())))
+            .build()
+            .toByteArray());
+    return io.grpc.ClientInterceptors.intercept(
+        toLeader, MetadataUtils.newAttachHeadersInterceptor(headers));
+  }
+
+  @Test
+  void everyMethodDeclaresItsUsersAndEachRoleCanUseOnlyItsMethods() {
+    assertEquals(
+        servedMethods(),
+        all(
+            FOR_ANYONE,
+            FOR_NODES,
+            FOR_THE_LOG,
+            FOR_NO_USER,
+            FOR_VIEWERS,
+            FOR_DEPLOYERS,
+            FOR_ADMINS),
+        "declare a new method's role in Manager.services, and list it in this test");
+    Channel toLeader = swarm.channel(follower.identity, leader);
+    Map<Role, Set<String>> letIn = new TreeMap<>();
+    for (Role role : Role.values()) {
+      Channel channel = forwarding(toLeader, role);
+      letIn.put(
+          role,
+          methods.stream()
+              .filter(method -> isAuthorized(call(channel, method, HALF_A_MESSAGE)))
+              .map(GrpcAuthorizationTest::name)
+              .collect(toCollection(TreeSet::new)));
+    }
+    close(toLeader);
+    assertEquals(FOR_VIEWERS, letIn.get(Role.VIEWER));
+    assertEquals(all(FOR_VIEWERS, FOR_DEPLOYERS), letIn.get(Role.DEPLOYER));
+    assertEquals(all(FOR_VIEWERS, FOR_DEPLOYERS, FOR_ADMINS), letIn.get(Role.ADMIN));
   }
 
   /** A follower forwards the call, and the leader authorizes the original caller. */

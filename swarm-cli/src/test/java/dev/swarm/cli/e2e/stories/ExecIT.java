@@ -122,8 +122,9 @@ final class ExecIT {
     assertEquals(7, result.code());
     String logs = Files.readString(manager.log("swarm")) + Files.readString(worker.log("swarm"));
     String audit =
-        "(?s).*exited with code 7: caller=\"user root via manager manager0\" task=app\\.\\S+"
-            + " node=%s program=sh\n.*".formatted(node);
+        "(?s).*\"caller\":\"user root\",\"operation\":\"Exec/Run\",\"object\":\"app\\.\\S+\","
+            + "\"result\":\"exited with code 7\",\"detail\":\"session=\\w+ node=%s program=sh\"}\n.*"
+                .formatted(node);
     assertTrue(logs.matches(audit), logs);
     assertFalse(logs.contains("s3cret"), logs);
 

@@ -1,11 +1,14 @@
 package dev.swarm.cli.node.engineapi.routes;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
 import dev.swarm.cli.json.ApiViews;
 import dev.swarm.cli.json.RecordJson;
 import dev.swarm.cli.node.engineapi.http.ApiExchange;
+import dev.swarm.core.access.Role;
 import dev.swarm.core.health.HealthReport;
 import dev.swarm.core.health.ManagerHealth;
 import dev.swarm.core.health.MissingData;
@@ -14,6 +17,7 @@ import dev.swarm.core.health.NodeHealth;
 import dev.swarm.core.health.PendingTasks;
 import dev.swarm.core.health.ServiceHealth;
 import dev.swarm.core.orchestrator.NodeWaits;
+import dev.swarm.core.permission.ResponseFilter;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -33,7 +37,20 @@ final class HealthRoutes {
   }
 
   void report(ApiExchange apiExchange) throws IOException {
-    apiExchange.reply(200, json(node.health()));
+    ObjectNode report = json(node.health());
+    apiExchange.reply(200, apiExchange.caller().role() == Role.ADMIN ? report : forViewer(report));
+  }
+
+  /** This manager makes the report itself, so the leader's filter has not seen it. */
+  static JsonNode forViewer(JsonNode value) {
+    if (value instanceof ObjectNode object) {
+      object.properties().forEach(each -> each.setValue(forViewer(each.getValue())));
+    } else if (value instanceof ArrayNode array) {
+      for (int i = 0; i < array.size(); i++) {
+        array.set(i, forViewer(array.get(i)));
+      }
+    }
+    return value.isTextual() ? TextNode.valueOf(ResponseFilter.text(value.asText())) : value;
   }
 
   static ObjectNode json(HealthReport report) {

@@ -1,0 +1,131 @@
+package dev.swarm.core.deploy;
+
+import static dev.swarm.core.deploy.DeployFixture.*;
+import static dev.swarm.core.stage.ServiceSpecFixtures.with;
+import static org.junit.jupiter.api.Assertions.*;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.swarm.core.access.Principal;
+import dev.swarm.core.access.Role;
+import dev.swarm.core.permission.Permissions;
+import dev.swarm.core.plan.Rejection;
+import dev.swarm.v1.DeployRequest;
+import dev.swarm.v1.Deployment.State;
+import dev.swarm.v1.RollBackStackRequest;
+import dev.swarm.v1.ServiceProgressRequest.Goal;
+import dev.swarm.v1.StackRevision;
+import docker.swarmkit.v1.Mount;
+import docker.swarmkit.v1.ServiceSpec;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class DeployerDeployTest {
+  private static final Permissions CI =
+      Permissions.of(new Principal("ci", Role.DEPLOYER, List.of("sh*"), List.of()));
+  private static final ServiceSpec WEB = spec("shop_web", "one");
+  private static final ServiceSpec PRIVILEGED = mounting(WEB, Mount.Type.BIND, "/");
+
+  private final DeployFixture stack = new DeployFixture();
+
+  DeployerDeployTest() {
+    stack.caller = CI;
+  }
+
+  private static ServiceSpec mounting(ServiceSpec spec, Mount.Type type, String source) {
+    return with(
+        spec,
+        it ->
+            it.getTaskBuilder()
+                .getContainerBuilder()
+                .addMountsBuilder()
+                .setType(type)
+                .setSource(source)
+                .setTarget("/data"));
+  }
+
+  private void assertDenied(String naming, DeployRequest.Builder request) {
+    Rejection rejection = stack.rejection(request).orElseThrow();
+    assertEquals(Rejection.Kind.PERMISSION_DENIED, rejection.kind());
+    assertTrue(rejection.message().contains(naming), rejection.message());
+  }
+
+  @Test
+  void aDeployerDeploysAndRollsBackAndTheHistoryNamesTheUser() {
+    for (String version : List.of("one", "two")) {
+      DeployRequest.Builder request = stack.request(secret(spec("shop_web", version), "shop_key"));
+      addSecret(request, "shop_key", version);
+      stack.deploy(request);
+    }
+    stack.cluster.accept(
+        CI.guard(
+            StackTakeovers.rollBack(RollBackStackRequest.newBuilder().setStack(STACK).build())));
+    stack.finish(State.SUCCEEDED);
+
+    assertEquals(Map.of("shop_web", "one"), stack.images());
+    assertEquals(
+        List.of("ci", "ci", "ci"),
+        stack.snapshot().stackRevisions().find(STACK).orElseThrow().stream()
+            .map(StackRevision::getUser)
+            .toList());
+  }
+
+  @Test
+  void aForbiddenStepOrAnotherStackDeniesTheWholeDeploy() {
+    assertDenied("task.container.mounts.type", stack.request(spec("shop_api", "one"), PRIVILEGED));
+    assertDenied("stack bank", stack.request().setStack("bank"));
+    assertTrue(
+        stack
+            .plan(stack.request(PRIVILEGED))
+            .getPrediction()
+            .getErrors(0)
+            .getMessage()
+            .contains("role deployer"));
+  }
+
+  @Test
+  void aLargeDeployIsDeniedBeforeItsUpload() {
+    DeployRequest.Builder request = stack.request(PRIVILEGED);
+    addSecret(request, "shop_key", "x".repeat(300 << 10));
+    assertThrows(Rejection.RejectedException.class, () -> stack.upload(request.build()));
+    assertEquals(0, stack.parts());
+  }
+
+  @Test
+  void aLaterStepIsJudgedAgainstTheStateInWhichItRuns() {
+    DeployRequest.Builder request = stack.request(WEB);
+    ServiceSpec api = mounting(spec("shop_api", "one"), Mount.Type.VOLUME, "shop_data");
+    request.getSpecBuilder().addServices(after(api, Goal.RUNNING, "shop_web"));
+    stack.start(request);
+    stack.cluster.service(mounting(spec("other", "one"), Mount.Type.VOLUME, "shop_data"));
+
+    stack.finish(State.FAILED);
+
+    assertEquals(Map.of("shop_web", "one"), stack.images());
+    assertTrue(stack.stored().getFailures(0).getProgress().getMessage().contains("role deployer"));
+  }
+
+  @Test
+  void anAutomaticRollbackRestoresNoPrivileges() {
+    stack.caller = Permissions.ALL;
+    stack.deploy(stack.request(PRIVILEGED));
+    stack.caller = CI;
+
+    stack.start(stack.guarded(spec("shop_web", BROKEN)));
+    stack.finish(State.FAILED);
+
+    assertEquals(0, stack.service("shop_web").spec().getTask().getContainer().getMountsCount());
+  }
+
+  @Test
+  void aDeployDropsTheCredentialsOfAnotherRegistry() {
+    DeployRequest.Builder first = stack.request(spec("shop_web", "a.example/web"));
+    first.getSpecBuilder().getServicesBuilder(0).setRegistryAuth("stored");
+    stack.deploy(first);
+    stack.deploy(stack.request(spec("shop_web", "b.example/web")));
+    assertFalse(stack.service("shop_web").spec().getTask().getContainer().hasPullOptions());
+  }
+}

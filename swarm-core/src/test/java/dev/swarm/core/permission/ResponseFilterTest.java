@@ -1,0 +1,179 @@
+package dev.swarm.core.permission;
+
+import static dev.swarm.core.permission.DeployerFixture.*;
+import static org.junit.jupiter.api.Assertions.*;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Message;
+import dev.swarm.core.access.Principal;
+import dev.swarm.core.access.Role;
+import dev.swarm.core.model.HealthCheckError;
+import dev.swarm.core.spec.StackLabel;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.v1.DeployStatus;
+import dev.swarm.v1.DrainStatus;
+import dev.swarm.v1.GetCallerResponse;
+import dev.swarm.v1.ImageReport;
+import dev.swarm.v1.ListMovesResponse;
+import dev.swarm.v1.ListRevisionsResponse;
+import dev.swarm.v1.ListVolumesResponse;
+import dev.swarm.v1.MaintenanceStatus;
+import dev.swarm.v1.Prediction;
+import dev.swarm.v1.StatsReport;
+import docker.swarmkit.v1.GetNetworkResponse;
+import docker.swarmkit.v1.ListClustersResponse;
+import docker.swarmkit.v1.ListServiceStatusesResponse;
+import docker.swarmkit.v1.ServiceSpec;
+import docker.swarmkit.v1.WatchMessage;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class ResponseFilterTest {
+  private static final Principal VIEWER = new Principal("v", Role.VIEWER, List.of(), List.of());
+
+  /** A new field fails this test until it is added here or to {@link VisibleFields}. */
+  private static final String HIDDEN =
+      """
+      Annotations.indices CAConfig.external_cas CAConfig.signing_ca_cert CAConfig.signing_ca_key
+      Certificate.csr Cluster.blacklisted_certificates Cluster.encryption_key_lamport_clock
+      Cluster.former_heartbeat_period Cluster.heartbeat_period_changed_at Cluster.maintenance
+      Cluster.network_bootstrap_keys Cluster.unlock_keys ClusterSpec.acceptance_policy
+      ConfigReference.runtime ConfigSpec.data ContainerSpec.args ContainerSpec.command
+      ContainerSpec.privileges ContainerSpec.pull_options DataVersion.revoked_values
+      Deployment.earlier Deployment.user Driver.options GenericRuntimeSpec.payload
+      HealthConfig.test IssuanceStatus.err MaintenanceStatus.client_id
+      MaintenanceStatus.wants_boot_id Mount.bind_options Mount.consistency Mount.image_options
+      Mount.tmpfs_options Network.extra NetworkAttachment.driver_attachment_opts
+      NetworkAttachmentConfig.driver_attachment_opts Node.attachment NodeDescription.boot_id
+      NodeDescription.csi_info Object.extension Object.resource Object.volume RootCA.ca_cert_hash
+      RootCA.ca_key RootCA.join_tokens RootCA.last_forced_rotation RootRotation.ca_key
+      RootRotation.cross_signed_ca_cert SecretSpec.data ServiceProgress.failed_task_id
+      Task.volumes TaskSpec.resource_references TaskStatus.applied_at TaskStatus.applied_by
+      """;
+
+  @Test
+  void everyFieldOfAViewersResponsesIsKnownToBeVisibleOrHidden() {
+    Set<String> hidden = new TreeSet<>();
+    Set<Descriptor> seen = new HashSet<>();
+    List.of(
+            WatchMessage.getDescriptor(),
+            ListClustersResponse.getDescriptor(),
+            GetNetworkResponse.getDescriptor(),
+            ListServiceStatusesResponse.getDescriptor(),
+            DeployStatus.getDescriptor(),
+            DrainStatus.getDescriptor(),
+            GetCallerResponse.getDescriptor(),
+            ImageReport.getDescriptor(),
+            ListMovesResponse.getDescriptor(),
+            ListRevisionsResponse.getDescriptor(),
+            ListVolumesResponse.getDescriptor(),
+            MaintenanceStatus.getDescriptor(),
+            Prediction.getDescriptor(),
+            StatsReport.getDescriptor())
+        .forEach(type -> collect(type, seen, hidden));
+    assertEquals(
+        String.join(" ", new TreeSet<>(List.of(HIDDEN.strip().split("\\s+")))),
+        String.join(" ", hidden));
+  }
+
+  private static void collect(Descriptor type, Set<Descriptor> seen, Set<String> hidden) {
+    for (FieldDescriptor field : seen.add(type) ? type.getFields() : List.<FieldDescriptor>of()) {
+      if (!VisibleFields.LIST.has(field)) {
+        hidden.add(FieldList.name(type) + "." + field.getName());
+      } else if (field.getJavaType() == FieldDescriptor.JavaType.MESSAGE && !field.isMapField()) {
+        collect(field.getMessageType(), seen, hidden);
+      }
+    }
+  }
+
+  private static WatchMessage events(String stack) {
+    ServiceSpec spec =
+        service(
+            stack,
+            stack + "_web",
+            it ->
+                it.getTaskBuilder()
+                    .getContainerBuilder()
+                    .addEnv("KEY=private=1")
+                    .addArgs("private")
+                    .getPullOptionsBuilder()
+                    .setRegistryAuth("credentials"));
+    WatchMessage.Builder events = WatchMessage.newBuilder();
+    events
+        .addEventsBuilder()
+        .getOldObjectBuilder()
+        .getServiceBuilder()
+        .setSpec(spec)
+        .setPreviousSpec(spec);
+    events
+        .addEventsBuilder()
+        .getObjectBuilder()
+        .getTaskBuilder()
+        .setSpec(spec.getTask())
+        .setServiceAnnotations(spec.getAnnotations())
+        .getStatusBuilder()
+        .setErr(HealthCheckError.of(1, "line\nprivate"));
+    events
+        .addEventsBuilder()
+        .getObjectBuilder()
+        .getConfigBuilder()
+        .getSpecBuilder()
+        .setAnnotations(named("conf", stack))
+        .setData(ByteString.copyFromUtf8("private"));
+    events
+        .addEventsBuilder()
+        .getObjectBuilder()
+        .getClusterBuilder()
+        .getRootCaBuilder()
+        .getJoinTokensBuilder()
+        .setManager("credentials");
+    return events.build();
+  }
+
+  private static String seenBy(Principal user, Message response) {
+    return new ResponseFilter(user, Snapshot.EMPTY).apply(Role.VIEWER, response).toString();
+  }
+
+  @Test
+  void viewersAndOtherStacksDeployersSeeNamesButNoValues() {
+    for (String seen : List.of(seenBy(VIEWER, events("shop")), seenBy(CI, events("bank")))) {
+      assertFalse(seen.contains("private") || seen.contains("credentials"), seen);
+      for (String shown : List.of("KEY=(hidden)", "nginx", StackLabel.KEY, "exited with code 1")) {
+        assertTrue(seen.contains(shown), seen);
+      }
+    }
+  }
+
+  @Test
+  void aDeployerSeesItsOwnStackWholeButNoCredentials() {
+    String seen = seenBy(CI, events("shop"));
+    assertEquals(
+        events("shop").toString().split("private", -1).length, seen.split("private", -1).length);
+    assertFalse(seen.contains("credentials"), seen);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "expanding env \"private{{.X}}\" failed: template parsing error",
+        "failed to expand templated config c: function \"private\" not defined",
+        "invalid environment variable for a process (expected NAME=VALUE): 1=private",
+        "dockerexec: unhealthy container: the last health check failed: private"
+      })
+  void aTaskErrorInsideAnotherMessageLosesWhatItQuotes(String error) {
+    DeployStatus.Builder status = DeployStatus.newBuilder();
+    status.getDeploymentBuilder().addWarnings("the deploy failed: " + error);
+    String seen = seenBy(VIEWER, status.build());
+    assertTrue(seen.contains("the deploy failed") && !seen.contains("private"), seen);
+  }
+}
