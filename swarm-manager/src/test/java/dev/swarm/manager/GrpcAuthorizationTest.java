@@ -358,6 +358,7 @@ class GrpcAuthorizationTest {
   /** Returns the channel on which the follower forwards the calls of a user. */
   private Channel forwarding(Channel toLeader, Role role) {
     Metadata headers = new Metadata();
+    headers.put(Metadata.Key.of("swarm-forwarded-for", Metadata.ASCII_STRING_MARSHALLER), "user");
     headers.put(
         Metadata.Key.of("swarm-user-bin", Metadata.BINARY_BYTE_MARSHALLER),
         ForwardedUser.newBuilder()

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.swarm.compose.ComposeFile;
 import dev.swarm.core.access.Principal;
 import dev.swarm.core.access.Role;
 import dev.swarm.core.permission.Permissions;
@@ -17,15 +18,20 @@ import dev.swarm.v1.Deployment.State;
 import dev.swarm.v1.RollBackStackRequest;
 import dev.swarm.v1.ServiceProgressRequest.Goal;
 import dev.swarm.v1.StackRevision;
+import dev.swarm.v1.StackSpec;
 import docker.swarmkit.v1.Mount;
+import docker.swarmkit.v1.NetworkSpec;
 import docker.swarmkit.v1.ServiceSpec;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class DeployerDeployTest {
   private static final Permissions CI =
-      Permissions.of(new Principal("ci", Role.DEPLOYER, List.of("sh*"), List.of()));
+      Permissions.of(new Principal("ci", Role.DEPLOYER, List.of("sh*"), List.of("proxy")));
   private static final ServiceSpec WEB = spec("shop_web", "one");
   private static final ServiceSpec PRIVILEGED = mounting(WEB, Mount.Type.BIND, "/");
 
@@ -71,6 +77,42 @@ class DeployerDeployTest {
         stack.snapshot().stackRevisions().find(STACK).orElseThrow().stream()
             .map(StackRevision::getUser)
             .toList());
+  }
+
+  @Test
+  void anOrdinaryComposeFileIsAllowed() throws IOException {
+    String file =
+        """
+        services:
+          web:
+            image: nginx
+            ports: ["8080:80"]
+            environment: {A: b}
+            healthcheck: {test: [CMD, "true"]}
+            volumes: ["db_data:/data"]
+            tmpfs: ["/tmp:size=1m"]
+            shm_size: 128m
+            security_opt: ["no-new-privileges:true"]
+            secrets: [key]
+            configs: [motd]
+            networks: [default, proxy]
+            deploy:
+              labels: {traefik.enable: "true"}
+              resources: {limits: {memory: 1g, pids: 100}}
+              update_config: {order: start-first}
+        volumes: {db_data: {driver: local}}
+        networks: {proxy: {external: true}}
+        secrets: {key: {content: a}}
+        configs: {motd: {content: hello, template_driver: golang}}
+        """;
+    NetworkSpec.Builder proxy = NetworkSpec.newBuilder();
+    proxy.getAnnotationsBuilder().setName("proxy");
+    stack.cluster.network(proxy.build());
+    StackSpec spec =
+        ComposeFile.read(new ByteArrayInputStream(file.getBytes(StandardCharsets.UTF_8)), Map.of())
+            .toSpec(STACK, false);
+    stack.deploy(stack.request().setSpec(spec));
+    stack.deploy(stack.request().setSpec(spec));
   }
 
   @Test

@@ -3,8 +3,10 @@ package dev.swarm.cli.node.log;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.util.LogbackMDCAdapter;
+import dev.swarm.manager.audit.AuditLog;
 import dev.swarm.manager.edge.RemoteLog;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -65,6 +67,13 @@ class LogConfigurationTest {
     MDC.put(RemoteLog.REMOTE, "10.9.8.6");
     grpc.warn("Stream closed before write could take place");
     assertEquals(6, lines().size(), "another remote's line is there");
+  }
+
+  @Test
+  void auditLinesArePlainJsonAtEveryLogLevel() {
+    context.getLogger("dev.swarm").setLevel(Level.ERROR);
+    context.getLogger(AuditLog.LOGGER).info("{\"result\":\"ok\"}");
+    assertEquals(List.of("{\"result\":\"ok\"}"), lines());
   }
 
   @Test
