@@ -10,6 +10,7 @@ interface Revision {
   Status: string;
   Current: boolean;
   Description: string;
+  User?: string;
   Changes?: string[];
 }
 
@@ -49,6 +50,7 @@ function History({ stack }: { stack: string }) {
           <div class="row revision-row">
             <span>
               <b>{revision.Revision}</b> {revision.Description}{" "}
+              {revision.User && <span class="dim">by {revision.User} </span>}
               <span class="tags">
                 {revision.Current && <span class="tag">current</span>}
                 <span class={revision.Status === "failed" ? "tag bad" : "tag"}>

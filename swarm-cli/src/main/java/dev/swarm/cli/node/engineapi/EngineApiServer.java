@@ -50,6 +50,7 @@ import org.eclipse.jetty.server.SecureRequestCustomizer;
 import org.eclipse.jetty.server.Server;
 import org.eclipse.jetty.server.ServerConnector;
 import org.eclipse.jetty.unixdomain.server.UnixDomainServerConnector;
+import org.eclipse.jetty.util.component.LifeCycle;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
 import org.eclipse.jetty.util.thread.VirtualThreadPool;
 import org.slf4j.Logger;
@@ -338,8 +339,8 @@ public final class EngineApiServer implements AutoCloseable {
     connector.setHost(address.getAddress().getHostAddress());
     connector.setPort(address.getPort());
     connector.setIdleTimeout(HEAD_MILLIS_MAX);
-    // The limit starts and stops with its connector, which may be shorter-lived than the server.
-    connector.addManaged(new NetworkConnectionLimit(TCP_CONNECTIONS_MAX, connector));
+    // The limit attaches itself to the connector, which may be shorter-lived than the server.
+    LifeCycle.start(new NetworkConnectionLimit(TCP_CONNECTIONS_MAX, connector));
     return connector;
   }
 

@@ -2,6 +2,7 @@ package dev.swarm.cli.node.engineapi;
 
 import dev.swarm.cli.node.engineapi.http.ApiErrorException;
 import dev.swarm.cli.node.engineapi.routes.LocalSwarmOperations;
+import dev.swarm.cli.node.engineapi.users.ManagerUsers;
 import dev.swarm.core.health.HealthFacts;
 import dev.swarm.core.health.HealthReport;
 import dev.swarm.core.health.HealthRules;
@@ -40,6 +41,12 @@ final class FakeNode implements LocalSwarmOperations {
 
   final BlockingQueue<Object> requests = new LinkedBlockingQueue<>();
   volatile LocalNodeStatus status = MANAGER;
+  volatile Optional<ManagerUsers> users = Optional.empty();
+
+  @Override
+  public Optional<ManagerUsers> users() {
+    return users;
+  }
 
   @Override
   public LocalNodeStatus status() {

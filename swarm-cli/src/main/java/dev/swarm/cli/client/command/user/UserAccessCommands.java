@@ -70,7 +70,7 @@ public final class UserAccessCommands {
         });
   }
 
-  static UserAccessSpec current(CommandContext context) throws IOException {
+  private static UserAccessSpec current(CommandContext context) throws IOException {
     return UserJsonMappings.ACCESS.readResponse(UserAccessSpec.class, context.api().get(ACCESS));
   }
 

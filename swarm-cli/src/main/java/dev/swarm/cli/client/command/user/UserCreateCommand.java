@@ -60,7 +60,7 @@ public final class UserCreateCommand {
       throw UsageError.conflict(
           "--output must be a file, because the credential contains a private key");
     }
-    boolean enabled = UserAccessCommands.current(context).getEnabled();
+
     reserve(file);
     try {
       JsonNode created =
@@ -84,9 +84,7 @@ public final class UserCreateCommand {
             swarm context import %s %s
         """
             .formatted(name, file, name, file.getFileName()));
-    if (!enabled) {
-      context.warn("The managers do not accept users yet: run 'swarm user enable'.");
-    }
+
     return 0;
   }
 

@@ -4,6 +4,7 @@ import com.google.protobuf.Timestamp;
 import dev.swarm.cli.node.engineapi.http.ApiErrorException;
 import dev.swarm.cli.node.engineapi.http.ApiExchange;
 import dev.swarm.cli.node.engineapi.http.UnixTimestampCodec;
+import dev.swarm.core.access.Role;
 import dev.swarm.core.deploy.StackNamespace;
 import docker.swarmkit.v1.ListServicesRequest;
 import docker.swarmkit.v1.LogSelector;
@@ -14,13 +15,17 @@ import docker.swarmkit.v1.SubscribeLogsRequest;
 import docker.swarmkit.v1.Task;
 import docker.swarmkit.v1.TaskSpec;
 import io.grpc.Context;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.time.Duration;
 import java.time.Instant;
 
 /** Serves the logs of services, tasks and stacks. */
 final class LogRoutes {
   private static final int MULTIPLEXED_TYPE_SINCE = 42;
+  private static final Duration PERMISSION_TIMEOUT = Duration.ofMillis(500);
 
   private final LeaderGrpcClient swarm;
   private final Context serving;
@@ -80,6 +85,9 @@ final class LogRoutes {
     ServiceLogEncoder.Style style =
         new ServiceLogEncoder.Style(
             multiplexed, apiExchange.flag("timestamps"), apiExchange.flag("details"));
+    if (apiExchange.caller().role() != Role.ADMIN) {
+      requirePermission(request);
+    }
     ServiceLogStreamer relay = new ServiceLogStreamer(swarm.logs(), request, serving);
     String type =
         multiplexed && apiExchange.apiMinor() >= MULTIPLEXED_TYPE_SINCE
@@ -87,6 +95,24 @@ final class LogRoutes {
             : "application/vnd.docker.raw-stream";
     try (OutputStream out = apiExchange.stream(type)) {
       relay.copy(apiExchange.request(), new ServiceLogEncoder(style), out);
+    }
+  }
+
+  /** The response begins before the leader's first message, so a denial must be known earlier. */
+  private void requirePermission(SubscribeLogsRequest request) {
+    SubscribeLogsRequest.Builder noLines = request.toBuilder();
+    noLines.getOptionsBuilder().setFollow(false).setTail(tail("0"));
+    try {
+      swarm
+          .logs()
+          .withDeadlineAfter(PERMISSION_TIMEOUT)
+          .subscribeLogs(noLines.build())
+          .forEachRemaining(_ -> {});
+    } catch (StatusRuntimeException e) {
+      // The leader checks the stream too, which reports any other error.
+      if (e.getStatus().getCode() == Status.Code.PERMISSION_DENIED) {
+        throw e;
+      }
     }
   }
 
