@@ -15,6 +15,7 @@ import dev.swarm.core.pki.NodeIdentity;
 import dev.swarm.core.pki.UserAuthority;
 import dev.swarm.core.pki.UserCertificate;
 import dev.swarm.core.pki.UserTlsContexts;
+import dev.swarm.core.sim.VirtualTime;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.StoredKinds;
 import dev.swarm.core.user.UserSpecs;
@@ -24,6 +25,7 @@ import dev.swarm.host.tls.UserCredential;
 import dev.swarm.manager.LoopbackCluster.Machine;
 import dev.swarm.manager.tls.CallingUser;
 import dev.swarm.manager.tls.ForwardedCaller;
+import dev.swarm.manager.tls.UserAuthenticator;
 import dev.swarm.node.client.ExecRequest;
 import dev.swarm.node.client.SwarmClient;
 import dev.swarm.v1.ForwardedUser;
@@ -63,6 +65,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import javax.net.ssl.SSLContext;
@@ -202,9 +205,29 @@ class UserAuthenticationTest {
         List.<Runnable>of(
             client::cluster, client::events, () -> client.exec(ExecRequest.of("web", "date")))) {
       String message =
-          assertThrows(PermissionDeniedException.class, () -> stale.run(call)).getMessage();
+          String.valueOf(
+              assertThrows(PermissionDeniedException.class, () -> stale.run(call)).getMessage());
       assertTrue(message.contains("has been revoked"), message);
     }
+  }
+
+  @Test
+  void aLaggingManagerCatchesUpBeforeItRejectsAUser() throws Exception {
+    var known = new AtomicReference<>(swarm.state());
+    UserCredential user = create();
+    var lagging =
+        new UserAuthenticator(
+            known::get,
+            () -> CompletableFuture.completedStage(known.updateAndGet(_ -> swarm.state())),
+            follower.id(),
+            "127.0.0.1",
+            new SystemClock(),
+            new SecureRandom(),
+            new VirtualTime(Instant.EPOCH),
+            Runnable::run);
+    UserCertificate certificate = UserCertificate.of(user.certificate()).orElseThrow();
+    assertFalse(lagging.accepts(certificate));
+    assertEquals(user.user(), lagging.authenticate(certificate).principal().name());
   }
 
   @Test
@@ -322,12 +345,8 @@ class UserAuthenticationTest {
   @Test
   void disablingAccessEndsStreamsAndClosesThePortToUsers() throws Exception {
     UserCredential user = create();
-    CompletableFuture<Boolean> told = new CompletableFuture<>();
-    var listening = follower.running().users().onAccessChange(() -> told.complete(true));
     assertStreamsEnd(
         user, () -> setAccess(false), Status.Code.UNAUTHENTICATED, "access is disabled");
-    assertTrue(done(told));
-    listening.cancel();
     assertEquals(Optional.empty(), follower.running().users().endpoint());
     assertCannotConnect("does not accept users", user);
   }
@@ -398,7 +417,9 @@ class UserAuthenticationTest {
   private void assertCannotConnect(String message, UserCredential user) throws IOException {
     Path file = Files.writeString(directory.resolve("credential"), user.format());
     String actual =
-        assertThrows(PermissionDeniedException.class, () -> SwarmClient.connect(file)).getMessage();
+        String.valueOf(
+            assertThrows(PermissionDeniedException.class, () -> SwarmClient.connect(file))
+                .getMessage());
     assertTrue(actual.contains(message), actual);
   }
 

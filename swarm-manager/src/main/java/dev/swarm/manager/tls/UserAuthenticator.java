@@ -22,32 +22,34 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Authenticates users against this manager's cluster state, and reports when they lose access. A
- * follower's state may lag, so the leader checks the user of each gRPC call again. Thread-safe, and
- * never blocks.
+ * follower's state may lag, so the leader checks the user of each gRPC call again. Thread-safe.
  */
 public final class UserAuthenticator implements CommitListener {
   /** Expiry is polled, because the wall clock may jump. */
   private static final Duration CHECK_PERIOD = Duration.ofSeconds(1);
 
+  private static final int CATCH_UP_SECONDS_MAX = 2;
   private static final Duration SERVER_KEYS_REUSE = Duration.ofDays(1);
 
   private final Supplier<Snapshot> state;
+  private final Supplier<CompletionStage<Snapshot>> upToDate;
   private final NodeId self;
   private final String advertisedHost;
   private final Clock clock;
   private final EventLoop timers;
   private final Executor callbacks;
-  private final SecureRandom random = new SecureRandom();
+  private final SecureRandom random;
   private final Set<Watch> watches = ConcurrentHashMap.newKeySet();
-  private final Set<Runnable> accessListeners = ConcurrentHashMap.newKeySet();
   private @Nullable Issued issued; // guarded by this
   private boolean polling; // guarded by this
 
@@ -76,12 +78,16 @@ public final class UserAuthenticator implements CommitListener {
   /** Creates the authenticator of manager {@code self}. Listeners run on {@code callbacks}. */
   public UserAuthenticator(
       Supplier<Snapshot> state,
+      Supplier<CompletionStage<Snapshot>> upToDate,
       NodeId self,
       String advertisedHost,
       Clock clock,
+      SecureRandom random,
       EventLoop timers,
       Executor callbacks) {
     this.state = state;
+    this.upToDate = upToDate;
+    this.random = random;
     this.self = self;
     this.advertisedHost = advertisedHost;
     this.clock = clock;
@@ -125,27 +131,36 @@ public final class UserAuthenticator implements CommitListener {
     return names;
   }
 
-  /** Calls {@code listener} whenever access may have been enabled, disabled or reconfigured. */
-  public Cancellable onAccessChange(Runnable listener) {
-    accessListeners.add(listener);
-    return () -> accessListeners.remove(listener);
-  }
-
   /**
-   * Looks up the holder of a certificate whose key a TLS handshake has proven.
+   * Looks up the holder of a certificate whose key a TLS handshake has proven. Before it rejects
+   * one, it blocks for up to 2 s to catch up with the leader, because the user may be new.
    *
    * @throws CredentialException with a user-facing message if access is disabled, or the credential
-   *     is revoked or expired, or is too new for this manager's state
+   *     is revoked or expired
    */
   public AuthenticatedUser authenticate(UserCertificate certificate) throws CredentialException {
+    if (!accepts(certificate)) {
+      var _ =
+          upToDate
+              .get()
+              .handle((_, _) -> true)
+              .toCompletableFuture()
+              .completeOnTimeout(false, CATCH_UP_SECONDS_MAX, TimeUnit.SECONDS)
+              .join();
+    }
+    return lookUp(certificate);
+  }
+
+  /** Like {@link #authenticate}, but never blocks. */
+  AuthenticatedUser lookUp(UserCertificate certificate) throws CredentialException {
     return new AuthenticatedUser(
         certificate, UserControl.authenticate(state.get(), certificate, clock.now()));
   }
 
-  /** Whether {@link #authenticate} would succeed. */
+  /** Whether this manager's state has a valid user with this certificate. Never blocks. */
   public boolean accepts(UserCertificate certificate) {
     try {
-      var _ = authenticate(certificate);
+      var _ = lookUp(certificate);
       return true;
     } catch (CredentialException e) {
       return false;
@@ -181,7 +196,7 @@ public final class UserAuthenticator implements CommitListener {
 
   private void check(Watch watch) {
     try {
-      if (!authenticate(watch.user.certificate()).equals(watch.user)) {
+      if (!lookUp(watch.user.certificate()).equals(watch.user)) {
         String name = watch.user.principal().name();
         end(watch, new Ended("the permissions of user " + name + " have changed; try again", true));
       }
@@ -199,10 +214,8 @@ public final class UserAuthenticator implements CommitListener {
   @Override
   public void committed(Snapshot snapshot, List<Delta> deltas) {
     for (Delta delta : deltas) {
-      if (!delta.of(StoredKinds.USER_ACCESS).isEmpty()) {
+      if (!delta.of(StoredKinds.USER_ACCESS).isEmpty() || !delta.of(StoredKinds.USERS).isEmpty()) {
         restored(snapshot);
-      } else if (!delta.of(StoredKinds.USERS).isEmpty()) {
-        timers.execute(() -> watches.forEach(this::check));
       }
     }
   }
@@ -210,6 +223,5 @@ public final class UserAuthenticator implements CommitListener {
   @Override
   public void restored(Snapshot snapshot) {
     timers.execute(() -> watches.forEach(this::check));
-    accessListeners.forEach(callbacks::execute);
   }
 }
