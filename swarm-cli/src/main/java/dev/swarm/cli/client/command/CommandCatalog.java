@@ -1,7 +1,4 @@
 package dev.swarm.cli.client.command;
-import dev.swarm.cli.client.command.user.UserAccessCommands;
-import dev.swarm.cli.client.command.user.UserCommands;
-import dev.swarm.cli.client.command.user.UserCreateCommand;
 
 import dev.swarm.cli.client.command.adopt.AdoptCommand;
 import dev.swarm.cli.client.command.backup.BackupCommand;
@@ -74,6 +71,9 @@ import dev.swarm.cli.client.command.system.VersionCommand;
 import dev.swarm.cli.client.command.system.WhatIfCommand;
 import dev.swarm.cli.client.command.task.TaskInspectCommand;
 import dev.swarm.cli.client.command.task.TaskLsCommand;
+import dev.swarm.cli.client.command.user.UserAccessCommands;
+import dev.swarm.cli.client.command.user.UserCommands;
+import dev.swarm.cli.client.command.user.UserCreateCommand;
 import dev.swarm.cli.client.command.volume.VolumeExportCommand;
 import dev.swarm.cli.client.command.volume.VolumeImportCommand;
 import dev.swarm.cli.client.command.volume.VolumeInspectCommand;
@@ -188,8 +188,8 @@ final class CommandCatalog {
 
   static final List<String> GROUPS =
       List.of(
-          "node", "service", "task", "secret", "config", "network", "volume", "image", "stack", "user",
-          "context");
+          "node", "service", "task", "secret", "config", "network", "volume", "image", "stack",
+          "user", "context");
 
   /**
    * A section of {@code swarm --help}, such as "Backup" with {@code backup} and {@code restore}.

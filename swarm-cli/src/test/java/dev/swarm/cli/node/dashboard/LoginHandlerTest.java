@@ -2,9 +2,9 @@ package dev.swarm.cli.node.dashboard;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.swarm.cli.http.Endpoint;
 import dev.swarm.host.SystemClock;
 import dev.swarm.manager.RandomIds;
-import dev.swarm.cli.http.Endpoint;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;

@@ -58,6 +58,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -235,8 +236,12 @@ class RouteRolesTest {
         .formatted(operation.replaceAll("\\{[\\w.]+}", "x"), body.length(), headers, body);
   }
 
+  private UserCredential credential(Role role) {
+    return Objects.requireNonNull(credentials.get(role));
+  }
+
   private Client as(Role role) {
-    return as(credentials.get(role));
+    return as(credential(role));
   }
 
   private Client as(UserCredential user) {
@@ -248,7 +253,7 @@ class RouteRolesTest {
   }
 
   private X509Certificate authority() {
-    return credentials.get(Role.ADMIN).authority();
+    return credential(Role.ADMIN).authority();
   }
 
   private Client over(SSLContext tls) {
@@ -410,7 +415,7 @@ class RouteRolesTest {
   @Test
   void userCannotActAsAnotherByNamingItsCertificate() throws IOException {
     String name = UserCertificateHeader.NAME;
-    String admin = UserCertificateHeader.of(credentials.get(Role.ADMIN).certificate()).get(name);
+    String admin = UserCertificateHeader.of(credential(Role.ADMIN).certificate()).get(name);
 
     assertEquals(
         403,

@@ -1,8 +1,8 @@
 package dev.swarm.cli.node.engineapi.routes;
-import dev.swarm.cli.node.engineapi.users.ManagerUsers;
 
 import dev.swarm.cli.node.engineapi.http.ApiErrorException;
 import dev.swarm.cli.node.engineapi.http.SwarmExceptionMapper;
+import dev.swarm.cli.node.engineapi.users.ManagerUsers;
 import dev.swarm.core.health.HealthReport;
 import dev.swarm.core.port.Clock;
 import dev.swarm.node.Backup;

@@ -10,6 +10,8 @@ import dev.swarm.manager.tls.UserAuthenticator;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.eclipse.jetty.server.Server;
 import org.eclipse.jetty.server.ServerConnector;
@@ -39,11 +41,10 @@ public final class UserPort implements AutoCloseable {
   private final UserConnections connections;
   private final Listeners listeners;
   private final Clock clock;
+  private final CountDownLatch closed = new CountDownLatch(1);
   private volatile Optional<String> problem = Optional.empty();
 
-  // Guarded by this:
-  private @Nullable Open open;
-  private boolean closed;
+  private @Nullable Open open; // guarded by this
 
   public UserPort(
       Supplier<Optional<ManagerUsers>> users,
@@ -94,12 +95,9 @@ public final class UserPort implements AutoCloseable {
   }
 
   /** Returns false if this port is closed permanently. */
-  private synchronized boolean pause(Duration duration) {
+  private boolean pause(Duration duration) {
     try {
-      if (!closed) {
-        wait(duration.toMillis());
-      }
-      return !closed;
+      return !closed.await(duration.toMillis(), TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return false;
@@ -109,7 +107,7 @@ public final class UserPort implements AutoCloseable {
   private synchronized void reconcile() {
     Optional<String> before = problem;
     try {
-      Optional<ManagerUsers> here = closed ? Optional.empty() : users.get();
+      Optional<ManagerUsers> here = closed.getCount() == 0 ? Optional.empty() : users.get();
       Optional<UserAuthenticator.Endpoint> wanted =
           here.flatMap(each -> each.authenticator().endpoint());
       if (wanted.isEmpty()) {
@@ -169,9 +167,8 @@ public final class UserPort implements AutoCloseable {
   }
 
   @Override
-  public synchronized void close() {
-    closed = true;
-    notifyAll();
+  public void close() {
+    closed.countDown();
     reconcile();
   }
 }
