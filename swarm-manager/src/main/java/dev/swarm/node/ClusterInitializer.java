@@ -64,6 +64,7 @@ final class ClusterInitializer {
   }
 
   private String create(InitRequest request) {
+    ManagerPreloader.start();
     NodeDirectory.State addresses =
         lifecycle
             .defaults()

@@ -1,0 +1,52 @@
+package dev.swarm.node;
+
+import dev.swarm.v1.DeploysGrpc;
+import dev.swarm.v1.ImagesGrpc;
+import dev.swarm.v1.NodeUpdatesGrpc;
+import dev.swarm.v1.VolumesGrpc;
+import docker.swarmkit.v1.ControlGrpc;
+import docker.swarmkit.v1.DispatcherGrpc;
+import io.grpc.inprocess.InProcessChannelBuilder;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.channel.DefaultChannelId;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.ratis.proto.RaftProtos;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Loads a manager's libraries on a second thread while the first creates the cluster's keys. A cold
+ * init spends nearly all of its time loading classes.
+ */
+final class ManagerPreloader {
+  private static final Logger LOG = LoggerFactory.getLogger(ManagerPreloader.class);
+  private static final AtomicBoolean STARTED = new AtomicBoolean();
+
+  private ManagerPreloader() {}
+
+  static void start() {
+    if (Runtime.getRuntime().availableProcessors() > 1 && !STARTED.getAndSet(true)) {
+      Thread.ofPlatform().daemon().name("swarm-preload").start(ManagerPreloader::load);
+    }
+  }
+
+  /** In the order in which a starting manager needs them. */
+  private static void load() {
+    try {
+      var _ = ByteBufAllocator.DEFAULT.isDirectBufferPooled();
+      var _ = DefaultChannelId.newInstance();
+      var _ = InProcessChannelBuilder.forName("preload");
+      var _ = DispatcherGrpc.getServiceDescriptor();
+      var _ = NodeUpdatesGrpc.getServiceDescriptor();
+      var _ = ControlGrpc.getServiceDescriptor();
+      var _ = VolumesGrpc.getServiceDescriptor();
+      var _ = ImagesGrpc.getServiceDescriptor();
+      var _ = DeploysGrpc.getServiceDescriptor();
+      var _ = RaftProtos.LogEntryProto.newBuilder().build().toByteString();
+      var _ = RaftGroupId.emptyGroupId();
+    } catch (RuntimeException | LinkageError e) {
+      LOG.debug("preloading failed; the manager's own start reports the cause", e);
+    }
+  }
+}
