@@ -1,6 +1,7 @@
 package dev.swarm.node.client;
 
 import com.google.protobuf.ByteString;
+import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
 import dev.swarm.core.wire.ExecProtocol;
 import dev.swarm.v1.ExecGrpc;
@@ -156,6 +157,7 @@ public final class ExecSession implements AutoCloseable {
    *     the leader changed
    */
   public int transferTo(OutputStream stdout, OutputStream stderr) throws IOException {
+    Arguments.notNull("stdout", stdout, "stderr", stderr);
     while (true) {
       ExecOutput output;
       try {

@@ -1,6 +1,7 @@
 package dev.swarm.node.client;
 
 import com.google.protobuf.Message;
+import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
 import dev.swarm.core.spec.RescheduleDelay;
 import dev.swarm.worker.api.ConflictException;
@@ -65,6 +66,7 @@ public final class SwarmClient {
    * caller remains responsible for closing the channel.
    */
   public static SwarmClient of(Channel manager) {
+    Arguments.notNull("manager", manager);
     Objects.requireNonNull(manager, "manager");
     return of(() -> manager);
   }
@@ -74,6 +76,7 @@ public final class SwarmClient {
    * if the supplier throws a {@link StatusRuntimeException} with the code {@code UNAVAILABLE}.
    */
   public static SwarmClient of(Supplier<? extends Channel> manager) {
+    Arguments.notNull("manager", manager);
     return new SwarmClient(
         new RetryingManagerConnection(Objects.requireNonNull(manager, "manager"), DEFAULT_TIMEOUT));
   }
@@ -84,6 +87,7 @@ public final class SwarmClient {
    * @throws IllegalArgumentException if the timeout is not positive
    */
   public SwarmClient withTimeout(Duration timeout) {
+    Arguments.notNull("timeout", timeout);
     if (!timeout.isPositive()) {
       throw new IllegalArgumentException("the timeout must be positive, but is " + timeout);
     }
@@ -114,6 +118,7 @@ public final class SwarmClient {
    * @throws InvalidRequestException if the task is not running, or its node or runtime refuses
    */
   public ExecSession exec(ExecRequest request) {
+    Arguments.notNull("request", request);
     return ExecSession.open(retryingManagerConnection, request);
   }
 
@@ -192,6 +197,7 @@ public final class SwarmClient {
    * @param edit modifies the current spec; called again after a version conflict
    */
   public Cluster updateCluster(Consumer<ClusterSpec.Builder> edit) {
+    Arguments.notNull("edit", edit);
     return updateCluster(edit, KeyRotation.getDefaultInstance());
   }
 
@@ -202,6 +208,7 @@ public final class SwarmClient {
    * @param delay a duration such as {@code 10m}, {@code never}, or {@code default} for 5 minutes
    */
   public Cluster setRescheduleAfter(String delay) {
+    Arguments.notNull("delay", delay);
     return updateCluster(
         spec -> {
           if (delay.equals("default")) {
@@ -225,6 +232,7 @@ public final class SwarmClient {
 
   /** Replaces the join token of a role. Nodes that have already joined are not affected. */
   public JoinTokens rotateJoinToken(NodeRole role) {
+    Arguments.notNull("role", role);
     KeyRotation rotation =
         KeyRotation.newBuilder()
             .setWorkerJoinToken(role == NodeRole.WORKER)
