@@ -1,6 +1,7 @@
 package dev.swarm.worker.library;
 
 import dev.swarm.host.grpc.GrpcProviders;
+import io.grpc.ServerBuilder;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.BlockingClientCall;
@@ -11,6 +12,8 @@ import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import java.lang.reflect.InvocationTargetException;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -25,7 +28,7 @@ final class LibraryTrials {
     close(eventLoop());
   }
 
-  /** The server is never started, and the channel would connect only at its first call. */
+  /** The servers are never started, and the channel would connect only at its first call. */
   static void grpc() {
     var _ = BlockingClientCall.class.getName(); // the newest API that Swarm uses, from gRPC 1.70
     GrpcProviders.registerMissing();
@@ -45,6 +48,20 @@ final class LibraryTrials {
           .shutdownNow();
     } finally {
       close(loop);
+    }
+    inProcessServer().ifPresent(server -> server.build().shutdownNow());
+  }
+
+  /** Only managers depend on grpc-inprocess. */
+  private static Optional<ServerBuilder<?>> inProcessServer() {
+    try {
+      Class<?> type = Class.forName("io.grpc.inprocess.InProcessServerBuilder");
+      return Optional.of(
+          (ServerBuilder<?>) type.getMethod("forName", String.class).invoke(null, "unused"));
+    } catch (InvocationTargetException e) {
+      throw new LinkageError("cannot use grpc-inprocess", e);
+    } catch (ReflectiveOperationException e) {
+      return Optional.empty();
     }
   }
 
