@@ -1,6 +1,6 @@
 package dev.swarm.worker.identity;
+
 import static java.util.Objects.requireNonNullElse;
-import dev.swarm.worker.library.GrpcStatusText;
 
 import com.google.protobuf.ByteString;
 import dev.swarm.core.model.FeatureLevel;
@@ -11,12 +11,14 @@ import dev.swarm.core.pki.NodeIdentity;
 import dev.swarm.core.pki.PrivateKeys;
 import dev.swarm.core.pki.RootCertificate;
 import dev.swarm.core.port.Clock;
+import dev.swarm.worker.library.GrpcStatusText;
 import docker.swarmkit.v1.IssuanceStatus;
 import docker.swarmkit.v1.IssueNodeCertificateRequest;
 import docker.swarmkit.v1.NodeCAGrpc;
 import docker.swarmkit.v1.NodeCertificateStatusRequest;
 import docker.swarmkit.v1.NodeCertificateStatusResponse;
 import io.grpc.Channel;
+import io.grpc.ClientInterceptors;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -60,12 +62,18 @@ final class CertificateEnrollment {
    */
   NodeIdentity enroll(Channel channel, RootCertificate root, IssueNodeCertificateRequest order)
       throws JoinException, InterruptedException {
+    return enroll(channel, root, order, true);
+  }
+
+  NodeIdentity enroll(
+      Channel channel, RootCertificate root, IssueNodeCertificateRequest order, boolean canManage)
+      throws JoinException, InterruptedException {
     KeyPair keys = PrivateKeys.generate(random);
     ByteString request = ByteString.copyFrom(CertificateRequest.create(keys, random).pem());
     long startNanos = clock.nanoTime();
     String nodeId =
         issue(
-            channel,
+            canManage ? asManagerProgram(channel) : channel,
             order.toBuilder().setCsr(request).setFeatureLevel(FeatureLevel.known()).build());
     Optional<ByteString> chain = Optional.empty();
     while (chain.isEmpty()) {
@@ -144,13 +152,17 @@ final class CertificateEnrollment {
     }
   }
 
-  private static NodeCAGrpc.NodeCABlockingStub stub(Channel channel) {
+  private static Channel asManagerProgram(Channel channel) {
     Metadata program = new Metadata();
     program.put(
         Metadata.Key.of(ManagerProgram.HEADER, Metadata.ASCII_STRING_MARSHALLER),
         ManagerProgram.LOG_VERSION);
+    return ClientInterceptors.intercept(
+        channel, MetadataUtils.newAttachHeadersInterceptor(program));
+  }
+
+  private static NodeCAGrpc.NodeCABlockingStub stub(Channel channel) {
     return NodeCAGrpc.newBlockingStub(channel)
-        .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(program))
         .withDeadlineAfter(CALL_SECONDS_MAX, TimeUnit.SECONDS)
         .withMaxInboundMessageSize(REPLY_BYTES_MAX);
   }
@@ -172,7 +184,8 @@ final class CertificateEnrollment {
           new JoinException(
               JoinException.Kind.UNREACHABLE,
               "the manager cannot be reached: "
-                  + sanitize(requireNonNullElse(root.getMessage(), root.getClass().getSimpleName())),
+                  + sanitize(
+                      requireNonNullElse(root.getMessage(), root.getClass().getSimpleName())),
               e);
       case ABORTED, RESOURCE_EXHAUSTED ->
           new JoinException(
