@@ -64,7 +64,7 @@ class IncompatibleLibrariesTest {
     "io/grpc/stub/BlockingClientCall, gRPC is too old, io.grpc:grpc-bom:1.",
     "io/grpc/inprocess/InProcessServer.class, gRPC is too old, io.grpc:grpc-bom:1.",
     "com/google/protobuf/RuntimeVersion, Protobuf is too old, com.google.protobuf:protobuf-bom:4.",
-    "META-INF/, lacks META-INF/services/org.apache.ratis, ServicesResourceTransformer"
+    "META-INF/, lacks META-INF/services/org.apache.ratis, Do not exclude"
   })
   void fatJarWithMissingFilesIsRejected(String missing, String problem, String remedy) {
     assertRejected(SwarmNode.class, fatJarWithout(missing), problem, remedy);

@@ -91,8 +91,7 @@ public final class LibraryCheck {
     return Optional.of(
         "The program's jar lacks "
             + RAFT_SERVICE
-            + ". Do not exclude META-INF/services from the jar; with maven-shade-plugin, also add"
-            + " the ServicesResourceTransformer.");
+            + ". Do not exclude META-INF/services from the jar.");
   }
 
   /** A provider that cannot be loaded, such as dnsjava's, fails every name lookup in the JVM. */
