@@ -1,4 +1,4 @@
-/** Set-up of gRPC, shared by managers and workers. Requires grpc-core. */
+/** Set-up and error texts of gRPC, shared by managers and workers. Requires grpc-core. */
 @NullMarked
 package dev.swarm.host.grpc;
 

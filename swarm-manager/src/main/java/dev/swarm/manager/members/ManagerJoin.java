@@ -1,4 +1,5 @@
 package dev.swarm.manager.members;
+import dev.swarm.host.grpc.GrpcStatusText;
 
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.port.Clock;
@@ -168,7 +169,7 @@ public final class ManagerJoin {
           if (e.getStatus().getCode() == Status.Code.UNIMPLEMENTED) {
             throw new IOException(DOCKER_ENGINE_MANAGERS_ERROR, e);
           }
-          failures.add(address + ": " + e.getStatus().getDescription());
+          failures.add(address + ": " + GrpcStatusText.of(e.getStatus()));
         } finally {
           channel.shutdownNow();
         }

@@ -1,4 +1,5 @@
 package dev.swarm.node.client;
+import dev.swarm.host.grpc.GrpcStatusText;
 
 import dev.swarm.core.retry.Backoff;
 import dev.swarm.worker.api.ConflictException;
@@ -15,7 +16,6 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.AbstractStub;
 import java.time.Duration;
-import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -112,7 +112,7 @@ final class RetryingManagerConnection {
 
   UnavailableException unavailable(Status last) {
     return new UnavailableException(
-        "the swarm did not respond within %s: %s".formatted(format(timeout), describe(last)),
+        "the swarm did not respond within %s: %s".formatted(format(timeout), GrpcStatusText.of(last)),
         last.asRuntimeException());
   }
 
@@ -124,7 +124,7 @@ final class RetryingManagerConnection {
   }
 
   static SwarmException translate(Status status) {
-    String message = describe(status);
+    String message = GrpcStatusText.of(status);
     Throwable cause = status.asRuntimeException();
     return switch (status.getCode()) {
       case NOT_FOUND -> new NotFoundException(message, cause);
@@ -135,10 +135,6 @@ final class RetryingManagerConnection {
       case PERMISSION_DENIED, UNAUTHENTICATED -> new PermissionDeniedException(message, cause);
       default -> new SwarmException(message, cause);
     };
-  }
-
-  private static String describe(Status status) {
-    return Objects.requireNonNullElse(status.getDescription(), status.getCode().name());
   }
 
   static Deadline after(Duration duration) {

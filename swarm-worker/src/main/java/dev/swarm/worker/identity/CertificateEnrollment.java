@@ -11,7 +11,7 @@ import dev.swarm.core.pki.NodeIdentity;
 import dev.swarm.core.pki.PrivateKeys;
 import dev.swarm.core.pki.RootCertificate;
 import dev.swarm.core.port.Clock;
-import dev.swarm.worker.library.GrpcStatusText;
+import dev.swarm.host.grpc.GrpcStatusText;
 import docker.swarmkit.v1.IssuanceStatus;
 import docker.swarmkit.v1.IssueNodeCertificateRequest;
 import docker.swarmkit.v1.NodeCAGrpc;

@@ -1,4 +1,5 @@
 package dev.swarm.worker.identity;
+import dev.swarm.host.grpc.GrpcStatusText;
 
 import com.google.protobuf.ByteString;
 import dev.swarm.core.net.HostPort;
@@ -48,7 +49,7 @@ public final class UnlockKeyClient {
                 .getUnlockKey(GetUnlockKeyRequest.getDefaultInstance())
                 .getUnlockKey());
       } catch (StatusRuntimeException e) {
-        failures.add(manager + ": " + e.getMessage());
+        failures.add(manager + ": " + GrpcStatusText.of(e.getStatus()));
       } finally {
         channel.shutdownNow();
       }

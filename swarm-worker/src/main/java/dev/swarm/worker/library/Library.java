@@ -1,4 +1,5 @@
 package dev.swarm.worker.library;
+import dev.swarm.host.grpc.GrpcStatusText;
 
 import java.util.List;
 import java.util.Map;

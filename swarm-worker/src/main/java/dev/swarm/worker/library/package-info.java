@@ -1,4 +1,4 @@
-/** Diagnoses failures of the libraries that a node uses, such as gRPC. */
+/** Checks the libraries that a program has packaged with its node. */
 @NullMarked
 package dev.swarm.worker.library;
 

@@ -4,7 +4,7 @@ import dev.swarm.worker.api.InvalidRequestException;
 import dev.swarm.worker.api.PermissionDeniedException;
 import dev.swarm.worker.api.SwarmException;
 import dev.swarm.worker.api.UnavailableException;
-import dev.swarm.worker.library.GrpcStatusText;
+import dev.swarm.host.grpc.GrpcStatusText;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 

@@ -21,7 +21,7 @@ import dev.swarm.v1.TellTasksRequest;
 import dev.swarm.v1.TellTasksResponse;
 import dev.swarm.v1.VolumeFrame;
 import dev.swarm.v1.VolumesGrpc;
-import dev.swarm.worker.library.GrpcStatusText;
+import dev.swarm.host.grpc.GrpcStatusText;
 import docker.swarmkit.v1.AssignmentsMessage;
 import docker.swarmkit.v1.AssignmentsRequest;
 import docker.swarmkit.v1.DispatcherGrpc;
