@@ -1,4 +1,4 @@
-package dev.swarm.worker.library;
+package dev.swarm.host.grpc;
 
 import io.grpc.Status;
 import java.io.IOException;
