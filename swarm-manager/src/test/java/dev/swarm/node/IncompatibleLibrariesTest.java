@@ -1,6 +1,5 @@
 package dev.swarm.node;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -43,11 +42,11 @@ class IncompatibleLibrariesTest {
   }
 
   private void assertRejected(Class<?> node, ClassLoader loader, String... texts) {
-    Throwable error =
-        assertThrows(InvocationTargetException.class, () -> startAndClose(node, loader)).getCause();
-    assertEquals(SwarmException.class.getName(), error.getClass().getName(), error::toString);
+    var thrown = assertThrows(InvocationTargetException.class, () -> startAndClose(node, loader));
+    String error = String.valueOf(thrown.getCause());
+    assertTrue(error.startsWith(SwarmException.class.getName()), error);
     for (String text : texts) {
-      assertTrue(error.getMessage().contains(text), error::getMessage);
+      assertTrue(error.contains(text), error);
     }
     assertFalse(Files.exists(directory.resolve("node")));
   }

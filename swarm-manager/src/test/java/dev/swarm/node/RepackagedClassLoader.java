@@ -7,6 +7,7 @@ import java.util.Collections;
 import java.util.Enumeration;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** Loads the test's class path again, as another build might have packaged it. */
 final class RepackagedClassLoader extends ClassLoader {
@@ -18,7 +19,7 @@ final class RepackagedClassLoader extends ClassLoader {
   /**
    * Creates the loader.
    *
-   * @param packageVersion a package's version in its manifest, or null
+   * @param packageVersion a package's version in its manifest
    * @param isMissing tests the path of a class or a resource
    */
   RepackagedClassLoader(Function<String, String> packageVersion, Predicate<String> isMissing) {
@@ -45,7 +46,7 @@ final class RepackagedClassLoader extends ClassLoader {
   }
 
   @Override
-  protected URL findResource(String name) {
+  protected @Nullable URL findResource(String name) {
     return isMissing.test(name) ? null : SOURCE.getResource(name);
   }
 

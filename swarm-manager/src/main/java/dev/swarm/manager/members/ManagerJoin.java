@@ -1,5 +1,4 @@
 package dev.swarm.manager.members;
-import dev.swarm.host.grpc.GrpcStatusText;
 
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.port.Clock;
@@ -7,6 +6,7 @@ import dev.swarm.core.port.Reason;
 import dev.swarm.core.port.ReplicatedLog;
 import dev.swarm.core.port.ReplicatedLog.Peer;
 import dev.swarm.core.retry.Backoff;
+import dev.swarm.host.grpc.GrpcStatusText;
 import dev.swarm.manager.raft.storage.DataKeys;
 import dev.swarm.v1.EnterManagerRequest;
 import dev.swarm.v1.ManagersGrpc;

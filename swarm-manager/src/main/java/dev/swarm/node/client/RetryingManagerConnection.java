@@ -1,7 +1,7 @@
 package dev.swarm.node.client;
-import dev.swarm.host.grpc.GrpcStatusText;
 
 import dev.swarm.core.retry.Backoff;
+import dev.swarm.host.grpc.GrpcStatusText;
 import dev.swarm.worker.api.ConflictException;
 import dev.swarm.worker.api.InvalidRequestException;
 import dev.swarm.worker.api.PermissionDeniedException;
@@ -112,7 +112,8 @@ final class RetryingManagerConnection {
 
   UnavailableException unavailable(Status last) {
     return new UnavailableException(
-        "the swarm did not respond within %s: %s".formatted(format(timeout), GrpcStatusText.of(last)),
+        "the swarm did not respond within %s: %s"
+            .formatted(format(timeout), GrpcStatusText.of(last)),
         last.asRuntimeException());
   }
 

@@ -1,5 +1,4 @@
 package dev.swarm.worker.identity;
-import dev.swarm.host.grpc.GrpcStatusText;
 
 import com.google.protobuf.ByteString;
 import dev.swarm.core.net.HostPort;
@@ -7,6 +6,7 @@ import dev.swarm.core.pki.IdentityHolder;
 import dev.swarm.core.pki.NodeIdentity;
 import dev.swarm.core.pki.UnlockKeyText;
 import dev.swarm.core.port.Clock;
+import dev.swarm.host.grpc.GrpcStatusText;
 import docker.swarmkit.v1.CAGrpc;
 import docker.swarmkit.v1.GetUnlockKeyRequest;
 import io.grpc.ManagedChannel;

@@ -1,6 +1,6 @@
 package dev.swarm.worker.library;
-import dev.swarm.host.grpc.GrpcStatusText;
 
+import dev.swarm.host.grpc.GrpcStatusText;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package dev.swarm.worker.lifecycle;
 
-import dev.swarm.worker.api.UnavailableException;
 import dev.swarm.host.grpc.GrpcStatusText;
+import dev.swarm.worker.api.UnavailableException;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.util.ArrayList;

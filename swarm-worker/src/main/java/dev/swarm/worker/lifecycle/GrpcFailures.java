@@ -1,10 +1,10 @@
 package dev.swarm.worker.lifecycle;
 
+import dev.swarm.host.grpc.GrpcStatusText;
 import dev.swarm.worker.api.InvalidRequestException;
 import dev.swarm.worker.api.PermissionDeniedException;
 import dev.swarm.worker.api.SwarmException;
 import dev.swarm.worker.api.UnavailableException;
-import dev.swarm.host.grpc.GrpcStatusText;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 
