@@ -161,7 +161,7 @@ class RouteRolesTest {
         EngineApiServer.start(
             new EngineApiServer.ListenAddresses(List.of(directory.resolve("api.sock")), List.of())
                 .withTaskSocket(directory.resolve("task.sock")),
-            new DaemonVersionAndHostInfo("0.1.0", 24, 47, "host", "amd64", 2, 1 << 30),
+            new DaemonVersionAndHostInfo("0.1.0", 24, 47, "amd64", () -> new HostFacts("host", 2, 1 << 30)),
             node,
             () -> recorded,
             () -> "abcdefghijklmnopqrstuvwxy",
