@@ -13,7 +13,7 @@
   <description>The protobuf messages and gRPC stubs of SwarmKit's and Swarm's APIs.</description>
 
   <properties>
-    <module.name>dev.swarm.proto</module.name>
+    <module.name>swarm.proto</module.name>
   </properties>
 
   <dependencies>

@@ -13,7 +13,7 @@
   <description>The swarm command, its daemon and its packages.</description>
 
   <properties>
-    <module.name>dev.swarm.cli</module.name>
+    <module.name>swarm.cli</module.name>
     <!-- Only the libraries are published. -->
     <maven.deploy.skip>true</maven.deploy.skip>
     <!-- As Debian names it; the runtime in the packages is that of the machine that builds. -->

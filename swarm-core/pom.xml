@@ -13,7 +13,7 @@
   <description>Cluster state, scheduling, deploys and Compose files.</description>
 
   <properties>
-    <module.name>dev.swarm.core</module.name>
+    <module.name>swarm.core</module.name>
   </properties>
 
   <dependencies>

@@ -13,7 +13,7 @@
   <description>A manager or worker node for Java programs, and the Java client.</description>
 
   <properties>
-    <module.name>dev.swarm.manager</module.name>
+    <module.name>swarm.manager</module.name>
     <!-- SwarmNodeTest waits 40 s for certificates to expire, so it must not come last. -->
     <test.fixed.order>reversealphabetical</test.fixed.order>
   </properties>

@@ -13,7 +13,7 @@
   <description>A worker node for Java programs, which runs tasks on Docker Engine or on the program's own engine.</description>
 
   <properties>
-    <module.name>dev.swarm.worker</module.name>
+    <module.name>swarm.worker</module.name>
   </properties>
 
   <dependencies>

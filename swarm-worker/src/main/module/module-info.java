@@ -3,10 +3,10 @@
  * anything, so this descriptor also requires the explicit modules that they need. The module is
  * open because swarm-manager uses its internal packages.
  */
-open module dev.swarm.worker {
+open module swarm.worker {
   requires transitive com.google.protobuf;
-  requires transitive dev.swarm.core;
-  requires transitive dev.swarm.proto;
+  requires transitive swarm.core;
+  requires transitive swarm.proto;
   requires transitive io.grpc;
   requires com.fasterxml.jackson.databind;
   requires com.google.gson;

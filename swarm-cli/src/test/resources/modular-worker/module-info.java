@@ -1,3 +1,3 @@
 module app {
-  requires dev.swarm.worker;
+  requires swarm.worker;
 }
