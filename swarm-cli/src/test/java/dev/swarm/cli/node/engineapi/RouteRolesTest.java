@@ -12,6 +12,7 @@ import ch.qos.logback.core.AppenderBase;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.node.daemon.InProcessNodes;
 import dev.swarm.cli.node.engineapi.http.DaemonVersionAndHostInfo;
+import dev.swarm.cli.node.engineapi.http.HostFacts;
 import dev.swarm.cli.node.engineapi.http.HttpBodyCodec;
 import dev.swarm.cli.node.engineapi.http.UserCertificateHeader;
 import dev.swarm.cli.node.engineapi.proxy.UnixSocketEngineClient;
@@ -161,7 +162,8 @@ class RouteRolesTest {
         EngineApiServer.start(
             new EngineApiServer.ListenAddresses(List.of(directory.resolve("api.sock")), List.of())
                 .withTaskSocket(directory.resolve("task.sock")),
-            new DaemonVersionAndHostInfo("0.1.0", 24, 47, "amd64", () -> new HostFacts("host", 2, 1 << 30)),
+            new DaemonVersionAndHostInfo(
+                "0.1.0", 24, 47, "amd64", () -> new HostFacts("host", 2, 1 << 30)),
             node,
             () -> recorded,
             () -> "abcdefghijklmnopqrstuvwxy",
