@@ -548,9 +548,9 @@ class ArchitectureTest {
                     resideInAnyPackage(
                         "java..",
                         "javax.net.ssl",
-"javax.security.auth.x500",
-"jdk.net",
-"org.jspecify..",
+                        "javax.security.auth.x500",
+                        "jdk.net",
+                        "org.jspecify..",
                         "com.fasterxml.jackson..",
                         "org.snakeyaml.engine..",
                         "com.google.protobuf..",
@@ -577,7 +577,8 @@ class ArchitectureTest {
                         "dev.swarm.host.registry",
                         "dev.swarm.host.yaml"))
                 .or(type(DurableFiles.class))
-                .or(type(TextFileReader.class)).or(type(dev.swarm.host.tls.UserCredential.class)))
+                .or(type(TextFileReader.class))
+                .or(type(dev.swarm.host.tls.UserCredential.class)))
         .because("its class path has nothing else, and every command waits for what it loads")
         .check(CLASSES);
   }

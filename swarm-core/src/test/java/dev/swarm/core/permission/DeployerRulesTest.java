@@ -52,18 +52,23 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class DeployerRulesTest {
-  private static final Consumer<ServiceSpec.Builder> PLAIN = _ -> {};
-  private static final Consumer<ServiceSpec.Builder> BIND =
-      spec -> mount(spec, Mount.Type.BIND, "/");
+  private static final Consumer<ServiceSpec.Builder> PLAIN = DeployerRulesTest::unchanged;
+  private static final Consumer<ServiceSpec.Builder> BIND = mounting(Mount.Type.BIND, "/");
 
   private final DeployerFixture shop = new DeployerFixture();
+
+  private static void unchanged(ServiceSpec.Builder spec) {}
 
   private static ContainerSpec.Builder container(ServiceSpec.Builder spec) {
     return spec.getTaskBuilder().getContainerBuilder();
   }
 
   private static Consumer<ServiceSpec.Builder> volume(String name) {
-    return spec -> mount(spec, Mount.Type.VOLUME, name);
+    return mounting(Mount.Type.VOLUME, name);
+  }
+
+  private static Consumer<ServiceSpec.Builder> mounting(Mount.Type type, String source) {
+    return spec -> mount(spec, type, source);
   }
 
   private static Consumer<ServiceSpec.Builder> secret(String id, String name) {

@@ -16,11 +16,17 @@ import java.util.Objects;
  * or a worker's. Their caller is known only by its address.
  */
 public record DenialAuditor(AuditLog audit) implements ServerInterceptor {
-  private static final Throwable AUDITED = new Throwable("the denial has been audited");
+  private static final class Audited extends Exception {
+    private static final long serialVersionUID = 1L;
+
+    Audited() {
+      super("the denial has been audited", null, false, false);
+    }
+  }
 
   /** Marks a denial that must not be recorded again. */
   static Status audited(Status denial) {
-    return denial.withCause(AUDITED);
+    return denial.withCause(new Audited());
   }
 
   @Override
@@ -32,7 +38,7 @@ public record DenialAuditor(AuditLog audit) implements ServerInterceptor {
 
           @Override
           public void close(Status status, Metadata trailers) {
-            if (!started && isDenial(status) && !AUDITED.equals(status.getCause())) {
+            if (!started && isDenial(status) && !(status.getCause() instanceof Audited)) {
               audit.denied(
                   address(call),
                   CheckedCall.operation(call),
