@@ -64,7 +64,6 @@ final class ClusterInitializer {
   }
 
   private String create(InitRequest request) {
-    ManagerPreloader.start();
     NodeDirectory.State addresses =
         lifecycle
             .defaults()

@@ -9,9 +9,8 @@ import docker.swarmkit.v1.DispatcherGrpc;
 import io.grpc.inprocess.InProcessChannelBuilder;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.DefaultChannelId;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.apache.ratis.proto.RaftProtos;
-import org.apache.ratis.protocol.RaftGroupId;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,9 +24,9 @@ final class ManagerPreloader {
 
   private ManagerPreloader() {}
 
-  static void start() {
+  static void start(ThreadFactory threads) {
     if (Runtime.getRuntime().availableProcessors() > 1 && !STARTED.getAndSet(true)) {
-      Thread.ofPlatform().daemon().name("swarm-preload").start(ManagerPreloader::load);
+      threads.newThread(ManagerPreloader::load).start();
     }
   }
 
@@ -43,8 +42,6 @@ final class ManagerPreloader {
       var _ = VolumesGrpc.getServiceDescriptor();
       var _ = ImagesGrpc.getServiceDescriptor();
       var _ = DeploysGrpc.getServiceDescriptor();
-      var _ = RaftProtos.LogEntryProto.newBuilder().build().toByteString();
-      var _ = RaftGroupId.emptyGroupId();
     } catch (RuntimeException | LinkageError e) {
       LOG.debug("preloading failed; the manager's own start reports the cause", e);
     }

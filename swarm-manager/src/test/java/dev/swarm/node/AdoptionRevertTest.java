@@ -137,7 +137,7 @@ class AdoptionRevertTest {
     NodePhase before = node.phase();
     assertFalse(node.adoption().previewRevert(unlockKey).allowed());
     var error = assertThrows(ConflictException.class, () -> node.adoption().revert(unlockKey));
-    assertTrue(String.valueOf(error.getMessage()).contains(cause), error.getMessage());
+    assertTrue(error.commandLineMessage().contains(cause), error.getMessage());
     assertEquals(before, node.phase());
   }
 
@@ -160,7 +160,7 @@ class AdoptionRevertTest {
     assertEquals(List.of(), manager.adoption().previewRevert("").changes());
     SwarmClient client = manager.client();
     var early = assertThrows(SwarmException.class, () -> client.nodes().promote(WORKER_ID));
-    assertTrue(String.valueOf(early.getMessage()).contains("swarm adopt"), early.getMessage());
+    assertTrue(early.commandLineMessage().contains("swarm adopt"), early.getMessage());
     Engine engine = nodes.engine();
     SwarmNode worker = start("worker", engine);
     assertTrue(worker.adoption().check(request(workerFrom)).isReady());

@@ -54,6 +54,7 @@ class NullArgumentsTest {
           List.of(
               node,
               worker,
+              client,
               node.adoption(),
               SwarmNode.builder(directory),
               WorkerNode.builder(directory),

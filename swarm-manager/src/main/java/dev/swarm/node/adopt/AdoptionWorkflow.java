@@ -109,7 +109,7 @@ public final class AdoptionWorkflow implements Adoption, AutoCloseable {
     try {
       entry = journal.read();
     } catch (SwarmException e) {
-      LOG.error(e.getMessage()); // a working node must start even so
+      LOG.error(e.commandLineMessage()); // a working node must start even so
       return;
     }
     if (entry.isEmpty() || lifecycle.phase() != NodePhase.OPENED) {

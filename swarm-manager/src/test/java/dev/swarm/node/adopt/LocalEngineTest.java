@@ -113,7 +113,7 @@ class LocalEngineTest implements EngineHost {
   void missingDefaultDirectoryGivesAnErrorThatNamesTheFlag() {
     var error = assertThrows(InvalidRequestException.class, this::locate);
 
-    assertTrue(String.valueOf(error.getMessage()).contains("--from"));
+    assertTrue(error.commandLineMessage().contains("--from"));
   }
 
   @Test

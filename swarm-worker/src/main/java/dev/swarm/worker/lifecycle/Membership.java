@@ -41,6 +41,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -157,16 +158,24 @@ public final class Membership implements AutoCloseable {
 
   /**
    * Starts the node's agent, engines and any manager, without waiting for the agent to register.
+   *
+   * @param keepsFiles whether the node will resume from its files if this start fails
    */
   static Membership start(
-      Host host, NodeIdentity identity, NodeDirectory.State state, Startup startup)
+      Host host,
+      NodeIdentity identity,
+      NodeDirectory.State state,
+      Startup startup,
+      BooleanSupplier keepsFiles)
       throws IOException {
     Membership membership = new Membership(host, identity, state, startup);
     try {
       membership.startParts(startup);
       return membership;
     } catch (IOException | RuntimeException e) {
-      if (startup.kind() == Startup.Kind.JOIN && membership.manager.isReady()) {
+      if (startup.kind() == Startup.Kind.JOIN
+          && !keepsFiles.getAsBoolean()
+          && membership.manager.isReady()) {
         // The caller deletes the Raft log, and a voter without one would count against the quorum.
         var _ = Thread.interrupted();
         membership.manager.leaveRaftGroup();

@@ -96,7 +96,7 @@ final class MembershipController {
 
   Membership start(NodeIdentity identity, NodeDirectory.State state, Startup startup)
       throws IOException {
-    Membership membership = Membership.start(host, identity, state, startup);
+    Membership membership = Membership.start(host, identity, state, startup, machine::isClosed);
     try {
       machine.changeTo(new NodeState.Member(membership));
       return membership;

@@ -3,7 +3,6 @@ package dev.swarm.worker.lifecycle;
 import dev.swarm.core.port.AgentLink;
 import dev.swarm.worker.api.InvalidRequestException;
 import dev.swarm.worker.api.SwarmException;
-import io.grpc.Context;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -24,7 +23,7 @@ public record NoManager(ManagerRole.Context context) implements ManagerRole {
   public static final Factory FACTORY =
       new Factory() {
         @Override
-        public ManagerRole create(Context context) {
+        public ManagerRole create(ManagerRole.Context context) {
           return new NoManager(context);
         }
 
