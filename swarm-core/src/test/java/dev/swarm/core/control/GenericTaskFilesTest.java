@@ -13,9 +13,9 @@ class GenericTaskFilesTest {
     spec.getTaskBuilder().getGenericBuilder().setKind("demo").addSecretsBuilder().setSecretId("id");
 
     ClusterFixture cluster = new ClusterFixture();
-cluster.cluster(6, 5);
+    cluster.cluster(6, 5);
 
-String message = References.check(spec.build(), cluster.snapshot()).orElseThrow().message();
+    String message = References.check(spec.build(), cluster.snapshot()).orElseThrow().message();
 
     assertTrue(message.contains("requires feature level 7"), message);
   }

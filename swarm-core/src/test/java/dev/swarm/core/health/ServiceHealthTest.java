@@ -280,7 +280,9 @@ class ServiceHealthTest {
     restarted.getTaskBuilder().setForceUpdate(1);
     clusterFixture.update(web, restarted.build());
     clusterFixture.settle();
-    clusterFixture.tasks(web).stream().filter(Task::isHeld).forEach(next -> clusterFixture.report(next.id(), TaskState.READY));
+    clusterFixture.tasks(web).stream()
+        .filter(Task::isHeld)
+        .forEach(next -> clusterFixture.report(next.id(), TaskState.READY));
     clusterFixture.settle();
     clusterFixture.advanceTime(Duration.ofSeconds(40));
     assertHealthy();

@@ -6,7 +6,6 @@ import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,9 +13,13 @@ import org.jspecify.annotations.Nullable;
  * cuts the references from the engine's callbacks and pending stages to the agent. Thread-safe.
  */
 public final class LeasedEngine extends ForwardingEngine {
+  /** All that an engine's stage refers to. */
+  private static final class Target<T> {
+    volatile @Nullable CompletableFuture<T> result;
+  }
+
   // Weak, because an engine may drop a stage without completing it.
-  private final Set<AtomicReference<? extends @Nullable Object>> pending =
-      Collections.newSetFromMap(new WeakHashMap<>());
+  private final Set<Target<?>> pending = Collections.newSetFromMap(new WeakHashMap<>());
   private boolean closed;
   private volatile Runnable offerChanged = () -> {};
 
@@ -67,15 +70,15 @@ public final class LeasedEngine extends ForwardingEngine {
       throw new EngineException(
           "the Engine implementation returned null instead of a CompletionStage");
     }
-    var target = new AtomicReference<@Nullable CompletableFuture<T>>();
+    Target<T> target = new Target<>();
     CompletableFuture<T> result = new CompletableFuture<>();
     synchronized (this) {
-      target.set(closed ? null : result);
+      target.result = closed ? null : result;
       pending.add(target);
     }
     stage.whenComplete(
         (value, error) -> {
-          CompletableFuture<T> waiting = target.getAndSet(null);
+          CompletableFuture<T> waiting = target.result;
           if (waiting != null) {
             var _ = error == null ? waiting.complete(value) : waiting.completeExceptionally(error);
           }
@@ -87,6 +90,6 @@ public final class LeasedEngine extends ForwardingEngine {
   public synchronized void close() {
     closed = true;
     offerChanged = () -> {};
-    pending.forEach(target -> target.set(null));
+    pending.forEach(target -> target.result = null);
   }
 }
