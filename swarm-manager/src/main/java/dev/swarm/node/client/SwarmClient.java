@@ -97,7 +97,8 @@ public final class SwarmClient implements AutoCloseable {
    *     or user access is disabled
    */
   public static SwarmClient connect(Path credentialFile) throws IOException {
-    UserCredential credential = UserCredential.read(credentialFile);
+    Arguments.notNull("credentialFile", credentialFile);
+ UserCredential credential = UserCredential.read(credentialFile);
     if (credential.grpc().isEmpty()) {
       throw new IOException(
           "cannot use " + credentialFile + ": it needs a line 'grpc: HOST:PORT' for a manager");
