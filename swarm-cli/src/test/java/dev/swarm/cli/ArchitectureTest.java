@@ -49,24 +49,35 @@ class ArchitectureTest {
   private static final Map<String, Set<String>> CORE =
       Map.ofEntries(
           Map.entry("constraint", Set.of()),
+          Map.entry("access", Set.of()),
+          Map.entry(
+              "user",
+              Set.of("access", "control", "model", "net", "pki", "plan", "spec", "store", "wire")),
+          Map.entry(
+              "permission",
+              Set.of(
+                  "access", "control", "docker", "model", "plan", "spec", "store", "text", "user")),
           Map.entry("spec", Set.of("constraint", "net", "text")),
           Map.entry("progress", Set.of("model", "spec", "store", "text", "wire")),
           Map.entry(
               "deploy",
               Set.of(
+                  "access",
                   "codec",
                   "constraint",
                   "control",
                   "docker",
                   "model",
+                  "permission",
                   "plan",
                   "port",
                   "progress",
                   "spec",
                   "store",
                   "text",
+                  "user",
                   "wire")),
-          Map.entry("model", Set.of("constraint", "spec")),
+          Map.entry("model", Set.of("access", "constraint", "spec")),
           Map.entry("port", Set.of()),
           Map.entry("sim", Set.of("port")),
           Map.entry("store", Set.of("model", "spec", "template", "wire")),
@@ -246,6 +257,7 @@ class ArchitectureTest {
     "dev.swarm.cli",
     "dev.swarm.cli.client..",
     "dev.swarm.cli.config..",
+    "dev.swarm.cli.context..",
     "dev.swarm.cli.doctor..",
     "dev.swarm.cli.http..",
     "dev.swarm.cli.json..",
@@ -267,6 +279,7 @@ class ArchitectureTest {
           "dev.swarm.worker.engine.docker.EngineApi", // aborts calls that hang
           "dev.swarm.worker.engine.process.ProcessEngine", // waits for processes
           "dev.swarm.worker.engine.SimpleEngine", // a thread per task
+          "dev.swarm.cli.http.Relay", // blocks on TLS and ssh
           "dev.swarm.cli.terminal.Sleeper", // a terminal's clock
           "dev.swarm.cli.client.command.framework.InterruptHook", // a shutdown hook
           "dev.swarm.cli.client.command.framework.LocalTerminal", // a shutdown hook
@@ -533,8 +546,10 @@ class ArchitectureTest {
                 .or(
                     resideInAnyPackage(
                         "java..",
-                        "javax.security.auth.x500",
-                        "org.jspecify..",
+                        "javax.net.ssl",
+"javax.security.auth.x500",
+"jdk.net",
+"org.jspecify..",
                         "com.fasterxml.jackson..",
                         "org.snakeyaml.engine..",
                         "com.google.protobuf..",
@@ -561,7 +576,7 @@ class ArchitectureTest {
                         "dev.swarm.host.registry",
                         "dev.swarm.host.yaml"))
                 .or(type(DurableFiles.class))
-                .or(type(TextFileReader.class)))
+                .or(type(TextFileReader.class)).or(type(dev.swarm.host.tls.UserCredential.class)))
         .because("its class path has nothing else, and every command waits for what it loads")
         .check(CLASSES);
   }

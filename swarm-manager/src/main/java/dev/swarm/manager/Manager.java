@@ -1,5 +1,8 @@
 package dev.swarm.manager;
 
+import static dev.swarm.core.access.Role.ADMIN;
+import static dev.swarm.core.access.Role.DEPLOYER;
+import static dev.swarm.core.access.Role.VIEWER;
 import static dev.swarm.core.wire.Bounds.OF_NODES;
 import static dev.swarm.core.wire.Bounds.OF_PEOPLE;
 import static dev.swarm.manager.tls.Access.ANYONE;
@@ -89,8 +92,11 @@ import dev.swarm.manager.servicelogs.LogsService;
 import dev.swarm.manager.stats.StatsService;
 import dev.swarm.manager.tls.Authority;
 import dev.swarm.manager.tls.Caller;
+import dev.swarm.manager.tls.LocalCallers;
 import dev.swarm.manager.tls.OpenCalls;
 import dev.swarm.manager.tls.P521NodeDetector;
+import dev.swarm.manager.tls.UserAuthenticator;
+import dev.swarm.manager.user.UsersService;
 import dev.swarm.manager.volume.MoveRunner;
 import dev.swarm.manager.volume.TransferBroker;
 import dev.swarm.manager.volume.VolumesService;
@@ -110,6 +116,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
 import io.grpc.inprocess.InProcessChannelBuilder;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -191,6 +198,7 @@ public final class Manager implements AutoCloseable {
   private final RoleKeeper roles;
   private final UnlockKeySync keySync;
   private final WatchService watch;
+  private final UserAuthenticator users;
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
   private final CompletableFuture<Void> entered = new CompletableFuture<>();
   private final HealthService health = new HealthService();
@@ -269,6 +277,15 @@ public final class Manager implements AutoCloseable {
     control.listen(imagePruner);
     watch = new WatchService(blocking);
     control.listen(watch);
+    users =
+        new UserAuthenticator(
+            control::snapshot,
+            new NodeId(self),
+            options.advertise().host(),
+            clock,
+            memberEvents,
+            blocking);
+    control.listen(users);
     String name = "swarm-" + ids.next();
     localChannel = InProcessChannelBuilder.forName(name).build();
     ownCheckup = new OwnCheckup(log.log(), localChannel, options.directory(), clock, blocking);
@@ -369,7 +386,8 @@ public final class Manager implements AutoCloseable {
         services,
         // For joining nodes and agents.
         GrpcService.of(new CaService(issuer), MANAGER, OF_NODES)
-            .except(CAGrpc.getGetRootCACertificateMethod(), ANYONE),
+            .except(CAGrpc.getGetRootCACertificateMethod(), ANYONE)
+            .allowAudited(ADMIN, "GetUnlockKey"),
         GrpcService.of(new NodeCaService(issuer, new TokenGuesses(clock)), ANYONE, OF_NODES),
         GrpcService.of(new DispatcherService(dispatcher), NODE, OF_NODES).nonBlocking(),
         GrpcService.of(new NodeUpdatesService(dispatcher), NODE, OF_NODES).nonBlocking(),
@@ -393,55 +411,103 @@ public final class Manager implements AutoCloseable {
             OF_NODES),
         // For API clients, which call through a manager.
         GrpcService.of(
-            measured.reads(new ControlService(measured.requests(control), controlSettings())),
-            MANAGER,
-            OF_PEOPLE),
-        GrpcService.of(watch, MANAGER, OF_PEOPLE),
-        GrpcService.of(new LogsService(broker, Replies::status), MANAGER, OF_PEOPLE),
+                measured.reads(new ControlService(measured.requests(control), controlSettings())),
+                MANAGER,
+                OF_PEOPLE)
+            .allow(
+                VIEWER,
+                "GetNode",
+                "ListNodes",
+                "GetTask",
+                "ListTasks",
+                "GetService",
+                "ListServices")
+            .allow(VIEWER, "ListServiceStatuses", "GetNetwork", "ListNetworks", "GetCluster")
+            .allow(VIEWER, "ListClusters", "GetSecret", "ListSecrets", "GetConfig", "ListConfigs")
+            .allowAudited(DEPLOYER, "CreateService", "UpdateService", "RemoveService")
+            .allowAudited(DEPLOYER, "CreateNetwork", "RemoveNetwork")
+            .allowAudited(DEPLOYER, "CreateSecret", "UpdateSecret", "RemoveSecret")
+            .allowAudited(DEPLOYER, "CreateConfig", "UpdateConfig", "RemoveConfig")
+            .allowAudited(ADMIN, "UpdateNode", "RemoveNode", "RemoveTask", "UpdateCluster"),
+        GrpcService.of(watch, MANAGER, OF_PEOPLE).allow(VIEWER, "Watch"),
+        GrpcService.of(new LogsService(broker, Replies::status), MANAGER, OF_PEOPLE)
+            .allow(DEPLOYER, "SubscribeLogs"),
         GrpcService.of(new ExecService(execs), MANAGER, OF_NODES)
-            .except(ExecGrpc.getAttachMethod(), NODE),
+            .except(ExecGrpc.getAttachMethod(), NODE)
+            // The broker audits each session.
+            .allow(DEPLOYER, "Run"),
         GrpcService.of(
                 new VolumesService(control, transfers, volumeMoves, ids, clock, blocking),
                 MANAGER,
                 OF_NODES)
-            .except(VolumesGrpc.getAttachVolumeMethod(), NODE),
+            .except(VolumesGrpc.getAttachVolumeMethod(), NODE)
+            .allow(VIEWER, "ListVolumes", "GetVolumeMove")
+            .allowAudited(ADMIN, "RemoveVolume", "ResolveVolume", "MoveVolume", "CancelVolumeMove")
+            .allowAudited(ADMIN, "ExportVolume", "ImportVolume"),
         GrpcService.of(
-            new StatsService(control, dispatcher.requests(), clock, blocking), MANAGER, OF_PEOPLE),
+                new StatsService(control, dispatcher.requests(), clock, blocking),
+                MANAGER,
+                OF_PEOPLE)
+            .allow(VIEWER, "GetStats"),
         GrpcService.of(
-            new ImagesService(dispatcher.requests(), control::snapshot, images),
-            MANAGER,
-            OF_PEOPLE),
+                new ImagesService(dispatcher.requests(), control::snapshot, images),
+                MANAGER,
+                OF_PEOPLE)
+            .allow(VIEWER, "ListImages")
+            .allow(DEPLOYER, "ResolveImage")
+            .allowAudited(ADMIN, "PruneImages"),
         GrpcService.of(
-            new MaintenanceService(
-                control,
-                () -> new LeaderMaintenanceFacts(log.log(), log::dial, checkup, dispatcher.heard()),
-                clock,
-                ids,
-                portCalls),
-            MANAGER,
-            OF_PEOPLE),
+                new MaintenanceService(
+                    control,
+                    () ->
+                        new LeaderMaintenanceFacts(
+                            log.log(), log::dial, checkup, dispatcher.heard()),
+                    clock,
+                    ids,
+                    portCalls),
+                MANAGER,
+                OF_PEOPLE)
+            .allow(VIEWER, "GetMaintenance")
+            // A client polls AdvanceMaintenance throughout a run.
+            .allow(ADMIN, "AdvanceMaintenance")
+            .allowAudited(ADMIN, "StartMaintenance", "ResumeMaintenance", "AbortMaintenance"),
         GrpcService.of(
-            new RecoveryService(control, log.log(), dispatcher::returned, clock),
-            MANAGER,
-            OF_NODES),
-        GrpcService.of(new InvitationsService(control, secrets, clock), MANAGER, OF_NODES),
-        GrpcService.of(new RevisionsService(control, blocking), MANAGER, OF_PEOPLE),
-        GrpcService.of(whatIf, MANAGER, OF_PEOPLE),
+                new RecoveryService(control, log.log(), dispatcher::returned, clock),
+                MANAGER,
+                OF_NODES)
+            .allow(ADMIN, "ReadIndex", "DescribeRestore")
+            .allowAudited(ADMIN, "FinishRestore", "ReadmitNode"),
+        GrpcService.of(new InvitationsService(control, secrets, clock), MANAGER, OF_NODES)
+            .allow(ADMIN, "ListInvitations")
+            .allowAudited(ADMIN, "CreateInvitation", "RemoveInvitation"),
+        GrpcService.of(new RevisionsService(control, blocking), MANAGER, OF_PEOPLE)
+            .allow(VIEWER, "ListRevisions")
+            .allowAudited(DEPLOYER, "ApplyData", "RotateData", "RollBackStack")
+            .allowAudited(DEPLOYER, "RecordRevision", "FinishRevision", "RemoveRevisions"),
+        GrpcService.of(whatIf, MANAGER, OF_PEOPLE).allow(VIEWER, "Predict"),
         GrpcService.of(
-            new DeploysService(
-                control,
-                whatIf,
-                new OutdatedImages(dispatcher.requests(), blocking)::warnings,
-                clock,
-                ids,
-                blocking),
-            MANAGER,
-            OF_PEOPLE),
+                new DeploysService(
+                    control,
+                    whatIf,
+                    new OutdatedImages(dispatcher.requests(), blocking)::warnings,
+                    clock,
+                    ids,
+                    blocking),
+                MANAGER,
+                OF_PEOPLE)
+            .allow(VIEWER, "GetDeploy", "GetServiceProgress")
+            // A plan shows whether a value equals a secret's, so guessing must leave a trace.
+            .allowAudited(DEPLOYER, "Deploy", "PlanDeploy"),
         GrpcService.of(
-            new DrainService(control, whatIf, volumeMoves::withProgress, clock, portCalls),
-            MANAGER,
-            OF_PEOPLE),
-        GrpcService.of(new TaskMovesService(control, clock, blocking), MANAGER, OF_NODES));
+                new DrainService(control, whatIf, volumeMoves::withProgress, clock, portCalls),
+                MANAGER,
+                OF_PEOPLE)
+            .allow(VIEWER, "GetDrainStatus")
+            .allowAudited(ADMIN, "DrainNode"),
+        GrpcService.of(new TaskMovesService(control, clock, blocking), MANAGER, OF_NODES)
+            .allow(VIEWER, "ListMoves")
+            .allowAudited(DEPLOYER, "RestartService")
+            .allowAudited(ADMIN, "Rebalance"));
     if (log.isShared()) {
       services.add(
           GrpcService.of(
@@ -449,6 +515,14 @@ public final class Manager implements AutoCloseable {
               MANAGER,
               OF_NODES));
     }
+    services.add(
+        GrpcService.of(
+                new UsersService(control, log.log()::peers, clock, random, blocking),
+                MANAGER,
+                OF_NODES)
+            .allow(VIEWER, "GetCaller")
+            .allow(ADMIN, "GetUserAccess", "ListUsers")
+            .allowAudited(ADMIN, "SetUserAccess", "CreateUser", "UpdateUser", "RemoveUser"));
     log.service().map(GrpcService::raft).ifPresent(services::add);
     return services;
   }
@@ -457,10 +531,11 @@ public final class Manager implements AutoCloseable {
     List<GrpcService> services = services();
     Authority authority =
         new Authority(
-            options.identity().current().clusterId(),
-            certificate -> CertificateStanding.of(control.snapshot(), certificate),
-            GrpcService.accessOf(services),
-            this::leads);
+                options.identity().current().clusterId(),
+                certificate -> CertificateStanding.of(control.snapshot(), certificate),
+                GrpcService.accessOf(services),
+                this::leads)
+            .withUsers(users);
     OpenCalls calls = new OpenCalls(authority, blocking);
     control.listen(calls);
     P521NodeDetector p521Nodes = new P521NodeDetector();
@@ -472,8 +547,10 @@ public final class Manager implements AutoCloseable {
             DispatcherService.frequentMethods(dispatcher),
             (session, method) ->
                 leads() ? authority.authorizedNode(session, method) : Optional.empty());
-    Edge edge = new Edge(nodeAddresses, portCalls, clock, new RemoteLog(), directCalls);
-    return GrpcServers.open(options, localName, services, gate, authority, calls, edge, p521Nodes);
+    Edge edge =
+        new Edge(nodeAddresses, portCalls, clock, new RemoteLog(), directCalls, users::accepts);
+    return GrpcServers.open(
+        options, localName, services, gate, authority, calls, control::snapshot, edge, p521Nodes);
   }
 
   /**
@@ -553,13 +630,25 @@ public final class Manager implements AutoCloseable {
    * carry this manager's identity.
    */
   public Channel localChannel() {
-    return localChannel;
+    return LocalCallers.withCallingUser(localChannel);
+  }
+
+  /** Returns what a server outside the library needs to authenticate this swarm's users. */
+  @PublicApi.Excluded
+  public UserAuthenticator users() {
+    return users;
   }
 
   /** Returns the port that the manager listens on, if any. Useful if the options specify port 0. */
   public Optional<Integer> port() {
     GrpcServers open = grpcServers;
     return open == null ? Optional.empty() : open.port();
+  }
+
+  /** Returns the configured address of the gRPC port, if this manager has one. */
+  @PublicApi.Excluded
+  public Optional<InetSocketAddress> listenAddress() {
+    return options.listen();
   }
 
   List<MethodDescriptor<?, ?>> portMethods() {

@@ -1,6 +1,7 @@
 package dev.swarm.node.client;
 
 import dev.swarm.core.retry.Backoff;
+import dev.swarm.manager.tls.CallingUser;
 import dev.swarm.worker.api.ConflictException;
 import dev.swarm.worker.api.InvalidRequestException;
 import dev.swarm.worker.api.PermissionDeniedException;
@@ -48,6 +49,13 @@ final class RetryingManagerConnection {
     return manager.get();
   }
 
+  /** Closes the channel if the client opened it. */
+  void close() {
+    if (manager instanceof RemoteManagers own) {
+      own.close();
+    }
+  }
+
   Deadline deadline() {
     return after(timeout);
   }
@@ -84,7 +92,8 @@ final class RetryingManagerConnection {
     Status failure = Status.DEADLINE_EXCEEDED;
     for (Duration pause = BACKOFF.first(); ; pause = BACKOFF.after(pause)) {
       // A caller that is itself serving an RPC must not propagate that RPC's cancellation.
-      Context callers = Context.ROOT.attach();
+      Context detached = CallingUser.detached();
+      Context callers = detached.attach();
       try {
         return request.apply(
             factory.apply(channel()).withDeadline(deadline.minimum(after(attemptTimeout))));
@@ -101,7 +110,7 @@ final class RetryingManagerConnection {
           failure = e.getStatus();
         }
       } finally {
-        Context.ROOT.detach(callers);
+        detached.detach(callers);
       }
       sleep(pause, deadline);
       if (deadline.isExpired()) {

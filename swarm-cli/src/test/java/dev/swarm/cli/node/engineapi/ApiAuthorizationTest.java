@@ -52,6 +52,12 @@ class ApiAuthorizationTest {
           GET /swarm/join-tokens
           POST /swarm/join-tokens
           DELETE /swarm/join-tokens/{id}
+          GET /swarm/user-access
+          POST /swarm/user-access
+          GET /swarm/users
+          POST /swarm/users
+          POST /swarm/users/{name}/update
+          DELETE /swarm/users/{name}
           GET /swarm/volumes
           DELETE /swarm/volumes/{name}
           POST /swarm/volumes/{name}/resolve
@@ -120,6 +126,7 @@ class ApiAuthorizationTest {
           GET /version
           GET /info
           GET /events
+          GET /swarm/whoami
           POST /swarm/init
           POST /swarm/join
           POST /swarm/address
@@ -134,6 +141,7 @@ class ApiAuthorizationTest {
           POST /swarm/leave
           GET /swarm/unlockkey
           POST /swarm/unlock
+          GET /distribution/{image...}/json
           GET /containers/json
           GET /containers/{id}/json
           POST /containers/create
@@ -161,7 +169,7 @@ class ApiAuthorizationTest {
 
   private static String target(String operation) {
     return "/v1.41"
-        + operation.substring(operation.indexOf(' ') + 1).replaceAll("\\{\\w+}", "x")
+        + operation.substring(operation.indexOf(' ') + 1).replaceAll("\\{[\\w.]+}", "x")
         + "?version=1&stdout=1";
   }
 

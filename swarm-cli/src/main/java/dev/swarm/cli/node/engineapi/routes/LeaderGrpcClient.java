@@ -1,5 +1,6 @@
 package dev.swarm.cli.node.engineapi.routes;
 
+import dev.swarm.cli.node.engineapi.http.ApiCaller;
 import dev.swarm.cli.node.engineapi.http.ApiErrorException;
 import docker.swarmkit.v1.Cluster;
 import docker.swarmkit.v1.ControlGrpc;
@@ -71,10 +72,22 @@ final class LeaderGrpcClient {
     return LogsGrpc.newBlockingStub(channel());
   }
 
-  /** Returns the channel to the leader, and fails like {@link #control}. */
+  /**
+   * Returns the channel to the leader for the request's caller, and fails like {@link #control}.
+   */
   Channel channel() {
-    node.requireManager();
-    return leader.get();
+    return channels().get();
+  }
+
+  /**
+   * Like {@link #channel}, for a client that gets a new channel for each attempt, on any thread.
+   */
+  Supplier<Channel> channels() {
+    ApiCaller caller = ApiCaller.current();
+    return () -> {
+      node.requireManager();
+      return new CallerChannel(leader.get(), caller);
+    };
   }
 
   Cluster cluster() {
