@@ -1,4 +1,5 @@
 package dev.swarm.manager;
+import dev.swarm.manager.access.SocketReadsService;
 
 import static dev.swarm.core.access.Role.ADMIN;
 import static dev.swarm.core.access.Role.DEPLOYER;
@@ -523,6 +524,11 @@ public final class Manager implements AutoCloseable {
             .allow(VIEWER, "GetCaller")
             .allow(ADMIN, "GetUserAccess", "ListUsers")
             .allowAudited(ADMIN, "SetUserAccess", "CreateUser", "UpdateUser", "RemoveUser"));
+    SocketReadsService socketReads =
+        new SocketReadsService(
+            services.stream().map(GrpcService::handlers).toList(), control::snapshot, blocking);
+    control.listen(socketReads);
+    services.add(GrpcService.of(socketReads, NODE, OF_NODES));
     log.service().map(GrpcService::raft).ifPresent(services::add);
     return services;
   }

@@ -394,6 +394,17 @@ public final class SwarmNode implements AutoCloseable {
     lifecycle.membership().ifPresent(member -> member.attachments().release(attachment));
   }
 
+  /**
+   * A channel to the leader with this node's identity: through the local manager, or else over the
+   * agent's connection. Request it again for each call.
+   */
+  @PublicApi.Excluded
+  public Optional<Channel> nodeChannel() {
+    return localManager()
+        .flatMap(LocalManagerRunner::channel)
+        .or(() -> lifecycle.membership().flatMap(Membership::agentChannel));
+  }
+
   private Optional<LocalManagerRunner> localManager() {
     return lifecycle.membership().map(LocalManagerRunner::of);
   }

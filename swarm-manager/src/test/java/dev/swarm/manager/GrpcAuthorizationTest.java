@@ -151,7 +151,11 @@ class GrpcAuthorizationTest {
         new Change.RemoveNode(removed.id()));
     leader = swarm.leading();
     follower = leader == first ? second : first;
-    methods = leader.running().portMethods();
+    // SocketReads depends on the caller's tasks, not on its role; see SocketReadsTest.
+    methods =
+        leader.running().portMethods().stream()
+            .filter(method -> !name(method).startsWith("SocketReads/"))
+            .toList();
     LoopbackCluster.done(
         follower.running().when(state -> state.nodes().find(removed.id()).isEmpty()));
 

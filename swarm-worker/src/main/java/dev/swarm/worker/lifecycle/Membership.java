@@ -1,4 +1,6 @@
 package dev.swarm.worker.lifecycle;
+import io.grpc.Channel;
+import io.grpc.ManagedChannel;
 
 import com.google.protobuf.ByteString;
 import dev.swarm.core.model.NodeCondition;
@@ -95,6 +97,7 @@ public final class Membership implements AutoCloseable {
   private final AtomicBoolean following = new AtomicBoolean();
   private volatile NodeDirectory.State state;
   private volatile String problem = "";
+  private volatile Optional<Channel> agentChannel = Optional.empty();
   private volatile boolean closed;
 
   private Membership(Host host, NodeIdentity initial, NodeDirectory.State state, Startup startup)
@@ -246,7 +249,12 @@ public final class Membership implements AutoCloseable {
     HostPort to =
         HostPort.manager(manager.forwardsToLeader() ? state.advertise() : preferRemote(address));
     return new GrpcAgentLink(
-        () -> channels.open(to, identity), () -> channels.openPooled(to, identity));
+        () -> {
+          ManagedChannel standing = channels.open(to, identity);
+          agentChannel = Optional.of(standing);
+          return standing;
+        },
+        () -> channels.openPooled(to, identity));
   }
 
   /** Returns {@code address}, or another manager's if {@code address} is this node's own. */
@@ -374,6 +382,11 @@ public final class Membership implements AutoCloseable {
 
   public NetworkAttachments attachments() {
     return attachments;
+  }
+
+  /** The agent's latest connection to a manager. It fails calls once the agent has given it up. */
+  public Optional<Channel> agentChannel() {
+    return agentChannel;
   }
 
   Optional<KeyPassphrase> unlockKey() {

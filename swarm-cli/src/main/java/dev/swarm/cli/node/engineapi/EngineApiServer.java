@@ -300,7 +300,7 @@ public final class EngineApiServer implements AutoCloseable {
     }
   }
 
-  private static Connector unixConnector(Server server, Path path) {
+  static Connector unixConnector(Server server, Path path) {
     var connector = new UnixDomainServerConnector(server, SELECTORS, SELECTORS, http());
     connector.setUnixDomainPath(path);
     connector.setIdleTimeout(0);

@@ -39,10 +39,10 @@ import java.util.function.Supplier;
 final class LeaderGrpcClient {
   private static final Duration CALL_TIMEOUT = Duration.ofSeconds(20);
 
-  private final LocalSwarmOperations node;
+  private final LocalSwarmStatus node;
   private final Supplier<Channel> leader;
 
-  LeaderGrpcClient(LocalSwarmOperations node, Supplier<Channel> leader) {
+  LeaderGrpcClient(LocalSwarmStatus node, Supplier<Channel> leader) {
     this.node = node;
     this.leader = leader;
   }

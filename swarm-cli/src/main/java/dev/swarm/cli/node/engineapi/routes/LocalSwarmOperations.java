@@ -10,7 +10,6 @@ import dev.swarm.node.adopt.Adoption;
 import dev.swarm.worker.api.AttachmentRequest;
 import dev.swarm.worker.api.ContainerAttachment;
 import dev.swarm.worker.api.JoinRequest;
-import dev.swarm.worker.api.LocalNodeStatus;
 import java.util.List;
 import java.util.Optional;
 
@@ -18,31 +17,7 @@ import java.util.Optional;
  * The local node's swarm operations that the API routes need, such as init, join and leave. Methods
  * are thread-safe, may block, and report errors as {@link ApiErrorException}.
  */
-public interface LocalSwarmOperations {
-  /** Returns this node's status. Waits for a limited time while the daemon loads its state. */
-  LocalNodeStatus status();
-
-  /** Like {@link #status}, but never waits. Must be fast, because every ping calls it. */
-  default LocalNodeStatus currentStatus() {
-    return status();
-  }
-
-  /** Waits for a limited time while the daemon loads its state. */
-  default void awaitLoaded() {}
-
-  /** Like {@link #status}, but waits a few seconds for a manager that is starting. */
-  default LocalNodeStatus managerStatus() {
-    return status();
-  }
-
-  /** Throws a 503 {@link ApiErrorException} unless this node is an available manager. */
-  default void requireManager() {
-    LocalNodeStatus status = managerStatus();
-    if (!status.controlAvailable()) {
-      throw ApiErrorException.unavailable(status.whyNoManager());
-    }
-  }
-
+public interface LocalSwarmOperations extends LocalSwarmStatus {
   /**
    * Returns the cluster's health, even without a leader. Fails unless this node is a running
    * manager.
@@ -52,11 +27,6 @@ public interface LocalSwarmOperations {
   /** Returns the users of this node's manager; empty unless one is running. Never blocks. */
   default Optional<ManagerUsers> users() {
     return Optional.empty();
-  }
-
-  /** Returns the warnings about this node that {@code docker info} shows. Never blocks. */
-  default List<String> warnings() {
-    return List.of();
   }
 
   /**

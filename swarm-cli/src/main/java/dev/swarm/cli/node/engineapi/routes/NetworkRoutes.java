@@ -58,11 +58,11 @@ final class NetworkRoutes {
   private static final String PREDEFINED_LABEL = "com.docker.swarm.predefined";
 
   private final LeaderGrpcClient swarm;
-  private final LocalSwarmOperations node;
+  private final LocalSwarmStatus node;
   private final Optional<LocalEngineClient> engine;
 
   NetworkRoutes(
-      LeaderGrpcClient swarm, LocalSwarmOperations node, Optional<LocalEngineClient> engine) {
+      LeaderGrpcClient swarm, LocalSwarmStatus node, Optional<LocalEngineClient> engine) {
     this.swarm = swarm;
     this.node = node;
     this.engine = engine;

@@ -1,4 +1,5 @@
 package dev.swarm.cli.node.engineapi.routes;
+import java.util.function.Supplier;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
@@ -14,7 +15,6 @@ import dev.swarm.cli.node.engineapi.http.GrpcToHttpErrorMapper;
 import dev.swarm.cli.node.engineapi.proxy.AdvertisedApiVersions;
 import dev.swarm.cli.node.engineapi.proxy.EngineVersionInfo;
 import dev.swarm.cli.node.engineapi.proxy.LocalEngineClient;
-import dev.swarm.cli.node.engineapi.users.UserPort;
 import dev.swarm.core.doctor.EngineChecks;
 import dev.swarm.worker.api.LocalNodeStatus;
 import docker.swarmkit.v1.ListClustersResponse;
@@ -31,11 +31,11 @@ import java.util.Optional;
 /** Serves {@code /_ping}, {@code /version} and {@code /info}. */
 final class SystemRoutes {
   private final AdvertisedApiVersions advertisedApiVersions;
-  private final LocalSwarmOperations node;
+  private final LocalSwarmStatus node;
   private final LeaderGrpcClient swarm;
   private final Optional<LocalEngineClient> engine;
   private final List<String> open;
-  private final UserPort userPort;
+  private final Supplier<Optional<String>> userPortProblem;
 
   /**
    * Creates the routes. {@code open} lists the daemon's non-loopback addresses without TLS, about
@@ -43,16 +43,16 @@ final class SystemRoutes {
    */
   SystemRoutes(
       AdvertisedApiVersions advertisedApiVersions,
-      LocalSwarmOperations node,
+      LocalSwarmStatus node,
       LeaderGrpcClient swarm,
       Optional<LocalEngineClient> engine,
       List<String> open,
-      UserPort userPort) {
+      Supplier<Optional<String>> userPortProblem) {
     this.advertisedApiVersions = advertisedApiVersions;
     this.node = node;
     this.swarm = swarm;
     this.engine = engine;
-    this.userPort = userPort;
+    this.userPortProblem = userPortProblem;
     this.open = List.copyOf(open);
   }
 
@@ -156,7 +156,7 @@ final class SystemRoutes {
     open.forEach(address -> ours.add(warning(address)));
     swarmBlock.path("Warnings").forEach(warning -> ours.add(warning.asText()));
     node.warnings().forEach(warning -> ours.add("WARNING: " + warning));
-    userPort.problem().ifPresent(problem -> ours.add("WARNING: " + problem));
+    userPortProblem.get().ifPresent(problem -> ours.add("WARNING: " + problem));
     if (!ours.isEmpty()) {
       // An engine without warnings returns null.
       ArrayNode warnings =
