@@ -3,11 +3,13 @@ package dev.swarm.core.model;
 import dev.swarm.core.PublicApi;
 import dev.swarm.core.spec.ContainerOption;
 import dev.swarm.core.spec.Privilege;
+import dev.swarm.core.spec.ReadOnlySocket;
 import dev.swarm.core.spec.TaskPolicy;
 import docker.swarmkit.v1.Annotations;
 import docker.swarmkit.v1.Endpoint;
 import docker.swarmkit.v1.Mount;
 import docker.swarmkit.v1.TaskSpec;
+import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -64,7 +66,10 @@ public record TaskTemplate(
         service,
         spec,
         endpoint,
-        TaskPolicy.parse(spec, endpoint).needing(privileges(spec, service)),
+        TaskPolicy.parse(spec, endpoint)
+            .needing(privileges(spec, service))
+            .needingPlugins(
+                ReadOnlySocket.isSet(service, spec) ? List.of(ReadOnlySocket.PLUGIN) : List.of()),
         OptionalLong.empty());
   }
 

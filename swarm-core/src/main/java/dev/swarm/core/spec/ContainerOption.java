@@ -131,6 +131,9 @@ public enum ContainerOption {
         found.put(option.label, option.join(entries));
       }
     }
+    if (labels.containsKey(ReadOnlySocket.LABEL)) {
+      found.put(ReadOnlySocket.LABEL, ReadOnlySocket.VALUE);
+    }
     return found;
   }
 

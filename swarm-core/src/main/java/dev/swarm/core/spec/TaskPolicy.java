@@ -141,11 +141,18 @@ public record TaskPolicy(
 
   /** Returns a policy for tasks that also need a node that allows {@code privileges}. */
   public TaskPolicy needing(Set<Privilege> privileges) {
-    if (privileges.isEmpty()) {
+    return needingPlugins(
+        privileges.stream().sorted().map(p -> plugin(Privilege.PLUGIN_TYPE, p.key())).toList());
+  }
+
+  /** Returns a policy for tasks that also need a node that offers {@code more}. */
+  @PublicApi.Excluded
+  public TaskPolicy needingPlugins(List<PluginDescription> more) {
+    if (more.isEmpty()) {
       return this;
     }
     List<PluginDescription> needed = new ArrayList<>(plugins);
-    privileges.stream().sorted().forEach(p -> needed.add(plugin(Privilege.PLUGIN_TYPE, p.key())));
+    needed.addAll(more);
     return new TaskPolicy(
         nanoCpus,
         memoryBytes,

@@ -2,16 +2,22 @@ package dev.swarm.cli.node.daemon;
 
 import dev.swarm.cli.node.dashboard.DashboardServer;
 import dev.swarm.cli.node.engineapi.EngineApiServer;
+import dev.swarm.cli.node.engineapi.ReadOnlySocketServer;
+import dev.swarm.cli.node.engineapi.http.DaemonVersionAndHostInfo;
 import dev.swarm.cli.node.engineapi.http.TlsCertificateFiles.PendingReload;
+import dev.swarm.cli.node.engineapi.proxy.LocalEngineClient;
 import dev.swarm.cli.node.engineapi.proxy.UnixSocketEngineClient;
 import dev.swarm.cli.node.engineapi.routes.SwarmNodeApiAdapter;
 import dev.swarm.cli.node.options.DaemonOptions;
+import dev.swarm.cli.node.tasksocket.DockerSocketMountRedirector;
 import dev.swarm.cli.node.tasksocket.SocketRemounter;
 import dev.swarm.cli.node.tasksocket.TaskApiSocketFile;
+import dev.swarm.cli.node.tasksocket.UnrestrictedSockets;
 import dev.swarm.core.port.IdSource;
 import dev.swarm.host.SystemClock;
 import dev.swarm.manager.RandomIds;
 import dev.swarm.node.SwarmNode;
+import dev.swarm.worker.engine.Engine;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -23,6 +29,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 
 /** The daemon's HTTP servers for clients: the Engine API and the optional dashboard. */
 final class ApiServers implements AutoCloseable {
@@ -30,6 +37,7 @@ final class ApiServers implements AutoCloseable {
   private static final Duration HOLD_WHILE_LOADING = Duration.ofSeconds(20);
 
   private final EngineApiServer api;
+  private final Optional<ReadOnlySocketServer> readOnly;
   private final Optional<TaskApiSocketFile> taskSocket;
   private final Optional<SocketRemounter> mounts;
   private final ScheduledExecutorService checks =
@@ -38,7 +46,11 @@ final class ApiServers implements AutoCloseable {
   private final Optional<DashboardServer> dashboard;
 
   private ApiServers(
-      DaemonOptions options, EngineApiServer api, Optional<DashboardServer> dashboard) {
+      DaemonOptions options,
+      EngineApiServer api,
+      Optional<ReadOnlySocketServer> readOnly,
+      Optional<DashboardServer> dashboard) {
+    this.readOnly = readOnly;
     this.api = api;
     this.dashboard = dashboard;
     taskSocket = options.taskSocket();
@@ -53,6 +65,16 @@ final class ApiServers implements AutoCloseable {
               checks.scheduleWithFixedDelay(
                   each::reconcile, 0, SOCKET_CHECK_SECONDS, TimeUnit.SECONDS);
         });
+  }
+
+  /** Returns the engine decorator that gives tasks these servers' sockets. */
+  static UnaryOperator<Engine> redirector(DaemonOptions options, TaskApiSocketFile socket) {
+    List<Path> sockets = new ArrayList<>(options.listen().sockets());
+    sockets.addAll(List.of(socket.path(), socket.engine()));
+    UnrestrictedSockets unrestricted =
+        new UnrestrictedSockets(
+            sockets, lookup -> Thread.ofPlatform().daemon().name("mount-check").start(lookup));
+    return engine -> new DockerSocketMountRedirector(engine, socket, unrestricted);
   }
 
   private static SocketRemounter mounts(DaemonOptions options, Path engine) {
@@ -73,6 +95,9 @@ final class ApiServers implements AutoCloseable {
     SwarmNodeApiAdapter adapter =
         new SwarmNodeApiAdapter(node, loaded, HOLD_WHILE_LOADING, new SystemClock());
     IdSource ids = new RandomIds(new SecureRandom());
+    DaemonVersionAndHostInfo identity = HostInfoReader.identity(options.hostname());
+    Optional<LocalEngineClient> engine =
+        options.engine().map(socket -> new UnixSocketEngineClient(socket, new SystemClock()));
     EngineApiServer api =
         EngineApiServer.start(
             options
@@ -80,20 +105,34 @@ final class ApiServers implements AutoCloseable {
                 .map(TaskApiSocketFile::path)
                 .map(options.listen()::withTaskSocket)
                 .orElse(options.listen()),
-            HostInfoReader.identity(options.hostname()),
+            identity,
             adapter,
             adapter::leader,
             ids,
             new SystemClock(),
-            options.engine().map(socket -> new UnixSocketEngineClient(socket, new SystemClock())));
+            engine);
     options.metrics().ifPresent(served -> api.logTo(served.nodeMetrics().requests()));
-    if (options.dashboard().isEmpty()) {
-      return new ApiServers(options, api, Optional.empty());
-    }
+    Optional<ReadOnlySocketServer> readOnly = Optional.empty();
     try {
-      return new ApiServers(
-          options, api, Optional.of(options.dashboard().get().start(ids, new SystemClock())));
+      if (options.taskSocket().isPresent()) {
+        Path socket = options.taskSocket().get().readOnly().path();
+        readOnly =
+            Optional.of(
+                ReadOnlySocketServer.start(
+                    socket,
+                    identity,
+                    adapter,
+                    node::nodeChannel,
+                    engine.orElseThrow(),
+                    new SystemClock()));
+      }
+      Optional<DashboardServer> dashboard = Optional.empty();
+      if (options.dashboard().isPresent()) {
+        dashboard = Optional.of(options.dashboard().get().start(ids, new SystemClock()));
+      }
+      return new ApiServers(options, api, readOnly, dashboard);
     } catch (IOException | RuntimeException e) {
+      readOnly.ifPresent(ReadOnlySocketServer::close);
       api.close();
       throw e;
     }
@@ -119,6 +158,7 @@ final class ApiServers implements AutoCloseable {
   public void close() throws IOException {
     checks.shutdownNow();
     mounts.ifPresent(SocketRemounter::close);
+    readOnly.ifPresent(ReadOnlySocketServer::close);
     try {
       if (dashboard.isPresent()) {
         dashboard.get().close();

@@ -2,7 +2,6 @@ package dev.swarm.cli.node.daemon;
 
 import dev.swarm.cli.node.options.DaemonOptions;
 import dev.swarm.cli.node.options.ProcessRuntimeOptions;
-import dev.swarm.cli.node.tasksocket.DockerSocketMountRedirector;
 import dev.swarm.host.SystemClock;
 import dev.swarm.node.SwarmNode;
 import dev.swarm.worker.api.EngineFactory;
@@ -50,8 +49,7 @@ final class SwarmNodeBuilderFactory {
     options.metrics().ifPresent(served -> docker.imagePulls(served.nodeMetrics().pulls()));
     options
         .taskSocket()
-        .ifPresent(
-            socket -> docker.decorator(engine -> new DockerSocketMountRedirector(engine, socket)));
+        .ifPresent(socket -> docker.decorator(ApiServers.redirector(options, socket)));
     return docker.build();
   }
 

@@ -69,6 +69,9 @@ public final class SocketRemounter implements AutoCloseable {
           pending.remove(id);
         }
       }
+      if (servesTasks) {
+        taskApiSocketFile.readOnly().copyPermissions();
+      }
     } catch (IOException | ApiException e) {
       LOG.debug(
           "cannot check yet which containers need the Docker API socket remounted: {}",
@@ -144,6 +147,11 @@ public final class SocketRemounter implements AutoCloseable {
     String source = mount.path("Source").asText();
     if (TaskApiSocketFile.isPath(source, taskApiSocketFile.path())) {
       return Optional.of(servesTasks ? taskApiSocketFile.path() : taskApiSocketFile.engine());
+    }
+    Path readOnly = taskApiSocketFile.readOnly().path();
+    if (TaskApiSocketFile.isPath(source, readOnly)) {
+      // Any other socket would give the task more access.
+      return Optional.of(readOnly).filter(_ -> servesTasks);
     }
     return clientSockets.stream()
         .filter(socket -> TaskApiSocketFile.isPath(source, socket))

@@ -1,5 +1,6 @@
 package dev.swarm.cli.node.tasksocket;
 
+import dev.swarm.core.spec.ReadOnlySocket;
 import dev.swarm.worker.disk.PrivateDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -66,18 +67,27 @@ public record TaskApiSocketFile(Path path, Path engine) {
     return normal.startsWith(VAR_RUN) ? RUN.resolve(VAR_RUN.relativize(normal)) : normal;
   }
 
+  /** Returns the counterpart of this socket for tasks with the label {@link ReadOnlySocket}. */
+  public TaskApiSocketFile readOnly() {
+    return new TaskApiSocketFile(Path.of(directory() + "-ro").resolve(path.getFileName()), engine);
+  }
+
   /**
-   * Creates the socket's directory and deletes a previous daemon's socket file, so that the file
-   * exists only while this daemon listens.
+   * Creates the directories of this socket and its read-only counterpart, and deletes a previous
+   * daemon's socket files, so that they exist only while this daemon listens.
    */
   public void prepare() throws IOException {
-    PrivateDirectory.make(directory());
-    Files.deleteIfExists(path);
+    for (TaskApiSocketFile socket : List.of(this, readOnly())) {
+      PrivateDirectory.make(socket.directory());
+      Files.deleteIfExists(socket.path);
+    }
   }
 
   public void delete() throws IOException {
-    Files.deleteIfExists(path);
-    Files.deleteIfExists(directory());
+    for (TaskApiSocketFile socket : List.of(this, readOnly())) {
+      Files.deleteIfExists(socket.path);
+      Files.deleteIfExists(socket.directory());
+    }
   }
 
   /**

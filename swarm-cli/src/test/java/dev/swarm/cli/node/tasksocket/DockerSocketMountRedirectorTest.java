@@ -53,7 +53,16 @@ final class DockerSocketMountRedirectorTest {
                   received.add((Task) arguments[0]);
                   return CompletableFuture.completedFuture(Unit.NONE);
                 });
-    engine = new DockerSocketMountRedirector(recording, socket);
+    engine =
+        new DockerSocketMountRedirector(
+            recording,
+            socket,
+            new UnrestrictedSockets(
+                List.of(
+                    socket.path(),
+                    socket.engine(),
+                    Files.createFile(directory.resolve("client.sock"))),
+                Runnable::run));
   }
 
   private static Task mounting(String source) {

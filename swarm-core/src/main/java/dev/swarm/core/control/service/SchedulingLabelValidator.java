@@ -8,6 +8,7 @@ import dev.swarm.core.model.Service;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.spec.ContainerOption;
 import dev.swarm.core.spec.PlacementRules;
+import dev.swarm.core.spec.ReadOnlySocket;
 import dev.swarm.core.store.Snapshot;
 import docker.swarmkit.v1.ServiceSpec;
 import java.util.List;
@@ -25,7 +26,12 @@ final class SchedulingLabelValidator {
   /** Validates the values of the labels that the request adds or changes. */
   static Optional<Rejection> check(SpecFieldChange<ServiceSpec> spec) {
     return Checks.each(RULE_LABELS, label -> rule(spec, label))
-        .or(() -> Checks.each(OPTIONS, option -> option(spec, option)));
+        .or(() -> Checks.each(OPTIONS, option -> option(spec, option)))
+        .or(
+            () ->
+                spec.check(
+                    service -> ReadOnlySocket.problem(service.getAnnotations(), service.getTask()),
+                    SchedulingLabelValidator::refuse));
   }
 
   /** Validates the added or changed settings against the cluster's services and feature level. */
@@ -69,6 +75,14 @@ final class SchedulingLabelValidator {
                 Checks.each(
                     OPTIONS,
                     option -> needs(spec, option.label(), FeatureLevel.CONTAINER_OPTIONS, level)))
+        .or(
+            () ->
+                spec.check(
+                    ReadOnlySocket::isSet,
+                    set ->
+                        set
+                            ? needs("the label " + ReadOnlySocket.LABEL, FeatureLevel.USERS, level)
+                            : Checks.OK))
         .or(
             () ->
                 spec.checkEach(

@@ -2,6 +2,7 @@ package dev.swarm.worker.engine.docker;
 
 import dev.swarm.core.spec.ContainerOption;
 import dev.swarm.core.spec.Privilege;
+import dev.swarm.core.spec.ReadOnlySocket;
 import dev.swarm.worker.engine.EngineException;
 import dev.swarm.worker.engine.EngineOffer;
 import docker.swarmkit.v1.EngineDescription;
@@ -30,6 +31,13 @@ record AllowedPrivileges(Set<Privilege> allowed) {
    * outdated description of this node.
    */
   void check(Task task) {
+    // The decorator that replaces the socket's mount confirms that with a label on the task itself.
+    if (ReadOnlySocket.isSet(task.getServiceAnnotations(), task.getSpec())
+        && !task.getAnnotations().containsLabels(ReadOnlySocket.LABEL)) {
+      throw new EngineException(
+          "this node has no read-only socket for the label %s: run its daemon as root and without --no-task-socket"
+              .formatted(ReadOnlySocket.LABEL));
+    }
     String missing =
         ContainerOption.privilegesIn(task.getServiceAnnotations().getLabelsMap()).stream()
             .filter(privilege -> !allowed.contains(privilege))

@@ -5,6 +5,7 @@ import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.spec.AutoRebalance;
 import dev.swarm.core.spec.ContainerOption;
 import dev.swarm.core.spec.PlacementRules;
+import dev.swarm.core.spec.ReadOnlySocket;
 import dev.swarm.core.spec.SystemService;
 import docker.swarmkit.v1.ServiceSpec;
 import java.io.IOException;
@@ -37,6 +38,10 @@ public final class LabelSupportValidator {
    */
   public static void require(CommandContext commandContext, ServiceSpec spec, ServiceSpec before)
       throws IOException {
+    if (ReadOnlySocket.isSet(spec) && !ReadOnlySocket.isSet(before)) {
+      commandContext.requireFeatureLevel(
+          FeatureLevel.USERS, "set the label " + ReadOnlySocket.LABEL);
+    }
     Optional<String> added =
         LABELS.stream()
             .filter(

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.util.thread.Scheduler;
 
@@ -34,9 +35,21 @@ final class EventRoutes {
   private final Optional<LocalEngineClient> engine;
   private final Clock clock;
   private final Context serving;
+  private final Predicate<String> shown;
 
   EventRoutes(
       SwarmEventWatcher events, Optional<LocalEngineClient> engine, Clock clock, Context serving) {
+    this(events, engine, clock, serving, _ -> true);
+  }
+
+  /** Creates a route that omits the engine's event lines that {@code shown} rejects. */
+  EventRoutes(
+      SwarmEventWatcher events,
+      Optional<LocalEngineClient> engine,
+      Clock clock,
+      Context serving,
+      Predicate<String> shown) {
+    this.shown = shown;
     this.events = events;
     this.engine = engine;
     this.clock = clock;
@@ -237,7 +250,7 @@ final class EventRoutes {
     BufferedReader reader =
         new BufferedReader(new InputStreamReader(reply.body(), StandardCharsets.UTF_8));
     for (String line = reader.readLine(); line != null; line = reader.readLine()) {
-      if (!line.isBlank()) {
+      if (!line.isBlank() && shown.test(line)) {
         to.accept(networks.translate(line));
       }
     }

@@ -38,7 +38,7 @@ public final class SwarmEventWatcher {
           | WatchActionKind.WATCH_ACTION_UPDATE_VALUE
           | WatchActionKind.WATCH_ACTION_REMOVE_VALUE;
 
-  private final LocalSwarmOperations node;
+  private final LocalSwarmStatus node;
   private final Supplier<Channel> leader;
   private final SwarmEventConverter reader;
   private final Context serving;
@@ -53,7 +53,7 @@ public final class SwarmEventWatcher {
   private boolean interrupted;
 
   public SwarmEventWatcher(
-      LocalSwarmOperations node,
+      LocalSwarmStatus node,
       Supplier<Channel> leader,
       SwarmEventConverter reader,
       Context serving,
