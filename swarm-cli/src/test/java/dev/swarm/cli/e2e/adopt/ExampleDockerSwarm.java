@@ -122,7 +122,13 @@ final class ExampleDockerSwarm {
     RealImages.traefik("traefik:v3.7", List.of(newerManager, olderManager));
     RealImages.nginx("nginx:stable", SHOP_PAGE, nodes);
     RealImages.postgres("postgres:15", List.of(worker));
-    Files.copy(EXAMPLES.resolve("web-stack.yml"), stackFile);
+    // Docker has no read-only socket, and only its managers serve the swarm API.
+    Files.writeString(
+        stackFile,
+        Files.readString(EXAMPLES.resolve("web-stack.yml"))
+            .replaceFirst(
+                "labels:(\\s+#.*)*\\s+dev.swarm.socket: read-only",
+                "placement: {constraints: [node.role == manager]}"));
     Files.copy(EXAMPLES.resolve("web-site.conf"), stackFile.resolveSibling("web-site.conf"));
     docker("secret", "create", "db_password", file(DB_PASSWORD));
     docker("node", "update", "--label-add=db=true", worker.name());

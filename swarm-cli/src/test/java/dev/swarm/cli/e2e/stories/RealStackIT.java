@@ -61,7 +61,8 @@ final class RealStackIT {
   void postgresSurvivesOperationsAndFaults() throws IOException {
     startSwarm();
     deployStack();
-    String proxy = ExampleDatabase.container(manager, "shop_proxy");
+    String proxy = ExampleDatabase.container(spare, "shop_proxy");
+    assertSocketIsReadOnly(proxy);
     ExampleDatabase database = new ExampleDatabase(manager, dbNode, POSTGRES);
     try (HttpLoadController httpLoadController =
         new HttpLoadController(testEnvironment.host("clients"))) {
@@ -96,14 +97,14 @@ final class RealStackIT {
       awaitRecovery(httpLoadController, "v2");
       database.assertWritableAndNeverRestarted();
 
-      starveDaemons();
-      awaitRecovery(httpLoadController, "v2");
-      database.assertWritableAndNeverRestarted();
-
       changeRoute();
       awaitRecovery(httpLoadController, "other");
+      assertEquals(proxy, ExampleDatabase.container(spare, "shop_proxy"));
+
+      starveDaemons();
+      awaitRecovery(httpLoadController, "other");
+      database.assertWritableAndNeverRestarted();
     }
-    assertEquals(proxy, ExampleDatabase.container(manager, "shop_proxy"));
     database.assertNoCommittedRowIsLost();
     Poller.await("the swarm is healthy", LIMIT, () -> !manager.swarm("health").ok().isEmpty());
     Poller.await("the metrics name the database", LIMIT, this::metricsShowTheDatabase);
@@ -124,7 +125,7 @@ final class RealStackIT {
     }
     nodes.forEach(swarm::awaitReady);
     testEnvironment.journal().step("images");
-    RealImages.traefik("traefik:v3.7", List.of(manager));
+    RealImages.traefik("traefik:v3.7", List.of(spare));
     RealImages.nginx("nginx:stable", "v1", nodes);
     RealImages.nginx("nginx:next", "v2", nodes);
     RealImages.brokenNginx("nginx:broken", nodes);
@@ -143,7 +144,13 @@ final class RealStackIT {
 
   private void deployStack() throws IOException {
     testEnvironment.journal().step("deploy");
-    Files.copy(EXAMPLES.resolve(stackFile.getFileName()), stackFile);
+    String label = "dev.swarm.socket: read-only\n";
+    String onAWorker =
+        "      placement: {constraints: [node.hostname == %s]}\n".formatted(spare.name());
+    Files.writeString(
+        stackFile,
+        Files.readString(EXAMPLES.resolve(stackFile.getFileName()))
+            .replace(label, label + onAWorker));
     Files.copy(EXAMPLES.resolve(siteFile.getFileName()), siteFile);
     manager.daemon().swarmWithInput("correct-horse", "secret", "create", "db_password", "-").ok();
     allowDatabaseOn(dbNode);
@@ -151,6 +158,25 @@ final class RealStackIT {
     awaitReplicas();
     // From now on only the wait for its volume's node keeps the database from moving.
     allowDatabaseOn(spare);
+  }
+
+  private void assertSocketIsReadOnly(String proxy) {
+    testEnvironment.journal().step("the proxy's socket on a worker");
+    String services = throughSocketOf(proxy, "GET", "/services");
+    assertTrue(services.contains("POSTGRES_PASSWORD_FILE=(hidden)"), services);
+    String container = throughSocketOf(proxy, "GET", "/containers/" + proxy + "/json");
+    assertTrue(container.contains("shop_proxy") && !container.contains("PATH="), container);
+    for (String path : List.of("/services/shop_db", "/containers/" + proxy + "?force=1")) {
+      String refusal = throughSocketOf(proxy, "DELETE", path);
+      assertTrue(refusal.contains("permission denied"), refusal);
+    }
+  }
+
+  private String throughSocketOf(String container, String method, String path) {
+    String command =
+        "run --rm --network=none --user=0 --volumes-from=%s nginx:stable curl -sS --unix-socket"
+            + " /var/run/docker.sock -X %s http://docker%s";
+    return spare.docker(command.formatted(container, method, path).split(" ")).ok();
   }
 
   private void allowDatabaseOn(Host node) {
@@ -296,10 +322,14 @@ final class RealStackIT {
   private void restartDaemons() {
     testEnvironment
         .journal()
-        .step("graceful restart of the manager; crash of the database node's daemon");
+        .step(
+            "graceful restart of the manager and the proxy's node; crash of the database node's"
+                + " daemon");
     manager.daemon().stop();
     startDaemon(manager);
     nodes.forEach(swarm::awaitReady);
+    spare.daemon().stop();
+    startDaemon(spare);
     dbNode.daemon().kill();
     startDaemon(dbNode);
   }

@@ -1,6 +1,7 @@
 package dev.swarm.cli.node.tasksocket;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -147,5 +148,44 @@ final class DockerSocketMountRedirectorTest {
             .filter(method -> method.isDefault() && !Modifier.isStatic(method.getModifiers()))
             .map(Method::getName)
             .toList());
+  }
+
+  private Task.Builder readOnly(String source) throws IOException {
+    Files.write(socket.readOnly().path(), new byte[0]);
+    Task.Builder task = mounting(source).toBuilder();
+    task.getServiceAnnotationsBuilder().putLabels("dev.swarm.socket", "read-only");
+    return task;
+  }
+
+  private void assertRejected(Task task) {
+    for (var call : List.of(engine.prepare(task, AssignmentSet.EMPTY), engine.start(task))) {
+      Throwable error = assertThrows(CompletionException.class, call.toCompletableFuture()::join);
+      assertFalse(assertInstanceOf(EngineException.class, error.getCause()).isAway());
+    }
+    assertEquals(List.of(), received);
+  }
+
+  @Test
+  void labelledTaskGetsTheReadOnlySocket() throws IOException {
+    Task task = prepared(readOnly("//var/run/docker.sock").build());
+
+    assertEquals(mounting(socket.readOnly().path().toString()).getSpec(), task.getSpec());
+  }
+
+  @Test
+  void labelledTaskCannotOptOut() throws IOException {
+    Task.Builder task = readOnly("/var/run/docker.sock");
+    task.getSpecBuilder().getContainerBuilder().putLabels("dev.swarm.task-socket", "false");
+
+    assertRejected(task.build());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "api", "api/docker.sock", "client.sock", "symbolic", "hard", "up/.."})
+  void labelledTaskCannotReachAnotherSocketUnderAnyName(String name) throws IOException {
+    Files.createSymbolicLink(directory.resolve("symbolic"), socket.engine());
+    Files.createLink(directory.resolve("hard"), socket.engine());
+
+    assertRejected(readOnly(directory.resolve(name).toString()).build());
   }
 }

@@ -175,4 +175,22 @@ final class SocketRemounterTest {
     mounts(true).reconcile();
     assertTrue(Files.isSameFile(socket.engine(), inside(container)));
   }
+
+  @Test
+  void readOnlySocketIsReplacedOnlyByAReadOnlySocket() throws Exception {
+    FakeEngine engine = opened(new FakeEngine(socket.engine()));
+    Path readOnly = socket.readOnly().path();
+    ServerSocketChannel previous = listen(readOnly);
+    Process container = container(readOnly);
+    report(engine, "running", container.pid(), readOnly);
+    previous.close();
+    listen(socket.path());
+    listen(readOnly);
+
+    mounts(false).reconcile();
+    assertFalse(connects(container));
+
+    mounts(true).reconcile();
+    assertTrue(Files.isSameFile(readOnly, inside(container)));
+  }
 }
