@@ -1,6 +1,7 @@
 package dev.swarm.core.pki;
 
 import java.io.IOException;
+import java.net.InetAddress;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.PrivateKey;
@@ -11,8 +12,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.bouncycastle.asn1.DEROctetString;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x500.X500NameBuilder;
 import org.bouncycastle.asn1.x500.style.BCStyle;
@@ -82,7 +85,24 @@ public final class UserAuthority {
   /** Whether a server certificate can contain {@code name}, a host name or an IP address. */
   public static boolean isServerName(String name) {
     return name.length() <= HOST_NAME_CHARS_MAX
-        && (IPAddress.isValid(name) || HOST_NAME.matcher(name).matches());
+        && (address(name).isPresent() || HOST_NAME.matcher(name).matches());
+  }
+
+  /** Requires both parsers to agree, because the JDK alone takes "1" for an address. */
+  private static Optional<byte[]> address(String name) {
+    try {
+      return IPAddress.isValid(name)
+          ? Optional.of(InetAddress.ofLiteral(name).getAddress())
+          : Optional.empty();
+    } catch (IllegalArgumentException e) {
+      return Optional.empty();
+    }
+  }
+
+  private static GeneralName alternativeName(String name) {
+    return address(name)
+        .map(bytes -> new GeneralName(GeneralName.iPAddress, new DEROctetString(bytes)))
+        .orElseGet(() -> new GeneralName(GeneralName.dNSName, name));
   }
 
   public X509Certificate certificate() {
@@ -118,11 +138,7 @@ public final class UserAuthority {
         Stream.concat(Stream.of(SERVER_NAME), names.stream())
             .filter(UserAuthority::isServerName)
             .distinct()
-            .map(
-                name ->
-                    new GeneralName(
-                        IPAddress.isValid(name) ? GeneralName.iPAddress : GeneralName.dNSName,
-                        name))
+            .map(UserAuthority::alternativeName)
             .toList();
     X509Certificate leaf =
         issue(
