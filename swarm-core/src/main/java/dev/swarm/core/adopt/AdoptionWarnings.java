@@ -11,6 +11,7 @@ import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.spec.ContainerOption;
 import dev.swarm.core.spec.Privilege;
+import dev.swarm.core.spec.ReadOnlySocket;
 import dev.swarm.core.spec.Storage;
 import docker.swarmkit.v1.NodeRole;
 import java.util.ArrayList;
@@ -153,6 +154,14 @@ final class AdoptionWarnings {
           "Swarm's managers act on labels that Docker's managers ignore: "
               + AdoptionScope.list(labels.stream()),
           "Remove any of these labels that should not take effect.");
+    }
+    if (ReadOnlySocket.isSet(service.spec())) {
+      add(
+          "socket-label",
+          subject,
+          "Docker ignores its label %s, so its running tasks keep an unrestricted socket; new tasks run only on nodes with a Swarm daemon"
+              .formatted(ReadOnlySocket.LABEL),
+          "After the adoption, run 'swarm service update --force' for the service.");
     }
     ServiceControl.refusalOfUnchanged(service.spec())
         .ifPresent(

@@ -220,6 +220,13 @@ class AdoptionCheckTest {
   }
 
   @Test
+  void readOnlySocketLabelThatDockerIgnoredIsAWarning() {
+    swarm.service(label(replicated("proxy", 1), "dev.swarm.socket", "read-only"));
+
+    assertEquals(List.of("swarm-labels", "socket-label"), codes(swarm.report().warnings()));
+  }
+
+  @Test
   void localTaskThatTheDaemonWouldRefuseOrMoveIsAWarning() {
     ServiceSpec spec = label(volume(replicated("db", 1), "data"), "dev.swarm.privileged", "true");
     swarm.running(swarm.service(spec), 1, SELF);

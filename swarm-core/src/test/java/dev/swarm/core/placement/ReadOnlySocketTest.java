@@ -183,4 +183,17 @@ class ReadOnlySocketTest {
     assertNotEquals(second, task(proxy).id());
     assertFalse(isGranted(node));
   }
+
+  @Test
+  void nodeThatDoesNotReportTheEndOfItsTaskLosesTheGrant() {
+    serveSocket();
+    ServiceId proxy = create(LABELLED);
+    TaskId task = task(proxy).id();
+
+    cluster.update(proxy, with(LABELLED, spec -> spec.getReplicatedBuilder().setReplicas(0)));
+    cluster.settle();
+
+    assertEquals(TaskState.RUNNING, cluster.task(task).state());
+    assertFalse(isGranted(node));
+  }
 }

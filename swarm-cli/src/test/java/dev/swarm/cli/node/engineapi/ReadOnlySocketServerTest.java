@@ -114,6 +114,7 @@ class ReadOnlySocketServerTest {
 
   @Test
   void discoveryCallsAreServedWithoutSecrets() throws IOException {
+    engine.reply("/events", "");
     for (String path :
         List.of(
             "/_ping",
@@ -124,7 +125,6 @@ class ReadOnlySocketServerTest {
             "/services?status=1",
             "/networks/ingress?verbose=true",
             "/events?until=1")) {
-      engine.reply("/events", "");
       get(path);
     }
     assertTrue(get("/services/proxy").contains("KEY=(hidden)"));
