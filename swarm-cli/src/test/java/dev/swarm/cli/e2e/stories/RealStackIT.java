@@ -174,9 +174,10 @@ final class RealStackIT {
 
   private String throughSocketOf(String container, String method, String path) {
     String command =
-        "run --rm --network=none --user=0 --volumes-from=%s nginx:stable curl -sS --unix-socket"
-            + " /var/run/docker.sock -X %s http://docker%s";
-    return spare.docker(command.formatted(container, method, path).split(" ")).ok();
+        ("run --rm --network=none --user=0 --volumes-from=%s nginx:stable curl -sS --unix-socket"
+                + " /var/run/docker.sock -X %s http://docker%s")
+            .formatted(container, method, path);
+    return spare.docker(command.split(" ")).ok();
   }
 
   private void allowDatabaseOn(Host node) {
