@@ -204,11 +204,7 @@ class GrpcAuthorizationTest {
         new Change.RemoveNode(removed.id()));
     leader = swarm.leading();
     follower = leader == first ? second : first;
-    // SocketReads depends on the caller's tasks, not on its role; see SocketReadsTest.
-    methods =
-        leader.running().portMethods().stream()
-            .filter(method -> !name(method).startsWith("SocketReads/"))
-            .toList();
+    methods = leader.running().portMethods();
     LoopbackCluster.done(
         follower.running().when(state -> state.nodes().find(removed.id()).isEmpty()));
 
@@ -333,8 +329,12 @@ class GrpcAuthorizationTest {
     return full.substring(full.lastIndexOf('.') + 1);
   }
 
+  /** Omits SocketReads, which no caller here may use, because none has a task (SocketReadsTest). */
   private Set<String> servedMethods() {
-    return methods.stream().map(GrpcAuthorizationTest::name).collect(toCollection(TreeSet::new));
+    return methods.stream()
+        .map(GrpcAuthorizationTest::name)
+        .filter(name -> !name.startsWith("SocketReads/"))
+        .collect(toCollection(TreeSet::new));
   }
 
   @Test
