@@ -329,8 +329,12 @@ class GrpcAuthorizationTest {
     return full.substring(full.lastIndexOf('.') + 1);
   }
 
+  /** Omits SocketReads, which no caller here may use, because none has a task (SocketReadsTest). */
   private Set<String> servedMethods() {
-    return methods.stream().map(GrpcAuthorizationTest::name).collect(toCollection(TreeSet::new));
+    return methods.stream()
+        .map(GrpcAuthorizationTest::name)
+        .filter(name -> !name.startsWith("SocketReads/"))
+        .collect(toCollection(TreeSet::new));
   }
 
   @Test
