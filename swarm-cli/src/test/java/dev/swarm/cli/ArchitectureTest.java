@@ -57,7 +57,16 @@ class ArchitectureTest {
           Map.entry(
               "permission",
               Set.of(
-                  "access", "control", "docker", "model", "plan", "spec", "store", "text", "user")),
+                  "access",
+                  "control",
+                  "docker",
+                  "model",
+                  "plan",
+                  "spec",
+                  "store",
+                  "template",
+                  "text",
+                  "user")),
           Map.entry("spec", Set.of("constraint", "net", "text")),
           Map.entry("progress", Set.of("model", "spec", "store", "text", "wire")),
           Map.entry(

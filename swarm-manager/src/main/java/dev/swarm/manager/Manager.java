@@ -1,5 +1,4 @@
 package dev.swarm.manager;
-import dev.swarm.manager.access.SocketReadsService;
 
 import static dev.swarm.core.access.Role.ADMIN;
 import static dev.swarm.core.access.Role.DEPLOYER;
@@ -32,6 +31,7 @@ import dev.swarm.core.store.Snapshot;
 import dev.swarm.host.SystemClock;
 import dev.swarm.host.ThreadEventLoop;
 import dev.swarm.host.grpc.GrpcProviders;
+import dev.swarm.manager.access.SocketReadsService;
 import dev.swarm.manager.api.ControlService;
 import dev.swarm.manager.api.ControlSettings;
 import dev.swarm.manager.api.DeploysService;

@@ -43,7 +43,9 @@ import docker.swarmkit.v1.HeartbeatRequest;
 import docker.swarmkit.v1.WatchGrpc;
 import docker.swarmkit.v1.WatchMessage;
 import docker.swarmkit.v1.WatchRequest;
+import io.grpc.CallOptions;
 import io.grpc.Channel;
+import io.grpc.ClientCall;
 import io.grpc.ClientInterceptors;
 import io.grpc.Context;
 import io.grpc.ManagedChannel;
@@ -209,6 +211,28 @@ class UserAuthenticationTest {
               assertThrows(PermissionDeniedException.class, () -> stale.run(call)).getMessage());
       assertTrue(message.contains("has been revoked"), message);
     }
+  }
+
+  @Test
+  void revocationEndsAUnaryCallThatWithholdsItsRequest() throws Exception {
+    UserCredential user = create();
+    Channel channel = dial(leader, user);
+    CompletableFuture<Status> closed = new CompletableFuture<>();
+    channel
+        .newCall(UsersGrpc.getGetCallerMethod(), CallOptions.DEFAULT)
+        .start(
+            new ClientCall.Listener<>() {
+              @Override
+              public void onClose(Status status, Metadata trailers) {
+                closed.complete(status);
+              }
+            },
+            new Metadata());
+    var _ = caller(channel); // the first call's headers have arrived too
+
+    admin().users().remove(user.user());
+
+    assertStatus(Status.Code.UNAUTHENTICATED, "has been revoked", closed.get());
   }
 
   @Test

@@ -182,7 +182,7 @@ public final class DeployController implements Controller<StackKey> {
                 deploy.getStack(),
                 snapshot,
                 StoredDeploys.trial(snapshot, now),
-                Permissions.of(deploy)),
+                Permissions.of(deploy, snapshot, now)),
             now);
     plan.wakeAt(trial.wakeAt());
     List<ServiceProgress> awaited = trial.status().getServicesList();
@@ -199,7 +199,11 @@ public final class DeployController implements Controller<StackKey> {
           new Command.Draw(
               (draft, context) -> {
                 StagedCluster cluster =
-                    new StagedCluster(deploy.getStack(), draft, context, Permissions.of(deploy));
+                    new StagedCluster(
+                        deploy.getStack(),
+                        draft,
+                        context,
+                        Permissions.of(deploy, draft, context.now()));
                 Deployment next = run(deploy, cluster, context.now()).status().getDeployment();
                 return Stream.concat(
                         cluster.changes().stream(),

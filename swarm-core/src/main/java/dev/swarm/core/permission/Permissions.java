@@ -11,10 +11,12 @@ import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.StoredKinds;
 import dev.swarm.core.user.UserSpecs;
 import dev.swarm.v1.Deployment;
 import dev.swarm.v1.StackRevision;
 import docker.swarmkit.v1.UpdateServiceRequest;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -30,9 +32,26 @@ public record Permissions(Optional<Principal> user) {
     return new Permissions(Optional.of(user));
   }
 
-  /** Returns the permissions with which a stored deploy takes its steps. */
-  public static Permissions of(Deployment deploy) {
-    return deploy.hasUser() ? of(UserSpecs.principal(deploy.getUser())) : ALL;
+  /**
+   * Returns the permissions with which a stored deploy takes its next step. A deployer can delay
+   * that step at will, so its current grants count, and none if it is removed or expired.
+   */
+  public static Permissions of(Deployment deploy, Snapshot state, Instant now) {
+    if (!deploy.hasUser()) {
+      return ALL;
+    }
+    Principal starter = UserSpecs.principal(deploy.getUser());
+    if (starter.role() == Role.ADMIN) {
+      return of(starter);
+    }
+    return of(
+        state
+            .table(StoredKinds.USERS)
+            .find(starter.name())
+            .filter(user -> !user.isExpired(now))
+            .map(user -> UserSpecs.principal(user.spec()))
+            .filter(current -> current.role() == starter.role())
+            .orElseGet(() -> new Principal(starter.name(), starter.role(), List.of(), List.of())));
   }
 
   /** Whether the caller is a viewer or a deployer. */

@@ -2,8 +2,13 @@ package dev.swarm.core.permission;
 
 import dev.swarm.core.model.Service;
 import dev.swarm.core.spec.StackLabel;
+import dev.swarm.core.template.TaskContext;
+import dev.swarm.core.template.TemplateError;
 import docker.swarmkit.v1.Mount;
+import docker.swarmkit.v1.Platform;
 import docker.swarmkit.v1.ServiceSpec;
+import docker.swarmkit.v1.Task;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -14,12 +19,33 @@ record VolumeRules(Scope scope) {
       Pattern.compile("\\{\\{ *\\.(Task\\.(Slot|ID)|Node\\.(ID|Hostname)) *}}");
   private static final Pattern NAME = Pattern.compile("[\\w.-]+");
 
-  /** A volume's name or, if the name has a template, the text before it. */
+  /** Stands for a value that differs between tasks. */
+  private static final String VARIES = "\0";
+
+  /** A volume's name or, if it differs between tasks, the text before that part. */
   private record Name(String text, boolean isPrefix) {
     static Name of(Mount mount, ServiceSpec spec) {
-      String name = source(mount, spec);
-      int template = name.indexOf("{{");
-      return new Name(template < 0 ? name : name.substring(0, template), template >= 0);
+      String name = rendered(mount, spec);
+      int varies = name.indexOf(VARIES);
+      return new Name(varies < 0 ? name : name.substring(0, varies), varies >= 0);
+    }
+
+    /** An administrator may write any template, so it is expanded as on a worker. */
+    private static String rendered(Mount mount, ServiceSpec spec) {
+      Task task =
+          Task.newBuilder()
+              .setId(VARIES)
+              .setServiceId(VARIES)
+              .setNodeId(VARIES)
+              .setServiceAnnotations(spec.getAnnotations())
+              .build();
+      Platform platform = Platform.newBuilder().setOs(VARIES).setArchitecture(VARIES).build();
+      try {
+        return TaskContext.of(task, VARIES, platform)
+            .expand(mount.getSource(), TaskContext.withJoin(Map.of()));
+      } catch (TemplateError e) {
+        return source(mount, spec).replace("{{", VARIES);
+      }
     }
 
     boolean mayEqual(Name other) {

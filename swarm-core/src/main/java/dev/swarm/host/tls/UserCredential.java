@@ -22,8 +22,8 @@ import java.util.regex.Pattern;
 
 /**
  * A user's credential file: the lines {@code user: NAME}, {@code engine-api: HOST:PORT} and {@code
- * grpc: HOST:PORT}, then the key and two certificates in PEM. Other lines are ignored, so that later
- * versions can add some. Uses only the JDK.
+ * grpc: HOST:PORT}, then the key and two certificates in PEM. Other lines are ignored, so that
+ * later versions can add some. Uses only the JDK.
  *
  * @param engineApi the managers' HTTPS addresses
  * @param grpc the managers' gRPC addresses

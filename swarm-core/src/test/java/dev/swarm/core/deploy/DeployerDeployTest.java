@@ -11,8 +11,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.swarm.compose.ComposeFile;
 import dev.swarm.core.access.Principal;
 import dev.swarm.core.access.Role;
+import dev.swarm.core.model.Meta;
+import dev.swarm.core.model.User;
 import dev.swarm.core.permission.Permissions;
 import dev.swarm.core.plan.Rejection;
+import dev.swarm.core.store.Change;
+import dev.swarm.core.store.StoredKinds;
+import dev.swarm.core.user.UserSpecs;
 import dev.swarm.v1.DeployRequest;
 import dev.swarm.v1.Deployment.State;
 import dev.swarm.v1.RollBackStackRequest;
@@ -25,6 +30,7 @@ import docker.swarmkit.v1.ServiceSpec;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -39,6 +45,15 @@ class DeployerDeployTest {
 
   DeployerDeployTest() {
     stack.caller = CI;
+    stack.cluster.apply(
+        new Change.Put<>(
+            StoredKinds.USERS,
+            new User(
+                Meta.NONE,
+                UserSpecs.of(CI.user().orElseThrow()),
+                Instant.parse("2999-01-01T00:00:00Z"),
+                "",
+                "")));
   }
 
   private static ServiceSpec mounting(ServiceSpec spec, Mount.Type type, String source) {
@@ -148,6 +163,18 @@ class DeployerDeployTest {
 
     assertEquals(Map.of("shop_web", "one"), stack.images());
     assertTrue(stack.stored().getFailures(0).getProgress().getMessage().contains("role deployer"));
+  }
+
+  @Test
+  void aRemovedDeployersDeployTakesNoFurtherStep() {
+    DeployRequest.Builder request = stack.request(WEB);
+    request.getSpecBuilder().addServices(after(spec("shop_api", "one"), Goal.RUNNING, "shop_web"));
+    stack.start(request);
+    stack.cluster.apply(new Change.Remove(StoredKinds.USERS, "ci"));
+
+    stack.finish(State.FAILED);
+
+    assertEquals(Map.of("shop_web", "one"), stack.images());
   }
 
   @Test

@@ -221,19 +221,25 @@ class DeployerRulesTest {
     shop.denied("stack shop_eu", create(service("shop", "shop_eu_web", PLAIN)));
   }
 
-  @Test
-  void aVolumeThatAnAdministratorBoundToAHostPathStaysOutOfReach() {
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "shop_admin_root",
+        "{{ .Service.Name }}_root",
+        "{{index .Service.Labels \"com.docker.stack.namespace\"}}_admin_root"
+      })
+  void aVolumeThatAnAdministratorBoundToAHostPathStaysOutOfReach(String name) {
     shop.api.create(
         service(
             "shop",
             "shop_admin",
             spec ->
-                mount(spec, Mount.Type.VOLUME, "shop_root")
+                mount(spec, Mount.Type.VOLUME, name)
                     .getVolumeOptionsBuilder()
                     .getDriverConfigBuilder()
                     .putOptions("o", "bind")
                     .putOptions("device", "/")));
-    shop.denied("driver or options", create(web(volume("shop_root"))));
+    shop.denied("driver or options", create(web(volume("shop_admin_root"))));
     shop.denied("driver_config", remove("shop_admin"));
     shop.denied("driver_config", shop.update("shop_admin", spec -> container(spec).clearMounts()));
   }

@@ -7,6 +7,7 @@ import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.manager.api.Replies;
 import dev.swarm.manager.audit.AuditLog;
+import dev.swarm.v1.DeployRequest;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
@@ -58,7 +59,9 @@ final class CheckedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
         }
         Message request = (Message) message;
         Snapshot now = state.get();
-        if (object.isEmpty()) {
+        // The last part of a deploy that names a stack decides which stack is deployed.
+        if (object.isEmpty()
+            || (request instanceof DeployRequest part && !part.getStack().isEmpty())) {
           object = AuditedObject.of(request, now);
         }
         try {

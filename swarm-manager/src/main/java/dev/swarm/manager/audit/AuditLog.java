@@ -5,6 +5,7 @@ import dev.swarm.host.SystemClock;
 import dev.swarm.manager.edge.LineBudget;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -20,6 +21,7 @@ public final class AuditLog {
       new AuditLog(new SystemClock(), LoggerFactory.getLogger(LOGGER)::info, LineBudget::real);
 
   private static final int VALUE_CHARS_MAX = 500;
+  private static final Pattern TOKEN = Pattern.compile("(SWM[A-Z]{3}-)[\\w+/=%-]+");
 
   private final Clock clock;
   private final Consumer<String> lines;
@@ -68,7 +70,9 @@ public final class AuditLog {
   }
 
   /** The result is printable ASCII, so no log layout or terminal changes or interprets it. */
-  private static String quoted(String text) {
+  private static String quoted(String given) {
+    // A caller may pass a token or key where an ID belongs.
+    String text = TOKEN.matcher(given).replaceAll("$1(hidden)");
     StringBuilder json = new StringBuilder("\"");
     for (int i = 0; i < text.length(); i++) {
       char c = text.charAt(i);

@@ -89,7 +89,8 @@ public final class OpenCalls implements ServerInterceptor, CommitListener {
             .map(CallingUser::as)
             .orElseGet(() -> CallingUser.named(claim))
             .withValue(Caller.KEY, caller);
-    if (call.getMethodDescriptor().getType() == MethodType.UNARY) {
+    // A client can start a unary call, and send its request at any later time.
+    if (call.getMethodDescriptor().getType() == MethodType.UNARY && stored.isEmpty()) {
       return Contexts.interceptCall(context, call, headers, next);
     }
     RevocableStream<Q, R> stream = new RevocableStream<>(call, presented);
@@ -230,6 +231,20 @@ public final class OpenCalls implements ServerInterceptor, CommitListener {
 
     ServerCall.Listener<Q> listener(ServerCall.Listener<Q> service) {
       return new SimpleForwardingServerCallListener<>(service) {
+        @Override
+        public void onMessage(Q message) {
+          if (!isCutOff()) {
+            super.onMessage(message);
+          }
+        }
+
+        @Override
+        public void onHalfClose() {
+          if (!isCutOff()) {
+            super.onHalfClose();
+          }
+        }
+
         @Override
         public void onCancel() {
           untrack(RevocableStream.this);

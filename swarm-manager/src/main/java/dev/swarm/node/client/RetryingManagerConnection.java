@@ -1,8 +1,8 @@
 package dev.swarm.node.client;
 
 import dev.swarm.core.retry.Backoff;
-import dev.swarm.manager.tls.CallingUser;
 import dev.swarm.host.grpc.GrpcStatusText;
+import dev.swarm.manager.tls.CallingUser;
 import dev.swarm.worker.api.ConflictException;
 import dev.swarm.worker.api.InvalidRequestException;
 import dev.swarm.worker.api.PermissionDeniedException;

@@ -98,7 +98,7 @@ public final class SwarmClient implements AutoCloseable {
    */
   public static SwarmClient connect(Path credentialFile) throws IOException {
     Arguments.notNull("credentialFile", credentialFile);
- UserCredential credential = UserCredential.read(credentialFile);
+    UserCredential credential = UserCredential.read(credentialFile);
     if (credential.grpc().isEmpty()) {
       throw new IOException(
           "cannot use " + credentialFile + ": it needs a line 'grpc: HOST:PORT' for a manager");

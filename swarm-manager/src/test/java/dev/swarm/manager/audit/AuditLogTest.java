@@ -66,6 +66,12 @@ class AuditLogTest {
   }
 
   @Test
+  void aTokenInPlaceOfAnIdIsHidden() {
+    audit.record("root", "Invitations/RemoveInvitation", "SWMTKN-1-abc-def", "not_found");
+    assertTrue(lines.getFirst().contains("\"object\":\"SWMTKN-(hidden)\""), lines.getFirst());
+  }
+
+  @Test
   void aFloodOfDenialsIsCounted() {
     for (int i = 0; i < 1000; i++) {
       audit.denied("eve", "op", "", "no");

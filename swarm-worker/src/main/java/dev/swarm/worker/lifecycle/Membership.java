@@ -1,6 +1,4 @@
 package dev.swarm.worker.lifecycle;
-import io.grpc.Channel;
-import io.grpc.ManagedChannel;
 
 import com.google.protobuf.ByteString;
 import dev.swarm.core.model.NodeCondition;
@@ -33,6 +31,8 @@ import docker.swarmkit.v1.EncryptionKey;
 import docker.swarmkit.v1.Node;
 import docker.swarmkit.v1.NodeRole;
 import docker.swarmkit.v1.WeightedPeer;
+import io.grpc.Channel;
+import io.grpc.ManagedChannel;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;

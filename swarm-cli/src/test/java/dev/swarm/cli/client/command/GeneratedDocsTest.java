@@ -16,10 +16,10 @@ import org.junit.jupiter.api.Test;
 class GeneratedDocsTest {
   private static final Path CLI = Path.of("../docs/cli.md");
   private static final Path COMPATIBILITY = Path.of("../docs/compatibility.md");
-private static final Path FLAGS = Path.of("src/test/resources/dev/swarm/cli/client/command/docker-flags.txt");
+  private static final Path FLAGS =
+      Path.of("src/test/resources/dev/swarm/cli/client/command/docker-flags.txt");
   private static final Pattern COUNT = Pattern.compile("\\d+ of \\d+ flags work");
-  private static final Pattern ROW =
-      Pattern.compile("(?m)^([a-z -]+) \\|([^|]*)\\|(.*)");
+  private static final Pattern ROW = Pattern.compile("(?m)^([a-z -]+) \\|([^|]*)\\|(.*)");
   private static final Pattern FLAG = Pattern.compile("(--[a-z0-9-]+)");
 
   private record Row(String command, List<String> supported, List<String> unsupported) {}
@@ -35,7 +35,7 @@ private static final Path FLAGS = Path.of("src/test/resources/dev/swarm/cli/clie
     int supported = rows(page).stream().mapToInt(row -> row.supported().size()).sum();
     int unsupported = rows(page).stream().mapToInt(row -> row.unsupported().size()).sum();
     String manual = Files.readString(COMPATIBILITY);
-assertTrue(supported > 0 && COUNT.matcher(manual).find(), "the flag list or count is missing");
+    assertTrue(supported > 0 && COUNT.matcher(manual).find(), "the flag list or count is missing");
     String count = "%d of %d flags work".formatted(supported, supported + unsupported);
     assertCurrent(COMPATIBILITY, COUNT.matcher(manual).replaceFirst(count));
   }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.cli.node.engineapi.http.DaemonVersionAndHostInfo;
+import dev.swarm.cli.node.engineapi.http.HostFacts;
 import dev.swarm.cli.node.engineapi.proxy.UnixSocketEngineClient;
 import dev.swarm.cli.node.tasksocket.DockerSocketMountRedirector;
 import dev.swarm.cli.node.tasksocket.TaskApiSocketFile;
@@ -72,7 +73,8 @@ class ReadOnlySocketServerTest {
     opened(
         ReadOnlySocketServer.start(
             socket.socket(),
-            new DaemonVersionAndHostInfo("0.1.0", 24, 47, "host", "amd64", 2, 1 << 30),
+            new DaemonVersionAndHostInfo(
+                "0.1.0", 24, 47, "amd64", () -> new HostFacts("host", 2, 1 << 30)),
             status,
             () -> Optional.of(managers),
             new UnixSocketEngineClient(engine.socket(), clock),

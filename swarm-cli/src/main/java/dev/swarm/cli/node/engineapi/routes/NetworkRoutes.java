@@ -61,8 +61,7 @@ final class NetworkRoutes {
   private final LocalSwarmStatus node;
   private final Optional<LocalEngineClient> engine;
 
-  NetworkRoutes(
-      LeaderGrpcClient swarm, LocalSwarmStatus node, Optional<LocalEngineClient> engine) {
+  NetworkRoutes(LeaderGrpcClient swarm, LocalSwarmStatus node, Optional<LocalEngineClient> engine) {
     this.swarm = swarm;
     this.node = node;
     this.engine = engine;

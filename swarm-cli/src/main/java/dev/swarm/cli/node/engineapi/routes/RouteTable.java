@@ -46,7 +46,8 @@ public final class RouteTable {
       Context serving) {
     LeaderGrpcClient client = new LeaderGrpcClient(node, leader);
     SystemRoutes system =
-        new SystemRoutes(advertisedApiVersions, node, client, engine, open, () -> userPort.problem());
+        new SystemRoutes(
+            advertisedApiVersions, node, client, engine, open, () -> userPort.problem());
     SwarmRoutes swarm = new SwarmRoutes(client, node);
     AdoptionRoutes adoption = new AdoptionRoutes(node);
     HealthRoutes health = new HealthRoutes(node);

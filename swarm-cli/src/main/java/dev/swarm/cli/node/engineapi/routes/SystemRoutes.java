@@ -1,5 +1,4 @@
 package dev.swarm.cli.node.engineapi.routes;
-import java.util.function.Supplier;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
@@ -28,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** Serves {@code /_ping}, {@code /version} and {@code /info}. */
 final class SystemRoutes {
