@@ -33,7 +33,12 @@ class DocsTest {
 
   /** Code spans that look like class names but are JDK or gRPC types. */
   private static final Set<String> FOREIGN =
-      Set.of("IllegalStateException", "IOException", "Runnable", "StatusRuntimeException");
+      Set.of(
+          "IllegalStateException",
+          "IOException",
+          "NullPointerException",
+          "Runnable",
+          "StatusRuntimeException");
 
   private static final Pattern FENCED = Pattern.compile("(?ms)^```.*?^```$");
   private static final Pattern CODE = Pattern.compile("`([^`]+)`");

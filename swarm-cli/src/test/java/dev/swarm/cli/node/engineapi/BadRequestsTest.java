@@ -53,6 +53,13 @@ class BadRequestsTest {
       POST /swarm/volumes/{name}/cancel-move | /swarm/volumes/%20/cancel-move | | 400 | volume
       POST /swarm/volumes/{name}/export | /swarm/volumes/pg/export?stop=maybe | | 400 | invalid value for stop
       POST /swarm/volumes/{name}/import | /swarm/volumes/%20/import | | 400 | volume
+      GET /swarm/whoami | /v1.9/swarm/whoami | | 400 | client version 1.9 is too old
+      GET /swarm/user-access | /v1.9/swarm/user-access | | 400 | client version 1.9 is too old
+      POST /swarm/user-access | /swarm/user-access | {"Enabled":true,"Port":2377} | 400 | choose another port
+      GET /swarm/users | /v1.9/swarm/users | | 400 | client version 1.9 is too old
+      POST /swarm/users | /swarm/users | {"Spec":{"Name":"ci"}} | 400 | a user needs a role
+      POST /swarm/users/{name}/update | /swarm/users/nope/update | {} | 404 | user nope not found
+      DELETE /swarm/users/{name} | /swarm/users/nope | | 404 | user nope not found
       GET /swarm/images | /v1.9/swarm/images | | 400 | client version 1.9 is too old
       POST /swarm/images/prune | /swarm/images/prune?dryRun=maybe | | 400 | invalid value for dryRun
       GET /swarm/join-tokens | /v1.9/swarm/join-tokens | | 400 | client version 1.9 is too old
@@ -169,6 +176,7 @@ class BadRequestsTest {
       POST /networks/{id}/connect | /networks/nope/connect | {"Container":7}
       POST /networks/{id}/disconnect | /networks/nope/disconnect | {"Container":7}
       POST /containers/create | /containers/create?name=x | {"HostConfig":{"NetworkMode":""},"Image":7}
+      GET /distribution/{image...}/json | /distribution/a/b%20c/json |
       GET /volumes | /volumes?filters=x |
       POST /volumes/create | /volumes/create | {"Driver":7}
       GET /volumes/{name} | /volumes/no%20such |
