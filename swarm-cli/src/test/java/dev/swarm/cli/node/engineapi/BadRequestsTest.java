@@ -55,11 +55,11 @@ class BadRequestsTest {
       POST /swarm/volumes/{name}/import | /swarm/volumes/%20/import | | 400 | volume
       GET /swarm/whoami | /v1.9/swarm/whoami | | 400 | client version 1.9 is too old
       GET /swarm/user-access | /v1.9/swarm/user-access | | 400 | client version 1.9 is too old
-      POST /swarm/user-access | /swarm/user-access | {"Enabled":true,"Port":2377} | 400 | choose another port
+      POST /swarm/user-access | /swarm/user-access | {"Port":"x"} | 400 | Port
       GET /swarm/users | /v1.9/swarm/users | | 400 | client version 1.9 is too old
-      POST /swarm/users | /swarm/users | {"Spec":{"Name":"ci"}} | 400 | a user needs a role
-      POST /swarm/users/{name}/update | /swarm/users/nope/update | {} | 404 | user nope not found
-      DELETE /swarm/users/{name} | /swarm/users/nope | | 404 | user nope not found
+      POST /swarm/users | /swarm/users | {"Spec":7} | 400 | Spec
+      POST /swarm/users/{name}/update | /swarm/users/ci/update | {"AddStacks":7} | 400 | AddStacks
+      DELETE /swarm/users/{name} | /swarm/users/%20 | | 400 | user
       GET /swarm/images | /v1.9/swarm/images | | 400 | client version 1.9 is too old
       POST /swarm/images/prune | /swarm/images/prune?dryRun=maybe | | 400 | invalid value for dryRun
       GET /swarm/join-tokens | /v1.9/swarm/join-tokens | | 400 | client version 1.9 is too old
