@@ -57,7 +57,7 @@ class BadRequestsTest {
       GET /swarm/user-access | /v1.9/swarm/user-access | | 400 | client version 1.9 is too old
       POST /swarm/user-access | /swarm/user-access | {"Port":"x"} | 400 | Port
       GET /swarm/users | /v1.9/swarm/users | | 400 | client version 1.9 is too old
-      POST /swarm/users | /swarm/users | {"Spec":7} | 400 | Spec
+      POST /swarm/users | /swarm/users | {"Stacks":7} | 400 | Stacks
       POST /swarm/users/{name}/update | /swarm/users/ci/update | {"AddStacks":7} | 400 | AddStacks
       DELETE /swarm/users/{name} | /swarm/users/%20 | | 400 | user
       GET /swarm/images | /v1.9/swarm/images | | 400 | client version 1.9 is too old

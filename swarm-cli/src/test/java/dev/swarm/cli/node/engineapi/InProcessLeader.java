@@ -4,6 +4,7 @@ import dev.swarm.cli.node.engineapi.http.DaemonVersionAndHostInfo;
 import dev.swarm.cli.node.engineapi.http.HostFacts;
 import dev.swarm.core.control.node.Voters;
 import dev.swarm.core.loop.Controllers;
+import dev.swarm.core.model.NodeId;
 import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.port.ReplicatedLog;
 import dev.swarm.core.store.Delta;
@@ -99,7 +100,7 @@ final class InProcessLeader implements AutoCloseable {
                     new ControlSettings(
                         _ -> Optional.empty(),
                         new ClusterKeys(new SystemClock(), new SecureRandom()),
-                        Voters.ALONE,
+                        new SoleVoter(founding.node().id()),
                         List::of,
                         Runnable::run)))
             .addService(watch)
@@ -155,5 +156,22 @@ final class InProcessLeader implements AutoCloseable {
     var _ = server.shutdownNow();
     log.close();
     events.close();
+  }
+
+  private record SoleVoter(NodeId self) implements Voters {
+    @Override
+    public boolean couldVote(dev.swarm.core.model.Node node) {
+      return false;
+    }
+
+    @Override
+    public boolean votes(NodeId node) {
+      return node.equals(self);
+    }
+
+    @Override
+    public boolean canDoWithout(NodeId node) {
+      return false;
+    }
   }
 }
