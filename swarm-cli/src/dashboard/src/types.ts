@@ -29,6 +29,7 @@ export interface Resources {
 export interface Reference {
   SecretID?: string;
   ConfigID?: string;
+  File?: { Name?: string } | null;
 }
 
 export interface ContainerSpec {

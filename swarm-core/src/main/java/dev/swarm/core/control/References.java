@@ -1,4 +1,5 @@
 package dev.swarm.core.control;
+import dev.swarm.core.spec.SecretVariables;
 
 import dev.swarm.core.model.Network;
 import dev.swarm.core.model.Payload;
@@ -27,10 +28,20 @@ public final class References {
 
   /** Checks that every secret, config and network of the service exists. */
   public static Optional<Rejection> check(ServiceSpec spec, Snapshot snapshot) {
-    return supported(spec.getTask(), snapshot)
+    return variablesSupported(spec.getTask(), snapshot)
+        .or(() -> supported(spec.getTask(), snapshot))
         .or(() -> secrets(spec.getTask(), snapshot))
         .or(() -> configs(spec.getTask(), snapshot))
         .or(() -> Checks.each(networks(spec).toList(), target -> network(target, snapshot)));
+  }
+
+  private static Optional<Rejection> variablesSupported(TaskSpec task, Snapshot snapshot) {
+    return snapshot.featureLevel() < SecretVariables.LEVEL && !SecretVariables.in(task).isEmpty()
+        ? Optional.of(
+            Refuse.precondition(
+                "cannot pass a secret as an environment variable: that requires feature level %d, and the cluster has level %d; upgrade all managers"
+                    .formatted(SecretVariables.LEVEL, snapshot.featureLevel())))
+        : Checks.OK;
   }
 
   /** An older leader would neither send them to the task nor know that they are in use. */

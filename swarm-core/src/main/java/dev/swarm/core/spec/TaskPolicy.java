@@ -221,6 +221,9 @@ public record TaskPolicy(
         needed.add(IMAGE_MOUNTS);
       }
     }
+    if (SecretVariables.needPlugin(spec)) {
+      needed.add(SecretVariables.PLUGIN);
+    }
     String logDriver = spec.getLogDriver().getName();
     if (!logDriver.isEmpty() && !logDriver.equals("none")) {
       needed.add(plugin("Log", logDriver));

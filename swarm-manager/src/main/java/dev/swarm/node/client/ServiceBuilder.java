@@ -1,4 +1,5 @@
 package dev.swarm.node.client;
+import dev.swarm.core.spec.SecretVariables;
 
 import com.google.protobuf.Any;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -306,6 +307,16 @@ public final class ServiceBuilder {
     return spec.getTask().hasGeneric()
         ? task(task -> task.getGenericBuilder().clearSecrets().addAllSecrets(secrets))
         : container(container -> container.clearSecrets().addAllSecrets(secrets));
+  }
+
+  /**
+   * Sets an environment variable of a container or a process from a secret, without one trailing
+   * line break. The spec holds only a reference, with the target {@code env:VARIABLE}. A custom
+   * engine reads the secret by that target.
+   */
+  public ServiceBuilder secretEnv(String name, String variable) {
+    Arguments.notNull("name", name, "variable", variable);
+    return secret(name, SecretVariables.PREFIX + variable);
   }
 
   /**

@@ -1,4 +1,5 @@
 package dev.swarm.worker.engine;
+import dev.swarm.core.spec.SecretVariables;
 
 import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
@@ -116,6 +117,9 @@ public abstract class SimpleEngine implements Engine {
   public CompletionStage<EngineOffer> describe() {
     EngineDescription.Builder engine = EngineDescription.newBuilder();
     engine.addPluginsBuilder().setType(EngineOffer.RUNTIME).setName(runtime);
+    if (runtime.equals(CONTAINER)) {
+      engine.addPlugins(SecretVariables.PLUGIN);
+    }
     return CompletableFuture.completedFuture(
         new EngineOffer(Machine.platform(), Machine.resources(), engine.build()));
   }

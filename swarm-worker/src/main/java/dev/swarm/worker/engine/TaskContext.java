@@ -58,7 +58,8 @@ public final class TaskContext {
   /**
    * Returns the content of one of the service's secrets.
    *
-   * @param target the secret's target in the service's spec, by default its name
+   * @param target the secret's target in the service's spec: by default its name, or {@code
+   *     env:VARIABLE} if the spec passes it as an environment variable
    * @throws EngineException if the service has no such secret
    */
   public byte[] secret(String target) {

@@ -1,4 +1,5 @@
 package dev.swarm.worker.template;
+import dev.swarm.core.spec.SecretVariables;
 
 import com.google.protobuf.ByteString;
 import dev.swarm.core.spec.TaskFiles;
@@ -94,7 +95,7 @@ final class RenderedSecretsAndConfigs implements Dependencies {
 
   private String env(List<Object> arguments) {
     String prefix = name(arguments) + "=";
-    return task.getSpec().getContainer().getEnvList().stream()
+    return SecretVariables.plainEnvironment(task.getSpec()).stream()
         .filter(entry -> entry.startsWith(prefix))
         .map(entry -> entry.substring(prefix.length()))
         .findFirst()

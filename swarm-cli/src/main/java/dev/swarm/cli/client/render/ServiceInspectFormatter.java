@@ -20,7 +20,7 @@ public final class ServiceInspectFormatter {
     this.service = service;
     this.spec = service.path("Spec");
     this.template = spec.path("TaskTemplate");
-    this.container = template.path("ContainerSpec");
+    this.container = template.path(template.has("ProcessSpec") ? "ProcessSpec" : "ContainerSpec");
   }
 
   public static String render(JsonNode service, UnaryOperator<String> networkName, Instant now) {

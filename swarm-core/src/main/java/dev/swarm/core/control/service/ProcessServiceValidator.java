@@ -1,4 +1,5 @@
 package dev.swarm.core.control.service;
+import dev.swarm.core.spec.SecretVariables;
 
 import dev.swarm.core.control.Checks;
 import dev.swarm.core.control.References;
@@ -37,8 +38,11 @@ final class ProcessServiceValidator {
         .or(
             () ->
                 Checks.refuseIf(
-                    TaskFiles.any(task.requested()),
-                    "the process runtime does not support secrets or configs"))
+                    !TaskFiles.configs(task.requested()).isEmpty()
+                        || !TaskFiles.secrets(task.requested()).stream()
+                            .allMatch(SecretVariables::isVariable),
+                    "the process runtime does not support secrets or configs as files: pass a"
+                        + " secret as an environment variable, with the target env:VARIABLE"))
         .or(() -> limits(task.at(TaskSpec::getResources)))
         .or(
             () ->

@@ -36,7 +36,8 @@ final class TaskSpecValidator {
     return task.check(TaskSpec::getResources, TaskSpecValidator::resources)
         .or(() -> task.check(TaskSpec::getRestart, TaskSpecValidator::restart))
         .or(() -> placement(task.at(TaskSpec::getPlacement)))
-        .or(() -> runtime(task));
+        .or(() -> runtime(task))
+        .or(() -> SecretVariableValidator.check(task));
   }
 
   private static Optional<Rejection> runtime(SpecFieldChange<TaskSpec> task) {
