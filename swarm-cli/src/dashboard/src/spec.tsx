@@ -93,9 +93,11 @@ function references(of: Reference[] | null | undefined, to: "secrets" | "configs
   if (!of?.length) return undefined;
   return of.map((each) => {
     const id = each.SecretID ?? each.ConfigID ?? "";
+    const target = each.File?.Name;
     return (
-      <Link key={id} to={to} class="line">
+      <Link key={`${id} ${target}`} to={to} class="line">
         {swarm[to].find((known) => known.ID === id)?.Spec.Name ?? id}
+        {target && ` → ${target}`}
       </Link>
     );
   });

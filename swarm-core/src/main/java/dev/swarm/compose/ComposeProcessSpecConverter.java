@@ -30,6 +30,7 @@ final class ComposeProcessSpecConverter {
           "restart",
           "runtime",
           "scale",
+          "secrets",
           "stop_grace_period",
           "stop_signal",
           "working_dir");

@@ -8,6 +8,7 @@ import docker.swarmkit.v1.ContainerSpec;
 import docker.swarmkit.v1.FileTarget;
 import docker.swarmkit.v1.Privileges;
 import docker.swarmkit.v1.RuntimeTarget;
+import docker.swarmkit.v1.SecretReference;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -20,12 +21,21 @@ record ComposeSecretAndConfigConverter(ComposeProject project, StackNamespace st
 
   private record Reference(String name, FileTarget file) {}
 
+  List<SecretReference> secrets(Mapping service) {
+    return references(service, "secret").stream()
+        .sorted(Comparator.comparing(Reference::name))
+        .map(
+            each ->
+                SecretReference.newBuilder()
+                    .setSecretName(each.name())
+                    .setFile(each.file())
+                    .build())
+        .toList();
+  }
+
   /** Sorts the references, because a different order would replace every task. */
   void addReferences(Mapping service, ContainerSpec.Builder container) {
-    references(service, "secret").stream()
-        .sorted(Comparator.comparing(Reference::name))
-        .forEach(
-            each -> container.addSecretsBuilder().setSecretName(each.name()).setFile(each.file()));
+    container.addAllSecrets(secrets(service));
     List<ConfigReference.Builder> configs = new ArrayList<>();
     references(service, "config")
         .forEach(

@@ -27,7 +27,9 @@ record ComposeServiceConverter(ComposeProject project, StackNamespace stack) {
         .putLabels(StackNamespace.IMAGE_LABEL, service.text("image").orElse(""));
     TaskSpec.Builder task = spec.getTaskBuilder();
     if (ComposeProcessSpecConverter.isProcess(service)) {
-      task.setGeneric(ComposeProcessSpecConverter.process(service));
+      task.setGeneric(
+          ComposeProcessSpecConverter.process(service)
+              .addAllSecrets(new ComposeSecretAndConfigConverter(project, stack).secrets(service)));
     } else {
       task.setContainer(container(service)).addAllNetworks(networks(name, service));
     }

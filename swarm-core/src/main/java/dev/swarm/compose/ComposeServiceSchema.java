@@ -104,7 +104,9 @@ final class ComposeServiceSchema {
           .field("target", TEXT)
           .field("uid", TEXT)
           .field("gid", TEXT)
-          .field("mode", INTEGER);
+          .field("mode", INTEGER)
+          // The docker CLI would ignore this key, and mount a file.
+          .forbidden("to pass a secret as a variable, write \"target: env:VARIABLE\"", "env");
 
   private static final YamlMappingSchema NETWORK =
       new YamlMappingSchema()

@@ -147,7 +147,7 @@ final class ContainerJsonMappings {
           .always("Mode", "mode")
           .build();
 
-  private static final ProtobufJsonMapping SECRET_REFERENCE =
+  static final ProtobufJsonMapping SECRET_REFERENCE =
       ProtobufJsonMapping.of(SecretReference.getDefaultInstance())
           .orNull("File", "file", FILE_TARGET)
           .always("SecretID", "secret_id")

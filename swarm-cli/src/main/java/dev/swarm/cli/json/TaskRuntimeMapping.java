@@ -26,12 +26,19 @@ public final class TaskRuntimeMapping implements ProtobufJsonMapping.FieldRule {
           .field("User", "user")
           .field("StopSignal", "stop_signal")
           .field("StopGracePeriod", "stop_grace_period", ScalarJsonConverter.DURATION_OR_ABSENT)
+          .ignored("Secrets")
           .check(
               (in, into) -> {
                 if (((ProcessSpec.Builder) into).getCommandCount() == 0) {
                   throw in.bad("Command", "must contain the executable to run");
                 }
               })
+          .build();
+
+  /** Part of {@code ProcessSpec} in JSON, but stored beside the payload, where managers see it. */
+  private static final ProtobufJsonMapping PROCESS_SECRETS =
+      ProtobufJsonMapping.of(GenericRuntimeSpec.getDefaultInstance())
+          .field("Secrets", "secrets", ContainerJsonMappings.SECRET_REFERENCE)
           .build();
 
   private static final ProtobufJsonMapping ATTACHMENT_SPEC =
@@ -69,10 +76,12 @@ public final class TaskRuntimeMapping implements ProtobufJsonMapping.FieldRule {
   }
 
   private static GenericRuntimeSpec generic(JsonValueWithPath in) {
-    return GenericRuntimeSpec.newBuilder()
-        .setKind(PROCESS_KIND)
-        .setPayload(Any.pack(PROCESS_SPEC.read(in)))
-        .build();
+    GenericRuntimeSpec.Builder generic =
+        GenericRuntimeSpec.newBuilder()
+            .setKind(PROCESS_KIND)
+            .setPayload(Any.pack(PROCESS_SPEC.read(in)));
+    PROCESS_SECRETS.merge(in.members(), generic);
+    return generic.build();
   }
 
   @Override
@@ -85,6 +94,10 @@ public final class TaskRuntimeMapping implements ProtobufJsonMapping.FieldRule {
       }
       case GENERIC -> {
         process(task).ifPresent(spec -> out.set("ProcessSpec", PROCESS_SPEC.write(spec)));
+        if (task.getGeneric().getKind().equals(PROCESS_KIND)
+            && task.getGeneric().getSecretsCount() > 0) {
+          out.withObjectProperty("ProcessSpec").setAll(PROCESS_SECRETS.write(task.getGeneric()));
+        }
         out.put("Runtime", task.getGeneric().getKind());
       }
       case ATTACHMENT -> {

@@ -2,12 +2,17 @@ package dev.swarm.core.deploy;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.swarm.compose.ComposeError;
 import dev.swarm.compose.ComposeFile;
+import dev.swarm.core.spec.SecretVariables;
 import dev.swarm.v1.StackService;
 import docker.swarmkit.v1.ConfigReference;
 import docker.swarmkit.v1.ContainerSpec;
 import docker.swarmkit.v1.SecretReference;
+import docker.swarmkit.v1.TaskSpec;
 import java.io.ByteArrayInputStream;
 import java.lang.reflect.Proxy;
 import java.util.List;
@@ -47,5 +52,26 @@ class ComposeReferencesTest {
         List.of("id-app_cred", "id-app_motd"),
         container.getConfigsList().stream().map(ConfigReference::getConfigId).toList());
     assertEquals("id-app_cred", container.getPrivileges().getCredentialSpec().getConfig());
+  }
+
+  private static TaskSpec task(String service) throws Exception {
+    String file = "services: {web: {%s}}\nsecrets: {key: {content: a}}".formatted(service);
+    return ComposeFile.read(new ByteArrayInputStream(file.getBytes(UTF_8)), Map.of())
+        .toSpec("app", false)
+        .getServices(0)
+        .getSpec()
+        .getTask();
+  }
+
+  @Test
+  void aTargetMakesASecretAVariable() throws Exception {
+    for (String runtime : List.of("image: x", "runtime: process, command: x")) {
+      TaskSpec task = task(runtime + ", secrets: [{source: key, target: 'env:KEY'}]");
+      assertEquals("app_key", SecretVariables.in(task).getFirst().getSecretName());
+    }
+    Exception e =
+        assertThrows(
+            ComposeError.class, () -> task("image: x, secrets: [{source: key, env: KEY}]"));
+    assertTrue(e.toString().contains("target: env:VARIABLE"), e::toString);
   }
 }

@@ -1,6 +1,7 @@
 package dev.swarm.worker.secret;
 
 import dev.swarm.core.PublicApi;
+import dev.swarm.core.spec.SecretVariables;
 import dev.swarm.worker.disk.ForeignTree;
 import dev.swarm.worker.disk.PrivateDirectory;
 import dev.swarm.worker.engine.Dependencies;
@@ -112,7 +113,7 @@ public final class SecretFiles {
     List<FileMount> mounts = new ArrayList<>();
     try {
       for (SecretReference reference : spec.getSecretsList()) {
-        if (reference.hasFile()) {
+        if (reference.hasFile() && !SecretVariables.isVariable(reference)) {
           mounts.add(secret(task.getId(), mounts.size(), reference, dependencies, ids));
         }
       }

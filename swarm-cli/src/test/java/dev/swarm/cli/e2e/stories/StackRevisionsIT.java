@@ -2,6 +2,7 @@ package dev.swarm.cli.e2e.stories;
 
 import static dev.swarm.cli.e2e.lab.SwarmDriver.LIMIT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.cli.e2e.lab.CommandResult;
@@ -100,7 +101,39 @@ final class StackRevisionsIT {
     assertEquals("", manager.swarm("secret", "ls", "-q", "-f", "name=app_key@").ok());
     assertEquals("", manager.swarm("config", "ls", "-q", "-f", "name=app_site@").ok());
 
+    variableSurvivesTheDockerCliAndFollowsRotation();
     pruneKeepsWhatARollbackNeeds();
+  }
+
+  private void variableSurvivesTheDockerCliAndFollowsRotation() throws IOException {
+    environment.journal().step("pass a secret as a variable");
+    swarm("secret create pin %s", write("pin.txt", "hush-1\n"));
+    swarm(
+        "service create -d --name vars --mode global --no-resolve-image --stop-grace-period 0s"
+            + " --update-parallelism 0 --update-monitor 1ms --secret source=pin,env=PIN busybox"
+            + " sleep 1000");
+    awaitVariables("hush-1,");
+    manager.daemon().docker("service", "update", "-d", "--env-add", "MORE=x", "vars").ok();
+    awaitVariables("hush-1,x");
+    swarm("secret rotate -d pin %s", write("pin.txt", "hush-2"));
+    awaitVariables("hush-2,x");
+    assertEquals("", stock.docker("ps", "-aq", "-f", "name=vars").ok());
+    assertFalse(swarm("service inspect vars").contains("hush"));
+    swarm("service rm vars");
+  }
+
+  private void awaitVariables(String values) {
+    Poller.await(
+        "the variables are " + values,
+        LIMIT,
+        () -> {
+          List<String> ids = manager.docker("ps", "-q", "-f", "name=vars").ok().lines().toList();
+          return ids.size() == 1
+              && manager
+                  .docker("exec", ids.getFirst(), "sh", "-c", "printf %s \"$PIN,$MORE\"")
+                  .out()
+                  .equals(values);
+        });
   }
 
   private void pruneKeepsWhatARollbackNeeds() throws IOException {

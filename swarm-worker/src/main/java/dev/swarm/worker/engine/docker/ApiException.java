@@ -1,5 +1,7 @@
 package dev.swarm.worker.engine.docker;
 
+import java.util.function.UnaryOperator;
+
 /** A Docker Engine API call that returned an error or got no response. */
 public final class ApiException extends RuntimeException {
   static final int UNANSWERED = 0;
@@ -20,6 +22,11 @@ public final class ApiException extends RuntimeException {
 
   static ApiException unanswered(String what, String why) {
     return new ApiException(UNANSWERED, what + ": " + why, why);
+  }
+
+  /** Returns a copy with other texts. It has no cause, which would keep the original ones. */
+  ApiException edited(UnaryOperator<String> edit) {
+    return new ApiException(status, edit.apply(String.valueOf(getMessage())), edit.apply(text));
   }
 
   public String text() {

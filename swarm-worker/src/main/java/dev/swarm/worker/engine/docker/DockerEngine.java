@@ -22,6 +22,7 @@ import dev.swarm.worker.engine.VolumeStore;
 import dev.swarm.worker.network.EngineSwarmMode;
 import dev.swarm.worker.network.Latecomers;
 import dev.swarm.worker.secret.FileMount;
+import dev.swarm.worker.secret.SecretEnvironment;
 import dev.swarm.worker.secret.SecretFiles;
 import docker.swarmkit.v1.ContainerStatus;
 import docker.swarmkit.v1.EngineDescription;
@@ -341,8 +342,15 @@ public final class DockerEngine implements Engine {
       if (taskHandle.cancelled.isDone()) {
         throw new EngineException("the task was stopped before its container finished starting");
       }
+      SecretEnvironment secrets = SecretEnvironment.resolve(task, dependencies);
       SecretMountPreparer.WrittenFiles writtenFiles = files.write(task, dependencies);
-      createOrAdopt(task, writtenFiles.mounts(), taskHandle);
+      Task.Builder resolved = task.toBuilder();
+      resolved.getSpecBuilder().getContainerBuilder().addAllEnv(secrets.entries());
+      try {
+        createOrAdopt(resolved.build(), writtenFiles.mounts(), taskHandle);
+      } catch (ApiException e) {
+        throw e.edited(secrets::redact);
+      }
       return writtenFiles;
     } finally {
       taskHandle.lock.unlock();
@@ -398,7 +406,8 @@ public final class DockerEngine implements Engine {
           if (e.isUnanswered()) {
             throw e;
           }
-          throw new EngineException(e.text(), containers.inspect(id).unit(task).container());
+          InspectedContainer failed = containers.inspect(id);
+          throw new EngineException(failed.redact(task, e.text()), failed.unit(task).container());
         }
       }
       taskHandle.started.complete(null);
@@ -411,7 +420,7 @@ public final class DockerEngine implements Engine {
   private Unit started(Task task, InspectedContainer inspectedContainer, List<String> warnings) {
     if (inspectedContainer.isUnhealthy()) {
       Exit exit =
-          Exit.of(containers.end(task, inspectedContainer), inspectedContainer.healthError());
+          Exit.of(containers.end(task, inspectedContainer), inspectedContainer.healthError(task));
       throw new EngineException(exit.failure(), exit.unit().container());
     }
     Unit unit = inspectedContainer.unit(task);
@@ -440,7 +449,8 @@ public final class DockerEngine implements Engine {
   private Exit ended(Task task, InspectedContainer inspectedContainer) {
     Exit exit =
         inspectedContainer.isRunning()
-            ? Exit.of(containers.end(task, inspectedContainer), inspectedContainer.healthError())
+            ? Exit.of(
+                containers.end(task, inspectedContainer), inspectedContainer.healthError(task))
             : inspectedContainer.exit(task);
     // Clean up in the background: clients are routed to the task until its exit is reported. If the
     // cleanup fails, the task's removal repeats it.

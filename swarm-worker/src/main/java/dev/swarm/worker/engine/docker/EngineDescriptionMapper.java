@@ -2,6 +2,7 @@ package dev.swarm.worker.engine.docker;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.core.model.Node;
+import dev.swarm.core.spec.SecretVariables;
 import dev.swarm.core.spec.TaskPolicy;
 import dev.swarm.worker.engine.EngineOffer;
 import dev.swarm.worker.network.plugin.NetworkPlugin;
@@ -97,6 +98,7 @@ final class EngineDescriptionMapper {
     TreeSet<PluginDescription> plugins = new TreeSet<>(ORDER);
     managed.forEach(plugin -> addManaged(plugins, plugin));
     plugins.add(plugin(EngineOffer.RUNTIME, "container"));
+    plugins.add(SecretVariables.PLUGIN);
     known.path("Volume").forEach(name -> plugins.add(plugin("Volume", name.asText())));
     known.path("Log").forEach(name -> plugins.add(plugin("Log", name.asText())));
     for (JsonNode name : known.path("Network")) {

@@ -7,6 +7,7 @@ import dev.swarm.core.text.Printable;
 import dev.swarm.core.wire.Excerpt;
 import dev.swarm.worker.engine.Exit;
 import dev.swarm.worker.engine.Unit;
+import dev.swarm.worker.secret.SecretEnvironment;
 import docker.swarmkit.v1.ContainerStatus;
 import docker.swarmkit.v1.Task;
 import java.util.List;
@@ -65,13 +66,13 @@ record InspectedContainer(JsonNode inspected, Optional<Interruption> interruptio
   }
 
   /** Returns the error of an unhealthy container, with its last check's output on one line. */
-  String healthError() {
+  String healthError(Task task) {
     JsonNode checks = state().at("/Health/Log");
     if (checks.isEmpty()) {
       return HealthCheckError.PLAIN;
     }
     JsonNode last = checks.path(checks.size() - 1);
-    String output = last.path("Output").asText("").strip().replaceAll("\\s+", " ");
+    String output = redact(task, last.path("Output").asText("")).strip().replaceAll("\\s+", " ");
     return HealthCheckError.of(
         last.path("ExitCode").asInt(), Excerpt.of(Printable.of(output), HEALTH_OUTPUT_BYTES_MAX));
   }
@@ -113,6 +114,12 @@ record InspectedContainer(JsonNode inspected, Optional<Interruption> interruptio
   Exit exit(Task task) {
     return interruption
         .map(cause -> new Exit(unit(task), cause.error()))
-        .orElseGet(() -> Exit.of(unit(task), state().path("Error").asText()));
+        .orElseGet(() -> Exit.of(unit(task), redact(task, state().path("Error").asText())));
+  }
+
+  /** Removes the task's secret variables from a text that the task's status will store. */
+  String redact(Task task, String text) {
+    List<String> entries = inspected.at("/Config/Env").valueStream().map(JsonNode::asText).toList();
+    return SecretEnvironment.among(task, entries).redact(text);
   }
 }

@@ -1,5 +1,6 @@
 package dev.swarm.worker.engine.process;
 
+import dev.swarm.worker.engine.EngineException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -82,6 +83,15 @@ final class LaunchScriptBuilder {
   static String accessCheck(String directory, String program) {
     return "{ cd %s || exit %d; [ -x %s ] || exit %d; exit 0; }\n"
         .formatted(quoted(directory), NO_ENTRY, quoted(program), NO_PROGRAM);
+  }
+
+  /** Rejects a variable for a secret if its value would be on a command line. */
+  static void requireHidden(String name) {
+    if (SHELL_RESERVED.matcher(name).matches()) {
+      throw new EngineException(
+          "cannot set the variable %s from a secret: shells reserve that name, so other users could see the value; use another name"
+              .formatted(name));
+    }
   }
 
   private static String name(String variable) {

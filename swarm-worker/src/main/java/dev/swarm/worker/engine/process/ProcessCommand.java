@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * The validated command, environment and stop settings of a task that runs as a host process.
@@ -59,6 +60,11 @@ record ProcessCommand(
         spec.hasStopGracePeriod()
             ? duration(spec.getStopGracePeriod())
             : Defaults.STOP_GRACE_PERIOD);
+  }
+
+  ProcessCommand withVariables(List<String> more) {
+    List<String> all = Stream.concat(environment.stream(), more.stream()).toList();
+    return new ProcessCommand(command, all, directory, signal, grace);
   }
 
   private static void checkUser(String wanted, TaskUsers users) {

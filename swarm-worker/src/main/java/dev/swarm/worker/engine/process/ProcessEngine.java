@@ -2,6 +2,7 @@ package dev.swarm.worker.engine.process;
 
 import dev.swarm.core.model.Interruption;
 import dev.swarm.core.port.Clock;
+import dev.swarm.core.spec.SecretVariables;
 import dev.swarm.worker.engine.Dependencies;
 import dev.swarm.worker.engine.Engine;
 import dev.swarm.worker.engine.EngineException;
@@ -11,6 +12,7 @@ import dev.swarm.worker.engine.LogOptions;
 import dev.swarm.worker.engine.Machine;
 import dev.swarm.worker.engine.Unit;
 import dev.swarm.worker.engine.UsageReading;
+import dev.swarm.worker.secret.SecretEnvironment;
 import docker.swarmkit.v1.ContainerStatus;
 import docker.swarmkit.v1.EngineDescription;
 import docker.swarmkit.v1.LogMessage;
@@ -87,6 +89,7 @@ public final class ProcessEngine implements Engine {
                     PluginDescription.newBuilder()
                         .setType(EngineOffer.RUNTIME)
                         .setName(ProcessCommand.KIND))
+                .addPlugins(SecretVariables.PLUGIN)
                 .build()));
   }
 
@@ -95,7 +98,7 @@ public final class ProcessEngine implements Engine {
     return locked(
         task.getId(),
         process -> {
-          process.prepare(program(task));
+          process.prepare(program(task), SecretEnvironment.resolve(task, dependencies));
           return Unit.NONE;
         });
   }

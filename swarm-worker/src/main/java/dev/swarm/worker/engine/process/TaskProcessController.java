@@ -1,9 +1,12 @@
 package dev.swarm.worker.engine.process;
 
+import dev.swarm.core.spec.SecretVariables;
 import dev.swarm.worker.engine.EngineException;
+import dev.swarm.worker.secret.SecretEnvironment;
 import docker.swarmkit.v1.Task;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -30,6 +33,9 @@ final class TaskProcessController {
   private final ProcessCleanupBackoff processCleanupBackoff = new ProcessCleanupBackoff();
   private volatile boolean cancelled;
   private volatile boolean finished;
+
+  /** The secret variables, from preparation until the start. They are never written to disk. */
+  private List<String> secrets = List.of();
 
   TaskProcessController(ProcessEngineContext host, TaskDirectory directory, ProcessLog log) {
     this.host = host;
@@ -60,8 +66,10 @@ final class TaskProcessController {
     }
   }
 
-  void prepare(ProcessCommand processCommand) throws IOException, InterruptedException {
+  void prepare(ProcessCommand processCommand, SecretEnvironment variables)
+      throws IOException, InterruptedException {
     refuseIfCancelled();
+    variables.names().forEach(LaunchScriptBuilder::requireHidden);
     if (!processCommand.directory().isEmpty()
         && !host.supervisor().isDirectory(processCommand.directory())) {
       throw new EngineException(
@@ -69,17 +77,23 @@ final class TaskProcessController {
               + processCommand.directory());
     }
     host.provision(directory);
+    secrets = variables.entries();
   }
 
   void start(Task task, ProcessCommand processCommand) throws IOException, InterruptedException {
     refuseIfCancelled();
     if (directory.shim().isEmpty()) {
+      if (secrets.isEmpty() && !SecretVariables.in(task.getSpec()).isEmpty()) {
+        throw new EngineException(
+            "cannot start the task: its secrets were lost when this node's daemon was restarted");
+      }
       host.requireUser(directory);
       Optional<String> obstacle = host.supervisor().accessError(processCommand, directory);
       if (obstacle.isPresent()) {
         throw new EngineException(obstacle.get());
       }
-      host.supervisor().start(task, processCommand, directory);
+      host.supervisor().start(task, processCommand.withVariables(secrets), directory);
+      secrets = List.of();
       awaitStart();
     }
   }

@@ -1,11 +1,14 @@
 package dev.swarm.worker.engine.docker;
 
+import static dev.swarm.worker.secret.SecretEnvironmentTest.key;
+import static dev.swarm.worker.secret.SecretEnvironmentTest.withVariable;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.core.model.Node;
@@ -31,6 +34,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -232,12 +236,12 @@ class DockerEngineTest {
   @Test
   void engineOutageMarksRuntimeUnavailableButKeepsResourcesAndPlugins() throws Exception {
     EngineOffer there = done(engine.describe());
-    assertEquals(List.of("container", "bridge", "image"), names(there));
+    assertEquals(List.of("env", "container", "bridge", "image"), names(there));
     docker.stop();
     assertTrue(failure(engine.describe()).isAway(), "it may be back in a moment");
     clock.pass(EngineAvailability.AWAY_AFTER);
     EngineOffer away = done(engine.describe());
-    assertEquals(List.of(Node.ENGINE_AWAY, "bridge", "image"), names(away));
+    assertEquals(List.of("env", Node.ENGINE_AWAY, "bridge", "image"), names(away));
     assertEquals(there.resources(), away.resources());
     docker.begin();
     assertEquals(there, done(engine.describe()));
@@ -379,5 +383,53 @@ class DockerEngineTest {
     assertEquals("task: non-zero exit (7)", failure(engine.start(task())).getMessage());
     health("unhealthy", 3, 1, "no");
     assertTrue(String.valueOf(failure(engine.start(task())).getMessage()).endsWith("code 1: no"));
+  }
+
+  @Test
+  void secretVariableIsSetWithoutAFile() {
+    done(engine.prepare(withVariable(task(), "KEY"), key("hush\n")));
+    JsonNode body =
+        docker.requests.stream()
+            .filter(request -> request.is("POST", "/containers/create"))
+            .findAny()
+            .orElseThrow()
+            .body();
+    assertEquals("[\"KEY=hush\"]", body.path("Env").toString());
+    assertTrue(body.at("/HostConfig/Mounts").isMissingNode());
+  }
+
+  @Test
+  void errorsAndHealthOutputDoNotQuoteASecretVariable() {
+    Task task = withVariable(task(), "KEY");
+    String inspected =
+        """
+        {"Id":"c1","Config":{"Env":["KEY=hush"]},"State":{"Status":"created","ExitCode":1,"Running":%b,
+        "Error":"bad hush","Health":{"Status":"unhealthy","Log":[{"Output":"bad hush"}]}}}\
+        """;
+    docker.answer =
+        request ->
+            request.is("POST", "/containers/create")
+                ? Optional.of(new Reply(400, "{\"message\":\"bad hush\"}"))
+                : answer(request);
+    assertRedacted(
+        assertThrows(CompletionException.class, () -> done(engine.prepare(task, key("hush"))))
+            .getMessage());
+
+    // As after a restart of the daemon, only the container has the value.
+    for (boolean running : List.of(false, true)) {
+      docker.answer =
+          request ->
+              request.is("POST", "/containers/c1/start")
+                  ? Optional.of(new Reply(500, "{\"message\":\"bad hush\"}"))
+                  : request.is("GET", "/containers/c1/json")
+                      ? Optional.of(Reply.ok(inspected.formatted(running)))
+                      : answer(request);
+      assertRedacted(failure(engine.start(task)).getMessage());
+      assertRedacted(done(engine.await(task)).failure());
+    }
+  }
+
+  private static void assertRedacted(@Nullable String text) {
+    assertTrue(text != null && text.contains("bad [secret]") && !text.contains("hush"), text);
   }
 }

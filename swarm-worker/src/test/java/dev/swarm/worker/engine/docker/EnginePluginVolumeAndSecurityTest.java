@@ -92,7 +92,7 @@ class EnginePluginVolumeAndSecurityTest {
   void enabledManagedPluginsAreAdvertisedOnce() {
     replies.put("/info", "{'Plugins':{'Volume':['local'],'Network':['weave:2']}}");
     assertEquals(
-        List.of("Network weave:2", "Runtime container", "Volume local"),
+        List.of("Network weave:2", "Runtime container", "Secret env", "Volume local"),
         plugins(),
         "an engine without /plugins");
     String plugin = "{'Name':'%s','Enabled':%b,'Config':{'Interface':{'Types':['%s/1.0']}}}";
@@ -110,6 +110,7 @@ class EnginePluginVolumeAndSecurityTest {
             "Log loki:latest",
             "Network weave:2",
             "Runtime container",
+            "Secret env",
             "Volume local",
             "Volume vieux/sshfs:latest"),
         plugins());

@@ -1,19 +1,25 @@
 package dev.swarm.worker.engine.process;
 
+import static dev.swarm.worker.secret.SecretEnvironmentTest.key;
+import static dev.swarm.worker.secret.SecretEnvironmentTest.templatedKey;
+import static dev.swarm.worker.secret.SecretEnvironmentTest.withVariable;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.Duration;
+import dev.swarm.core.spec.SecretVariables;
 import dev.swarm.host.SystemClock;
 import dev.swarm.v1.ProcessSpec;
 import dev.swarm.worker.assignment.AssignmentSet;
 import dev.swarm.worker.engine.Exit;
 import dev.swarm.worker.engine.LogOptions;
 import dev.swarm.worker.engine.Unit;
+import dev.swarm.worker.template.TemplatingEngine;
 import docker.swarmkit.v1.LogMessage;
 import docker.swarmkit.v1.Task;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -25,6 +31,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Flow;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -255,5 +262,46 @@ final class ProcessEngineTest {
     public void onComplete() {
       done.complete(null);
     }
+  }
+
+  @Test
+  void templatedSecretVariableReachesTheProcessButNotTheDisk() throws Exception {
+    Task task =
+        withVariable(
+            task(
+                "s",
+                ProcessSpec.newBuilder().addEnv("A=sh"),
+                "sh",
+                "-c",
+                "test \"$KEY\" = \"hush 's' {{\""),
+            "KEY");
+    TemplatingEngine templating = new TemplatingEngine(engine, () -> "host");
+    assertTrue(get(engine.describe()).engine().getPluginsList().contains(SecretVariables.PLUGIN));
+    get(templating.prepare(task, templatedKey("hu{{env \"A\"}} '{{.Task.ID}}' {{\"{{\"}}\n")));
+    get(templating.start(task));
+    assertEquals("", get(engine.await(task)).failure());
+    try (Stream<Path> files = Files.walk(directory)) {
+      for (Path file : files.filter(Files::isRegularFile).toList()) {
+        assertFalse(
+            Files.readString(file, StandardCharsets.ISO_8859_1).contains("hush"), file::toString);
+      }
+    }
+  }
+
+  @Test
+  void secretVariableThatIsLostOrWouldBeVisibleFailsTheTask() throws Exception {
+    Task plain = task("s", ProcessSpec.newBuilder(), "true");
+    Exception visible =
+        assertThrows(
+            ExecutionException.class,
+            () -> get(engine.prepare(withVariable(plain, "BASH_KEY"), key("hush"))));
+    assertTrue(visible.toString().contains("shells reserve that name"), visible::toString);
+
+    Task task = withVariable(plain, "KEY");
+    get(engine.prepare(task, key("hush")));
+    engine.close();
+    open();
+    Exception lost = assertThrows(ExecutionException.class, () -> get(engine.start(task)));
+    assertTrue(lost.toString().contains("its secrets were lost"), lost::toString);
   }
 }

@@ -39,6 +39,7 @@ public final class ServiceCreateCommand {
         ServiceSpecBuilder.of(
             parsedFlags, operands, environment, new ApiObjectIdResolver(commandContext.api()));
     PortHostIpSupportValidator.require(commandContext, spec.build());
+    SecretVariableSupportValidator.require(commandContext, spec.build());
     LabelSupportValidator.require(commandContext, spec.build(), ServiceSpec.getDefaultInstance());
     Map<String, String> headers =
         parsedFlags.on("with-registry-auth")

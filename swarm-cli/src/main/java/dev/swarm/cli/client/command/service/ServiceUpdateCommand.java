@@ -61,6 +61,7 @@ public final class ServiceUpdateCommand {
               ServiceSpecUpdater.apply(
                   parsedFlags, spec, environment, new ApiObjectIdResolver(commandContext.api()));
               PortHostIpSupportValidator.require(commandContext, spec.build());
+              SecretVariableSupportValidator.require(commandContext, spec.build());
               LabelSupportValidator.require(commandContext, spec.build(), before);
               warnings.clear();
               if (parsedFlags.has("image") && !parsedFlags.on("no-resolve-image")) {

@@ -20,7 +20,8 @@ import java.util.Optional;
  */
 record RuntimeFlagApplier(ParsedFlags flags) {
   /** Completes {@code process} and makes it the payload of the task's runtime. */
-  void process(TaskSpec.Builder task, ProcessSpec.Builder process) {
+  void process(TaskSpec.Builder task, ProcessSpec.Builder process, ObjectIdResolver resolver)
+      throws IOException {
     if (flags.value("limit-pids", NumberParser::uint).orElse(0L) != 0) {
       throw UsageError.conflict("--limit-pids applies only to container tasks");
     }
@@ -32,6 +33,9 @@ record RuntimeFlagApplier(ParsedFlags flags) {
     if (!process.build().equals(ProcessSpec.getDefaultInstance())) {
       task.getGenericBuilder().setPayload(Any.pack(process.build()));
     }
+    var secrets =
+        SecretAndConfigEditor.secrets(flags, task.getGeneric().getSecretsList(), resolver);
+    task.getGenericBuilder().clearSecrets().addAllSecrets(secrets);
   }
 
   void container(ContainerSpec.Builder container, ObjectIdResolver resolver) throws IOException {
@@ -60,7 +64,8 @@ record RuntimeFlagApplier(ParsedFlags flags) {
     flags.value("oom-score-adj", NumberParser::signed).ifPresent(container::setOomScoreAdj);
     flags.value("limit-pids", NumberParser::uint).ifPresent(container::setPidsLimit);
     health(container);
-    SecretAndConfigEditor.secrets(flags, container, resolver);
+    var secrets = SecretAndConfigEditor.secrets(flags, container.getSecretsList(), resolver);
+    container.clearSecrets().addAllSecrets(secrets);
     SecretAndConfigEditor.configs(flags, container, resolver);
   }
 

@@ -16,27 +16,28 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Applies the secret, config and credential spec flags to a container spec. */
+/** Applies the secret, config and credential spec flags to a task spec. */
 final class SecretAndConfigEditor {
   private SecretAndConfigEditor() {}
 
-  static void secrets(ParsedFlags flags, ContainerSpec.Builder container, ObjectIdResolver resolver)
-      throws IOException {
+  static List<SecretReference> secrets(
+      ParsedFlags flags, List<SecretReference> old, ObjectIdResolver resolver) throws IOException {
     ListFlag flag = new ListFlag(flags, "secret");
     List<Reference> added =
         flag.added(text -> SecretAndConfigReferenceParser.parse("secret", text));
     Map<String, String> ids = added.isEmpty() ? Map.of() : resolver.secretIds(names(added, ""));
     check("secret", added);
-    List<SecretReference> secrets = new ArrayList<>(container.getSecretsList());
+    List<SecretReference> secrets = new ArrayList<>(old);
     secrets.removeIf(secret -> flag.removed().contains(secret.getSecretName()));
-    container.clearSecrets().addAllSecrets(secrets);
     for (Reference each : added) {
-      container
-          .addSecretsBuilder()
-          .setSecretName(each.name())
-          .setSecretId(id("secret", each.name(), ids))
-          .setFile(each.file());
+      secrets.add(
+          SecretReference.newBuilder()
+              .setSecretName(each.name())
+              .setSecretId(id("secret", each.name(), ids))
+              .setFile(each.file())
+              .build());
     }
+    return secrets;
   }
 
   static void configs(ParsedFlags flags, ContainerSpec.Builder container, ObjectIdResolver resolver)
@@ -89,8 +90,7 @@ final class SecretAndConfigEditor {
     for (Reference each : references) {
       if (!targets.add(each.file().getName())) {
         throw UsageError.conflict(
-            "two %ss have the same target file: %s needs another target"
-                .formatted(kind, each.name()));
+            "two %ss have the same target: %s needs another target".formatted(kind, each.name()));
       }
     }
   }

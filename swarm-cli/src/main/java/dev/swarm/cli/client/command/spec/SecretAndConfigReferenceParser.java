@@ -1,5 +1,6 @@
 package dev.swarm.cli.client.command.spec;
 
+import dev.swarm.core.spec.SecretVariables;
 import dev.swarm.core.text.TextSplitter;
 import docker.swarmkit.v1.FileTarget;
 import java.util.List;
@@ -7,7 +8,7 @@ import java.util.Locale;
 
 /**
  * Parses {@code --secret} and {@code --config}: a name, or {@code
- * source=name,target=file,uid=0,gid=0,mode=0444}.
+ * source=name,target=file,uid=0,gid=0,mode=0444}. A secret may instead have {@code env=VARIABLE}.
  */
 final class SecretAndConfigReferenceParser {
   /** A secret or config by name, and the file in which a container gets it. */
@@ -25,6 +26,8 @@ final class SecretAndConfigReferenceParser {
     String uid = "0";
     String gid = "0";
     int mode = DEFAULT_MODE;
+    boolean variable = false;
+    boolean fileOption = false;
     boolean simple = fields.size() == 1 && fields.getFirst().indexOf('=') < 0;
     for (String field : simple ? List.of("source=" + fields.getFirst()) : fields) {
       TextSplitter.Pair pair = TextSplitter.pair(field);
@@ -33,7 +36,14 @@ final class SecretAndConfigReferenceParser {
             TextSplitter.quoted(field)
                 + " is not KEY=VALUE; write NAME or source=NAME,target=FILE");
       }
-      switch (pair.key().toLowerCase(Locale.ROOT)) {
+      String key = pair.key().toLowerCase(Locale.ROOT);
+      if (key.equals("env") && kind.equals("secret")) {
+        variable = true;
+        target = SecretVariables.PREFIX + pair.value();
+        continue;
+      }
+      fileOption |= !key.equals("source") && !key.equals("src");
+      switch (key) {
         case "source", "src" -> source = pair.value();
         case "target" -> target = pair.value();
         case "uid" -> uid = pair.value();
@@ -43,8 +53,15 @@ final class SecretAndConfigReferenceParser {
             throw new IllegalArgumentException(
                 "unknown option "
                     + TextSplitter.quoted(pair.key())
-                    + "; valid options are source, target, uid, gid and mode");
+                    + "; valid options are source, target, "
+                    + (kind.equals("secret") ? "env, " : "")
+                    + "uid, gid and mode");
       }
+    }
+    if (variable && fileOption) {
+      throw new IllegalArgumentException(
+          "env cannot be combined with target, uid, gid or mode; to get a file too, repeat the"
+              + " flag");
     }
     if (source.isEmpty()) {
       throw new IllegalArgumentException("missing the name of the " + kind);

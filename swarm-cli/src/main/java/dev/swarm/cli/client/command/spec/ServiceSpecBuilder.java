@@ -64,7 +64,10 @@ public final class ServiceSpecBuilder {
       ProcessRuntimeFlagValidator.check(flags);
       task.getGenericBuilder().setKind(ProcessRuntimeFlagValidator.NAME);
       new RuntimeFlagApplier(flags)
-          .process(task, ProcessSpec.newBuilder().addAllCommand(operands).addAllEnv(variables()));
+          .process(
+              task,
+              ProcessSpec.newBuilder().addAllCommand(operands).addAllEnv(variables()),
+              resolver);
     } else {
       container(task.getContainerBuilder(), operands);
     }

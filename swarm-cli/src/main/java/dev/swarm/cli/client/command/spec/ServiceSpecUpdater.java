@@ -96,7 +96,7 @@ public final class ServiceSpecUpdater {
     ports(spec);
   }
 
-  private void process(TaskSpec.Builder task) {
+  private void process(TaskSpec.Builder task) throws IOException {
     ProcessRuntimeFlagValidator.check(flags);
     ProcessSpec old =
         TaskRuntimeMapping.process(task.build()).orElse(ProcessSpec.getDefaultInstance());
@@ -109,7 +109,7 @@ public final class ServiceSpecUpdater {
           .addCommand(flags.has("image") ? flags.text("image") : program)
           .addAllCommand(flags.value("args", TextSplitter::shell).orElse(arguments));
     }
-    new RuntimeFlagApplier(flags).process(task, process);
+    new RuntimeFlagApplier(flags).process(task, process, resolver);
   }
 
   private void container(ContainerSpec.Builder container) throws IOException {

@@ -3,6 +3,7 @@ package dev.swarm.cli.client.command.stack;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.service.LabelSupportValidator;
 import dev.swarm.cli.client.command.service.PortHostIpSupportValidator;
+import dev.swarm.cli.client.command.service.SecretVariableSupportValidator;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.plan.Rejection;
@@ -92,6 +93,7 @@ final class RemoteStackPreview extends RemoteStackCluster {
         StackRequests.orRejected(
             () -> {
               PortHostIpSupportValidator.require(context, spec);
+              SecretVariableSupportValidator.require(context, spec);
               LabelSupportValidator.require(context, spec, old.spec());
               return old.withSpec(spec, Endpoint.getDefaultInstance(), 0, Optional.empty());
             });

@@ -232,6 +232,11 @@ class ServiceFlagsTest {
             "--secret source=s,target=/t,uid=1,gid=2,mode=0400",
             C + "/Secrets",
             "[{'File':{'Name':'/t','UID':'1','GID':'2','Mode':256},'SecretName':'s','SecretID':'id-s'}]"),
+        c("--secret source=s,env=KEY", C + "/Secrets/0/File/Name", "'env:KEY'"),
+        c(
+            "--runtime process --secret src=s,env=KEY",
+            "/TaskTemplate/ProcessSpec/Secrets/0/File/Name",
+            "'env:KEY'"),
         c("--stop-grace-period 3s", C + "/StopGracePeriod", "3000000000"),
         c("--stop-signal SIGINT", C + "/StopSignal", "'SIGINT'"),
         c("--sysctl net.core.somaxconn=1024", C + "/Sysctls", "{'net.core.somaxconn':'1024'}"),
@@ -595,6 +600,19 @@ class ServiceFlagsTest {
   }
 
   @Test
+  void updateOfAProcessServiceKeepsAddsAndRemovesSecretVariables() throws IOException {
+    String spec =
+        Json.text(
+            create(
+                "--runtime", "process", "--secret", "src=a,env=A", "--secret", "src=b,env=B", "x"));
+    JsonNode process =
+        update(spec, "--secret-rm", "a", "--secret-add", "src=c,env=A")
+            .at("/TaskTemplate/ProcessSpec");
+    assertEquals(List.of("id-b", "id-c"), process.findValuesAsText("SecretID"));
+    assertEquals(List.of("env:B", "env:A"), process.findValuesAsText("Name"));
+  }
+
+  @Test
   void envFileIsReadAndInvalidFilesAreRejected(@TempDir Path folder) throws IOException {
     Path file = folder.resolve("env");
     Files.writeString(file, "# comment\n\n  A=1\nHOME\nMISSING\nB=x y\n");
@@ -632,6 +650,10 @@ class ServiceFlagsTest {
         Arguments.of(125, "--placement-pref pack=x"),
         Arguments.of(125, "--credential-spec x"),
         Arguments.of(125, "--secret source="),
+        Arguments.of(125, "--secret source=a,env=A,target=a"),
+        Arguments.of(125, "--secret mode=0400,source=a,env=A"),
+        Arguments.of(125, "--config source=a,env=A"),
+        Arguments.of(1, "--secret source=a,env=A --secret source=b,env=A"),
         Arguments.of(125, "--secret source=a,mode=999"),
         Arguments.of(125, "--network name="),
         Arguments.of(125, "--update-delay x"),
