@@ -55,7 +55,7 @@ final class VisibleFields {
           PortConfig: name protocol target_port published_port publish_mode host_ip;
           TaskSpec: attachment container generic resources restart placement log_driver networks
             force_update;
-          NetworkAttachmentSpec: container_id; GenericRuntimeSpec: kind secrets;
+          NetworkAttachmentSpec: container_id; GenericRuntimeSpec: kind secrets configs;
           ResourceRequirements: limits reservations swap_bytes memory_swappiness;
           Resources: nano_cpus memory_bytes generic;
           GenericResource: named_resource_spec discrete_resource_spec;
