@@ -5,9 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import dev.swarm.core.spec.SecretVariables;
 import dev.swarm.worker.assignment.AssignmentSet;
 import dev.swarm.worker.engine.Dependencies;
 import dev.swarm.worker.engine.EngineException;
+import dev.swarm.worker.engine.SimpleEngine;
 import docker.swarmkit.v1.Secret;
 import docker.swarmkit.v1.SecretReference;
 import docker.swarmkit.v1.Task;
@@ -86,5 +88,22 @@ public final class SecretEnvironmentTest {
     assertEquals("invalid \"KEY=[secret]", secrets.redact("invalid \"KEY=a\\\"$1\n..."));
     assertEquals("[secret], [secret]; MONKEY=1", secrets.redact("second.line, a\"$1\\E; MONKEY=1"));
     assertEquals("plain", resolve(key("\n")).redact("plain"));
+  }
+
+  @Test
+  void simpleEngineReadsAVariableByItsTarget() {
+    Task task = withVariable(Task.newBuilder().setId("t1").build(), "KEY");
+    try (SimpleEngine engine =
+        SimpleEngine.of(
+            "container", context -> assertEquals(4, context.secret("env:KEY").length))) {
+      var offer = engine.describe().toCompletableFuture().join();
+      assertTrue(offer.engine().getPluginsList().contains(SecretVariables.PLUGIN));
+      var exit =
+          engine
+              .prepare(task, key("hush"))
+              .thenCompose(_ -> engine.start(task))
+              .thenCompose(_ -> engine.await(task));
+      assertEquals("", exit.toCompletableFuture().join().failure());
+    }
   }
 }

@@ -403,7 +403,7 @@ class DockerEngineTest {
     Task task = withVariable(task(), "KEY");
     String inspected =
         """
-        {"Id":"c1","Config":{"Env":["KEY=hush"]},"State":{"Status":"created","ExitCode":1,"Running":%b,
+        {"Id":"c1","Config":{"Env":["KEY=hush"]},"State":{"Status":"created","ExitCode":1,"Running":RUNNING,
         "Error":"bad hush","Health":{"Status":"unhealthy","Log":[{"Output":"bad hush"}]}}}\
         """;
     docker.answer =
@@ -422,7 +422,7 @@ class DockerEngineTest {
               request.is("POST", "/containers/c1/start")
                   ? Optional.of(new Reply(500, "{\"message\":\"bad hush\"}"))
                   : request.is("GET", "/containers/c1/json")
-                      ? Optional.of(Reply.ok(inspected.formatted(running)))
+                      ? Optional.of(Reply.ok(inspected.replace("RUNNING", "" + running)))
                       : answer(request);
       assertRedacted(failure(engine.start(task)).getMessage());
       assertRedacted(done(engine.await(task)).failure());
