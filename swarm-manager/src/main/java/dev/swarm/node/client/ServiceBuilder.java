@@ -1,5 +1,4 @@
 package dev.swarm.node.client;
-import dev.swarm.core.spec.SecretVariables;
 
 import com.google.protobuf.Any;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -12,6 +11,7 @@ import dev.swarm.core.spec.ContainerOption;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.spec.PlacementRules;
 import dev.swarm.core.spec.Privilege;
+import dev.swarm.core.spec.SecretVariables;
 import dev.swarm.core.spec.SystemService;
 import dev.swarm.core.spec.TaskFiles;
 import dev.swarm.v1.ProcessSpec;

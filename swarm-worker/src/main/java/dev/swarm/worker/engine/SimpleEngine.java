@@ -1,9 +1,9 @@
 package dev.swarm.worker.engine;
-import dev.swarm.core.spec.SecretVariables;
 
 import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
 import dev.swarm.core.control.NameRules;
+import dev.swarm.core.spec.SecretVariables;
 import dev.swarm.core.spec.TaskFiles;
 import dev.swarm.host.SystemClock;
 import docker.swarmkit.v1.EngineDescription;

@@ -1,7 +1,7 @@
 package dev.swarm.worker.template;
-import dev.swarm.core.spec.SecretVariables;
 
 import com.google.protobuf.ByteString;
+import dev.swarm.core.spec.SecretVariables;
 import dev.swarm.core.spec.TaskFiles;
 import dev.swarm.core.template.TaskContext;
 import dev.swarm.core.template.Template;

@@ -58,7 +58,11 @@ public final class ServiceFlags {
                     "string",
                     "Runtime of the tasks (\"container\", \"process\") (default \"container\")")
                 .withChoices("container", "process"),
-            list("secret", "secret", "Secret as a file (NAME or source=NAME,target=FILE) or variable (source=NAME,env=VAR)"),
+            list(
+                "secret",
+                "secret",
+                "Secret as a file (NAME or source=NAME,target=FILE) or variable"
+                    + " (source=NAME,env=VAR)"),
             list(
                 "sysctl",
                 "list",
