@@ -5,7 +5,6 @@ import dev.swarm.core.control.Refuse;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.spec.SecretVariables;
 import dev.swarm.core.spec.TaskFiles;
-import dev.swarm.core.text.TextSplitter;
 import docker.swarmkit.v1.TaskSpec;
 import java.util.List;
 import java.util.Optional;
@@ -39,7 +38,7 @@ final class SecretVariableValidator {
     return names.isEmpty()
         ? List.of()
         : SecretVariables.plainEnvironment(task).stream()
-            .map(entry -> TextSplitter.pair(entry).key())
+            .map(entry -> entry.split("=", 2)[0])
             .filter(names::contains)
             .toList();
   }
