@@ -89,9 +89,9 @@ final class ForeignTreeTest {
         done.set(true);
         swapper.join();
       }
+      ForeignTree.delete(tree); // what a failed deletion left
       assertVictimIsWhole();
     }
-    ForeignTree.delete(tree);
   }
 
   private void swapUntil(AtomicBoolean done, Path inner) {
