@@ -7,8 +7,13 @@ import dev.swarm.core.pki.UserTlsContexts;
 import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.Reason;
 import dev.swarm.manager.tls.UserAuthenticator;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -16,7 +21,6 @@ import java.util.function.Supplier;
 import org.eclipse.jetty.server.Server;
 import org.eclipse.jetty.server.ServerConnector;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,6 +28,7 @@ import org.slf4j.LoggerFactory;
 public final class UserPort implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(UserPort.class);
   private static final Duration CHECK_PERIOD = Duration.ofMillis(500);
+  private static final Duration NON_MANAGER_CHECK_PERIOD = Duration.ofSeconds(2);
   private static final Duration APPLY_TIMEOUT = Duration.ofSeconds(3);
 
   /** Creates a listener with the limits of the server's other TCP listeners. */
@@ -32,10 +37,7 @@ public final class UserPort implements AutoCloseable {
   }
 
   private record Open(
-      InetSocketAddress address,
-      ServerConnector connector,
-      SslContextFactory.Server tls,
-      UserServerKeys keys) {}
+      ServerConnector connector, SslContextFactory.Server tls, UserServerKeys keys) {}
 
   private final Supplier<Optional<ManagerUsers>> users;
   private final UserConnections connections;
@@ -44,7 +46,7 @@ public final class UserPort implements AutoCloseable {
   private final CountDownLatch closed = new CountDownLatch(1);
   private volatile Optional<String> problem = Optional.empty();
 
-  private @Nullable Open open; // guarded by this
+  private final Map<InetSocketAddress, Open> open = new HashMap<>(); // guarded by this
 
   public UserPort(
       Supplier<Optional<ManagerUsers>> users,
@@ -66,7 +68,7 @@ public final class UserPort implements AutoCloseable {
               do {
                 reconcile();
                 connections.prune();
-              } while (pause(CHECK_PERIOD));
+              } while (pause(users.get().isPresent() ? CHECK_PERIOD : NON_MANAGER_CHECK_PERIOD));
             });
   }
 
@@ -110,12 +112,13 @@ public final class UserPort implements AutoCloseable {
       Optional<ManagerUsers> here = closed.getCount() == 0 ? Optional.empty() : users.get();
       Optional<UserAuthenticator.Endpoint> wanted =
           here.flatMap(each -> each.authenticator().endpoint());
-      if (wanted.isEmpty()) {
-        stop();
-      } else {
-        serve(
-            new InetSocketAddress(here.orElseThrow().address(), wanted.get().port()),
-            wanted.get().keys());
+      List<InetSocketAddress> addresses =
+          wanted
+              .map(each -> addresses(here.orElseThrow().address(), each.port()))
+              .orElse(List.of());
+      stopAllBut(addresses);
+      for (InetSocketAddress address : addresses) {
+        serve(address, wanted.orElseThrow().keys());
       }
       problem = Optional.empty();
     } catch (Exception e) {
@@ -130,16 +133,23 @@ public final class UserPort implements AutoCloseable {
     }
   }
 
+  /** SSH tunnels connect to 127.0.0.1, because a client may know a manager only by an alias. */
+  private static List<InetSocketAddress> addresses(InetAddress listen, int port) {
+    InetSocketAddress own = new InetSocketAddress(listen, port);
+    return listen.isAnyLocalAddress()
+        ? List.of(own)
+        : List.of(own, new InetSocketAddress("127.0.0.1", port));
+  }
+
   private void serve(InetSocketAddress address, UserServerKeys keys) throws Exception {
-    Open now = open;
-    if (now != null && now.address().equals(address)) {
+    Open now = open.get(address);
+    if (now != null) {
       if (!now.keys().equals(keys)) {
         now.tls().reload(tls -> tls.setSslContext(UserTlsContexts.server(keys, clock)));
-        open = new Open(address, now.connector(), now.tls(), keys);
+        open.put(address, new Open(now.connector(), now.tls(), keys));
       }
       return;
     }
-    stop();
     SslContextFactory.Server tls = new SslContextFactory.Server();
     tls.setSslContext(UserTlsContexts.server(keys, clock));
     tls.setNeedClientAuth(true);
@@ -153,16 +163,16 @@ public final class UserPort implements AutoCloseable {
       connector.close();
       throw e;
     }
-    open = new Open(address, connector, tls, keys);
+    open.put(address, new Open(connector, tls, keys));
     LOG.info("accepting users on https://{}", HostPort.of(address));
   }
 
-  private void stop() throws Exception {
-    Open now = open;
-    open = null;
-    if (now != null) {
-      now.connector().stop();
-      LOG.info("no longer accepting users on https://{}", HostPort.of(now.address()));
+  private void stopAllBut(List<InetSocketAddress> kept) throws Exception {
+    for (InetSocketAddress address : List.copyOf(open.keySet())) {
+      if (!kept.contains(address)) {
+        Objects.requireNonNull(open.remove(address)).connector().stop();
+        LOG.info("no longer accepting users on https://{}", HostPort.of(address));
+      }
     }
   }
 
