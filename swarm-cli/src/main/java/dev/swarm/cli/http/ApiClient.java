@@ -2,6 +2,7 @@ package dev.swarm.cli.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.Closeable;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -279,6 +280,28 @@ public final class ApiClient implements Closeable {
     ConnectionClosingStream(InputStream body, HttpConnection connection) {
       super(body);
       this.connection = connection;
+    }
+
+    @Override
+    public int read(byte[] into, int offset, int length) throws IOException {
+      try {
+        return in.read(into, offset, length);
+      } catch (EOFException e) {
+        throw reasonFor(e);
+      }
+    }
+
+    /** A manager cuts off a revoked user's stream, and only a new connection can say why. */
+    private IOException reasonFor(EOFException end) {
+      Endpoint manager = connection.endpoint();
+      if (manager.isRemote() && !manager.usesSsh()) {
+        try {
+          manager.open(CONNECT_TIMEOUT).close();
+        } catch (IOException e) {
+          return e instanceof DaemonErrorException ? e : end;
+        }
+      }
+      return end;
     }
 
     @Override

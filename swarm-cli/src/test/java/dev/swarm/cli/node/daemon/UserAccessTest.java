@@ -4,6 +4,7 @@ import static dev.swarm.cli.node.daemon.InProcessNodes.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -241,7 +242,8 @@ class UserAccessTest {
       assertFalse(succeeds(viewer + read).out().contains("hunter2"), read);
     }
     assertEquals("", swarm(viewer + "health").err());
-    assertFalse(swarm(viewer + "join-token worker").out().contains("SWMTKN"));
+    fails(viewer + "join-token worker", "requires the admin role");
+    fails(viewer + "join-token -q manager", "requires the admin role");
     fails(viewer + "service logs shop_web", "requires the deployer role");
     fails(deployer + deploy("bank"), "bank");
     succeeds(deploy("bank"));
@@ -264,7 +266,9 @@ class UserAccessTest {
       succeeds("user rm leaver");
 
       engine.started.take().closed.get();
-      assertEnds(events);
+      IOException end =
+          assertThrows(IOException.class, () -> events.transferTo(OutputStream.nullOutputStream()));
+      assertTrue(String.valueOf(end.getMessage()).contains("leaver"), end::toString);
     }
     fails("--credential " + file("leaver") + " node ls", "leaver");
   }
@@ -292,8 +296,8 @@ class UserAccessTest {
   }
 
   @Test
-  void portClosesWhenTheNodeStopsBeingAManager() throws IOException {
-    String address = FreePorts.address();
+  void portIsAlsoOnLoopbackAndClosesWhenTheNodeStopsBeingAManager() throws IOException {
+    String address = "127.0.0.2:" + FreePorts.port();
     SwarmNode other = SwarmNode.builder(directory.resolve("other")).listen(address).start();
     open.add(other);
     other.init(address);

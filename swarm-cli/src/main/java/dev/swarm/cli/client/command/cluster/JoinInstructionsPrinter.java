@@ -29,7 +29,11 @@ public final class JoinInstructionsPrinter {
 
   static String token(CommandContext commandContext, String role) throws IOException {
     ApiViews.SwarmView.Tokens tokens = commandContext.swarmView().joinTokens();
-    return role.equals("worker") ? tokens.worker() : tokens.manager();
+    String token = role.equals("worker") ? tokens.worker() : tokens.manager();
+    if (token.isEmpty()) {
+      throw new IOException("showing the " + role + " join token requires the admin role");
+    }
+    return token;
   }
 
   private static void print(CommandContext commandContext, String nodeId, String role, String token)
