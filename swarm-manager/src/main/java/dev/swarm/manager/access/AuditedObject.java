@@ -7,6 +7,7 @@ import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.v1.UserAccessSpec;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -49,6 +50,9 @@ final class AuditedObject {
   private AuditedObject() {}
 
   static String of(Message request, Snapshot state) {
+    if (request instanceof UserAccessSpec access) {
+      return access.getEnabled() ? "enabled" : "disabled";
+    }
     return names(request, state).distinct().limit(NAMES_MAX).collect(Collectors.joining(" "));
   }
 

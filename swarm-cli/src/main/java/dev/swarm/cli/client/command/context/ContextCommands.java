@@ -32,7 +32,11 @@ public final class ContextCommands {
     List<Flag> flags = new ArrayList<>();
     flags.add(REPLACE);
     flags.add(
-        Flag.list("host", "list", "Address of a manager; repeat it for failover").withLetter('H'));
+        Flag.list(
+                "host",
+                "list",
+                "Manager, as tcp://HOST:PORT or ssh://[USER@]HOST; repeat it for failover")
+            .withLetter('H'));
     flags.addAll(EndpointSelector.TLS_FILES);
     return Command.of(
         "context create",
@@ -67,7 +71,11 @@ public final class ContextCommands {
         "Store a credential file from 'swarm user create' as a context",
         List.of(
             REPLACE,
-            Flag.list("host", "list", "Address of a manager to use instead of those in the file")
+            Flag.list(
+                    "host",
+                    "list",
+                    "Manager to use instead of those in the file: tcp://HOST:PORT or"
+                        + " ssh://[USER@]HOST")
                 .withLetter('H')),
         (context, flags, operands) -> {
           var imported = ClientContext.ofCredential(Path.of(operands.getLast()));

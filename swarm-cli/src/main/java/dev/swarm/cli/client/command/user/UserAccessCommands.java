@@ -31,8 +31,8 @@ public final class UserAccessCommands {
             Flag.list(
                 "name",
                 "list",
-                "Other host name or IP address by which users reach a manager; replaces earlier"
-                    + " names"),
+                "Further host name or IP address in the managers' certificates, for the docker CLI;"
+                    + " replaces earlier names"),
             Flag.value(
                 "port",
                 "number",
@@ -49,6 +49,7 @@ public final class UserAccessCommands {
           JsonNode answer =
               context.api().post(ACCESS, UserJsonMappings.ACCESS.write(access.build()));
           context.line("User access is enabled on port " + access.getPort() + " of each manager.");
+          context.line("To add a user, run 'swarm user create NAME --role ROLE'.");
           context.warn(answer);
           return 0;
         });
