@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /** Controls the container engine (Docker or Podman) on one host, preloaded with a busybox image. */
 public final class ContainerEngineProcess {
   /** The distribution's docker CLI, which has the same version as its engine. */
-  static final String CLIENT =
+  public static final String CLIENT =
       Files.isExecutable(Path.of("/usr/bin/docker")) ? "/usr/bin/docker" : "docker";
 
   private static final Duration START_LIMIT = Duration.ofSeconds(60);

@@ -6,6 +6,7 @@ import static java.util.stream.Collectors.toSet;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +31,7 @@ public final class SshHost {
       for dir in proc sys dev; do mount --rbind /$dir $dir; done
       mount -t tmpfs tmpfs run
       mkdir -p run/sshd run/docker ".$2"
+      install -m 644 "$2/key.pub" run/sshd
       mount --bind /run/docker run/docker
       mount --bind "$2" ".$2"
       ln -s "$2/docker.sock" run/docker.sock
@@ -58,7 +60,7 @@ public final class SshHost {
         disk.resolve("sshd_config"),
         """
         HostKey %1$s/host_key
-        AuthorizedKeysFile %1$s/key.pub
+        AuthorizedKeysFile /run/sshd/key.pub
         StrictModes no
         UsePAM no
         PermitRootLogin yes
@@ -99,6 +101,16 @@ public final class SshHost {
         """
             .formatted(client.disk()));
     client.run("mount", "--bind", settings.toString(), "/etc/ssh/ssh_config").ok();
+  }
+
+  /** Gives {@code client} the key of an account that has no shell, and returns its address. */
+  public String unprivilegedLogin(Host client) throws IOException {
+    knownTo(client);
+    Files.writeString(
+        client.disk().resolve("ssh_config"),
+        "  IdentityFile " + key() + "\n",
+        StandardOpenOption.APPEND);
+    return "ssh://nobody@" + host.address();
   }
 
   /** Returns the files added ({@code +/path}) and removed ({@code -/path}) since sshd started. */
