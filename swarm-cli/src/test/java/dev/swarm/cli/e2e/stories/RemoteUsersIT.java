@@ -36,28 +36,6 @@ final class RemoteUsersIT {
   /** Starts every value that a viewer and the audit log must not show. */
   private static final String PRIVATE = "hush-hush";
 
-  /** A task is healthy once its volume has a file with the name of its version. */
-  private static final String SHOP =
-      """
-      version: "3.8"
-      services:
-        web:
-          image: busybox
-          command: [sh, -c, "touch /data/v1 /data/v3; echo started $$VERSION; exec sleep 9999"]
-          environment: {VERSION: %s, PASSWORD: hush-hush-environment}
-          healthcheck: {test: "cat /data/$$VERSION", interval: 500ms, retries: 1000}
-          stop_grace_period: 0s
-          secrets: [token]
-          volumes: ["%s:/data"]
-          networks: [proxy]
-          deploy:
-            placement: {constraints: [node.hostname == manager1]}
-            update_config: {monitor: 1s}
-      secrets: {token: {file: token.txt}}
-      volumes: {data: {}}
-      networks: {proxy: {external: true}}
-      """;
-
   private static final String BANK =
       """
       services:
@@ -155,7 +133,6 @@ final class RemoteUsersIT {
 
   private void readAsViewer() {
     lab.journal().step("the viewer sees no token, environment, config or health check output");
-
     Poller.await(
         "an administrator sees the health check's output",
         LIMIT,
@@ -232,7 +209,6 @@ final class RemoteUsersIT {
     Path log = laptop.log("follow");
     Process follow = start("service logs --follow shop_web", log);
     Poller.await("the logs arrive", LIMIT, () -> Files.readString(log).contains("started"));
-
     third.swarm("user", "rm", "ci").ok();
     assertTrue(follow.waitFor(LIMIT));
     assertEquals(1, follow.exitValue());
@@ -272,7 +248,29 @@ final class RemoteUsersIT {
 
   /** Writes the shop's Compose file, and returns a command line that lacks only the stack. */
   private String deploy(String version, String volume) throws IOException {
-    Files.writeString(file("shop.yml"), SHOP.formatted(version, volume));
+    // A task is healthy once its volume has a file with the name of its version.
+    Files.writeString(
+        file("shop.yml"),
+        """
+        version: "3.8"
+        services:
+          web:
+            image: busybox
+            command: [sh, -c, "touch /data/v1 /data/v3; echo started $$VERSION; exec sleep 9999"]
+            environment: {VERSION: %s, PASSWORD: hush-hush-environment}
+            healthcheck: {test: "cat /data/$$VERSION", interval: 500ms, retries: 1000}
+            stop_grace_period: 0s
+            secrets: [token]
+            volumes: ["%s:/data"]
+            networks: [proxy]
+            deploy:
+              placement: {constraints: [node.hostname == manager1]}
+              update_config: {monitor: 1s}
+        secrets: {token: {file: token.txt}}
+        volumes: {data: {}}
+        networks: {proxy: {external: true}}
+        """
+            .formatted(version, volume));
     return "stack deploy --resolve-image never -c shop.yml ";
   }
 
