@@ -138,7 +138,6 @@ public final class SwarmNode implements AutoCloseable {
    */
   public String init(InitRequest request) {
     Arguments.notNull("request", request);
-    ManagerPreloader.start(Thread.ofPlatform().daemon().name("swarm-preload").factory());
     return initializer.init(request);
   }
 
