@@ -3,6 +3,7 @@ import { force, removeService, rollback, scale, updateImage } from "./actions";
 import { Logs } from "./logs";
 import { Empty, Facts, Labels, Link, Rows, Search, useClock, useSwarm } from "./parts";
 import { ServiceProgress } from "./progress";
+import { isScheduled, Runs } from "./runs";
 import { Spec } from "./spec";
 import { mayAct, nodeName, swarm } from "./swarm";
 import { TaskRow } from "./tasks";
@@ -132,7 +133,7 @@ export function ServicePage({ id, tab = "tasks" }: { id: string; tab?: string })
             {service.PreviousSpec && (
               <button onClick={() => rollback(service)}>Roll back</button>
             )}
-            <button onClick={() => force(service)}>Restart</button>
+            {!isScheduled(spec) && <button onClick={() => force(service)}>Restart</button>}
             <button class="danger" onClick={() => removeService(service)}>
               Remove
             </button>
@@ -161,6 +162,7 @@ export function ServicePage({ id, tab = "tasks" }: { id: string; tab?: string })
             : []),
         ]}
       />
+      {isScheduled(spec) && <Runs service={service} />}
       <nav class="tabs" aria-label={`About ${spec.Name}`}>
         {TABS.map((each) => (
           <a

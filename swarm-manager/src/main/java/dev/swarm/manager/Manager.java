@@ -1,4 +1,5 @@
 package dev.swarm.manager;
+import dev.swarm.manager.api.JobsService;
 
 import static dev.swarm.core.access.Role.ADMIN;
 import static dev.swarm.core.access.Role.DEPLOYER;
@@ -525,6 +526,9 @@ public final class Manager implements AutoCloseable {
                 OF_PEOPLE)
             .allow(VIEWER, "GetDrainStatus")
             .allowAudited(ADMIN, "DrainNode"),
+        GrpcService.of(new JobsService(control, blocking), MANAGER, OF_NODES)
+            .allow(VIEWER, "ListRuns")
+            .allowAudited(DEPLOYER, "RunJob"),
         GrpcService.of(new TaskMovesService(control, clock, blocking), MANAGER, OF_NODES)
             .allow(VIEWER, "ListMoves")
             .allowAudited(DEPLOYER, "RestartService")

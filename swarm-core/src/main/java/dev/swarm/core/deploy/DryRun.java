@@ -1,4 +1,5 @@
 package dev.swarm.core.deploy;
+import dev.swarm.core.spec.Schedule;
 
 import static java.util.function.Predicate.not;
 
@@ -254,7 +255,7 @@ public final class DryRun {
   /** Returns the existing services whose tasks the deploy does not replace. */
   public List<Service> keptServices() {
     return before.values().stream()
-        .filter(old -> wanted.containsKey(old.name()) && !old.mode().isJob())
+        .filter(old -> wanted.containsKey(old.name()) && !Schedule.runsOnChange(old.spec()))
         .filter(
             old ->
                 trial

@@ -23,6 +23,8 @@ import java.util.Optional;
  * @param reason the latest error of one overdue or crash-looping replica; empty if there is none
  * @param pausedUpdate the status message of a paused update or rollback
  * @param stuckTasks the tasks that still run long after their stop grace period, each with its node
+ * @param failedRun a scheduled job's latest failure since its last successful run
+ * @param missedRun the latest time at which a scheduled job could not run, since its last success
  */
 @PublicApi
 public record ServiceHealth(
@@ -33,7 +35,9 @@ public record ServiceHealth(
     int crashLooping,
     String reason,
     Optional<String> pausedUpdate,
-    List<String> stuckTasks) {
+    List<String> stuckTasks,
+    Optional<String> failedRun,
+    Optional<String> missedRun) {
   /** Creates the health of a service whose tasks all stop when asked. */
   public ServiceHealth(
       String name,
@@ -43,7 +47,7 @@ public record ServiceHealth(
       int crashLooping,
       String reason,
       Optional<String> pausedUpdate) {
-    this(name, desired, running, overdue, crashLooping, reason, pausedUpdate, List.of());
+    this(name, desired, running, overdue, crashLooping, reason, pausedUpdate, List.of(), Optional.empty(), Optional.empty());
   }
 
   /** Returns the health of every service, sorted by name. */
@@ -88,7 +92,9 @@ public record ServiceHealth(
                 .map(ReplicaSlotHealth::reason)
                 .orElse(""),
         service.updateStatus().filter(ServiceHealth::isPaused).map(UpdateStatus::getMessage),
-        stuck.stream().sorted().toList());
+        stuck.stream().sorted().toList(),
+        RunHealth.failed(service),
+        RunHealth.missed(service));
   }
 
   private static boolean isPaused(UpdateStatus status) {

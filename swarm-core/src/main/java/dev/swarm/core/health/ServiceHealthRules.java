@@ -15,6 +15,7 @@ final class ServiceHealthRules {
    */
   static void judge(ServiceHealth service, long explained, List<String> problems) {
     String name = service.name();
+    RunHealth.judge(service, problems);
     List<String> stuck = service.stuckTasks();
     if (!stuck.isEmpty()) {
       problems.add(

@@ -105,6 +105,10 @@ public record TaskTemplate(
 
   /** Whether {@code task} is up to date with this template and needs no replacement. */
   public boolean isCurrent(Task task) {
+    if (jobIteration.isPresent()) {
+      // A scheduled job's run continues through an update.
+      return jobIteration.equals(task.template().jobIteration);
+    }
     return runsLike(task.template()) && !hasNewCredentialsFor(task);
   }
 

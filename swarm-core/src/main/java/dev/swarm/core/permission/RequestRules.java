@@ -1,4 +1,5 @@
 package dev.swarm.core.permission;
+import dev.swarm.v1.RunJobRequest;
 
 import com.google.protobuf.Message;
 import dev.swarm.core.model.Payload;
@@ -50,6 +51,7 @@ record RequestRules(Scope scope) {
       case UpdateServiceRequest it -> service(it.getServiceId());
       case RemoveServiceRequest it -> service(it.getServiceId());
       case RestartServiceRequest it -> service(it.getServiceId());
+      case RunJobRequest it -> service(it.getServiceId());
       case UpdateSecretRequest it -> byId("secret", state.secrets(), it.getSecretId());
       case UpdateConfigRequest it -> byId("config", state.configs(), it.getConfigId());
       case ApplyDataRequest it when it.hasSecret() ->

@@ -1,4 +1,5 @@
 package dev.swarm.core.permission;
+import dev.swarm.core.spec.Schedule;
 
 import dev.swarm.core.control.Networks;
 import dev.swarm.core.model.Network;
@@ -47,10 +48,11 @@ record ServiceRules(Scope scope) {
     }
   }
 
-  /** Scaling or restarting runs nothing that an administrator has not already allowed. */
+  /** Scaling, restarting or resuming runs only what an administrator has already allowed. */
   private static ServiceSpec unscaled(ServiceSpec spec) {
     ServiceSpec.Builder rest = spec.toBuilder();
     rest.getTaskBuilder().clearForceUpdate();
+    rest.getAnnotationsBuilder().removeLabels(Schedule.SUSPENDED_LABEL);
     if (rest.hasReplicated()) {
       rest.getReplicatedBuilder().clearReplicas();
     }

@@ -1,4 +1,5 @@
 package dev.swarm.core.permission;
+import dev.swarm.core.spec.Schedule;
 
 import dev.swarm.core.model.Network;
 import dev.swarm.core.model.Payload;
@@ -83,6 +84,12 @@ final class SpecRules {
           PlacementRules.CONFLICTS_LABEL,
           OnDisconnect.LABEL,
           AutoRebalance.LABEL,
+          Schedule.LABEL,
+          Schedule.TIME_ZONE_LABEL,
+          Schedule.OVERLAP_LABEL,
+          Schedule.DEADLINE_LABEL,
+          Schedule.TIME_LIMIT_LABEL,
+          Schedule.SUSPENDED_LABEL,
           RescheduleDelay.LABEL);
 
   /** A container has these anyway, so a service can only add them back after dropping all. */

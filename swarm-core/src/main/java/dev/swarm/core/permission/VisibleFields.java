@@ -50,6 +50,8 @@ final class VisibleFields {
           UpdateConfig: parallelism delay failure_action monitor max_failure_ratio order;
           UpdateStatus: state started_at completed_at message;
           JobStatus: job_iteration last_execution;
+          ListRunsResponse: runs next_at suspended;
+          JobRun: number state scheduled_at started_at ended_at times message;
           Endpoint: spec ports virtual_ips; Endpoint.VirtualIP: network_id addr;
           EndpointSpec: mode ports;
           PortConfig: name protocol target_port published_port publish_mode host_ip;

@@ -1,4 +1,5 @@
 package dev.swarm.core.progress;
+import dev.swarm.core.schedule.JobRuns;
 
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
@@ -106,6 +107,11 @@ public final class ServiceConvergence {
   ServiceProgress progress() {
     out.setServiceId(service.id().value()).setName(service.name()).setGoal(request.getGoal());
     out.setJob(service.mode().isJob()).setGlobal(service.mode().isGlobal());
+    if (JobRuns.of(service).isPresent()) {
+      // A change starts no run, so there is nothing to wait for.
+      return out.setProgress(Progresses.done().toBuilder().setMessage(JobRuns.summary(service)))
+          .build();
+    }
     findReplicas();
     describeReplicas();
     seen.warnings().limit(WARNINGS_MAX).forEach(out::addWarnings);

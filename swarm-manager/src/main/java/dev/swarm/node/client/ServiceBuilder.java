@@ -104,6 +104,17 @@ public final class ServiceBuilder {
     return this;
   }
 
+  /**
+   * Runs a {@linkplain #job job} on a schedule, instead of when it is created or updated.
+   *
+   * @see Jobs
+   */
+  public ServiceBuilder schedule(JobSchedule schedule) {
+    Arguments.notNull("schedule", schedule);
+    schedule.writeTo(spec.getAnnotationsBuilder());
+    return this;
+  }
+
   /** Sets a label on the service. */
   public ServiceBuilder label(String key, String value) {
     Arguments.notNull("key", key, "value", value);

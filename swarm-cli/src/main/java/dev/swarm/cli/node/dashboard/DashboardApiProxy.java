@@ -43,11 +43,11 @@ final class DashboardApiProxy {
   private static final List<AllowedRoute> ALLOWED =
       List.of(
           AllowedRoute.of("GET", "info|events|nodes|services|tasks|networks|secrets|configs"),
-          AllowedRoute.of("GET", "(services|tasks)/ID/logs|services/ID/progress"),
+          AllowedRoute.of("GET", "(services|tasks)/ID/logs|services/ID/(progress|runs)"),
           AllowedRoute.of(
               "GET", "swarm/(health|stats|volumes|whoami)|stacks/NAME/(revisions|deploy)"),
           AllowedRoute.of("POST", "swarm/whatif|swarm/volumes/NAME/(move|cancel-move|resolve)"),
-          AllowedRoute.of("POST", "(services|nodes)/ID/update|nodes/ID/drain"),
+          AllowedRoute.of("POST", "(services|nodes)/ID/update|nodes/ID/drain|services/ID/runs"),
           AllowedRoute.of("DELETE", "services/ID|swarm/volumes/NAME"));
 
   private final Endpoint daemon;

@@ -88,6 +88,8 @@ class ApiAuthorizationTest {
           GET /services/{id}/logs
           POST /swarm/rebalance
           POST /services/{id}/restart
+          POST /services/{id}/runs
+          GET /services/{id}/runs
           GET /services/{id}/moves
           GET /services/{id}/progress
           GET /tasks
