@@ -76,6 +76,10 @@ enum InjectedBug {
   FIXED_TIMEOUTS(SingleFaultScenario.FALSE_DOWN + " (" + SingleFaultScenario.Kind.STARVATION),
   /** Widened heartbeat timeouts never return to normal. */
   TIMEOUTS_STAY_WIDE(SingleFaultScenario.LATE_DOWN),
+  /** A scheduled job forgets which times it has used. */
+  SCHEDULE_FORGETS_TIMES(ScheduleInvariant.TWICE),
+  /** A scheduled run starts while the replaced run's task is still stopping. */
+  SCHEDULE_OVERLAPS(ScheduleInvariant.OVERLAP),
   /** A deploy's timers never fire. */
   DEPLOY_WITHOUT_TIMER(DeployInvariant.ENDLESS),
   /** The stored objects of a deploy are never removed. */
@@ -129,6 +133,9 @@ enum InjectedBug {
     if (this == NO_LAST_PASS) {
       return Simulation.withVolumeRequests(seed, this);
     }
+    if (name().startsWith("SCHEDULE_")) {
+      return Simulation.withSchedules(seed, this);
+    }
     if (name().startsWith("DEPLOY_")) {
       return Simulation.withDeploys(seed, this);
     }
@@ -177,6 +184,8 @@ enum InjectedBug {
           changed(sound, (now, _, plan) -> FailoverBugInjector.hidingLeftVolumes(now, plan));
       case DRAIN_LOST_IN_ELECTION -> DrainBugInjector.forgettingDrains(sound);
       case DRAIN_UNPACED_AFTER_ELECTION -> DrainBugInjector.forgettingParallelism(sound);
+      case SCHEDULE_FORGETS_TIMES -> changed(sound, ScheduleBugInjector::forgettingTimes);
+      case SCHEDULE_OVERLAPS -> changed(sound, ScheduleBugInjector::startingEarly);
       case DEPLOY_WITHOUT_TIMER ->
           changed(sound, (_, key, plan) -> DeployBugInjector.withoutTimer(key, plan));
       case DEPLOY_KEEPS_PARTS ->

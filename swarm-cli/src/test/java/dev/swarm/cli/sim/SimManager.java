@@ -36,6 +36,7 @@ final class SimManager {
   private final SimRandom simRandom;
   private final Clock clock;
   private Duration ahead; // clock offset from the true time
+  private Duration leaped = Duration.ZERO; // calendar time that the simulation skipped
   private Optional<Process> process = Optional.empty();
   private boolean up;
   private boolean certified = true; // whether it believes it has the manager role
@@ -54,7 +55,7 @@ final class SimManager {
         new Clock() {
           @Override
           public Instant now() {
-            return simulation.time().now().plus(ahead);
+            return simulation.time().now().plus(ahead).plus(leaped);
           }
 
           @Override
@@ -159,6 +160,10 @@ final class SimManager {
           running.kill();
           log.crash(powerless);
         });
+  }
+
+  void leap(Duration span) {
+    leaped = leaped.plus(span);
   }
 
   void setClock(Duration aheadOfTrueTime) {

@@ -53,6 +53,7 @@ final class Simulation {
   private final Optional<DrainWorkload> drains;
   private final Optional<DeployWorkload> deploys;
   private final Optional<VolumeWorkload> volumeRequests;
+  private final Optional<ScheduleWorkload> schedules;
   private long idsDrawn;
   private boolean calm;
   private boolean drillBegun;
@@ -64,6 +65,7 @@ final class Simulation {
     STATEFUL,
     WITH_DRAINS,
     WITH_DEPLOYS,
+    WITH_SCHEDULES,
     WITH_VOLUME_REQUESTS,
     LASTING
   }
@@ -107,6 +109,11 @@ final class Simulation {
     return new Simulation(seed, set(bugs), Optional.empty(), Kind.WITH_VOLUME_REQUESTS);
   }
 
+  /** Creates a run in which the managers' clocks leap through a year of scheduled jobs. */
+  static Simulation withSchedules(long seed, InjectedBug... bugs) {
+    return new Simulation(seed, set(bugs), Optional.empty(), Kind.WITH_SCHEDULES);
+  }
+
   /** Creates a run for {@link #soak}, with most kinds of fault enabled. */
   static Simulation forSoak(long seed) {
     return new Simulation(seed, Set.of(), Optional.empty(), Kind.LASTING);
@@ -126,7 +133,7 @@ final class Simulation {
     ids = simRandom.split();
     SimRandom drawing = simRandom.split();
     enabledFaults =
-        kind == Kind.LASTING
+        kind == Kind.LASTING || kind == Kind.WITH_SCHEDULES
             ? EnabledFaults.draw(drawing, 70, false)
             : EnabledFaults.draw(drawing, kind == Kind.STATEFUL || allRequests);
     network = new SimNetwork(this, simRandom.split());
@@ -179,11 +186,15 @@ final class Simulation {
     volumeRequests =
         allRequests ? Optional.of(new VolumeWorkload(this, simRandom.split())) : Optional.empty();
     deploys.ifPresent(workload -> invariants.add(new DeployInvariant(this, workload)));
+    schedules =
+        kind == Kind.WITH_SCHEDULES
+            ? Optional.of(new ScheduleWorkload(this, simRandom.split()))
+            : Optional.empty();
   }
 
   /** Whether the cluster has the newest feature level, instead of the first. */
   boolean hasNewestFeatures() {
-    return statefulSpecs.isPresent() || drains.isPresent() || deploys.isPresent();
+    return schedules.isPresent() || statefulSpecs.isPresent() || drains.isPresent() || deploys.isPresent();
   }
 
   Optional<StatefulSpecGenerator> statefulSpecs() {
@@ -372,7 +383,7 @@ final class Simulation {
         () -> {
           begin();
           clients.ifPresent(LinearizabilityClients::begin);
-          runFaultPhase(faultPhaseLength);
+          runFaultPhase(schedules.isPresent() ? ScheduleWorkload.LENGTH : faultPhaseLength);
           clients.ifPresent(LinearizabilityClients::end);
           exceptionInjector.ifPresent(this::checkContainment);
           settle();
@@ -449,7 +460,7 @@ final class Simulation {
 
   private void runFaultPhase(Duration length) {
     calm = false;
-    randomWorkload.begin();
+    schedules.ifPresentOrElse(ScheduleWorkload::begin, randomWorkload::begin);
     faultInjector.begin();
     drains.ifPresent(DrainWorkload::begin);
     deploys.ifPresent(DeployWorkload::begin);
