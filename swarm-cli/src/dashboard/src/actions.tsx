@@ -13,7 +13,7 @@ async function latest<T>(kind: string, id: string): Promise<T> {
   return found;
 }
 
-async function edit(
+export async function edit(
   id: string,
   change: (spec: ServiceSpec) => void,
   query: Record<string, string> = {},

@@ -6,6 +6,8 @@ import com.google.protobuf.Timestamp;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.log.v1.ManagerCertificate;
 import dev.swarm.log.v1.NodeRecord;
+import dev.swarm.v1.JobRun;
+import dev.swarm.v1.ScheduleStatus;
 import docker.swarmkit.v1.BlacklistedCertificate;
 import java.time.Instant;
 import java.util.List;
@@ -17,15 +19,17 @@ import java.util.function.LongUnaryOperator;
  * ends in {@code _epoch_millis}.
  */
 final class StoredTimes {
-  /** These repeat the dates in signed certificates, which no change of the clock alters. */
-  private static final Set<FieldDescriptor> CERTIFICATE_DATES =
+  /** No change of the clock alters the dates in signed certificates, or the times of a schedule. */
+  private static final Set<FieldDescriptor> FIXED =
       Set.of(
           NodeRecord.getDescriptor()
               .findFieldByNumber(NodeRecord.CERTIFICATES_UNTIL_EPOCH_MILLIS_FIELD_NUMBER),
           ManagerCertificate.getDescriptor()
               .findFieldByNumber(ManagerCertificate.UNTIL_EPOCH_MILLIS_FIELD_NUMBER),
           BlacklistedCertificate.getDescriptor()
-              .findFieldByNumber(BlacklistedCertificate.EXPIRY_FIELD_NUMBER));
+              .findFieldByNumber(BlacklistedCertificate.EXPIRY_FIELD_NUMBER),
+          JobRun.getDescriptor().findFieldByNumber(JobRun.SCHEDULED_AT_FIELD_NUMBER),
+          ScheduleStatus.getDescriptor().findFieldByNumber(ScheduleStatus.USED_FIELD_NUMBER));
 
   private StoredTimes() {}
 
@@ -42,7 +46,7 @@ final class StoredTimes {
         .getAllFields()
         .forEach(
             (field, value) -> {
-              Object next = CERTIFICATE_DATES.contains(field) ? value : map(field, value, move);
+              Object next = FIXED.contains(field) ? value : map(field, value, move);
               if (!next.equals(value)) {
                 moved.setField(field, next);
               }

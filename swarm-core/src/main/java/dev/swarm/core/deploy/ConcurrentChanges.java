@@ -4,6 +4,7 @@ import dev.swarm.core.control.Refuse;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.progress.ServiceConvergence;
+import dev.swarm.core.schedule.JobRuns;
 import dev.swarm.v1.DeployStep;
 import dev.swarm.v1.DeployStep.Kind;
 import dev.swarm.v1.DeploymentOrBuilder;
@@ -65,8 +66,9 @@ record ConcurrentChanges(StackCluster cluster, DeploymentOrBuilder deploy) {
 
   /** Whether the service's task spec is newer than the deploy, and not the deploy's own. */
   private boolean hasForeignTasks(Service service) {
-    return service.specVersion() > deploy.getStartVersion()
-        && service.specVersion() > submission(service).map(DeployStep::getSpecVersion).orElse(0L);
+    long version = JobRuns.editedVersion(service);
+    return version > deploy.getStartVersion()
+        && version > submission(service).map(DeployStep::getSpecVersion).orElse(0L);
   }
 
   private Optional<DeployStep> submission(Service service) {

@@ -1,6 +1,7 @@
 package dev.swarm.core.deploy;
 
 import dev.swarm.core.spec.RestartPolicy;
+import dev.swarm.core.spec.Schedule;
 import dev.swarm.core.spec.ServiceMode;
 import dev.swarm.v1.Dependency;
 import dev.swarm.v1.ServiceProgressRequest.Goal;
@@ -129,6 +130,10 @@ public final class DeployOrder {
     } else if (dependency.getGoal() == Goal.COMPLETED && !ends(found.getSpec())) {
       problem =
           "service \"%s\" never completes, because its tasks are always restarted; give it \"deploy: {mode: replicated-job}\""
+              .formatted(shown);
+    } else if (dependency.getGoal() == Goal.COMPLETED && Schedule.of(found.getSpec()).isPresent()) {
+      problem =
+          "service \"%s\" has a schedule, so a deploy does not run it; remove the condition"
               .formatted(shown);
     } else if (dependency.getGoal() == Goal.UNRECOGNIZED) {
       problem = "the goal for service \"%s\" is unknown".formatted(shown);

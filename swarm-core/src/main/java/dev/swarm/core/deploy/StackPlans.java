@@ -1,6 +1,7 @@
 package dev.swarm.core.deploy;
 
 import dev.swarm.core.model.Service;
+import dev.swarm.core.spec.Schedule;
 import dev.swarm.core.spec.ServiceMode;
 import dev.swarm.v1.DeployStep;
 import dev.swarm.v1.DeployStep.Action;
@@ -79,6 +80,9 @@ public final class StackPlans {
           : Optional.empty();
     }
     ServiceSpec before = service.getBefore();
+    if (Schedule.of(before).or(() -> Schedule.of(service.getAfter())).isPresent()) {
+      return Optional.empty();
+    }
     ServiceSpec tasksOnly =
         before.toBuilder()
             .setEndpoint(service.getAfter().getEndpoint())

@@ -7,6 +7,7 @@ import dev.swarm.core.model.Cluster;
 import dev.swarm.core.move.VolumeMoveController;
 import dev.swarm.core.orchestrator.NodeController;
 import dev.swarm.core.orchestrator.RescheduleController;
+import dev.swarm.core.orchestrator.ScheduleController;
 import dev.swarm.core.orchestrator.ServiceController;
 import dev.swarm.core.orchestrator.SlotController;
 import dev.swarm.core.plan.Controller;
@@ -34,6 +35,7 @@ public final class Controllers implements Rules {
           List.of(
               new BootstrapKeyController(),
               new NodeController(),
+              new ScheduleController(),
               new ServiceController(),
               new SlotController(),
               new WaitingController(),

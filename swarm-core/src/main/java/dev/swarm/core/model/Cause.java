@@ -43,6 +43,8 @@ public sealed interface Cause {
     ORPHANED("orphaned: the task's node is gone"),
     SERVICE_REMOVED("the service was removed"),
     NEW_RUN("a new run of the job started"),
+    RUN_ENDED("the job's run was replaced or reached its time limit"),
+    SCHEDULED("a scheduled job's run began or ended"),
     SUPERSEDED("left over from an update that was interrupted"),
     OUTGROWN("the node no longer has the resources that the task reserves"),
     CALLED_OFF("the task was cancelled before it started"),

@@ -12,6 +12,7 @@ import dev.swarm.core.model.TaskState;
 import dev.swarm.core.model.TaskStatus;
 import dev.swarm.core.plan.Command;
 import dev.swarm.core.plan.Plan;
+import dev.swarm.core.schedule.JobRuns;
 import dev.swarm.core.scheduler.Scheduler;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
@@ -100,6 +101,10 @@ final class Rescheduler {
         return Optional.empty();
       }
       shutdowns.add(Command.callOff(old.id(), TaskState.SHUTDOWN, why));
+    }
+    if (JobRuns.isIdle(snapshot, service)) {
+      shutdowns.forEach(plan::add);
+      return Optional.empty();
     }
     Command.Create create =
         SlotReconciler.replacement(

@@ -11,6 +11,7 @@ import dev.swarm.core.model.TaskId;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.plan.Command;
 import dev.swarm.core.plan.Plan;
+import dev.swarm.core.schedule.JobRuns;
 import dev.swarm.core.spec.ServiceMode;
 import dev.swarm.core.store.ServiceTasks;
 import dev.swarm.core.store.Snapshot;
@@ -46,6 +47,9 @@ public final class ServiceReconciler {
       return plan.build();
     }
     Service service = found.get();
+    if (JobRuns.isIdle(snapshot, service)) {
+      return Plan.NOTHING;
+    }
     switch (service.mode()) {
       case ServiceMode.Replicated(int replicas) -> {
         fillSlots(snapshot, service, replicas, plan);

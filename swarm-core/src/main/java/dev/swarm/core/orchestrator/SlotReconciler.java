@@ -15,6 +15,7 @@ import dev.swarm.core.placement.Filters;
 import dev.swarm.core.placement.Neighbors;
 import dev.swarm.core.plan.Command;
 import dev.swarm.core.plan.Plan;
+import dev.swarm.core.schedule.JobRuns;
 import dev.swarm.core.spec.Defaults;
 import dev.swarm.core.spec.RestartPolicy;
 import dev.swarm.core.store.SlotTasks;
@@ -138,7 +139,7 @@ public final class SlotReconciler {
         }
       }
     }
-    if (!staying.isEmpty()) {
+    if (!staying.isEmpty() || JobRuns.isIdle(snapshot, service)) {
       return;
     }
     switch (slot) {

@@ -9,6 +9,7 @@ import dev.swarm.core.orchestrator.TaskMoves;
 import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Verdict;
+import dev.swarm.core.schedule.JobRuns;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
@@ -70,7 +71,9 @@ public final class ServiceRestarter {
   private static Optional<String> obstacle(
       Snapshot snapshot, Service service, NodeId node, List<Task> tasks) {
     if (service.mode().isJob()) {
-      return Optional.of("it is a job; run it again with 'swarm service update --force'");
+      return Optional.of(
+          "it is a job; run it again with 'swarm service %s'"
+              .formatted(JobRuns.isScheduled(service) ? "run" : "update --force"));
     }
     if (service.isUpdating()) {
       return Optional.of("an update is in progress; wait until it has finished");

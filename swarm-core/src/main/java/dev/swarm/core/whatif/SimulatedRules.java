@@ -3,6 +3,7 @@ package dev.swarm.core.whatif;
 import dev.swarm.core.deploy.DeployController;
 import dev.swarm.core.loop.Controllers;
 import dev.swarm.core.loop.Rules;
+import dev.swarm.core.orchestrator.ScheduleController;
 import dev.swarm.core.plan.Key;
 import dev.swarm.core.plan.Plan;
 import dev.swarm.core.store.Delta;
@@ -69,7 +70,10 @@ final class SimulatedRules implements Rules {
   @Override
   public Plan reconcile(Snapshot snapshot, Key key, Instant now) {
     // A simulated job never completes, so a deploy that waits for one would time out.
-    if (quarantined.contains(key) || key instanceof DeployController.StackKey) {
+    // A scheduled run is no effect of the simulated change.
+    if (quarantined.contains(key)
+        || key instanceof DeployController.StackKey
+        || key instanceof ScheduleController.ScheduleKey) {
       return Plan.NOTHING;
     }
     Plan plan = Controllers.ALL.reconcile(snapshot, key, now);

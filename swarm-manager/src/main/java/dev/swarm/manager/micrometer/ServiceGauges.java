@@ -44,7 +44,17 @@ public final class ServiceGauges {
                 registry,
                 "update.paused",
                 "1 if the service's update or rollback is paused",
-                service -> service.isUpdatePaused() ? 1 : 0));
+                service -> service.isUpdatePaused() ? 1 : 0),
+            family(
+                registry,
+                "run.failed",
+                "1 if a run of the scheduled job failed since its last success",
+                service -> service.failedRun().isPresent() ? 1 : 0),
+            family(
+                registry,
+                "run.missed",
+                "1 if the scheduled job missed a run since its last success",
+                service -> service.missedRun().isPresent() ? 1 : 0));
   }
 
   private static Family family(

@@ -1,7 +1,4 @@
 package dev.swarm.cli.client.command;
-import dev.swarm.cli.client.command.user.UserAccessCommands;
-import dev.swarm.cli.client.command.user.UserCommands;
-import dev.swarm.cli.client.command.user.UserCreateCommand;
 
 import dev.swarm.cli.client.command.adopt.AdoptCommand;
 import dev.swarm.cli.client.command.backup.BackupCommand;
@@ -43,6 +40,7 @@ import dev.swarm.cli.client.command.secret.SecretOrConfigKind;
 import dev.swarm.cli.client.command.secret.SecretOrConfigLsCommand;
 import dev.swarm.cli.client.command.secret.SecretOrConfigRmCommand;
 import dev.swarm.cli.client.command.secret.SecretOrConfigRotateCommand;
+import dev.swarm.cli.client.command.service.JobCommands;
 import dev.swarm.cli.client.command.service.RebalanceCommand;
 import dev.swarm.cli.client.command.service.ServiceCreateCommand;
 import dev.swarm.cli.client.command.service.ServiceInspectCommand;
@@ -74,6 +72,9 @@ import dev.swarm.cli.client.command.system.VersionCommand;
 import dev.swarm.cli.client.command.system.WhatIfCommand;
 import dev.swarm.cli.client.command.task.TaskInspectCommand;
 import dev.swarm.cli.client.command.task.TaskLsCommand;
+import dev.swarm.cli.client.command.user.UserAccessCommands;
+import dev.swarm.cli.client.command.user.UserCommands;
+import dev.swarm.cli.client.command.user.UserCreateCommand;
 import dev.swarm.cli.client.command.volume.VolumeExportCommand;
 import dev.swarm.cli.client.command.volume.VolumeImportCommand;
 import dev.swarm.cli.client.command.volume.VolumeInspectCommand;
@@ -138,6 +139,8 @@ final class CommandCatalog {
           "service scale",
           "service rollback",
           "service restart",
+          "service run",
+          "service runs",
           "service logs",
           "service rm",
           "task ls",
@@ -188,8 +191,8 @@ final class CommandCatalog {
 
   static final List<String> GROUPS =
       List.of(
-          "node", "service", "task", "secret", "config", "network", "volume", "image", "stack", "user",
-          "context");
+          "node", "service", "task", "secret", "config", "network", "volume", "image", "stack",
+          "user", "context");
 
   /**
    * A section of {@code swarm --help}, such as "Backup" with {@code backup} and {@code restore}.
@@ -278,6 +281,8 @@ final class CommandCatalog {
           case "service scale" -> ServiceScaleCommand.command();
           case "service rollback" -> ServiceRollbackCommand.command();
           case "service restart" -> ServiceRestartCommand.command();
+          case "service run" -> JobCommands.run();
+          case "service runs" -> JobCommands.runs();
           case "rebalance" -> RebalanceCommand.command();
           case "service logs" -> ServiceLogsCommand.command();
           case "service rm", "service remove" -> ServiceRmCommand.command();

@@ -1,6 +1,7 @@
 package dev.swarm.cli.client.render;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.swarm.core.spec.Schedule;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -66,6 +67,11 @@ public final class ServiceTableFormatter {
     long completed = status.path("CompletedTasks").asLong();
     String counts = status.path("RunningTasks").asLong() + "/" + desired;
     JsonNode mode = spec.path("Mode");
+    JsonNode labels = spec.path("Labels");
+    if (desired == 0 && labels.has(Schedule.LABEL)) {
+      boolean suspended = labels.path(Schedule.SUSPENDED_LABEL).asText().equals("true");
+      return counts + (suspended ? " (suspended)" : " (scheduled)");
+    }
     if (mode.has("ReplicatedJob")) {
       long total = mode.path("ReplicatedJob").path("TotalCompletions").asLong();
       return counts + " (" + completed + "/" + total + " completed)";

@@ -11,6 +11,8 @@ import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Verdict;
+import dev.swarm.core.schedule.JobControl;
+import dev.swarm.core.schedule.JobRuns;
 import dev.swarm.core.spec.ContainerOption;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.spec.HostAddresses;
@@ -22,7 +24,6 @@ import dev.swarm.core.wire.ToWire;
 import docker.swarmkit.v1.CreateServiceRequest;
 import docker.swarmkit.v1.CreateServiceResponse;
 import docker.swarmkit.v1.Endpoint;
-import docker.swarmkit.v1.JobStatus;
 import docker.swarmkit.v1.PortConfig;
 import docker.swarmkit.v1.RemoveServiceRequest;
 import docker.swarmkit.v1.RemoveServiceResponse;
@@ -31,8 +32,6 @@ import docker.swarmkit.v1.UpdateServiceRequest;
 import docker.swarmkit.v1.UpdateServiceRequest.Rollback;
 import docker.swarmkit.v1.UpdateServiceResponse;
 import docker.swarmkit.v1.UpdateStatus;
-import docker.swarmkit.v1.Version;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -80,7 +79,9 @@ public final class ServiceControl {
     Service made =
         Service.create(new ServiceId(context.ids().next()), spec, endpoint, context.index());
     return stored(
-        made.mode().isJob() ? made.withJob(run(0, context.now())) : made,
+        made.mode().isJob()
+            ? JobControl.changed(Optional.empty(), made, draft, context.now())
+            : made,
         context,
         service -> CreateServiceResponse.newBuilder().setService(ToWire.service(service)).build());
   }
@@ -142,7 +143,7 @@ public final class ServiceControl {
     if (fixed.isPresent()) {
       return Verdict.reject(fixed.get());
     }
-    if (spec.equals(old.spec()) && old.updateStatus().isEmpty() && !old.mode().isJob()) {
+    if (spec.equals(old.spec()) && old.updateStatus().isEmpty() && !runsOnUpdate(old)) {
       return Verdict.accept(List.of(), snapshot -> updated(old));
     }
     // Resubmitting the same spec resumes a paused update and keeps the rollback target.
@@ -185,7 +186,7 @@ public final class ServiceControl {
       return Verdict.reject(full.get());
     }
     boolean sameTasks =
-        !old.mode().isJob()
+        !runsOnUpdate(old)
             && spec.getTask().equals(old.spec().getTask())
             && ContainerOption.replacingTasks(spec.getAnnotations().getLabelsMap())
                 .equals(ContainerOption.replacingTasks(old.spec().getAnnotations().getLabelsMap()))
@@ -193,11 +194,17 @@ public final class ServiceControl {
     Service made =
         old.withSpec(spec, endpoint, sameTasks ? old.specVersion() : context.index(), previous);
     if (old.job().isPresent()) {
-      long last = old.job().get().getJobIteration().getIndex();
-      made = made.withJob(run(last + 1, context.now()));
+      made = JobControl.changed(Optional.of(old), made, draft, context.now());
     }
+    boolean rollsOut = JobRuns.of(made).isEmpty();
     return stored(
-        status.map(made::withUpdateStatus).orElse(made), context, ServiceControl::updated);
+        status.filter(_ -> rollsOut).map(made::withUpdateStatus).orElse(made),
+        context,
+        ServiceControl::updated);
+  }
+
+  private static boolean runsOnUpdate(Service service) {
+    return service.mode().isJob() && !JobRuns.isScheduled(service);
   }
 
   /** Rejects changes to the service's name or mode. */
@@ -212,13 +219,6 @@ public final class ServiceControl {
         : Optional.of(
             Refuse.unimplemented(
                 "service mode change is not allowed: remove the service and create it again"));
-  }
-
-  private static JobStatus run(long iteration, Instant at) {
-    return JobStatus.newBuilder()
-        .setJobIteration(Version.newBuilder().setIndex(iteration))
-        .setLastExecution(Durations.toWire(at))
-        .build();
   }
 
   /** Removes a service immediately; its tasks are shut down afterwards. */
@@ -246,6 +246,7 @@ public final class ServiceControl {
         References.check(spec, draft)
             .or(() -> withoutIngress(spec, draft))
             .or(() -> MaintenanceLabelValidator.supported(self, spec, draft))
+            .or(() -> ScheduleValidator.supported(self, spec, draft))
             .or(() -> SchedulingLabelValidator.check(spec, draft));
     if (refused.isPresent() || spec.getEndpoint().getPortsCount() == 0) {
       return new PortAllocation(List.of(), refused);

@@ -9,6 +9,7 @@ import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.plan.Verdict;
+import dev.swarm.core.schedule.JobRuns;
 import dev.swarm.core.spec.ServiceMode;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.Table;
@@ -98,7 +99,10 @@ public final class ServiceQueries {
         yield status(id, wanted.size(), running(wanted));
       }
       case ServiceMode.ReplicatedJob job ->
-          jobStatus(id, job.concurrent(), ofPresentRun(service.get(), wanted(snapshot, id)));
+          jobStatus(
+              id,
+              JobRuns.isIdle(snapshot, service.get()) ? 0 : job.concurrent(),
+              ofPresentRun(service.get(), wanted(snapshot, id)));
       case ServiceMode.GlobalJob() -> {
         List<Task> now = ofPresentRun(service.get(), wanted(snapshot, id));
         yield jobStatus(id, now.size() - completed(now), now);

@@ -46,6 +46,11 @@ final class ServiceSpecValidator {
         .or(() -> spec.check(ServiceSpec::getRollback, config -> update("rollback", config)))
         .or(() -> endpoint(spec.at(ServiceSpec::getEndpoint)))
         .or(() -> HostAddressValidator.check(spec))
+        .or(
+            () ->
+                spec.check(
+                    ScheduleValidator::labels,
+                    labels -> ScheduleValidator.check(labels, requested)))
         .or(() -> SchedulingLabelValidator.check(spec))
         .or(() -> ProcessServiceValidator.check(spec));
   }

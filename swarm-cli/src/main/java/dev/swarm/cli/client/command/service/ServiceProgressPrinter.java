@@ -5,6 +5,7 @@ import dev.swarm.cli.client.command.framework.ProgressDisplay;
 import dev.swarm.cli.client.command.framework.ProgressDisplay.Line;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.text.Printable;
+import dev.swarm.v1.Progress;
 import dev.swarm.v1.ServiceProgress;
 import dev.swarm.v1.ServiceProgressRequest;
 import java.util.HashMap;
@@ -48,6 +49,13 @@ public final class ServiceProgressPrinter {
         .forEach(text -> context.warn(Printable.of("Warning: " + text)));
     if (!service.getRollbackCause().isEmpty()) {
       own.show(Line.plain("rollback", "update rolled back: " + service.getRollbackCause()));
+    }
+    Progress progress = service.getProgress();
+    if (service.getJob()
+        && progress.getState() == Progress.State.DONE
+        && !progress.getMessage().isEmpty()) {
+      own.show(Line.plain("verify", Printable.of(progress.getMessage()))); // it has a schedule
+      return;
     }
     own.show(ServiceProgressLines.of(service));
     switch (service.getProgress().getState()) {

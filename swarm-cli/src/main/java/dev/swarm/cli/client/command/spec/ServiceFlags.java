@@ -230,6 +230,7 @@ public final class ServiceFlags {
             toggle("with-registry-auth", "Send this user's registry credentials to the nodes"),
             value("workdir", "string", "Working directory of the task").withLetter('w')));
     flags.addAll(SchedulingLabelFlags.common());
+    flags.addAll(ScheduleFlags.all());
     flags.addAll(policy("update", "pause", "continue", "rollback"));
     flags.addAll(policy("rollback", "pause", "continue"));
     return flags;

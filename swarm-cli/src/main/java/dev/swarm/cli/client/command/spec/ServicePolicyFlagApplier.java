@@ -69,6 +69,7 @@ public final class ServicePolicyFlagApplier {
     rescheduleAfter(flags, spec);
     MaintenanceFlags.apply(flags, spec);
     SchedulingLabelFlags.apply(flags, spec);
+    ScheduleFlags.apply(flags, spec);
   }
 
   /** Applies the flags that start with {@code word}: {@code update} or {@code rollback}. */

@@ -16,7 +16,7 @@ import dev.swarm.cli.json.ServiceJsonMappings;
 import dev.swarm.cli.json.WhatIfJsonMappings;
 import dev.swarm.compose.ServiceDependencies;
 import dev.swarm.core.deploy.StackNamespace;
-import dev.swarm.core.spec.ServiceMode;
+import dev.swarm.core.spec.Schedule;
 import dev.swarm.v1.DeployStep;
 import dev.swarm.v1.StackPlan;
 import dev.swarm.v1.StackSpec;
@@ -140,7 +140,12 @@ final class StackPlanReportBuilder {
       return;
     }
     ObjectNode after =
-        entry.put("RunsJob", ServiceMode.parse(service.getAfter()).isJob()).putObject("After");
+        entry
+            .put(
+                "RunsJob",
+                Schedule.runsOnChange(service.getAfter())
+                    && Schedule.of(service.getBefore()).isEmpty())
+            .putObject("After");
     service
         .getWaitsForList()
         .forEach(

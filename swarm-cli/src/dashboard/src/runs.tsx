@@ -1,0 +1,117 @@
+import { edit } from "./actions";
+import { get, post } from "./api";
+import { ask } from "./dialog";
+import { useFetched } from "./fetched";
+import { Facts, Rows, State } from "./parts";
+import { mayAct } from "./swarm";
+import type { Service, ServiceSpec } from "./types";
+import type { Look } from "./words";
+
+const SCHEDULE = "dev.swarm.schedule";
+const SUSPENDED = `${SCHEDULE}.suspended`;
+
+interface Run {
+  Number: number;
+  State: string;
+  ScheduledAt?: string;
+  StartedAt?: string;
+  EndedAt?: string;
+  Times?: number;
+  Message?: string;
+}
+
+interface RunList {
+  Runs: Run[] | null;
+  NextAt?: string;
+}
+
+const LOOKS: Record<string, Look> = {
+  pending: "starting",
+  running: "running",
+  succeeded: "complete",
+  failed: "failed",
+  missed: "failed",
+};
+
+export const isScheduled = (spec: ServiceSpec): boolean => spec.Labels?.[SCHEDULE] !== undefined;
+
+const local = (time?: string): string => (time ? new Date(time).toLocaleString() : "");
+
+function run(service: Service): void {
+  ask({
+    title: `Run ${service.Spec.Name} now?`,
+    body: <p>The schedule stays as it is.</p>,
+    button: "Run",
+    act: () => post(`services/${service.ID}/runs`, {}, undefined),
+  });
+}
+
+function suspend(service: Service, suspended: boolean): void {
+  const verb = suspended ? "Suspend" : "Resume";
+  ask({
+    title: `${verb} the schedule of ${service.Spec.Name}?`,
+    body: <p>{suspended ? "A run in progress continues." : "No run catches up."}</p>,
+    button: verb,
+    act: () =>
+      edit(service.ID, (spec) => {
+        spec.Labels = { ...spec.Labels, [SUSPENDED]: String(suspended) };
+      }),
+  });
+}
+
+function RunRow({ run }: { run: Run }) {
+  const millis = Date.parse(run.EndedAt ?? "") - Date.parse(run.StartedAt ?? "");
+  return (
+    <div class="row service-row">
+      <span>
+        {local(run.ScheduledAt ?? run.StartedAt)}{" "}
+        <span class="dim">{run.ScheduledAt ? "" : "on request"}</span>
+      </span>
+      <State look={LOOKS[run.State] ?? "waiting"}>
+        {run.State}
+        {(run.Times ?? 0) > 1 && ` ×${run.Times}`}
+      </State>
+      <span class="dim clip">{run.Message}</span>
+      <span>{Number.isNaN(millis) ? "" : `${Math.round(millis / 1000)} s`}</span>
+    </div>
+  );
+}
+
+/** A job's schedule and recent runs. Each change of a run is a new version of the service. */
+export function Runs({ service }: { service: Service }) {
+  const { value, error } = useFetched(`${service.ID} ${service.Version.Index}`, () =>
+    get<RunList>(`services/${service.ID}/runs`),
+  );
+  const labels = service.Spec.Labels ?? {};
+  const suspended = labels[SUSPENDED] === "true";
+  return (
+    <section>
+      <header class="head">
+        <h2>Runs</h2>
+        {mayAct("deployer") && (
+          <div class="buttons">
+            <button onClick={() => run(service)}>Run now</button>
+            <button onClick={() => suspend(service, !suspended)}>
+              {suspended ? "Resume" : "Suspend"}
+            </button>
+          </div>
+        )}
+      </header>
+      <Facts
+        of={[
+          ["Schedule", <code>{`${labels[SCHEDULE]} (${labels[`${SCHEDULE}.time-zone`] ?? "UTC"})`}</code>],
+          ["Next run", error ?? (suspended ? "suspended" : local(value?.NextAt))],
+        ]}
+      />
+      {value?.Runs?.length ? (
+        <Rows
+          label="Runs"
+          of={value.Runs}
+          heights={[44, 62]}
+          id={(each) => String(each.Number)}
+          row={(each) => <RunRow run={each} />}
+        />
+      ) : null}
+    </section>
+  );
+}

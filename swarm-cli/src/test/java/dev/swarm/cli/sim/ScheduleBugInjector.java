@@ -1,0 +1,69 @@
+package dev.swarm.cli.sim;
+
+import dev.swarm.core.model.Cause;
+import dev.swarm.core.model.Service;
+import dev.swarm.core.model.ServiceId;
+import dev.swarm.core.orchestrator.ScheduleController.ScheduleKey;
+import dev.swarm.core.plan.Command;
+import dev.swarm.core.plan.Key;
+import dev.swarm.core.plan.Plan;
+import dev.swarm.core.schedule.JobRuns;
+import dev.swarm.core.schedule.RunEditor;
+import dev.swarm.core.spec.Durations;
+import dev.swarm.core.spec.Schedule;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.v1.JobRun.State;
+import docker.swarmkit.v1.JobStatus;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/** Changes the plans of the schedule controller, to inject bugs. */
+final class ScheduleBugInjector {
+  private ScheduleBugInjector() {}
+
+  /** Once a run has succeeded, its time becomes due again. */
+  static Plan forgettingTimes(Snapshot now, Key key, Plan sound) {
+    Optional<Service> job = job(now, key, State.SUCCEEDED).filter(_ -> sound.commands().isEmpty());
+    if (job.isEmpty()) {
+      return sound;
+    }
+    JobStatus.Builder status = job.get().job().orElseThrow().toBuilder();
+    Instant time = Durations.toJava(status.getSchedule().getRunsList().getLast().getScheduledAt());
+    if (now.at().isAfter(time.plusSeconds(3000))) {
+      return sound;
+    }
+    status.getScheduleBuilder().clearUsed().setCheckedUntil(Durations.toWire(time.minusSeconds(1)));
+    RunEditor runs = new RunEditor(now, job.get().withJob(status.build()), now.at());
+    runs.handleDue(Schedule.of(job.get().spec()).orElseThrow());
+    return storing(runs);
+  }
+
+  static Plan startingEarly(Snapshot now, Key key, Plan sound) {
+    Optional<Service> job = job(now, key, State.PENDING);
+    if (job.isEmpty()) {
+      return sound;
+    }
+    RunEditor runs = new RunEditor(now, job.get(), now.at());
+    runs.start();
+    return storing(runs);
+  }
+
+  private static Optional<Service> job(Snapshot now, Key key, State latest) {
+    return key instanceof ScheduleKey(ServiceId id)
+        ? now.services()
+            .find(id)
+            .filter(
+                job ->
+                    JobRuns.of(job).orElseThrow().getRunsList().reversed().stream()
+                        .limit(1)
+                        .anyMatch(run -> run.getState() == latest))
+        : Optional.empty();
+  }
+
+  private static Plan storing(RunEditor runs) {
+    return Plan.builder()
+        .add(new Command.Draw((_, at) -> List.of(runs.change(at.index())), Cause.Plain.SCHEDULED))
+        .build();
+  }
+}

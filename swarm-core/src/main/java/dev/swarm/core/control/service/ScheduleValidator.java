@@ -1,0 +1,78 @@
+package dev.swarm.core.control.service;
+
+import dev.swarm.core.control.Checks;
+import dev.swarm.core.control.Refuse;
+import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.core.model.Service;
+import dev.swarm.core.model.ServiceId;
+import dev.swarm.core.plan.Rejection;
+import dev.swarm.core.spec.Schedule;
+import dev.swarm.core.spec.ServiceMode;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.text.TextSplitter;
+import docker.swarmkit.v1.ServiceSpec;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** Validates the labels that hold a job's schedule. */
+final class ScheduleValidator {
+  private ScheduleValidator() {}
+
+  static Map<String, String> labels(ServiceSpec spec) {
+    return spec.getAnnotations().getLabelsMap().entrySet().stream()
+        .filter(label -> (label.getKey() + ".").startsWith(Schedule.LABEL + "."))
+        .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
+  }
+
+  static Optional<Rejection> check(Map<String, String> labels, ServiceSpec spec) {
+    if (labels.isEmpty()) {
+      return Checks.OK;
+    }
+    return Checks.refuseIf(
+            !ServiceMode.parse(spec).isJob(),
+            "only a job can have a schedule: use the mode replicated-job or global-job")
+        .or(
+            () ->
+                Checks.each(
+                    labels.keySet().stream().sorted().toList(),
+                    label ->
+                        Checks.refuseIf(
+                            !Schedule.LABELS.contains(label),
+                            "the label %s is unknown: use %s"
+                                .formatted(
+                                    TextSplitter.quoted(label),
+                                    String.join(", ", Schedule.LABELS)))))
+        .or(
+            () ->
+                Checks.refuseIf(
+                    !labels.containsKey(Schedule.LABEL),
+                    "the job has schedule options but no schedule: set the label "
+                        + Schedule.LABEL))
+        .or(() -> parse(labels));
+  }
+
+  private static Optional<Rejection> parse(Map<String, String> labels) {
+    try {
+      var _ = Schedule.parse(labels);
+      return Checks.OK;
+    } catch (IllegalArgumentException e) {
+      return Optional.of(Refuse.invalid(String.valueOf(e.getMessage())));
+    }
+  }
+
+  /** Managers of a lower level would run the job at each update, and never on its schedule. */
+  static Optional<Rejection> supported(ServiceId self, ServiceSpec spec, Snapshot snapshot) {
+    if (snapshot.featureLevel() >= FeatureLevel.SCHEDULES || labels(spec).isEmpty()) {
+      return Checks.OK;
+    }
+    return new SpecFieldChange<>(spec, snapshot.services().find(self).map(Service::spec))
+        .check(
+            ScheduleValidator::labels,
+            _ ->
+                Optional.of(
+                    Refuse.precondition(
+                        "a schedule requires feature level %d, and the cluster has level %d: upgrade all managers"
+                            .formatted(FeatureLevel.SCHEDULES, snapshot.featureLevel()))));
+  }
+}

@@ -1,0 +1,71 @@
+package dev.swarm.core.health;
+
+import dev.swarm.core.model.Service;
+import dev.swarm.core.schedule.JobRuns;
+import dev.swarm.core.spec.Durations;
+import dev.swarm.core.spec.Schedule;
+import dev.swarm.v1.JobRun;
+import dev.swarm.v1.JobRun.State;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Reports a scheduled job's failed and missed runs, until a later run succeeds. */
+final class RunHealth {
+  /** A run that lasts this many scheduled times probably hangs. */
+  private static final int SKIPS_MAX = 3;
+
+  private RunHealth() {}
+
+  static Optional<String> failed(Service service) {
+    return sinceSuccess(service)
+        .filter(run -> run.getState() == State.FAILED)
+        .findFirst()
+        .map(run -> "run %d failed (%s)".formatted(run.getNumber(), run.getMessage()))
+        .or(() -> replacedRepeatedly(service));
+  }
+
+  private static Optional<String> replacedRepeatedly(Service service) {
+    long count = sinceSuccess(service).filter(run -> run.getState() == State.REPLACED).count();
+    return count < SKIPS_MAX
+        ? Optional.empty()
+        : Optional.of("%d runs were replaced before they finished".formatted(count));
+  }
+
+  static Optional<String> missed(Service service) {
+    if (JobRuns.isScheduled(service) && Schedule.of(service.spec()).isEmpty()) {
+      return Optional.of("no run starts, because the leader does not know the time zone");
+    }
+    long active = JobRuns.active(service).map(JobRun::getNumber).orElse(Long.MAX_VALUE);
+    return sinceSuccess(service)
+        .filter(
+            run ->
+                run.getState() == State.MISSED
+                    || (run.getTimes() >= SKIPS_MAX && run.getNumber() > active))
+        .findFirst()
+        .map(
+            run ->
+                "%s of %s did not start (%s)"
+                    .formatted(
+                        run.getTimes() == 1 ? "the run" : run.getTimes() + " runs as",
+                        Durations.toJava(run.getScheduledAt()),
+                        run.getMessage()));
+  }
+
+  private static Stream<JobRun> sinceSuccess(Service service) {
+    return JobRuns.of(service).stream()
+        .flatMap(status -> status.getRunsList().reversed().stream())
+        .takeWhile(run -> run.getState() != State.SUCCEEDED);
+  }
+
+  static void judge(ServiceHealth service, List<String> problems) {
+    service
+        .failedRun()
+        .or(service::missedRun)
+        .map(
+            problem ->
+                "job %1$s: %2$s. See 'swarm service runs %1$s' and 'swarm service logs %1$s'; 'swarm service run %1$s' runs it now"
+                    .formatted(service.name(), problem))
+        .ifPresent(problems::add);
+  }
+}

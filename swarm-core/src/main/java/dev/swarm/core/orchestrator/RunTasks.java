@@ -1,0 +1,96 @@
+package dev.swarm.core.orchestrator;
+
+import dev.swarm.core.model.Cause;
+import dev.swarm.core.model.Service;
+import dev.swarm.core.model.Task;
+import dev.swarm.core.model.TaskState;
+import dev.swarm.core.plan.Command;
+import dev.swarm.core.plan.Plan;
+import dev.swarm.core.schedule.JobRuns;
+import dev.swarm.core.schedule.RunEditor;
+import dev.swarm.core.spec.ServiceMode;
+import dev.swarm.core.store.ServiceTasks;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.v1.JobRun.State;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** The tasks of a scheduled job, from which the result of its run follows. */
+record RunTasks(Snapshot snapshot, Service job) {
+  private static final int ERROR_LENGTH_MAX = 200;
+
+  /** Ends the running run if no task is unfinished, and none would be created. */
+  void endIfFinished(RunEditor runs, Instant now) {
+    ServiceTasks index = snapshot.tasksOf(job.id());
+    if (hasUnfinished()
+        || !index.outdated().isEmpty()
+        || ServiceReconciler.reconcile(snapshot, job.id(), now).commands().stream()
+            .anyMatch(Command.Create.class::isInstance)) {
+      return;
+    }
+    Optional<Task> failed =
+        slots()
+            .map(List::getLast)
+            .filter(task -> job.template().isCurrent(task) && task.state() != TaskState.COMPLETE)
+            .findFirst();
+    boolean succeeded =
+        job.mode() instanceof ServiceMode.ReplicatedJob replicated
+            ? index.completed() >= replicated.completions()
+            : index.completed() > 0 && failed.isEmpty();
+    if (succeeded) {
+      runs.end(State.SUCCEEDED, "");
+    } else if (JobRuns.isIdle(snapshot, job)) {
+      runs.end(State.FAILED, "the swarm was restored from a backup made during the run");
+    } else {
+      runs.end(State.FAILED, failed.map(RunTasks::describe).orElse("no node is eligible"));
+    }
+  }
+
+  private static String describe(Task task) {
+    String error = task.status().err();
+    return error.isEmpty()
+        ? "task %s did not complete".formatted(task.id())
+        : "task %s: %s"
+            .formatted(
+                task.id(),
+                error
+                    .codePoints()
+                    .limit(ERROR_LENGTH_MAX)
+                    .collect(
+                        StringBuilder::new, StringBuilder::appendCodePoint, StringBuilder::append));
+  }
+
+  private boolean hasUnfinished() {
+    ServiceTasks index = snapshot.tasksOf(job.id());
+    return index.runnable().size() > index.completed();
+  }
+
+  /** Shuts down the unfinished tasks. They stay in the history, with their logs. */
+  void stop(Plan.Builder plan) {
+    if (hasUnfinished()) {
+      slots()
+          .flatMap(List::stream)
+          .filter(task -> task.isRunnable() && task.state() != TaskState.COMPLETE)
+          .limit(Plan.COMMANDS_MAX)
+          .map(task -> Command.callOff(task.id(), TaskState.SHUTDOWN, Cause.Plain.RUN_ENDED))
+          .forEach(plan::add);
+    }
+  }
+
+  /** Whether a new run would overlap no task, except on nodes that cannot report its end. */
+  boolean haveStopped() {
+    return slots()
+        .flatMap(List::stream)
+        .filter(Task::occupiesNode)
+        .allMatch(
+            task -> snapshot.nodes().find(task.node()).filter(node -> !node.isDown()).isEmpty());
+  }
+
+  private Stream<List<Task>> slots() {
+    return snapshot.tasksOf(job.id()).slots().keys().stream()
+        .sorted()
+        .map(slot -> snapshot.tasksIn(job.id(), slot));
+  }
+}

@@ -1,0 +1,127 @@
+package dev.swarm.core.orchestrator;
+
+import dev.swarm.core.model.Cause;
+import dev.swarm.core.model.Node;
+import dev.swarm.core.model.Service;
+import dev.swarm.core.model.ServiceId;
+import dev.swarm.core.model.Task;
+import dev.swarm.core.orchestrator.ScheduleController.ScheduleKey;
+import dev.swarm.core.orchestrator.ServiceController.ServiceKey;
+import dev.swarm.core.plan.Command;
+import dev.swarm.core.plan.Controller;
+import dev.swarm.core.plan.Key;
+import dev.swarm.core.plan.Plan;
+import dev.swarm.core.schedule.JobRuns;
+import dev.swarm.core.schedule.RunEditor;
+import dev.swarm.core.spec.Durations;
+import dev.swarm.core.spec.Schedule;
+import dev.swarm.core.store.Delta;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.v1.JobRun.State;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * The controller that starts and ends the runs of scheduled jobs. The service and slot controllers
+ * create the tasks. An idle job has one timer and costs nothing else.
+ */
+public final class ScheduleController implements Controller<ScheduleKey> {
+  /** The work queue key for one job's schedule. */
+  public record ScheduleKey(ServiceId service) implements Key {
+    @Override
+    public String describe(Snapshot snapshot) {
+      return "schedule of " + ServiceKey.describe(snapshot, service);
+    }
+  }
+
+  @Override
+  public Class<ScheduleKey> keys() {
+    return ScheduleKey.class;
+  }
+
+  @Override
+  public Stream<ScheduleKey> all(Snapshot snapshot) {
+    return snapshot.services().stream()
+        .filter(service -> JobRuns.of(service).isPresent())
+        .map(Service::id)
+        .sorted()
+        .map(ScheduleKey::new);
+  }
+
+  @Override
+  public void wake(Snapshot now, Delta delta, Consumer<? super ScheduleKey> wake) {
+    for (Delta.Changed<Service> changed : delta.services()) {
+      if (JobRuns.of(changed.latest()).isPresent()) {
+        wake.accept(new ScheduleKey(changed.latest().id()));
+      }
+    }
+    Consumer<ServiceId> ifScheduled =
+        id -> {
+          if (now.services().find(id).flatMap(JobRuns::of).isPresent()) {
+            wake.accept(new ScheduleKey(id));
+          }
+        };
+    for (Delta.Changed<Task> changed : delta.tasks()) {
+      if (changed.latest().template().jobIteration().isPresent()) {
+        ifScheduled.accept(changed.latest().serviceId());
+      }
+    }
+    // No run waits for a task on a Down node, or for a node that a global job no longer selects.
+    for (Delta.Changed<Node> changed : delta.nodes()) {
+      if (Delta.concernsTasks(changed)) {
+        Stream.concat(
+                now.tasksOn(changed.latest().id()).load().perService().keys().stream(),
+                now.globals().keys().stream())
+            .filter(id -> now.services().find(id).flatMap(JobRuns::active).isPresent())
+            .sorted()
+            .forEach(ifScheduled);
+      }
+    }
+  }
+
+  @Override
+  public Plan reconcile(Snapshot snapshot, ScheduleKey key, Instant now) {
+    Service job = snapshot.services().get(key.service());
+    if (job == null || JobRuns.of(job).isEmpty()) {
+      return Plan.NOTHING;
+    }
+    Plan.Builder plan = Plan.builder();
+    Optional<Schedule> schedule = Schedule.of(job.spec());
+    RunEditor runs = new RunEditor(snapshot, job, now);
+    RunTasks tasks = new RunTasks(snapshot, job);
+    if (runs.active().filter(run -> run.getState() == State.RUNNING).isPresent()) {
+      tasks.endIfFinished(runs, now);
+    }
+    Optional<Duration> limit = schedule.flatMap(Schedule::timeLimit);
+    if (limit.isPresent() && runs.active().isPresent()) {
+      Instant end = Durations.toJava(runs.active().get().getStartedAt()).plus(limit.get());
+      if (end.isAfter(now)) {
+        plan.wakeAt(end);
+      } else {
+        runs.end(State.FAILED, "the run reached its time limit");
+      }
+    }
+    schedule.filter(it -> !it.suspended()).ifPresent(runs::handleDue);
+    if (runs.active().filter(run -> run.getState() == State.RUNNING).isEmpty()) {
+      tasks.stop(plan);
+      if (runs.active().isPresent() && plan.isEmpty() && tasks.haveStopped()) {
+        runs.start();
+      }
+    }
+    if (runs.hasChanges()) {
+      // The change comes first, so that stopped tasks are not replaced if the rest does not fit.
+      List<Command> commands = new ArrayList<>(plan.build().commands());
+      commands.addFirst(
+          new Command.Draw(
+              (_, context) -> List.of(runs.change(context.index())), Cause.Plain.SCHEDULED));
+      return new Plan(commands, Instant.MAX, true);
+    }
+    JobRuns.next(job).ifPresent(plan::wakeAt);
+    return plan.build();
+  }
+}
