@@ -75,9 +75,12 @@ public final class ScheduleController implements Controller<ScheduleKey> {
     for (Delta.Changed<Node> changed : delta.nodes()) {
       if (Delta.concernsTasks(changed)) {
         Stream.concat(
-                now.tasksOn(changed.latest().id()).load().perService().keys().stream(),
+                now.tasksOn(changed.latest().id()).tasks().keys().stream()
+                    .flatMap(task -> now.tasks().find(task).stream())
+                    .map(Task::serviceId),
                 now.globals().keys().stream())
             .filter(id -> now.services().find(id).flatMap(JobRuns::active).isPresent())
+            .distinct()
             .sorted()
             .forEach(ifScheduled);
       }

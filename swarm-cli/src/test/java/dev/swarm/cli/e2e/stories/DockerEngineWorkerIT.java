@@ -47,6 +47,9 @@ final class DockerEngineWorkerIT {
       SwarmDriver.awaitContainers(Map.of(stock, 2));
       logs(manager, swarm);
 
+      testEnvironment.journal().step("a scheduled job");
+      scheduledJob(manager);
+
       testEnvironment.journal().step("kill -9 of our manager");
       restart(manager, stock, swarm);
 
@@ -112,6 +115,37 @@ final class DockerEngineWorkerIT {
     swarm.awaitReplicas("server", 1);
     manager.swarm("service", "rm", "server").ok();
     swarm.awaitReplicas("idle", 2);
+  }
+
+  private static void scheduledJob(Host manager) {
+    String created =
+        manager
+            .swarm(
+                "service",
+                "create",
+                "--name=job",
+                "--mode=replicated-job",
+                "--schedule=0 3 29 2 *",
+                "--schedule-time-zone=Asia/Tokyo",
+                "--restart-condition=none",
+                "--no-resolve-image",
+                "busybox",
+                "true")
+            .ok();
+    assertTrue(created.contains("-02-28T18:00:00Z"), created);
+    assertEquals(
+        "0/0 (scheduled)", manager.swarm("service", "ls").table().cell("NAME", "job", "REPLICAS"));
+    manager.swarm("service", "run", "--wait", "job").ok();
+    manager.swarm("service", "update", "--schedule-suspended", "--args=false", "job").ok();
+    manager.swarm("service", "run", "--wait", "job").assertRejected("non-zero exit (1)");
+    assertEquals(
+        List.of(" suspended", "2 failed", "1 succeeded"),
+        manager
+            .swarm("service", "runs", "--format={{.Run}} {{.State}}", "job")
+            .ok()
+            .lines()
+            .toList());
+    manager.swarm("service", "rm", "job").ok();
   }
 
   private static void logs(Host manager, SwarmDriver swarm) {

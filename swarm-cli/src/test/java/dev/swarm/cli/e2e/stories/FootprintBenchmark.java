@@ -1,5 +1,6 @@
 package dev.swarm.cli.e2e.stories;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.cli.e2e.lab.DaemonProcess;
@@ -17,8 +18,14 @@ import dev.swarm.cli.http.RequestTarget;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -31,6 +38,10 @@ final class FootprintBenchmark {
   private static final int STARTS = 7;
   private static final int CALLS = 60;
   private static final Duration IDLE = Duration.ofSeconds(45);
+
+  private static final int SERVICES = 10_000;
+  private static final int CLIENTS = 20;
+  private static final Duration CPU_WINDOW = Duration.ofSeconds(20);
 
   private static final class MeasuredBuild {
     private final String name;
@@ -111,5 +122,58 @@ final class FootprintBenchmark {
       testEnvironment.journal().compared("swarm node ls", now.list, before.list, 1);
       testEnvironment.journal().compared("a new config", now.write, before.write, 1);
     }
+  }
+
+  @Test
+  void idleSchedulesCostNoCpu() throws Exception {
+    try (TestEnvironment testEnvironment = TestEnvironment.open("idle-schedules")) {
+      Host plain = testEnvironment.host("plain0");
+      Host scheduled = testEnvironment.host("scheduled0");
+      createServices(plain, "'Mode':{'Replicated':{'Replicas':0}}");
+      createServices(
+          scheduled, "'Mode':{'ReplicatedJob':{}},'Labels':{'dev.swarm.schedule':'0 3 29 2 *'}");
+      Poller.pause(CPU_WINDOW); // the compiler finishes first
+      long plainBefore = cpuMillis(plain);
+      long scheduledBefore = cpuMillis(scheduled);
+      Poller.pause(CPU_WINDOW);
+      long baseline = cpuMillis(plain) - plainBefore;
+      testEnvironment
+          .journal()
+          .atMost(
+              "ms of the leader's CPU time in %d s with %d idle schedules (%d ms with as many other services)"
+                  .formatted(CPU_WINDOW.toSeconds(), SERVICES, baseline),
+              (double) (cpuMillis(scheduled) - scheduledBefore),
+              baseline + 100.0);
+    }
+  }
+
+  private static void createServices(Host manager, String fields) throws Exception {
+    SwarmDriver.init(manager);
+    String spec = "{'TaskTemplate':{'ContainerSpec':{'Image':'idle'}}," + fields + "}";
+    ObjectNode body = (ObjectNode) new ObjectMapper().readTree(spec.replace('\'', '"'));
+    AtomicInteger names = new AtomicInteger();
+    Callable<Boolean> creator =
+        () -> {
+          try (ApiClient client = new ApiClient(Endpoint.parse(manager.daemon().url()))) {
+            for (int i = 0; i < SERVICES / CLIENTS; i++) {
+              client.post(
+                  RequestTarget.of("services", "create"),
+                  body.deepCopy().put("Name", "s" + names.incrementAndGet()));
+            }
+            return true;
+          }
+        };
+    try (ExecutorService clients = Executors.newVirtualThreadPerTaskExecutor()) {
+      for (Future<Boolean> done : clients.invokeAll(Collections.nCopies(CLIENTS, creator))) {
+        done.get();
+      }
+    }
+  }
+
+  private static long cpuMillis(Host host) {
+    return ProcessHandle.of(host.daemon().pid())
+        .flatMap(process -> process.info().totalCpuDuration())
+        .orElseThrow()
+        .toMillis();
   }
 }
