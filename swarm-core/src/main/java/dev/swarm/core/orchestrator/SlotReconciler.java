@@ -156,14 +156,17 @@ public final class SlotReconciler {
 
   /**
    * Decides whether a task stays on its node. A task on a Down node is evicted, instead of awaiting
-   * a replacement, if one of {@code runnable} is already on a live node.
+   * a replacement, if one of {@code runnable} is already on a live node, or if it is a scheduled
+   * global job's task, which would keep all later runs from starting.
    */
   private TaskReplacementVerdict fitness(Service service, Task task, List<Task> runnable) {
     TaskReplacementVerdict taskReplacementVerdict =
         TaskReplacementVerdict.of(snapshot, task, service, now);
     return taskReplacementVerdict instanceof TaskReplacementVerdict.StrandedOnDownNode(Cause why)
-            && runnable.stream()
-                .anyMatch(other -> other.occupiesNode() && !snapshot.down().contains(other.node()))
+            && ((slot instanceof Slot.OnNode && JobRuns.of(service).isPresent())
+                || runnable.stream()
+                    .anyMatch(
+                        other -> other.occupiesNode() && !snapshot.down().contains(other.node())))
         ? new TaskReplacementVerdict.Evicted(why)
         : taskReplacementVerdict;
   }

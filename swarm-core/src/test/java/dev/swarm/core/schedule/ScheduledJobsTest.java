@@ -328,4 +328,18 @@ class ScheduledJobsTest {
     create(PLAIN);
     assertTrue(rejection(run("")).contains("not a scheduled job"));
   }
+
+  @Test
+  void globalRunDoesNotWaitForeverForADownNode() {
+    cluster.node("n2");
+    cluster.node("n3");
+    create(label(globalJob("job"), Schedule.LABEL, "@hourly"));
+    pass(HOUR);
+    cluster.liveTasks(id).stream()
+        .filter(task -> !task.node().equals(node))
+        .forEach(task -> cluster.report(task.id(), TaskState.COMPLETE));
+    cluster.state(node, Node.State.DOWN);
+    cluster.advanceTime(Duration.ofMinutes(30));
+    assertRuns(FAILED);
+  }
 }

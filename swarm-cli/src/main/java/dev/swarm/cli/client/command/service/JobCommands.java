@@ -5,7 +5,6 @@ import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.framework.DaemonPoller;
 import dev.swarm.cli.client.command.framework.InterruptHook;
-import dev.swarm.cli.client.command.framework.ListCommandFlags;
 import dev.swarm.cli.client.render.JobRunFormatter;
 import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.json.JobJsonMappings;
@@ -74,9 +73,7 @@ public final class JobCommands {
       throws IOException {
     context
         .out()
-        .print(
-            JobRunFormatter.render(
-                read(context, operands.getFirst()), ListCommandFlags.format(flags)));
+        .print(JobRunFormatter.render(read(context, operands.getFirst()), flags.text("format")));
     return 0;
   }
 
