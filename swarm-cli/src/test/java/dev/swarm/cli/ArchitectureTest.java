@@ -57,7 +57,16 @@ class ArchitectureTest {
           Map.entry(
               "permission",
               Set.of(
-                  "access", "control", "docker", "model", "plan", "spec", "store", "text", "user")),
+                  "access",
+                  "control",
+                  "docker",
+                  "model",
+                  "plan",
+                  "spec",
+                  "store",
+                  "template",
+                  "text",
+                  "user")),
           Map.entry("spec", Set.of("constraint", "net", "text")),
           Map.entry("progress", Set.of("model", "spec", "store", "text", "wire")),
           Map.entry(
@@ -571,9 +580,9 @@ class ArchitectureTest {
                     resideInAnyPackage(
                         "java..",
                         "javax.net.ssl",
-"javax.security.auth.x500",
-"jdk.net",
-"org.jspecify..",
+                        "javax.security.auth.x500",
+                        "jdk.net",
+                        "org.jspecify..",
                         "com.fasterxml.jackson..",
                         "org.snakeyaml.engine..",
                         "com.google.protobuf..",
@@ -600,7 +609,8 @@ class ArchitectureTest {
                         "dev.swarm.host.registry",
                         "dev.swarm.host.yaml"))
                 .or(type(DurableFiles.class))
-                .or(type(TextFileReader.class)).or(type(dev.swarm.host.tls.UserCredential.class)))
+                .or(type(TextFileReader.class))
+                .or(type(dev.swarm.host.tls.UserCredential.class)))
         .because("its class path has nothing else, and every command waits for what it loads")
         .check(CLASSES);
   }

@@ -1,6 +1,7 @@
 package dev.swarm.node.client;
 
 import com.google.protobuf.Message;
+import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
 import dev.swarm.core.spec.RescheduleDelay;
 import dev.swarm.host.tls.UserCredential;
@@ -71,6 +72,7 @@ public final class SwarmClient implements AutoCloseable {
    * caller remains responsible for closing the channel.
    */
   public static SwarmClient of(Channel manager) {
+    Arguments.notNull("manager", manager);
     Objects.requireNonNull(manager, "manager");
     return of(() -> manager);
   }
@@ -80,6 +82,7 @@ public final class SwarmClient implements AutoCloseable {
    * if the supplier throws a {@link StatusRuntimeException} with the code {@code UNAVAILABLE}.
    */
   public static SwarmClient of(Supplier<? extends Channel> manager) {
+    Arguments.notNull("manager", manager);
     return new SwarmClient(
         new RetryingManagerConnection(Objects.requireNonNull(manager, "manager"), DEFAULT_TIMEOUT));
   }
@@ -94,6 +97,7 @@ public final class SwarmClient implements AutoCloseable {
    *     or user access is disabled
    */
   public static SwarmClient connect(Path credentialFile) throws IOException {
+    Arguments.notNull("credentialFile", credentialFile);
     UserCredential credential = UserCredential.read(credentialFile);
     if (credential.grpc().isEmpty()) {
       throw new IOException(
@@ -126,6 +130,7 @@ public final class SwarmClient implements AutoCloseable {
    * @throws IllegalArgumentException if the timeout is not positive
    */
   public SwarmClient withTimeout(Duration timeout) {
+    Arguments.notNull("timeout", timeout);
     if (!timeout.isPositive()) {
       throw new IllegalArgumentException("the timeout must be positive, but is " + timeout);
     }
@@ -156,6 +161,7 @@ public final class SwarmClient implements AutoCloseable {
    * @throws InvalidRequestException if the task is not running, or its node or runtime refuses
    */
   public ExecSession exec(ExecRequest request) {
+    Arguments.notNull("request", request);
     return ExecSession.open(retryingManagerConnection, request);
   }
 
@@ -244,6 +250,7 @@ public final class SwarmClient implements AutoCloseable {
    * @param edit modifies the current spec; called again after a version conflict
    */
   public Cluster updateCluster(Consumer<ClusterSpec.Builder> edit) {
+    Arguments.notNull("edit", edit);
     return updateCluster(edit, KeyRotation.getDefaultInstance());
   }
 
@@ -254,6 +261,7 @@ public final class SwarmClient implements AutoCloseable {
    * @param delay a duration such as {@code 10m}, {@code never}, or {@code default} for 5 minutes
    */
   public Cluster setRescheduleAfter(String delay) {
+    Arguments.notNull("delay", delay);
     return updateCluster(
         spec -> {
           if (delay.equals("default")) {
@@ -277,6 +285,7 @@ public final class SwarmClient implements AutoCloseable {
 
   /** Replaces the join token of a role. Nodes that have already joined are not affected. */
   public JoinTokens rotateJoinToken(NodeRole role) {
+    Arguments.notNull("role", role);
     KeyRotation rotation =
         KeyRotation.newBuilder()
             .setWorkerJoinToken(role == NodeRole.WORKER)

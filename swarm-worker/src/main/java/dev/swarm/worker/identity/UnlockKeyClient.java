@@ -6,6 +6,7 @@ import dev.swarm.core.pki.IdentityHolder;
 import dev.swarm.core.pki.NodeIdentity;
 import dev.swarm.core.pki.UnlockKeyText;
 import dev.swarm.core.port.Clock;
+import dev.swarm.host.grpc.GrpcStatusText;
 import docker.swarmkit.v1.CAGrpc;
 import docker.swarmkit.v1.GetUnlockKeyRequest;
 import io.grpc.ManagedChannel;
@@ -48,7 +49,7 @@ public final class UnlockKeyClient {
                 .getUnlockKey(GetUnlockKeyRequest.getDefaultInstance())
                 .getUnlockKey());
       } catch (StatusRuntimeException e) {
-        failures.add(manager + ": " + e.getMessage());
+        failures.add(manager + ": " + GrpcStatusText.of(e.getStatus()));
       } finally {
         channel.shutdownNow();
       }

@@ -11,10 +11,10 @@ import dev.swarm.cli.node.engineapi.http.ApiErrorException;
 import dev.swarm.cli.node.engineapi.http.ApiExchange;
 import dev.swarm.cli.node.engineapi.http.DaemonVersionAndHostInfo;
 import dev.swarm.cli.node.engineapi.http.GrpcToHttpErrorMapper;
+import dev.swarm.cli.node.engineapi.http.HostFacts;
 import dev.swarm.cli.node.engineapi.proxy.AdvertisedApiVersions;
 import dev.swarm.cli.node.engineapi.proxy.EngineVersionInfo;
 import dev.swarm.cli.node.engineapi.proxy.LocalEngineClient;
-import dev.swarm.cli.node.engineapi.users.UserPort;
 import dev.swarm.core.doctor.EngineChecks;
 import dev.swarm.worker.api.LocalNodeStatus;
 import docker.swarmkit.v1.ListClustersResponse;
@@ -27,15 +27,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** Serves {@code /_ping}, {@code /version} and {@code /info}. */
 final class SystemRoutes {
   private final AdvertisedApiVersions advertisedApiVersions;
-  private final LocalSwarmOperations node;
+  private final LocalSwarmStatus node;
   private final LeaderGrpcClient swarm;
   private final Optional<LocalEngineClient> engine;
   private final List<String> open;
-  private final UserPort userPort;
+  private final Supplier<Optional<String>> userPortProblem;
 
   /**
    * Creates the routes. {@code open} lists the daemon's non-loopback addresses without TLS, about
@@ -43,16 +44,16 @@ final class SystemRoutes {
    */
   SystemRoutes(
       AdvertisedApiVersions advertisedApiVersions,
-      LocalSwarmOperations node,
+      LocalSwarmStatus node,
       LeaderGrpcClient swarm,
       Optional<LocalEngineClient> engine,
       List<String> open,
-      UserPort userPort) {
+      Supplier<Optional<String>> userPortProblem) {
     this.advertisedApiVersions = advertisedApiVersions;
     this.node = node;
     this.swarm = swarm;
     this.engine = engine;
-    this.userPort = userPort;
+    this.userPortProblem = userPortProblem;
     this.open = List.copyOf(open);
   }
 
@@ -156,7 +157,7 @@ final class SystemRoutes {
     open.forEach(address -> ours.add(warning(address)));
     swarmBlock.path("Warnings").forEach(warning -> ours.add(warning.asText()));
     node.warnings().forEach(warning -> ours.add("WARNING: " + warning));
-    userPort.problem().ifPresent(problem -> ours.add("WARNING: " + problem));
+    userPortProblem.get().ifPresent(problem -> ours.add("WARNING: " + problem));
     if (!ours.isEmpty()) {
       // An engine without warnings returns null.
       ArrayNode warnings =
@@ -213,9 +214,10 @@ final class SystemRoutes {
     out.put("OperatingSystem", "Linux");
     out.put("OSType", "linux");
     out.put("Architecture", identity.arch());
-    out.put("NCPU", identity.processors());
-    out.put("MemTotal", identity.memoryBytes());
-    out.put("Name", identity.hostname());
+    HostFacts host = identity.host().get();
+    out.put("NCPU", host.processors());
+    out.put("MemTotal", host.memoryBytes());
+    out.put("Name", host.hostname());
     out.putArray("Labels");
     out.put("ExperimentalBuild", false);
     out.put("ServerVersion", identity.program());
