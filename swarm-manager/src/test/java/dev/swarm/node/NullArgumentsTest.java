@@ -8,6 +8,7 @@ import dev.swarm.node.adopt.AdoptRequest;
 import dev.swarm.node.client.DeployOptions;
 import dev.swarm.node.client.DrainOptions;
 import dev.swarm.node.client.ExecRequest;
+import dev.swarm.node.client.JobSchedule;
 import dev.swarm.node.client.LogQuery;
 import dev.swarm.node.client.MaintenanceSettings;
 import dev.swarm.node.client.Specs;
@@ -60,6 +61,8 @@ class NullArgumentsTest {
               WorkerNode.builder(directory),
               DockerRuntime.withoutEngine(),
               client.services(),
+              client.jobs(),
+              JobSchedule.cron("@daily"),
               client.tasks(),
               client.nodes(),
               client.networks(),

@@ -8,6 +8,7 @@ import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.spec.OnDisconnect;
+import dev.swarm.core.spec.Schedule;
 import dev.swarm.core.store.Snapshot;
 import java.time.Duration;
 import java.time.Instant;
@@ -82,7 +83,11 @@ final class RescheduleInvariant implements InvariantChecker.Invariant {
                     !other.node().isNone()
                         && !other.node().equals(task.node())
                         && isLive(before, other));
-    if (!fenced && !replaced) {
+    // A scheduled global job gives up on the node, so that its run can end.
+    boolean givesUp =
+        task.slot() instanceof Slot.OnNode
+            && task.template().service().containsLabels(Schedule.LABEL);
+    if (!fenced && !replaced && !givesUp) {
       broken(task, waited, NO_REPLACEMENT);
     }
   }

@@ -105,8 +105,8 @@ public final class Services extends SwarmObjects<Service> {
   }
 
   /**
-   * Replaces all tasks in a rolling update, or runs a job again, like {@code service update
-   * --force}.
+   * Replaces all tasks in a rolling update, or runs a job without a schedule again, like {@code
+   * service update --force}.
    *
    * @throws NotFoundException if the service does not exist
    */
