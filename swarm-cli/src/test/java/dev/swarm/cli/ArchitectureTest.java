@@ -68,7 +68,7 @@ class ArchitectureTest {
                   "text",
                   "user")),
           Map.entry("spec", Set.of("constraint", "net", "text")),
-          Map.entry("progress", Set.of("model", "spec", "store", "text", "wire")),
+          Map.entry("progress", Set.of("model", "schedule", "spec", "store", "text", "wire")),
           Map.entry(
               "deploy",
               Set.of(
@@ -82,13 +82,14 @@ class ArchitectureTest {
                   "plan",
                   "port",
                   "progress",
-                  "spec",
+                  "schedule", "spec",
                   "store",
                   "text",
                   "user",
                   "wire")),
           Map.entry("model", Set.of("access", "constraint", "spec")),
           Map.entry("port", Set.of()),
+          Map.entry("schedule", Set.of("model", "spec", "store")),
           Map.entry("sim", Set.of("port")),
           Map.entry("store", Set.of("model", "spec", "template", "wire")),
           Map.entry("network", Set.of("model", "spec", "store", "template")),
@@ -121,7 +122,7 @@ class ArchitectureTest {
                   "placement",
                   "plan",
                   "scheduler",
-                  "spec",
+                  "schedule", "spec",
                   "store",
                   "volume")),
           Map.entry(
@@ -137,7 +138,7 @@ class ArchitectureTest {
                   "placement",
                   "plan",
                   "port",
-                  "spec",
+                  "schedule", "spec",
                   "store",
                   "template",
                   "volume",
@@ -166,11 +167,11 @@ class ArchitectureTest {
                   "orchestrator",
                   "placement",
                   "plan",
-                  "spec",
+                  "schedule", "spec",
                   "store")),
           Map.entry(
               "health",
-              Set.of("codec", "model", "net", "orchestrator", "pki", "spec", "store", "volume")),
+              Set.of("codec", "model", "net", "orchestrator", "pki", "schedule", "spec", "store", "volume")),
           Map.entry(
               "whatif",
               Set.of(
@@ -296,6 +297,7 @@ class ArchitectureTest {
           "dev.swarm.cli.client.command.exec.ExecStreams", // blocks on standard input
           "dev.swarm.node.client.Stacks", // the IDs of requests
           "dev.swarm.node.client.Users", // the same
+          "dev.swarm.node.client.Jobs", // the same
           "dev.swarm.cli.client.command.stack.DeployPreloader", // loads classes
           "dev.swarm.testkit.ClusterTime", // runs at real speed
           "dev.swarm.testkit.ObservedEngine", // engines work in real time

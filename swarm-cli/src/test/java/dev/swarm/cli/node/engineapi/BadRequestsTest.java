@@ -111,7 +111,7 @@ class BadRequestsTest {
       DELETE /services/{id} | /services/taken?force=perhaps | | 400 | invalid value for force
       POST /swarm/rebalance | /swarm/rebalance | {"Services":["nope"]} | 404 | service nope not found
       POST /swarm/rebalance | /swarm/rebalance | {"DryRun":"yes"} | 400 | DryRun
-      POST /services/{id}/runs | /services/taken/runs | | 400 | is not a scheduled job
+      POST /services/{id}/runs | /services/nope/runs | | 404 | service nope not found
       GET /services/{id}/runs | /services/nope/runs | | 404 | service nope not found
       POST /services/{id}/restart | /services/taken/restart?node=nope | | 404 | node nope not found
       GET /services/{id}/moves | /services/taken/moves?since=-1 | | 400 | invalid value for since

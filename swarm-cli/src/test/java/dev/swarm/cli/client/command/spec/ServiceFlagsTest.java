@@ -32,6 +32,13 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 class ServiceFlagsTest {
+  private static final String SCHEDULE_FLAGS =
+      "--schedule @daily --schedule-time-zone Asia/Tokyo --schedule-overlap replace"
+          + " --schedule-deadline 5m --schedule-time-limit 1h --schedule-suspended";
+  private static final String SCHEDULE_LABELS =
+      "{'dev.swarm.schedule':'@daily','dev.swarm.schedule.time-zone':'Asia/Tokyo',"
+          + "'dev.swarm.schedule.overlap':'replace','dev.swarm.schedule.deadline':'5m',"
+          + "'dev.swarm.schedule.time-limit':'1h','dev.swarm.schedule.suspended':'true'}";
   private static final Map<String, String> ENVIRONMENT = Map.of("HOME", "/root");
   private static final String C = "/TaskTemplate/ContainerSpec";
 
@@ -142,6 +149,7 @@ class ServiceFlagsTest {
             "{'a':'b','dev.swarm.on-disconnect':'stop=30s'}"),
         c("--rebalance-after 5m", "/Labels", "{'dev.swarm.rebalance-after':'5m'}"),
         c("--system", "/Labels", "{'dev.swarm.system':'true'}"),
+        c(SCHEDULE_FLAGS, "/Labels", SCHEDULE_LABELS),
         c("--reschedule-after never", "/Labels", "{'dev.swarm.reschedule-after':'never'}"),
         c("-l a=b --label c", "/Labels", "{'a':'b','c':''}"),
         c(
@@ -390,6 +398,8 @@ class ServiceFlagsTest {
             "/Labels",
             "{'a':'1'}",
             "{'a':'1','dev.swarm.rebalance-after':'5m'}"),
+        c(SCHEDULE_FLAGS, "/Labels", SCHEDULE_LABELS, "{}"),
+        c("--schedule none --label-add a=1", "/Labels", "{'a':'1'}", SCHEDULE_LABELS),
         c("--system=false", "/Labels", "{'a':'1'}", "{'a':'1','dev.swarm.system':'true'}"),
         c("--label-add a=2 --label-rm b", "/Labels", "{'a':'2'}", "{'a':'1','b':'1'}"),
         c(
