@@ -107,7 +107,7 @@ class GrpcAuthorizationTest {
           Control/GetConfig Control/ListConfigs Watch/Watch Stats/GetStats Images/ListImages
           Volumes/ListVolumes Volumes/GetVolumeMove Maintenance/GetMaintenance WhatIf/Predict
           Revisions/ListRevisions Deploys/GetDeploy Deploys/GetServiceProgress
-          Drains/GetDrainStatus TaskMoves/ListMoves Users/GetCaller
+          Drains/GetDrainStatus TaskMoves/ListMoves Jobs/ListRuns Users/GetCaller
           """);
 
   private static final Set<String> FOR_DEPLOYERS =
@@ -118,7 +118,7 @@ class GrpcAuthorizationTest {
           Control/CreateConfig Control/UpdateConfig Control/RemoveConfig Logs/SubscribeLogs Exec/Run
           Images/ResolveImage Revisions/ApplyData Revisions/RotateData Revisions/RollBackStack
           Revisions/RecordRevision Revisions/FinishRevision Revisions/RemoveRevisions
-          Deploys/Deploy Deploys/PlanDeploy TaskMoves/RestartService
+          Deploys/Deploy Deploys/PlanDeploy TaskMoves/RestartService Jobs/RunJob
           """);
 
   private static final Set<String> FOR_ADMINS =

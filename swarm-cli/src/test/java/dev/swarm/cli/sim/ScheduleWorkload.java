@@ -1,11 +1,11 @@
 package dev.swarm.cli.sim;
 
+import dev.swarm.core.control.service.JobControl;
 import dev.swarm.core.control.service.ServiceControl;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Verdict;
-import dev.swarm.core.schedule.JobControl;
 import dev.swarm.core.spec.Schedule;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.v1.RunJobRequest;

@@ -36,7 +36,7 @@ public final class RunEditor {
    *
    * @param before empty for a new service
    */
-  Service edited(Optional<Service> before) {
+  public Service edited(Optional<Service> before) {
     Optional<Schedule> old =
         before.filter(it -> JobRuns.of(it).isPresent()).flatMap(it -> Schedule.of(it.spec()));
     if (old.flatMap(it -> Schedule.of(service.spec()).filter(it::hasTimesOf)).isEmpty()) {
@@ -116,7 +116,7 @@ public final class RunEditor {
   }
 
   /** Adds a pending run with the fields of {@code origin}, which replaces the active run. */
-  JobRun queue(JobRun origin) {
+  public JobRun queue(JobRun origin) {
     end(State.REPLACED, "a newer run started");
     add(begin().mergeFrom(origin));
     return status.getRunsList().getLast();

@@ -10,11 +10,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.core.access.Principal;
 import dev.swarm.core.access.Role;
+import dev.swarm.core.control.service.JobControl;
 import dev.swarm.core.control.service.ServiceControl;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.permission.Permissions;
 import dev.swarm.core.plan.Rejection.RejectedException;
-import dev.swarm.core.schedule.JobControl;
 import dev.swarm.core.schedule.JobRuns;
 import dev.swarm.core.spec.Schedule;
 import dev.swarm.v1.DeployRequest;

@@ -21,6 +21,7 @@ import dev.swarm.v1.GetCallerResponse;
 import dev.swarm.v1.ImageReport;
 import dev.swarm.v1.ListMovesResponse;
 import dev.swarm.v1.ListRevisionsResponse;
+import dev.swarm.v1.ListRunsResponse;
 import dev.swarm.v1.ListVolumesResponse;
 import dev.swarm.v1.MaintenanceStatus;
 import dev.swarm.v1.Prediction;
@@ -51,7 +52,8 @@ class ResponseFilterTest {
       ConfigReference.runtime ConfigSpec.data ContainerSpec.args ContainerSpec.command
       ContainerSpec.privileges ContainerSpec.pull_options DataVersion.revoked_values
       Deployment.earlier Deployment.user Driver.options GenericRuntimeSpec.payload
-      HealthConfig.test IssuanceStatus.err MaintenanceStatus.client_id
+      HealthConfig.test IssuanceStatus.err JobRun.generation JobRun.request_id JobStatus.schedule
+      MaintenanceStatus.client_id
       MaintenanceStatus.wants_boot_id Mount.bind_options Mount.consistency Mount.image_options
       Mount.tmpfs_options Network.extra NetworkAttachment.driver_attachment_opts
       NetworkAttachmentConfig.driver_attachment_opts Node.attachment NodeDescription.boot_id
@@ -75,6 +77,7 @@ class ResponseFilterTest {
             GetCallerResponse.getDescriptor(),
             ImageReport.getDescriptor(),
             ListMovesResponse.getDescriptor(),
+            ListRunsResponse.getDescriptor(),
             ListRevisionsResponse.getDescriptor(),
             ListVolumesResponse.getDescriptor(),
             MaintenanceStatus.getDescriptor(),

@@ -19,6 +19,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.core.codec.TimeRewind;
 import dev.swarm.core.control.node.Restoration;
+import dev.swarm.core.control.service.JobControl;
 import dev.swarm.core.control.service.ServiceControl;
 import dev.swarm.core.health.ServiceHealth;
 import dev.swarm.core.model.Node;

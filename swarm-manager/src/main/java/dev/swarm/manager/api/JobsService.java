@@ -1,7 +1,7 @@
 package dev.swarm.manager.api;
 
+import dev.swarm.core.control.service.JobControl;
 import dev.swarm.core.plan.Requests;
-import dev.swarm.core.schedule.JobControl;
 import dev.swarm.v1.JobRun;
 import dev.swarm.v1.JobsGrpc;
 import dev.swarm.v1.ListRunsRequest;

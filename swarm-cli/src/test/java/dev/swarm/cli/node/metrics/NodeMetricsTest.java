@@ -97,6 +97,8 @@ class NodeMetricsTest {
         List.of(
             "swarm_service_below_replicas{service=\"web\"} 1.0",
             "swarm_service_crash_looping{service=\"web\"} 0.0",
+            "swarm_service_run_failed{service=\"web\"} 0.0",
+            "swarm_service_run_missed{service=\"web\"} 0.0",
             "swarm_service_tasks_desired{service=\"web\"} 3.0",
             "swarm_service_tasks_running{service=\"web\"} 1.0",
             "swarm_service_update_paused{service=\"web\"} 0.0"),

@@ -11,7 +11,6 @@ import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Verdict;
-import dev.swarm.core.schedule.JobControl;
 import dev.swarm.core.schedule.JobRuns;
 import dev.swarm.core.spec.ContainerOption;
 import dev.swarm.core.spec.Durations;

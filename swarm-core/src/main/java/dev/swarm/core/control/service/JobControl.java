@@ -1,4 +1,4 @@
-package dev.swarm.core.schedule;
+package dev.swarm.core.control.service;
 
 import dev.swarm.core.control.Checks;
 import dev.swarm.core.control.Refuse;
@@ -7,6 +7,8 @@ import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Verdict;
+import dev.swarm.core.schedule.JobRuns;
+import dev.swarm.core.schedule.RunEditor;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.spec.Schedule;
 import dev.swarm.core.store.OrchestrationPause;
