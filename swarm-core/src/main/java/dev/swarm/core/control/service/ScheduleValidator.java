@@ -9,7 +9,7 @@ import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.spec.Schedule;
 import dev.swarm.core.spec.ServiceMode;
 import dev.swarm.core.store.Snapshot;
-import dev.swarm.core.text.TextSplitter;
+import dev.swarm.core.wire.Excerpt;
 import docker.swarmkit.v1.ServiceSpec;
 import java.util.Map;
 import java.util.Optional;
@@ -17,6 +17,8 @@ import java.util.stream.Collectors;
 
 /** Validates the labels that hold a job's schedule. */
 final class ScheduleValidator {
+  private static final int LABEL_SHOWN_MAX = 100;
+
   private ScheduleValidator() {}
 
   static Map<String, String> labels(ServiceSpec spec) {
@@ -41,7 +43,7 @@ final class ScheduleValidator {
                             !Schedule.LABELS.contains(label),
                             "the label %s is unknown: use %s"
                                 .formatted(
-                                    TextSplitter.quoted(label),
+                                    Excerpt.of(label, LABEL_SHOWN_MAX),
                                     String.join(", ", Schedule.LABELS)))))
         .or(
             () ->
