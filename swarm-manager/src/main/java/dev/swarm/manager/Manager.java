@@ -1,5 +1,4 @@
 package dev.swarm.manager;
-import dev.swarm.manager.api.JobsService;
 
 import static dev.swarm.core.access.Role.ADMIN;
 import static dev.swarm.core.access.Role.DEPLOYER;
@@ -38,6 +37,7 @@ import dev.swarm.manager.api.ControlSettings;
 import dev.swarm.manager.api.DeploysService;
 import dev.swarm.manager.api.DrainService;
 import dev.swarm.manager.api.HealthService;
+import dev.swarm.manager.api.JobsService;
 import dev.swarm.manager.api.Replies;
 import dev.swarm.manager.api.ResourceService;
 import dev.swarm.manager.api.RevisionsService;

@@ -1,5 +1,4 @@
 package dev.swarm.core.deploy;
-import dev.swarm.core.spec.Schedule;
 
 import static java.util.function.Predicate.not;
 
@@ -8,6 +7,7 @@ import dev.swarm.core.model.Service;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.spec.Durations;
+import dev.swarm.core.spec.Schedule;
 import dev.swarm.v1.Dependency;
 import dev.swarm.v1.DeployRequest;
 import dev.swarm.v1.DeployStep;

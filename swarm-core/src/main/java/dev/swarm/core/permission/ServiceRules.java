@@ -1,5 +1,4 @@
 package dev.swarm.core.permission;
-import dev.swarm.core.spec.Schedule;
 
 import dev.swarm.core.control.Networks;
 import dev.swarm.core.model.Network;
@@ -7,6 +6,7 @@ import dev.swarm.core.model.Payload;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.spec.PlacementRules;
+import dev.swarm.core.spec.Schedule;
 import dev.swarm.core.spec.StackLabel;
 import dev.swarm.core.store.Table;
 import dev.swarm.core.user.UserAccessControl;

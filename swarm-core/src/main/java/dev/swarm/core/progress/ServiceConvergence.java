@@ -1,5 +1,4 @@
 package dev.swarm.core.progress;
-import dev.swarm.core.schedule.JobRuns;
 
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
@@ -8,6 +7,7 @@ import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
+import dev.swarm.core.schedule.JobRuns;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.spec.RestartPolicy;
 import dev.swarm.core.spec.ServiceMode;
