@@ -37,6 +37,7 @@ import dev.swarm.manager.api.ControlSettings;
 import dev.swarm.manager.api.DeploysService;
 import dev.swarm.manager.api.DrainService;
 import dev.swarm.manager.api.HealthService;
+import dev.swarm.manager.api.JobsService;
 import dev.swarm.manager.api.Replies;
 import dev.swarm.manager.api.ResourceService;
 import dev.swarm.manager.api.RevisionsService;
@@ -526,6 +527,9 @@ public final class Manager implements AutoCloseable {
                 OF_PEOPLE)
             .allow(VIEWER, "GetDrainStatus")
             .allowAudited(ADMIN, "DrainNode"),
+        GrpcService.of(new JobsService(control, blocking), MANAGER, OF_NODES)
+            .allow(VIEWER, "ListRuns")
+            .allowAudited(DEPLOYER, "RunJob"),
         GrpcService.of(new TaskMovesService(control, clock, blocking), MANAGER, OF_NODES)
             .allow(VIEWER, "ListMoves")
             .allowAudited(DEPLOYER, "RestartService")

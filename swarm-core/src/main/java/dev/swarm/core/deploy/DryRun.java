@@ -7,6 +7,7 @@ import dev.swarm.core.model.Service;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.spec.Durations;
+import dev.swarm.core.spec.Schedule;
 import dev.swarm.v1.Dependency;
 import dev.swarm.v1.DeployRequest;
 import dev.swarm.v1.DeployStep;
@@ -254,7 +255,7 @@ public final class DryRun {
   /** Returns the existing services whose tasks the deploy does not replace. */
   public List<Service> keptServices() {
     return before.values().stream()
-        .filter(old -> wanted.containsKey(old.name()) && !old.mode().isJob())
+        .filter(old -> wanted.containsKey(old.name()) && !Schedule.runsOnChange(old.spec()))
         .filter(
             old ->
                 trial

@@ -20,6 +20,7 @@ import dev.swarm.v1.ResolveImageRequest;
 import dev.swarm.v1.RestartServiceRequest;
 import dev.swarm.v1.RollBackStackRequest;
 import dev.swarm.v1.RotateDataRequest;
+import dev.swarm.v1.RunJobRequest;
 import dev.swarm.v1.WhatIfRequest;
 import docker.swarmkit.v1.Annotations;
 import docker.swarmkit.v1.CreateConfigRequest;
@@ -50,6 +51,7 @@ record RequestRules(Scope scope) {
       case UpdateServiceRequest it -> service(it.getServiceId());
       case RemoveServiceRequest it -> service(it.getServiceId());
       case RestartServiceRequest it -> service(it.getServiceId());
+      case RunJobRequest it -> service(it.getServiceId());
       case UpdateSecretRequest it -> byId("secret", state.secrets(), it.getSecretId());
       case UpdateConfigRequest it -> byId("config", state.configs(), it.getConfigId());
       case ApplyDataRequest it when it.hasSecret() ->

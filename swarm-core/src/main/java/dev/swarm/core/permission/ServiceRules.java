@@ -6,6 +6,7 @@ import dev.swarm.core.model.Payload;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.spec.PlacementRules;
+import dev.swarm.core.spec.Schedule;
 import dev.swarm.core.spec.StackLabel;
 import dev.swarm.core.store.Table;
 import dev.swarm.core.user.UserAccessControl;
@@ -47,10 +48,11 @@ record ServiceRules(Scope scope) {
     }
   }
 
-  /** Scaling or restarting runs nothing that an administrator has not already allowed. */
+  /** Scaling, restarting or resuming runs only what an administrator has already allowed. */
   private static ServiceSpec unscaled(ServiceSpec spec) {
     ServiceSpec.Builder rest = spec.toBuilder();
     rest.getTaskBuilder().clearForceUpdate();
+    rest.getAnnotationsBuilder().removeLabels(Schedule.SUSPENDED_LABEL);
     if (rest.hasReplicated()) {
       rest.getReplicatedBuilder().clearReplicas();
     }

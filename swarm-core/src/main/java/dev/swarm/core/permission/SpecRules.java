@@ -8,6 +8,7 @@ import dev.swarm.core.spec.HostAddresses;
 import dev.swarm.core.spec.OnDisconnect;
 import dev.swarm.core.spec.PlacementRules;
 import dev.swarm.core.spec.RescheduleDelay;
+import dev.swarm.core.spec.Schedule;
 import dev.swarm.core.spec.StackLabel;
 import docker.swarmkit.v1.Annotations;
 import docker.swarmkit.v1.ContainerSpec;
@@ -83,6 +84,12 @@ final class SpecRules {
           PlacementRules.CONFLICTS_LABEL,
           OnDisconnect.LABEL,
           AutoRebalance.LABEL,
+          Schedule.LABEL,
+          Schedule.TIME_ZONE_LABEL,
+          Schedule.OVERLAP_LABEL,
+          Schedule.DEADLINE_LABEL,
+          Schedule.TIME_LIMIT_LABEL,
+          Schedule.SUSPENDED_LABEL,
           RescheduleDelay.LABEL);
 
   /** A container has these anyway, so a service can only add them back after dropping all. */

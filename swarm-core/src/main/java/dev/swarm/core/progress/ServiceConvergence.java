@@ -7,6 +7,7 @@ import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
+import dev.swarm.core.schedule.JobRuns;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.spec.RestartPolicy;
 import dev.swarm.core.spec.ServiceMode;
@@ -106,6 +107,11 @@ public final class ServiceConvergence {
   ServiceProgress progress() {
     out.setServiceId(service.id().value()).setName(service.name()).setGoal(request.getGoal());
     out.setJob(service.mode().isJob()).setGlobal(service.mode().isGlobal());
+    if (JobRuns.of(service).isPresent()) {
+      // A change starts no run, so there is nothing to wait for.
+      return out.setProgress(Progresses.done().toBuilder().setMessage(JobRuns.summary(service)))
+          .build();
+    }
     findReplicas();
     describeReplicas();
     seen.warnings().limit(WARNINGS_MAX).forEach(out::addWarnings);

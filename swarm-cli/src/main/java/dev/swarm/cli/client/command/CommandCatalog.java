@@ -40,6 +40,7 @@ import dev.swarm.cli.client.command.secret.SecretOrConfigKind;
 import dev.swarm.cli.client.command.secret.SecretOrConfigLsCommand;
 import dev.swarm.cli.client.command.secret.SecretOrConfigRmCommand;
 import dev.swarm.cli.client.command.secret.SecretOrConfigRotateCommand;
+import dev.swarm.cli.client.command.service.JobCommands;
 import dev.swarm.cli.client.command.service.RebalanceCommand;
 import dev.swarm.cli.client.command.service.ServiceCreateCommand;
 import dev.swarm.cli.client.command.service.ServiceInspectCommand;
@@ -138,6 +139,8 @@ final class CommandCatalog {
           "service scale",
           "service rollback",
           "service restart",
+          "service run",
+          "service runs",
           "service logs",
           "service rm",
           "task ls",
@@ -278,6 +281,8 @@ final class CommandCatalog {
           case "service scale" -> ServiceScaleCommand.command();
           case "service rollback" -> ServiceRollbackCommand.command();
           case "service restart" -> ServiceRestartCommand.command();
+          case "service run" -> JobCommands.run();
+          case "service runs" -> JobCommands.runs();
           case "rebalance" -> RebalanceCommand.command();
           case "service logs" -> ServiceLogsCommand.command();
           case "service rm", "service remove" -> ServiceRmCommand.command();
