@@ -40,6 +40,7 @@ import dev.swarm.manager.api.Replies;
 import dev.swarm.manager.api.ResourceService;
 import dev.swarm.manager.api.RevisionsService;
 import dev.swarm.manager.api.TaskMovesService;
+import dev.swarm.manager.api.UpdatesService;
 import dev.swarm.manager.api.WatchService;
 import dev.swarm.manager.api.WhatIfService;
 import dev.swarm.manager.backup.RecoveryService;
@@ -525,6 +526,8 @@ public final class Manager implements AutoCloseable {
                 OF_PEOPLE)
             .allow(VIEWER, "GetDrainStatus")
             .allowAudited(ADMIN, "DrainNode"),
+        GrpcService.of(new UpdatesService(control), MANAGER, OF_NODES)
+            .allowAudited(DEPLOYER, "PromoteService", "PromoteStack", "PauseUpdate", "ResumeUpdate"),
         GrpcService.of(new TaskMovesService(control, clock, blocking), MANAGER, OF_NODES)
             .allow(VIEWER, "ListMoves")
             .allowAudited(DEPLOYER, "RestartService")

@@ -4,6 +4,7 @@ import dev.swarm.core.PublicApi;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.UpdateRules;
 import docker.swarmkit.v1.UpdateStatus;
 import docker.swarmkit.v1.UpdateStatus.UpdateState;
 import java.time.Instant;
@@ -21,7 +22,7 @@ import java.util.Optional;
  *     always 0 for a job
  * @param crashLooping replicas whose tasks keep failing
  * @param reason the latest error of one overdue or crash-looping replica; empty if there is none
- * @param pausedUpdate the status message of a paused update or rollback
+ * @param pausedUpdate the status message of an update or rollback that a failure paused
  * @param stuckTasks the tasks that still run long after their stop grace period, each with its node
  */
 @PublicApi
@@ -92,8 +93,9 @@ public record ServiceHealth(
   }
 
   private static boolean isPaused(UpdateStatus status) {
-    return status.getState() == UpdateState.PAUSED
-        || status.getState() == UpdateState.ROLLBACK_PAUSED;
+    return !UpdateRules.isHeld(status)
+        && (status.getState() == UpdateState.PAUSED
+            || status.getState() == UpdateState.ROLLBACK_PAUSED);
   }
 
   /** Whether a replica has been missing for too long, or has no restart attempts left. */

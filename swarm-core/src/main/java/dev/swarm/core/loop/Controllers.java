@@ -5,6 +5,7 @@ import dev.swarm.core.allocator.BootstrapKeyController;
 import dev.swarm.core.deploy.DeployController;
 import dev.swarm.core.model.Cluster;
 import dev.swarm.core.move.VolumeMoveController;
+import dev.swarm.core.orchestrator.CanaryController;
 import dev.swarm.core.orchestrator.NodeController;
 import dev.swarm.core.orchestrator.RescheduleController;
 import dev.swarm.core.orchestrator.ServiceController;
@@ -35,7 +36,8 @@ public final class Controllers implements Rules {
               new BootstrapKeyController(),
               new NodeController(),
               new ServiceController(),
-              new SlotController(),
+              new CanaryController(),
+ new SlotController(),
               new WaitingController(),
               new RescheduleController(),
               new AutoRebalanceController(),

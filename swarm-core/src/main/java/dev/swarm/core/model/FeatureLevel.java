@@ -57,6 +57,9 @@ public final class FeatureLevel {
   /** The format version that adds users and their CA. */
   public static final int USERS = 7;
 
+  /** The format version that adds canary updates, and updates that a user paused. */
+  public static final int CANARIES = 7;
+
   private static final int KNOWN = VOLUMES;
 
   private FeatureLevel() {}

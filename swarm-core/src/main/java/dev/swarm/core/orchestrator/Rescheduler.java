@@ -69,12 +69,19 @@ final class Rescheduler {
       return plan.build();
     }
     proposed.sort(Comparator.comparing(Task::slot));
-    Plan placement = Scheduler.dryRun(snapshot, service, proposed, now);
-    placement.commands().forEach(this::adopt);
+    // A dry run places one version. The next pass sees the capacity that it used.
+    for (boolean canaries : List.of(false, true)) {
+      List<Task> alike = proposed.stream().filter(task -> service.isCanary(task.slot()) == canaries).toList();
+      if (plan.isEmpty() && !alike.isEmpty()) {
+        Plan placement = Scheduler.dryRun(snapshot, service, alike, now);
+        placement.commands().forEach(this::adopt);
+        plan.wakeAt(placement.wakeAt());
+      }
+    }
     if (!plan.isEmpty()) {
       plan.more();
     }
-    return plan.wakeAt(placement.wakeAt()).build();
+    return plan.build();
   }
 
   /**
@@ -83,6 +90,7 @@ final class Rescheduler {
    */
   private Optional<Task> propose(Task task) {
     Slot slot = task.slot();
+ Service version = service.at(slot);
     List<Task> runnable =
         snapshot.tasksIn(service.id(), slot).stream().filter(Task::isRunnable).toList();
     if (!runnable.getLast().id().equals(task.id())) {
@@ -91,7 +99,7 @@ final class Rescheduler {
     List<Command> shutdowns = new ArrayList<>();
     for (Task old : runnable) {
       TaskReplacementVerdict taskReplacementVerdict =
-          TaskReplacementVerdict.of(snapshot, old, service, now);
+          TaskReplacementVerdict.of(snapshot, old, version, now);
       if (taskReplacementVerdict instanceof TaskReplacementVerdict.Held(Instant until)) {
         plan.wakeAt(until);
       }
@@ -103,13 +111,13 @@ final class Rescheduler {
     }
     Command.Create create =
         SlotReconciler.replacement(
-            snapshot, service, task, NodeId.NONE, shutdowns.getLast().cause(), now);
+            snapshot, version, task, NodeId.NONE, shutdowns.getLast().cause(), now);
     moves.put(task.id(), new Move(shutdowns, create));
     return Optional.of(
         new Task(
             task.id(),
             Meta.NONE.touched(snapshot.index(), now.toEpochMilli()),
-            service.template(),
+            version.template(),
             slot,
             NodeId.NONE,
             create.desired(),

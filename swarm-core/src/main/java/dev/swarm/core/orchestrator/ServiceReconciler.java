@@ -131,16 +131,29 @@ public final class ServiceReconciler {
     List<Slot> finished = new ArrayList<>();
     List<Slot> dead = new ArrayList<>();
     for (Slot slot : tasks.resting().keys().stream().sorted(Comparator.reverseOrder()).toList()) {
-      (SlotReconciler.isFinished(snapshot, service, slot) ? finished : dead).add(slot);
+      if (!service.isCanary(slot)) {
+        (SlotReconciler.isFinished(snapshot, service, slot) ? finished : dead).add(slot);
+      }
     }
     int filled = tasks.runnable().size() + finished.size();
-    if (filled < wanted) {
-      for (Slot slot : tasks.numbers().free(wanted - filled, wanted, dead)) {
+    // Canaries are in addition to the wanted replicas.
+    for (int number : service.canaries()) {
+      Slot slot = new Slot.Replica(number);
+      if (tasks.runnable().contains(slot)) {
+        filled--;
+      } else if (!SlotReconciler.isFinished(snapshot, service, slot)) {
         create(service, slot, plan);
       }
+    }
+    int canaries = service.canaries().size();
+    if (filled < wanted) {
+      tasks.numbers().free(wanted - filled + canaries, wanted + canaries, dead).stream()
+          .filter(slot -> !service.isCanary(slot))
+          .limit(wanted - filled)
+          .forEach(slot -> create(service, slot, plan));
     } else if (filled > wanted) {
       List<Slot> surplus = new ArrayList<>(finished);
-      surplus.addAll(surplusFirst(snapshot, service, tasks.runnable().keys()));
+      surplus.addAll(surplusFirst(snapshot, service));
       Cause cause = new Cause.ScaledDown(wanted);
       surplus
           .subList(0, filled - wanted)
@@ -190,12 +203,11 @@ public final class ServiceReconciler {
   /**
    * Sorts replicas in the order that a scale-down removes them: first those not running or on a
    * Down or draining node, then those on nodes with the most tasks of the service, then the highest
-   * numbers.
+   * numbers. Omits canaries.
    */
-  private static List<Slot> surplusFirst(
-      Snapshot snapshot, Service service, Collection<Slot> slots) {
+  static List<Slot> surplusFirst(Snapshot snapshot, Service service) {
     record Ranked(Slot slot, boolean running, int rankOnNode) {}
-    List<Slot> ordered = slots.stream().sorted().toList();
+    List<Slot> ordered = snapshot.tasksOf(service.id()).runnable().keys().stream().filter(slot -> !service.isCanary(slot)).sorted().toList();
     Map<NodeId, Integer> seen = new HashMap<>();
     List<Ranked> ranked = new ArrayList<>();
     for (Slot slot : ordered) {

@@ -61,7 +61,7 @@ public final class SlotReconciler {
           .forEach(t -> plan.add(Command.remove(t.id(), Cause.Plain.LEFT_BEHIND)));
       return plan.build();
     }
-    Optional<Service> service = snapshot.services().find(serviceId);
+    Optional<Service> service = snapshot.services().find(serviceId).map(found -> found.at(slot));
     if (service.isEmpty()) {
       tasks.forEach(
           task -> TaskRemovalPlanner.add(snapshot, task, Cause.Plain.SERVICE_REMOVED, plan));
@@ -331,7 +331,7 @@ public final class SlotReconciler {
    * task, which must be kept for the update's failure count.
    */
   private static Optional<Task> newestUpdateFailure(Service service, List<Task> tasks) {
-    boolean updating = service.isUpdating();
+    boolean updating = service.isUpdating() || service.stable().isPresent();
     return tasks.stream()
         .filter(task -> updating)
         .filter(task -> UpdateRules.failed(service, task))
@@ -366,7 +366,8 @@ public final class SlotReconciler {
    * evaluated at the task's end time, so the result does not change as the policy's restart window
    * moves.
    */
-  static boolean isFinished(Snapshot snapshot, Service service, Slot slot) {
+  static boolean isFinished(Snapshot snapshot, Service whole, Slot slot) {
+ Service service = whole.at(slot);
     Optional<Task> word = decidingTask(service, snapshot.tasksIn(service.id(), slot));
     if (word.isEmpty()) {
       return false;

@@ -8,6 +8,7 @@ import dev.swarm.core.model.Payload;
 import dev.swarm.core.model.Secret;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
+import dev.swarm.core.model.TaskState;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.spec.StackLabel;
 import dev.swarm.core.store.Change;
@@ -36,6 +37,11 @@ record ChangeRules(Scope scope) {
       case Change.PutMove move ->
           scope.requireOwn(
               "service", stored(state.services().find(move.service())).spec().getAnnotations());
+      // The end of a canary update removes the surplus tasks.
+      case Change.AdvanceTask advance when advance.desired() == TaskState.REMOVE -> {
+        ServiceId owner = stored(state.tasks().find(advance.id())).serviceId();
+        scope.requireOwn("service", stored(state.services().find(owner)).spec().getAnnotations());
+      }
       case Change.Put<?> put -> requirePut(put.object());
       case Change.Remove remove -> requireRemove(remove);
       case Change.SetDataVersion set ->

@@ -14,12 +14,14 @@ import dev.swarm.v1.DataKind;
 import dev.swarm.v1.DeployRequest;
 import dev.swarm.v1.ExecInput;
 import dev.swarm.v1.FinishRevisionRequest;
+import dev.swarm.v1.PromoteStackRequest;
 import dev.swarm.v1.RecordRevisionRequest;
 import dev.swarm.v1.RemoveRevisionsRequest;
 import dev.swarm.v1.ResolveImageRequest;
 import dev.swarm.v1.RestartServiceRequest;
 import dev.swarm.v1.RollBackStackRequest;
 import dev.swarm.v1.RotateDataRequest;
+import dev.swarm.v1.UpdateActionRequest;
 import dev.swarm.v1.WhatIfRequest;
 import docker.swarmkit.v1.Annotations;
 import docker.swarmkit.v1.CreateConfigRequest;
@@ -50,6 +52,8 @@ record RequestRules(Scope scope) {
       case UpdateServiceRequest it -> service(it.getServiceId());
       case RemoveServiceRequest it -> service(it.getServiceId());
       case RestartServiceRequest it -> service(it.getServiceId());
+      case UpdateActionRequest it -> service(it.getServiceId());
+      case PromoteStackRequest it -> scope.requireStack(it.getStack());
       case UpdateSecretRequest it -> byId("secret", state.secrets(), it.getSecretId());
       case UpdateConfigRequest it -> byId("config", state.configs(), it.getConfigId());
       case ApplyDataRequest it when it.hasSecret() ->

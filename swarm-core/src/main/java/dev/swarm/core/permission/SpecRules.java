@@ -3,6 +3,7 @@ package dev.swarm.core.permission;
 import dev.swarm.core.model.Network;
 import dev.swarm.core.model.Payload;
 import dev.swarm.core.spec.AutoRebalance;
+import dev.swarm.core.spec.CanaryPolicy;
 import dev.swarm.core.spec.ContainerOption;
 import dev.swarm.core.spec.HostAddresses;
 import dev.swarm.core.spec.OnDisconnect;
@@ -83,6 +84,8 @@ final class SpecRules {
           PlacementRules.CONFLICTS_LABEL,
           OnDisconnect.LABEL,
           AutoRebalance.LABEL,
+          CanaryPolicy.COUNT_LABEL,
+          CanaryPolicy.PROMOTE_LABEL,
           RescheduleDelay.LABEL);
 
   /** A container has these anyway, so a service can only add them back after dropping all. */

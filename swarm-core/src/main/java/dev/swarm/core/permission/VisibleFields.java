@@ -48,7 +48,9 @@ final class VisibleFields {
             networks endpoint;
           ReplicatedService: replicas; ReplicatedJob: max_concurrent total_completions;
           UpdateConfig: parallelism delay failure_action monitor max_failure_ratio order;
-          UpdateStatus: state started_at completed_at message;
+          UpdateStatus: state started_at completed_at message canary paused_on_request
+            canary_failure;
+          Canary: phase slots stable_spec_version;
           JobStatus: job_iteration last_execution;
           Endpoint: spec ports virtual_ips; Endpoint.VirtualIP: network_id addr;
           EndpointSpec: mode ports;
@@ -104,7 +106,7 @@ final class VisibleFields {
           DeployStep: kind name goal successor action id version since spec_version;
           ServiceProgress: service_id name goal progress job done total active active_max replicas
             obstacles blocked stable_in exited crash_loop rollback rollback_cause warnings task_ids
-            advice global;
+            advice global held awaits_user;
           ServiceProgress.Replica: label state stopping error failures;
           ListMovesResponse: remaining active failures;
           TaskMove: service_id task_id name from_node to_node status;

@@ -111,7 +111,8 @@ public final class ServiceConvergence {
     seen.warnings().limit(WARNINGS_MAX).forEach(out::addWarnings);
     newestSinceChange(this::failedWhileRunning)
         .ifPresent(task -> out.setFailedTaskId(task.id().value()));
-    return out.setProgress(updateOutcome().or(this::failure).orElseGet(this::towardsGoal)).build();
+    Optional<Progress> outcome = HeldUpdate.outcome(update, out).or(this::updateOutcome);
+    return out.setProgress(outcome.or(this::failure).orElseGet(this::towardsGoal)).build();
   }
 
   private void findReplicas() {
@@ -136,7 +137,7 @@ public final class ServiceConvergence {
     }
     out.setTotal(
         switch (service.mode()) {
-          case ServiceMode.Replicated(int count) -> count;
+          case ServiceMode.Replicated(int count) -> update.hasCanary() ? service.canaries().size() : count;
           case ServiceMode.ReplicatedJob job -> job.completions();
           case ServiceMode.Global _, ServiceMode.GlobalJob _ -> nodes;
         });
@@ -250,6 +251,9 @@ public final class ServiceConvergence {
 
   /** Only the status of a running rollback names the task that caused it. */
   private String rollbackCause() {
+    if (!update.getCanaryFailure().isEmpty()) {
+      return update.getCanaryFailure();
+    }
     return seen.taskNamedIn(update.getMessage())
         .filter(_ -> update.getState() == UpdateState.ROLLBACK_STARTED)
         .or(

@@ -7,6 +7,7 @@ import com.google.protobuf.StringValue;
 import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
 import dev.swarm.core.spec.AutoRebalance;
+import dev.swarm.core.spec.CanaryPolicy;
 import dev.swarm.core.spec.ContainerOption;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.spec.PlacementRules;
@@ -81,6 +82,20 @@ public final class ServiceBuilder {
    */
   public ServiceBuilder system() {
     return global().label(SystemService.LABEL, "true");
+  }
+
+  /**
+   * Makes this and later updates start {@code count} tasks of the new version beside the old ones,
+   * and wait for {@link Updates#promote}; 0 turns canaries off.
+   */
+  public ServiceBuilder canaries(int count) {
+    return label(CanaryPolicy.COUNT_LABEL, Integer.toString(count));
+  }
+
+  /** Promotes canaries automatically once they have been healthy for {@code delay}. */
+  public ServiceBuilder promoteAfter(Duration delay) {
+    Arguments.notNull("delay", delay);
+    return label(CanaryPolicy.PROMOTE_LABEL, delay.toSeconds() + "s");
   }
 
   /** Moves replicas to a new or returning node once it has been stable for {@code delay}. */

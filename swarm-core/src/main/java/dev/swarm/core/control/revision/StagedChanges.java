@@ -68,13 +68,18 @@ public final class StagedChanges {
   }
 
   Optional<Rejection> update(Service service, ServiceSpec spec) {
-    return run(
-        ServiceControl.update(
-            UpdateServiceRequest.newBuilder()
+    return run(ServiceControl.update(request(service, spec)));
+  }
+
+  Optional<Rejection> restore(Service service, ServiceSpec spec) {
+    return run(ServiceControl.restore(request(service, spec)));
+  }
+
+  private static UpdateServiceRequest request(Service service, ServiceSpec spec) {
+    return UpdateServiceRequest.newBuilder()
                 .setServiceId(service.id().value())
                 .setServiceVersion(Version.newBuilder().setIndex(service.meta().version()))
-                .setSpec(spec)
-                .build()));
+                .setSpec(spec).build();
   }
 
   /** Describes the result of {@link #update}, which always reruns a job. */

@@ -81,6 +81,7 @@ public final class ServiceControl {
         Service.create(new ServiceId(context.ids().next()), spec, endpoint, context.index());
     return stored(
         made.mode().isJob() ? made.withJob(run(0, context.now())) : made,
+        List.of(),
         context,
         service -> CreateServiceResponse.newBuilder().setService(ToWire.service(service)).build());
   }
@@ -89,6 +90,15 @@ public final class ServiceControl {
    * Updates or rolls back a service. Rejected as stale unless the request has the current version.
    */
   public static Decision<UpdateServiceResponse> update(UpdateServiceRequest request) {
+    return update(request, false);
+  }
+
+  /** Like {@link #update}, for a spec that has run before and therefore needs no canaries. */
+  public static Decision<UpdateServiceResponse> restore(UpdateServiceRequest request) {
+    return update(request, true);
+  }
+
+  private static Decision<UpdateServiceResponse> update(UpdateServiceRequest request, boolean restoring) {
     boolean rollback = request.getRollback() == Rollback.PREVIOUS;
     Optional<Rejection> wrong =
         Checks.refuseIf(
@@ -103,11 +113,11 @@ public final class ServiceControl {
     // fails, or if filling in host IPs changes the requested spec.
     boolean valid =
         rollback || ServiceSpecValidator.check(request.hasSpec(), request.getSpec()).isEmpty();
-    return Refuse.unless(wrong, () -> update(request, valid));
+    return Refuse.unless(wrong, () -> update(request, valid, restoring));
   }
 
   private static Decision<UpdateServiceResponse> update(
-      UpdateServiceRequest request, boolean valid) {
+      UpdateServiceRequest request, boolean valid, boolean restoring) {
     return (draft, context) -> {
       Optional<ServiceSpec> stored =
           draft.services().find(new ServiceId(request.getServiceId())).map(Service::spec);
@@ -121,12 +131,12 @@ public final class ServiceControl {
           checked ? Checks.OK : ServiceSpecValidator.check(request.hasSpec(), spec, stored);
       return wrong.isPresent()
           ? Verdict.reject(wrong.get())
-          : update(request, spec, draft, context);
+          : update(request, spec, restoring, draft, context);
     };
   }
 
   private static Verdict<UpdateServiceResponse> update(
-      UpdateServiceRequest request, ServiceSpec spec, Snapshot draft, Decision.Context context) {
+      UpdateServiceRequest request, ServiceSpec spec, boolean restoring, Snapshot draft, Decision.Context context) {
     Optional<Service> found = draft.services().find(new ServiceId(request.getServiceId()));
     if (found.isEmpty()) {
       return Verdict.reject(Refuse.notFound(KIND, request.getServiceId()));
@@ -148,7 +158,7 @@ public final class ServiceControl {
     // Resubmitting the same spec resumes a paused update and keeps the rollback target.
     Optional<ServiceSpec> previous =
         spec.equals(old.spec()) ? old.previous() : Optional.of(old.spec());
-    return respecify(old, spec, previous, Optional.empty(), draft, context);
+    return respecify(old, spec, previous, Optional.empty(), restoring, draft, context);
   }
 
   private static Verdict<UpdateServiceResponse> rollBack(
@@ -164,14 +174,14 @@ public final class ServiceControl {
             .setStartedAt(Durations.toWire(context.now()))
             .build();
     return respecify(
-        old, old.previous().get(), Optional.of(old.spec()), Optional.of(started), draft, context);
+        old, old.previous().get(), Optional.of(old.spec()), Optional.of(started), true, draft, context);
   }
 
   private static Verdict<UpdateServiceResponse> respecify(
       Service old,
       ServiceSpec spec,
       Optional<ServiceSpec> previous,
-      Optional<UpdateStatus> status,
+      Optional<UpdateStatus> status, boolean restoring,
       Snapshot draft,
       Decision.Context context) {
     PortAllocation portAllocation =
@@ -196,8 +206,21 @@ public final class ServiceControl {
       long last = old.job().get().getJobIteration().getIndex();
       made = made.withJob(run(last + 1, context.now()));
     }
-    return stored(
-        status.map(made::withUpdateStatus).orElse(made), context, ServiceControl::updated);
+    // Scaling, or a change of labels, does not undo a user's pause.
+    Optional<UpdateStatus> pause =
+        old.updateStatus()
+            .filter(UpdateStatus::getPausedOnRequest)
+            .filter(_ -> sameTasks && !spec.equals(old.spec()) && old.stable().isEmpty());
+    var split =
+        new CanarySplit(
+            draft, old, status.or(() -> pause).map(made::withUpdateStatus).orElse(made), context.now());
+    boolean onTrial = split.applies(restoring);
+    Optional<Rejection> refused = onTrial ? split.refusal() : Checks.OK;
+    if (refused.isPresent()) {
+      return Verdict.reject(refused.get());
+    }
+    CanarySplit.Outcome outcome = onTrial ? split.start() : split.end();
+    return stored(outcome.service(), outcome.removals(), context, ServiceControl::updated);
   }
 
   /** Rejects changes to the service's name or mode. */
@@ -246,7 +269,8 @@ public final class ServiceControl {
         References.check(spec, draft)
             .or(() -> withoutIngress(spec, draft))
             .or(() -> MaintenanceLabelValidator.supported(self, spec, draft))
-            .or(() -> SchedulingLabelValidator.check(spec, draft));
+            .or(() -> CanaryLabelValidator.check(self, spec, draft))
+.or(() -> SchedulingLabelValidator.check(spec, draft));
     if (refused.isPresent() || spec.getEndpoint().getPortsCount() == 0) {
       return new PortAllocation(List.of(), refused);
     }
@@ -298,11 +322,11 @@ public final class ServiceControl {
   }
 
   private static <R> Verdict<R> stored(
-      Service made, Decision.Context context, Function<Service, R> reply) {
+      Service made, List<Change> others, Decision.Context context, Function<Service, R> reply) {
     long now = context.now().toEpochMilli();
     Meta touched = made.meta().touched(context.index(), now);
     return Verdict.accept(
-        List.of(new Change.PutService(made)),
+        Stream.concat(Stream.of(new Change.PutService(made)), others.stream()).toList(),
         // A later request of the same batch may have removed it again.
         snapshot ->
             reply.apply(

@@ -92,7 +92,7 @@ public final class ServiceQueries {
     }
     return switch (service.get().mode()) {
       case ServiceMode.Replicated(int replicas) ->
-          status(id, replicas, runningReplicas(snapshot, id));
+          status(id, replicas + service.get().canaries().size(), runningReplicas(snapshot, id));
       case ServiceMode.Global() -> {
         List<Task> wanted = wanted(snapshot, id);
         yield status(id, wanted.size(), running(wanted));

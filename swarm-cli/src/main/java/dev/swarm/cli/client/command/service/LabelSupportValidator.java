@@ -3,6 +3,7 @@ package dev.swarm.cli.client.command.service;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.spec.AutoRebalance;
+import dev.swarm.core.spec.CanaryPolicy;
 import dev.swarm.core.spec.ContainerOption;
 import dev.swarm.core.spec.PlacementRules;
 import dev.swarm.core.spec.SystemService;
@@ -44,6 +45,9 @@ public final class LabelSupportValidator {
                     spec.getAnnotations().containsLabels(label)
                         && !before.getAnnotations().containsLabels(label))
             .findFirst();
+    if (CanaryPolicy.of(spec).count() > 0 && CanaryPolicy.of(before).count() == 0) {
+      commandContext.requireFeatureLevel(FeatureLevel.CANARIES, "set --update-canary");
+    }
     if (added.isPresent()) {
       commandContext.requireFeatureLevel(LEVEL, "set the service label " + added.get());
     }

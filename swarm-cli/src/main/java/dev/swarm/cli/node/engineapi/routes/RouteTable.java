@@ -60,6 +60,7 @@ public final class RouteTable {
     ImageRoutes images = new ImageRoutes(client);
     ServiceRoutes services = new ServiceRoutes(client, ids, engine);
     TaskMoveRoutes moves = new TaskMoveRoutes(client);
+    UpdateRoutes updates = new UpdateRoutes(client);
     TaskRoutes tasks = new TaskRoutes(client);
     var secrets = new SecretOrConfigRoutes<>(new SecretOperations(client));
     var configs = new SecretOrConfigRoutes<>(new ConfigOperations(client));
@@ -143,6 +144,10 @@ public final class RouteTable {
         Route.of("GET", "/services/{id}/logs", DEPLOYER, logs::ofService),
         Route.extension("POST", "/swarm/rebalance", ADMIN, moves::rebalance),
         Route.extension("POST", "/services/{id}/restart", DEPLOYER, moves::restart),
+        Route.extension("POST", "/services/{id}/promote", DEPLOYER, updates::promote),
+        Route.extension("POST", "/services/{id}/pause", DEPLOYER, updates::pause),
+        Route.extension("POST", "/services/{id}/resume", DEPLOYER, updates::resume),
+        Route.extension("POST", "/stacks/{id}/promote", DEPLOYER, updates::promoteStack),
         Route.extension("GET", "/services/{id}/moves", VIEWER, moves::progress),
         Route.of("GET", "/tasks", VIEWER, tasks::list),
         Route.of("GET", "/tasks/{id}", VIEWER, tasks::inspect),
