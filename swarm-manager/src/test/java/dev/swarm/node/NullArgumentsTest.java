@@ -66,6 +66,7 @@ class NullArgumentsTest {
               client.configs(),
               client.stacks(),
               client.moves(),
+              client.updates(),
               client.drains(),
               client.volumes(),
               client.images(),

@@ -120,7 +120,9 @@ public final class StackPlans {
                 .filter(_ -> accepted.contains(name))
                 .map(Service::spec)
                 .orElse(wanted.getSpec());
-        plan.addServices(service(name, Optional.of(spec)).addAllWaitsFor(stage.after()));
+        int canaries = trial.service(name).map(after -> after.canaries().size()).orElse(0);
+        plan.addServices(
+            service(name, Optional.of(spec)).addAllWaitsFor(stage.after()).setCanaries(canaries));
       }
     }
     return plan.build();

@@ -159,6 +159,11 @@ public final class SwarmClient implements AutoCloseable {
     return ExecSession.open(retryingManagerConnection, request);
   }
 
+  /** Returns the operations that promote, pause and resume updates. */
+  public Updates updates() {
+    return new Updates(retryingManagerConnection);
+  }
+
   /** Returns the operations that rebalance and restart services. */
   public Moves moves() {
     return new Moves(retryingManagerConnection);

@@ -53,6 +53,7 @@ import dev.swarm.cli.client.command.service.ServiceRestartCommand;
 import dev.swarm.cli.client.command.service.ServiceRmCommand;
 import dev.swarm.cli.client.command.service.ServiceRollbackCommand;
 import dev.swarm.cli.client.command.service.ServiceScaleCommand;
+import dev.swarm.cli.client.command.service.ServiceUpdateActionCommands;
 import dev.swarm.cli.client.command.service.ServiceUpdateCommand;
 import dev.swarm.cli.client.command.stack.StackConfigCommand;
 import dev.swarm.cli.client.command.stack.StackDeployCommand;
@@ -60,6 +61,7 @@ import dev.swarm.cli.client.command.stack.StackHistoryCommand;
 import dev.swarm.cli.client.command.stack.StackLogsCommand;
 import dev.swarm.cli.client.command.stack.StackLsCommand;
 import dev.swarm.cli.client.command.stack.StackPlanCommand;
+import dev.swarm.cli.client.command.stack.StackPromoteCommand;
 import dev.swarm.cli.client.command.stack.StackPsCommand;
 import dev.swarm.cli.client.command.stack.StackRmCommand;
 import dev.swarm.cli.client.command.stack.StackRollbackCommand;
@@ -137,6 +139,9 @@ final class CommandCatalog {
           "service update",
           "service scale",
           "service rollback",
+          "service promote",
+          "service pause",
+          "service resume",
           "service restart",
           "service logs",
           "service rm",
@@ -176,6 +181,7 @@ final class CommandCatalog {
           "stack logs",
           "stack history",
           "stack rollback",
+          "stack promote",
           "stack rm",
           "stack config",
           "context create",
@@ -277,6 +283,9 @@ final class CommandCatalog {
           case "service update" -> ServiceUpdateCommand.command();
           case "service scale" -> ServiceScaleCommand.command();
           case "service rollback" -> ServiceRollbackCommand.command();
+          case "service promote" -> ServiceUpdateActionCommands.promote();
+          case "service pause" -> ServiceUpdateActionCommands.pause();
+          case "service resume" -> ServiceUpdateActionCommands.resume();
           case "service restart" -> ServiceRestartCommand.command();
           case "rebalance" -> RebalanceCommand.command();
           case "service logs" -> ServiceLogsCommand.command();
@@ -320,6 +329,7 @@ final class CommandCatalog {
           case "stack services" -> StackServicesCommand.command();
           case "stack logs" -> StackLogsCommand.command();
           case "stack history" -> StackHistoryCommand.command();
+          case "stack promote" -> StackPromoteCommand.command();
           case "stack rollback" -> StackRollbackCommand.command();
           case "stack rm", "stack remove", "stack down" -> StackRmCommand.command();
           case "stack config" -> StackConfigCommand.command();

@@ -43,9 +43,14 @@ public final class ServiceTableFormatter {
             "ID", TableValueFormatter.shortId(service.path("ID").asText()),
             "Name", name(service),
             "Mode", mode(spec.path("Mode")),
-            "Replicas", replicas(spec, service.path("ServiceStatus")),
+            "Replicas", replicas(spec, service.path("ServiceStatus")) + canaries(service),
             "Image", TableValueFormatter.image(spec.path("TaskTemplate"), true),
             "Ports", PortFormatter.ofService(service.path("Endpoint").path("Ports"))));
+  }
+
+  private static String canaries(JsonNode service) {
+    int count = service.path("UpdateStatus").path("Canary").path("Slots").size();
+    return count == 0 ? "" : " (" + count + (count == 1 ? " canary)" : " canaries)");
   }
 
   static String mode(JsonNode mode) {

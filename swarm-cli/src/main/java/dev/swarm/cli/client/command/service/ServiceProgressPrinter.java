@@ -58,6 +58,9 @@ public final class ServiceProgressPrinter {
   }
 
   private void showWaiting(ServiceProgress service, ProgressDisplay own) {
+    if (service.getHeld()) {
+      own.show(Line.plain("verify", service.getProgress().getMessage()));
+    }
     if (service.hasStableIn()) {
       verifying.add(service.getName());
       int seconds =

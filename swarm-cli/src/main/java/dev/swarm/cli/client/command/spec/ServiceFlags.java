@@ -231,6 +231,7 @@ public final class ServiceFlags {
             value("workdir", "string", "Working directory of the task").withLetter('w')));
     flags.addAll(SchedulingLabelFlags.common());
     flags.addAll(policy("update", "pause", "continue", "rollback"));
+    flags.addAll(CanaryFlags.ALL);
     flags.addAll(policy("rollback", "pause", "continue"));
     return flags;
   }

@@ -66,6 +66,7 @@ public final class ServicePolicyFlagApplier {
       case "run" -> spec.removeLabels(OnDisconnect.LABEL);
       case String stop -> spec.putLabels(OnDisconnect.LABEL, stop);
     }
+    CanaryFlags.apply(flags, spec);
     rescheduleAfter(flags, spec);
     MaintenanceFlags.apply(flags, spec);
     SchedulingLabelFlags.apply(flags, spec);

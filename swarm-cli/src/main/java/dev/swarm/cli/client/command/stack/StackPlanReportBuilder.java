@@ -145,6 +145,9 @@ final class StackPlanReportBuilder {
         .getWaitsForList()
         .forEach(
             each -> after.put(each.getService(), ServiceDependencies.condition(each.getGoal())));
+    if (service.getCanaries() > 0) {
+      entry.put("Canaries", service.getCanaries());
+    }
     ArrayNode fields = entry.putArray("Fields");
     List<FieldChange> changes =
         ServiceSpecDiff.between(
