@@ -1,8 +1,10 @@
 import { get } from "./api";
 import { useFetched } from "./fetched";
 import { State } from "./parts";
+import { mayAct, swarm } from "./swarm";
 import type { Service } from "./types";
-import { ago, isUpdating } from "./words";
+import { PromoteStack } from "./updates";
+import { ago, isUpdating, stackOf } from "./words";
 
 /** Whether an operation has ended, as the managers decide it. */
 interface Progress {
@@ -67,6 +69,9 @@ export function LastDeploy({ stack }: { stack: string }) {
   const { State: state, StartedAt: started, Done: steps } = value.Deployment;
   // As in DeployReport.isRollback.
   const operation = steps?.[0]?.Kind === "restore" ? "Rollback" : "Deploy";
+  const hasCanaries = [...swarm.services.values()].some(
+    (each) => each.UpdateStatus?.Canary && stackOf(each.Spec.Labels) === stack,
+  );
   return (
     <p>
       <State look={LOOKS[value.Progress.State]}>
@@ -74,7 +79,8 @@ export function LastDeploy({ stack }: { stack: string }) {
       </State>{" "}
       <span class="why">
         {started && `(started ${ago(Date.parse(started))})`} {value.Progress.Message}
-      </span>
+      </span>{" "}
+      {hasCanaries && mayAct("deployer") && <PromoteStack stack={stack} />}
     </p>
   );
 }

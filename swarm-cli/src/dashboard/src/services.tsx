@@ -8,6 +8,7 @@ import { mayAct, nodeName, swarm } from "./swarm";
 import { TaskRow } from "./tasks";
 import type { Port, Service, Task } from "./types";
 import { MissingData } from "./volumes";
+import { UpdateButtons } from "./updates";
 import { ServiceUsage } from "./usage";
 import {
   ago,
@@ -68,7 +69,7 @@ export function ServiceRow({ service }: { service: Service }) {
         <span class="dim">{mode(service.Spec) === "replicated" ? "" : mode(service.Spec)}</span>
       </span>
       <Tally service={service} />
-      {isUpdating(service) ? (
+      {isUpdating(service) || service.UpdateStatus?.Canary ? (
         <ServiceProgress service={service} />
       ) : (
         <code class="dim clip">{program(service.Spec)}</code>
@@ -129,6 +130,7 @@ export function ServicePage({ id, tab = "tasks" }: { id: string; tab?: string })
           <div class="buttons">
             {replicas(spec) !== undefined && <button onClick={() => scale(service)}>Scale</button>}
             {!isProcess(spec) && <button onClick={() => updateImage(service)}>Update image</button>}
+            <UpdateButtons service={service} />
             {service.PreviousSpec && (
               <button onClick={() => rollback(service)}>Roll back</button>
             )}

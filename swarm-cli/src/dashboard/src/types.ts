@@ -79,7 +79,14 @@ export interface Service extends Meta {
   Spec: ServiceSpec;
   PreviousSpec?: ServiceSpec;
   Endpoint?: { Ports?: Port[]; VirtualIPs?: { NetworkID: string; Addr?: string }[] };
-  UpdateStatus?: { State?: string; StartedAt?: string; CompletedAt?: string; Message?: string };
+  UpdateStatus?: {
+    State?: string;
+    StartedAt?: string;
+    CompletedAt?: string;
+    Message?: string;
+    Canary?: { Phase: string; Slots?: number[] };
+    PausedOnRequest?: boolean;
+  };
 }
 
 /** As the API has it; the page keeps a {@link Task} of it. */

@@ -97,7 +97,8 @@ export function tally(service: Service, tasks: Task[]): { running: number; wante
   const wanted = tasks.filter(isWanted);
   return {
     running: wanted.filter((task) => isRunning(task) || task.state === "complete").length,
-    wanted: replicas(service.Spec) ?? wanted.length,
+    wanted:
+      (replicas(service.Spec) ?? wanted.length) + (service.UpdateStatus?.Canary?.Slots?.length ?? 0),
   };
 }
 

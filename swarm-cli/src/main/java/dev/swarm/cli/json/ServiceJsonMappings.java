@@ -3,6 +3,7 @@ package dev.swarm.cli.json;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.Message;
 import dev.swarm.core.spec.Defaults;
+import dev.swarm.v1.Canary;
 import docker.swarmkit.v1.Endpoint;
 import docker.swarmkit.v1.EndpointSpec;
 import docker.swarmkit.v1.GlobalJob;
@@ -110,6 +111,9 @@ public final class ServiceJsonMappings {
               EnumJsonConverter.withUnderscores(UpdateStatus.UpdateState.getDescriptor()))
           .field("StartedAt", "started_at")
           .field("CompletedAt", "completed_at")
+          .field("Canary", "canary", ProtobufJsonMapping.conventional(Canary.getDefaultInstance()))
+          .field("CanaryFailure", "canary_failure")
+          .field("PausedOnRequest", "paused_on_request")
           .field("Message", "message")
           .build();
 

@@ -76,6 +76,12 @@ enum InjectedBug {
   FIXED_TIMEOUTS(SingleFaultScenario.FALSE_DOWN + " (" + SingleFaultScenario.Kind.STARVATION),
   /** Widened heartbeat timeouts never return to normal. */
   TIMEOUTS_STAY_WIDE(SingleFaultScenario.LATE_DOWN),
+  /** A replacement of an old task gets the canaries' version. */
+  CANARY_SPLIT_IGNORED(CanaryInvariant.WRONG_VERSION),
+  /** Old tasks are stopped before the promotion. */
+  CANARY_STOPS_OLD_TASKS(CanaryInvariant.OLD_TASK_STOPPED),
+  /** Canaries are promoted without a request or a timer. */
+  CANARY_PROMOTES_ITSELF(CanaryInvariant.UNASKED_PROMOTION),
   /** A deploy's timers never fire. */
   DEPLOY_WITHOUT_TIMER(DeployInvariant.ENDLESS),
   /** The stored objects of a deploy are never removed. */
@@ -129,6 +135,9 @@ enum InjectedBug {
     if (this == NO_LAST_PASS) {
       return Simulation.withVolumeRequests(seed, this);
     }
+    if (name().startsWith("CANARY_")) {
+      return Simulation.withCanaries(seed, this);
+    }
     if (name().startsWith("DEPLOY_")) {
       return Simulation.withDeploys(seed, this);
     }
@@ -177,6 +186,9 @@ enum InjectedBug {
           changed(sound, (now, _, plan) -> FailoverBugInjector.hidingLeftVolumes(now, plan));
       case DRAIN_LOST_IN_ELECTION -> DrainBugInjector.forgettingDrains(sound);
       case DRAIN_UNPACED_AFTER_ELECTION -> DrainBugInjector.forgettingParallelism(sound);
+      case CANARY_SPLIT_IGNORED -> changed(sound, CanaryBugInjector::ignoringSplit);
+      case CANARY_STOPS_OLD_TASKS -> changed(sound, CanaryBugInjector::stoppingOldTasks);
+      case CANARY_PROMOTES_ITSELF -> changed(sound, CanaryBugInjector::promotingAlways);
       case DEPLOY_WITHOUT_TIMER ->
           changed(sound, (_, key, plan) -> DeployBugInjector.withoutTimer(key, plan));
       case DEPLOY_KEEPS_PARTS ->

@@ -53,6 +53,7 @@ final class Simulation {
   private final Optional<DrainWorkload> drains;
   private final Optional<DeployWorkload> deploys;
   private final Optional<VolumeWorkload> volumeRequests;
+  private final Optional<CanaryWorkload> canaries;
   private long idsDrawn;
   private boolean calm;
   private boolean drillBegun;
@@ -64,6 +65,7 @@ final class Simulation {
     STATEFUL,
     WITH_DRAINS,
     WITH_DEPLOYS,
+    WITH_CANARIES,
     WITH_VOLUME_REQUESTS,
     LASTING
   }
@@ -92,6 +94,11 @@ final class Simulation {
   /** Creates a run in which the leader changes during drains, restarts and rebalances. */
   static Simulation withDrains(long seed, InjectedBug... bugs) {
     return new Simulation(seed, set(bugs), Optional.empty(), Kind.WITH_DRAINS);
+  }
+
+  /** Creates a run with canary updates, among drains, restarts and rebalances. */
+  static Simulation withCanaries(long seed, InjectedBug... bugs) {
+    return new Simulation(seed, set(bugs), Optional.empty(), Kind.WITH_CANARIES);
   }
 
   /** Creates a run with concurrent stack deploys, during which the leader changes. */
@@ -169,7 +176,7 @@ final class Simulation {
             ? Optional.of(new StatefulSpecGenerator(simRandom.split(), allRequests))
             : Optional.empty();
     drains =
-        kind == Kind.WITH_DRAINS || (allRequests && seed % 3 != 0)
+        kind == Kind.WITH_DRAINS || kind == Kind.WITH_CANARIES || (allRequests && seed % 3 != 0)
             ? Optional.of(new DrainWorkload(this, simRandom.split()))
             : Optional.empty();
     deploys =
@@ -178,6 +185,11 @@ final class Simulation {
             : Optional.empty();
     volumeRequests =
         allRequests ? Optional.of(new VolumeWorkload(this, simRandom.split())) : Optional.empty();
+    canaries =
+        kind == Kind.WITH_CANARIES
+            ? Optional.of(new CanaryWorkload(this, simRandom.split()))
+            : Optional.empty();
+    canaries.ifPresent(workload -> invariants.add(new CanaryInvariant(this, workload)));
     deploys.ifPresent(workload -> invariants.add(new DeployInvariant(this, workload)));
   }
 
@@ -453,6 +465,7 @@ final class Simulation {
     faultInjector.begin();
     drains.ifPresent(DrainWorkload::begin);
     deploys.ifPresent(DeployWorkload::begin);
+    canaries.ifPresent(CanaryWorkload::begin);
     volumeRequests.ifPresent(VolumeWorkload::begin);
     long until = time.nanoTime() + length.toNanos();
     while (time.nanoTime() < until) {

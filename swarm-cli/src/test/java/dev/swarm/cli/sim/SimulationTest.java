@@ -35,6 +35,7 @@ class SimulationTest {
   private static final int STATEFUL_SEEDS = 100 / ONE_IN;
   private static final int VOLUME_SEEDS = 40 / ONE_IN;
   private static final int DRAIN_SEEDS = 30 / ONE_IN;
+  private static final int CANARY_SEEDS = 30 / ONE_IN;
   private static final int DEPLOY_SEEDS = 20 / ONE_IN;
 
   /** An injected bug must be detected within this many runs. */
@@ -82,6 +83,11 @@ class SimulationTest {
   @Test
   void concurrentDeploysSurviveLeaderChangesAndLostClients() {
     runAll(DEPLOY_SEEDS, Simulation::withDeploys);
+  }
+
+  @Test
+  void canariesKeepTheSplitUntilPromotion() {
+    runAll(CANARY_SEEDS, Simulation::withCanaries);
   }
 
   private static void runAll(int seeds, LongFunction<Simulation> worlds) {

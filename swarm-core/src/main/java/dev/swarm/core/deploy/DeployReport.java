@@ -32,6 +32,17 @@ public final class DeployReport {
     return deploy.getDoneCount() > 0 && deploy.getDone(0).getKind() == Kind.RESTORE;
   }
 
+  /** Whether the deploy continues only after a user has promoted or resumed an update. */
+  public static boolean awaitsUser(DeployStatus status) {
+    List<ServiceProgress> open =
+        status.getServicesList().stream()
+            .filter(service -> service.getProgress().getState() != Progress.State.DONE)
+            .toList();
+    return isActive(status.getDeployment())
+        && !open.isEmpty()
+        && open.stream().allMatch(ServiceProgress::getAwaitsUser);
+  }
+
   public static DeployStatus of(Deployment deploy, StackCluster cluster) {
     return of(deploy, progress(awaited(deploy), cluster));
   }

@@ -138,10 +138,20 @@ public final class DeployRun {
     // If a step depends on the outcome, the first failure decides. Otherwise all are reported.
     boolean decided =
         waiting.isEmpty() || (!failed.isEmpty() && (forDependencies || mayRollBack()));
+    // The timeout does not run while only held updates remain, and starts again after them.
+    List<ServiceProgress> timed = waiting.stream().filter(service -> !service.getHeld()).toList();
+    if (!decided && timed.isEmpty() && failed.isEmpty()) {
+      deploy.clearTimedFrom();
+      return false;
+    }
+    if (!deploy.hasTimedFrom()) {
+      deploy.setTimedFrom(Durations.toWire(now));
+    }
+    decided |= timed.isEmpty();
     if (!decided
         && !timeout.isZero()
         && hasCome(Durations.toJava(deploy.getTimedFrom()).plus(timeout))) {
-      waiting.forEach(service -> failed.add(timedOut(service, timeout)));
+      timed.forEach(service -> failed.add(timedOut(service, timeout)));
     } else if (!decided) {
       waiting.stream()
           .filter(ServiceProgress::hasStableIn)

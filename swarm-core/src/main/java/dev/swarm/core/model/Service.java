@@ -8,6 +8,8 @@ import docker.swarmkit.v1.JobStatus;
 import docker.swarmkit.v1.ServiceSpec;
 import docker.swarmkit.v1.UpdateStatus;
 import docker.swarmkit.v1.UpdateStatus.UpdateState;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -24,6 +26,8 @@ import java.util.OptionalLong;
  *     last submitted
  * @param template the template for new tasks
  * @param job the job's iteration and start time; present only in job modes
+ * @param stable during a canary update, the service as its other replicas run it; derived from the
+ *     previous spec and the update status
  */
 @PublicApi
 public record Service(
@@ -36,7 +40,37 @@ public record Service(
     Endpoint endpoint,
     Optional<UpdateStatus> updateStatus,
     TaskTemplate template,
-    Optional<JobStatus> job) {
+    Optional<JobStatus> job,
+    Optional<Service> stable) {
+
+  /** Creates a service, deriving {@code stable}. */
+  public Service(
+      ServiceId id,
+      Meta meta,
+      ServiceSpec spec,
+      ServiceMode mode,
+      long specVersion,
+      Optional<ServiceSpec> previous,
+      Endpoint endpoint,
+      Optional<UpdateStatus> updateStatus,
+      TaskTemplate template,
+      Optional<JobStatus> job) {
+    this(
+        id,
+        meta,
+        spec,
+        mode,
+        specVersion,
+        previous,
+        endpoint,
+        updateStatus,
+        template,
+        job,
+        updateStatus
+            .filter(UpdateStatus::hasCanary)
+            .map(status -> status.getCanary().getStableSpecVersion())
+            .flatMap(version -> previous.map(old -> create(id, old, endpoint, version))));
+  }
 
   /** Creates a new service; the store sets its version and timestamps. */
   public static Service create(
@@ -72,9 +106,29 @@ public record Service(
         Optional.of(status));
   }
 
-  /** Whether an update or a rollback is in progress. */
+  /** Returns the replica numbers of the canaries that await promotion, in ascending order. */
+  public List<Integer> canaries() {
+    return stable.isEmpty() ? List.of() : updateStatus.orElseThrow().getCanary().getSlotsList();
+  }
+
+  /** Whether the slot holds a canary that awaits promotion. */
+  public boolean isCanary(Slot slot) {
+    return stable.isPresent()
+        && slot instanceof Slot.Replica(int number)
+        && Collections.binarySearch(canaries(), number) >= 0;
+  }
+
+  /**
+   * Returns the version of the service that a slot must run. Every decision about one slot starts
+   * here, which keeps the split between versions during a canary update. Never store the result.
+   */
+  public Service at(Slot slot) {
+    return isCanary(slot) ? this : stable.orElse(this);
+  }
+
+  /** Whether an update or a rollback is replacing tasks. Canaries replace none until promoted. */
   public boolean isUpdating() {
-    if (updateStatus.isEmpty()) {
+    if (updateStatus.isEmpty() || stable.isPresent()) {
       return false;
     }
     UpdateState state = updateStatus.get().getState();

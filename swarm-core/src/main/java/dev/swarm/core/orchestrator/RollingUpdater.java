@@ -51,6 +51,9 @@ final class RollingUpdater {
   }
 
   static void advance(Snapshot snapshot, Service service, Instant now, Plan.Builder plan) {
+    if (service.stable().isPresent()) {
+      return; // see CanaryController
+    }
     ServiceTasks tasks = snapshot.tasksOf(service.id());
     switch (UpdateRules.state(service)) {
       case PAUSED, ROLLBACK_PAUSED -> {}
@@ -152,7 +155,7 @@ final class RollingUpdater {
     if (policy.failureAction() == FailureAction.ROLLBACK
         && !UpdateRules.isRollback(service)
         && service.previous().isPresent()) {
-      rollBack(cause);
+      rollBack(cause, "");
       return;
     }
     boolean rollback = UpdateRules.isRollback(service);
@@ -164,7 +167,7 @@ final class RollingUpdater {
         Optional.empty());
   }
 
-  private void rollBack(String cause) {
+  void rollBack(String cause, String canaryFailure) {
     Service back =
         service.withSpec(
             service.previous().orElseThrow(),
@@ -179,6 +182,7 @@ final class RollingUpdater {
         UpdateStatus.newBuilder()
             .setState(UpdateState.ROLLBACK_STARTED)
             .setMessage("update rolled back due to failure or early termination of task " + cause)
+            .setCanaryFailure(canaryFailure)
             .setStartedAt(Durations.toWire(now))
             .build();
     plan.add(

@@ -107,7 +107,7 @@ public final class ServiceController implements Controller<ServiceKey> {
         .equals(changed.after().flatMap(DrainPolicy::of));
   }
 
-  private static boolean changesDown(Changed<Node> changed) {
+  static boolean changesDown(Changed<Node> changed) {
     return changed.before().filter(Node::isDown).isPresent()
         != changed.after().filter(Node::isDown).isPresent();
   }
@@ -141,7 +141,7 @@ public final class ServiceController implements Controller<ServiceKey> {
     // remaining slots are filled, so deleting the surplus tasks needs no pass over the service.
     boolean filled =
         service.mode() instanceof ServiceMode.Replicated(int replicas)
-            && left.runnable().size() >= replicas;
+            && left.runnable().size() >= replicas + service.canaries().size();
     return deleted && !filled && !left.slots().contains(task.slot());
   }
 

@@ -85,7 +85,7 @@ public final class SlotController implements Controller<SlotKey> {
       now.down().keys().stream().sorted().forEach(down -> runnableOn(now, down, wake));
     }
     for (Changed<Service> changed : delta.services()) {
-      if (changed.after().isEmpty() || movesTasks(changed)) {
+      if (changed.after().isEmpty() || movesTasks(changed) || changesSplit(changed)) {
         slots(now, changed.latest().id()).forEach(wake);
       } else if (releasesHistory(changed)) {
         overLimit(now, changed.latest().id(), wake);
@@ -198,6 +198,12 @@ public final class SlotController implements Controller<SlotKey> {
           .filter(Task::isRunnable)
           .ifPresent(found -> wake.accept(new SlotKey(found.serviceId(), found.slot())));
     }
+  }
+
+  /** Whether slots now follow another version, because a canary update began or ended. */
+  private static boolean changesSplit(Changed<Service> changed) {
+    return changed.before().flatMap(Service::stable).isPresent()
+        != changed.after().flatMap(Service::stable).isPresent();
   }
 
   private static boolean movesTasks(Changed<Service> changed) {

@@ -104,12 +104,13 @@ final class TaskMover {
 
   /** Whether a rolling update is replacing the service's outdated tasks, or is about to. */
   static boolean isRolling(Snapshot snapshot, Service service) {
-    return switch (UpdateRules.state(service)) {
-      case UPDATING, ROLLBACK_STARTED -> true;
-      case PAUSED, ROLLBACK_PAUSED -> false;
-      case UNKNOWN, COMPLETED, ROLLBACK_COMPLETED, UNRECOGNIZED ->
-          UpdateRules.hasSlotsToUpdate(snapshot, service);
-    };
+    return service.stable().isEmpty()
+        && switch (UpdateRules.state(service)) {
+          case UPDATING, ROLLBACK_STARTED -> true;
+          case PAUSED, ROLLBACK_PAUSED -> false;
+          case UNKNOWN, COMPLETED, ROLLBACK_COMPLETED, UNRECOGNIZED ->
+              UpdateRules.hasSlotsToUpdate(snapshot, service);
+        };
   }
 
   /** Returns how many of the service's slots a paced drain has yet to finish. */
@@ -326,7 +327,8 @@ final class TaskMover {
     Optional<Task> failed =
         moving
             .endedReplacement()
-            .filter(task -> moving.hasFailed() && service.template().isCurrent(task));
+            .filter(
+                task -> moving.hasFailed() && service.at(task.slot()).template().isCurrent(task));
     Instant due = failed.map(task -> RestartDelay.againAt(task, now)).orElse(now);
     if (due.isAfter(now)) {
       plan.wakeAt(due);

@@ -70,7 +70,7 @@ sealed interface TaskReplacementVerdict {
     if (node.isDrained() && !DrainPolicy.exempts(service)) {
       return DrainPolicy.verdict(snapshot, task, service, node, now);
     }
-    TaskPolicy current = service.template().policy();
+    TaskPolicy current = service.at(task.slot()).template().policy();
     if (!Filters.select(node, current)) {
       Optional<String> unmet = Filters.unmet(node, current);
       return new Evicted(new Cause.ConstraintUnmet(node.id(), unmet.orElse("")));

@@ -34,10 +34,10 @@ final class ServiceBalancer {
 
   ServiceBalancer(Snapshot snapshot, Service service, ReplicaLayout layout, Instant now) {
     this.snapshot = snapshot;
-    this.service = service;
+    this.service = service.stable().orElse(service); // the version of most tasks
     this.layout = layout;
     this.now = now;
-    policy = service.template().policy();
+    policy = this.service.template().policy();
   }
 
   /**

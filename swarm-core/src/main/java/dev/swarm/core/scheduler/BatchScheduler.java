@@ -73,8 +73,9 @@ final class BatchScheduler {
    */
   static boolean place(
       Snapshot snapshot, Service service, List<Task> tasks, Instant now, Plan.Builder plan) {
-    BatchScheduler batch = new BatchScheduler(snapshot, service, tasks.getFirst(), now, plan);
-    boolean local = Storage.of(tasks.getFirst().template().spec()) == Storage.LOCAL;
+    Task first = tasks.getFirst();
+    BatchScheduler batch = new BatchScheduler(snapshot, service.at(first.slot()), first, now, plan);
+    boolean local = Storage.of(first.template().spec()) == Storage.LOCAL;
     List<Task> rest = local ? batch.returnToVolumes(tasks) : tasks;
     if (!batch.placed && batch.needs.neighbors().ownPattern().isPresent()) {
       batch.joinPredecessors(rest);

@@ -143,10 +143,10 @@ public final class Scheduler {
    * rules from the service's current spec.
    */
   static TaskPolicy policyOf(Service service, Task task) {
-    TaskPolicy today = service.template().policy();
-    return task.template() == service.template()
-        ? today
-        : task.template().policy().withPlacementOf(today);
+    TaskTemplate today = service.at(task.slot()).template();
+    return task.template() == today
+        ? today.policy()
+        : task.template().policy().withPlacementOf(today.policy());
   }
 
   private static void placePreset(

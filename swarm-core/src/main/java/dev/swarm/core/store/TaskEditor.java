@@ -72,7 +72,7 @@ final class TaskEditor {
     if (service == null || index.get(create.id()) != null) {
       return;
     }
-    TaskTemplate template = service.template();
+    TaskTemplate template = service.at(create.slot()).template();
     ServiceTasksBuilder edit = index.tasksOf(service.id());
     SlotTasks slot = edit.slot(create.slot()).with(create.id());
     if (create.attempt().restart()) {

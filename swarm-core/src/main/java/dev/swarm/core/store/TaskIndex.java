@@ -191,7 +191,10 @@ final class TaskIndex {
     if (after.isUpdating()) {
       index.stale.addAll(index.slots.build().keys());
     }
-    if (before == null || before.template() != after.template()) {
+    if (before == null
+        || before.template() != after.template()
+        || before.stable().isPresent()
+        || after.stable().isPresent()) {
       index.clearOutdated();
       findOutdated(after, index);
     }
@@ -201,7 +204,9 @@ final class TaskIndex {
     for (SlotTasks slot : index.slots.build().values()) {
       for (TaskId id : slot.tasks()) {
         Task task = tasks.get(id);
-        if (task != null && task.isRunnable() && !service.template().isCurrent(task)) {
+        if (task != null
+            && task.isRunnable()
+            && !service.at(task.slot()).template().isCurrent(task)) {
           index.outdated.put(task.slot(), task.slot());
           countLeaving(index, service, task, 1);
         }
@@ -214,7 +219,7 @@ final class TaskIndex {
     if (task != null
         && task.isRunnable()
         && task.occupiesNode()
-        && !task.template().runsLike(service.template())) {
+        && !task.template().runsLike(service.at(task.slot()).template())) {
       Tables.add(index.leaving, task.node(), sign);
     }
   }
@@ -309,7 +314,7 @@ final class TaskIndex {
 
   private boolean isOutdated(Task task) {
     Service service = services.get(task.serviceId());
-    return service != null && !service.template().isCurrent(task);
+    return service != null && !service.at(task.slot()).template().isCurrent(task);
   }
 
   private void indexByNode(@Nullable Task before, @Nullable Task after) {

@@ -1,26 +1,36 @@
 package dev.swarm.core.store;
 
+import dev.swarm.core.model.Cause;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
+import dev.swarm.core.spec.Durations;
 import dev.swarm.core.spec.RestartPolicy;
 import dev.swarm.core.spec.UpdatePolicy;
+import dev.swarm.v1.Canary;
 import docker.swarmkit.v1.UpdateStatus;
 import docker.swarmkit.v1.UpdateStatus.UpdateState;
+import java.time.Instant;
 import java.util.List;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The rules of rolling updates that both the orchestrator and {@link UpdateProgress} apply. */
 public final class UpdateRules {
   private UpdateRules() {}
 
+  /** Returns the status of the service's last update; the default instance if there was none. */
+  public static UpdateStatus status(Service service) {
+    return service.updateStatus().orElse(UpdateStatus.getDefaultInstance());
+  }
+
   /** Returns the state of the service's last update; UNKNOWN if there was none. */
   public static UpdateState state(Service service) {
-    return service.updateStatus().orElse(UpdateStatus.getDefaultInstance()).getState();
+    return status(service).getState();
   }
 
   public static boolean isRollback(Service service) {
@@ -57,6 +67,35 @@ public final class UpdateRules {
       }
     }
     return false;
+  }
+
+  /** Returns the status of an update whose canaries have yet to prove healthy. */
+  public static UpdateStatus startingCanaries(Canary canary, Instant now) {
+    return UpdateStatus.newBuilder()
+        .setState(UpdateState.UPDATING)
+        .setMessage("starting canaries")
+        .setStartedAt(Durations.toWire(now))
+        .setCanary(canary.toBuilder().setPhase(Canary.Phase.STARTING))
+        .build();
+  }
+
+  /** Whether the update stands still on purpose: a user paused it, or it waits for promotion. */
+  public static boolean isHeld(UpdateStatus status) {
+    return status.getPausedOnRequest() || status.getCanary().getPhase() == Canary.Phase.WAITING;
+  }
+
+  /**
+   * Returns the changes that remove the slots' tasks. They are committed together with the end of a
+   * canary update, because afterwards nothing tells which surplus slots must go.
+   */
+  public static List<Change> removals(
+      Snapshot snapshot, Service service, Stream<? extends Slot> slots) {
+    Cause cause = new Cause.SpecChanged(service.specVersion());
+    return slots
+        .flatMap(slot -> snapshot.tasksIn(service.id(), slot).stream())
+        .filter(task -> task.desired().isBefore(TaskState.REMOVE))
+        .<Change>map(task -> Change.AdvanceTask.desire(task.id(), TaskState.REMOVE, cause))
+        .toList();
   }
 
   /**

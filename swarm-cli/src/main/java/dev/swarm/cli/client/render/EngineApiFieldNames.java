@@ -27,7 +27,7 @@ final class EngineApiFieldNames {
           DriverConfig SizeBytes Replicated Global ReplicatedJob GlobalJob Replicas MaxConcurrent
           TotalCompletions UpdateConfig RollbackConfig Parallelism FailureAction Monitor
           MaxFailureRatio Order EndpointSpec Ports Protocol TargetPort PublishedPort PublishMode
-          HostIP
+          HostIP Canary Phase Slots StableSpecVersion CanaryFailure PausedOnRequest
           VirtualIPs NetworkID Addr State StartedAt CompletedAt Message RunningTasks DesiredTasks
           CompletedTasks JobIteration LastExecution Slot NodeID ServiceID Status Reason DesiredState
           NetworksAttachments Timestamp Err ContainerStatus ContainerID PID ExitCode PortStatus

@@ -7,6 +7,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 
 /** Formats the output of {@code swarm service inspect --pretty}. */
 public final class ServiceInspectFormatter {
@@ -70,6 +71,15 @@ public final class ServiceInspectFormatter {
                     TableValueFormatter.time(update.path("CompletedAt")), now));
       }
       terminalTextBuilder.line(" Message:\t" + update.path("Message").asText());
+      String canaries =
+          update
+              .path("Canary")
+              .path("Slots")
+              .valueStream()
+              .map(slot -> spec.path("Name").asText() + "." + slot.asText())
+              .collect(Collectors.joining(", "));
+      terminalTextBuilder.lineIf(!canaries.isEmpty(), " Canaries:\t" + canaries);
+      terminalTextBuilder.lineIf(" Failure:\t", update.path("CanaryFailure"));
     }
   }
 

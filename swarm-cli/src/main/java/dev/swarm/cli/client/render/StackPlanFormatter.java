@@ -73,7 +73,8 @@ public final class StackPlanFormatter {
   private void service(JsonNode service, List<JsonNode> tasks) {
     boolean job = service.path("RunsJob").asBoolean();
     String action = text(service, "Action");
-    if (action.equals("unchanged") && !job && tasks.isEmpty()) {
+    int canaries = service.path("Canaries").asInt();
+    if (action.equals("unchanged") && !job && tasks.isEmpty() && canaries == 0) {
       return;
     }
     String after =
@@ -89,6 +90,13 @@ public final class StackPlanFormatter {
             + (job ? action.equals("create") ? ", the job runs" : ", the job runs again" : "")
             + (after.isEmpty() ? "" : ", after " + after));
     service.path("Fields").forEach(this::field);
+    out.lineIf(
+        canaries > 0,
+        INDENT
+            + "keeps its old tasks until "
+            + canaries
+            + (canaries == 1 ? " canary is" : " canaries are")
+            + " promoted");
     tasks(tasks);
   }
 

@@ -71,7 +71,10 @@ public final class TaskTableFormatter {
     String previous = "";
     for (NamedTask entry : named) {
       boolean history = table && entry.name().equals(previous);
-      rows.add(row(entry.task(), (history ? HISTORY : "") + entry.name()));
+      boolean canary =
+          options.format().isEmpty() && entry.task().path("Reason").asText().startsWith("canary");
+      rows.add(
+          row(entry.task(), (history ? HISTORY : "") + entry.name() + (canary ? " (canary)" : "")));
       previous = entry.name();
     }
     return rows;

@@ -48,6 +48,7 @@ final class DashboardApiProxy {
               "GET", "swarm/(health|stats|volumes|whoami)|stacks/NAME/(revisions|deploy)"),
           AllowedRoute.of("POST", "swarm/whatif|swarm/volumes/NAME/(move|cancel-move|resolve)"),
           AllowedRoute.of("POST", "(services|nodes)/ID/update|nodes/ID/drain"),
+          AllowedRoute.of("POST", "services/ID/(promote|pause|resume)|stacks/NAME/promote"),
           AllowedRoute.of("DELETE", "services/ID|swarm/volumes/NAME"));
 
   private final Endpoint daemon;

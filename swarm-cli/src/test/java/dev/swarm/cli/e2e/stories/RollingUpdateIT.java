@@ -12,12 +12,14 @@ import dev.swarm.cli.e2e.lab.SwarmDriver;
 import dev.swarm.cli.e2e.lab.TestEnvironment;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests that no request fails during a rolling update or an automatic rollback, with ten web server
- * replicas under load on two hosts.
+ * Tests that no request fails during a rolling update or an automatic rollback or a canary update,
+ * with ten web server replicas under load.
  */
 @NeedsHosts
 final class RollingUpdateIT {
@@ -62,6 +64,10 @@ final class RollingUpdateIT {
             "a program that fails",
             "--args",
             "sh -c 'exit 1'");
+        // The new node has no tasks, so it gets the canaries.
+        Host stock = testEnvironment.host("stock0");
+        swarm.joinDockerEngine(stock);
+        canaries(testEnvironment, manager, stock, externalLoadBalancer);
       }
     }
   }
@@ -136,6 +142,76 @@ final class RollingUpdateIT {
     assertEquals("busybox:latest", inspect(manager, "{{.Spec.TaskTemplate.ContainerSpec.Image}}"));
     assertEquals(Set.of("v2"), externalLoadBalancer.servedMore().pages().keySet());
     assertEquals(REPLICAS, SwarmDriver.of(manager).placement("web").size());
+  }
+
+  private static void canaries(
+      TestEnvironment environment, Host manager, Host stock, ExternalLoadBalancer balancer)
+      throws IOException {
+    environment.journal().step("a canary that serves the wrong page, started by Docker's client");
+    Set<String> old = runningTasks(manager);
+    CommandResult broken =
+        manager
+            .daemon()
+            .docker(
+                "service",
+                "update",
+                "--label-add",
+                "dev.swarm.update-canary=1",
+                "--env-add",
+                "VERSION=broken",
+                "--update-parallelism",
+                "0",
+                "web");
+    assertTrue(broken.err().contains("wait for promotion"), broken::toString);
+    assertEquals(1, SwarmDriver.of(manager).count("web", stock));
+    assertEquals(Set.of("v2", "broken"), balancer.servedMore().pages().keySet());
+    assertTrue(manager.swarm("service", "ls").ok().contains("11/11 (1 canary)"));
+    assertTrue(manager.swarm("service", "ps", "web").ok().contains("web.11 (canary)"));
+
+    environment.journal().step("the rollback removes only the canary");
+    manager.swarm("service", "rollback", "web").ok();
+    assertTrue(balancer.served().fewestServers() >= REPLICAS);
+    assertEquals(Set.of("v2"), balancer.servedMore().pages().keySet());
+    assertEquals(old, runningTasks(manager));
+
+    environment.journal().step("good canaries");
+    String good =
+        manager
+            .swarm(
+                "service",
+                "update",
+                "--update-canary",
+                "2",
+                "--env-add",
+                "VERSION=v3",
+                "--update-parallelism",
+                "0",
+                "web")
+            .ok();
+    assertTrue(good.contains("swarm service promote web"), good);
+    assertEquals(Set.of("v2", "v3"), balancer.servedMore().pages().keySet());
+    Set<String> canaries = runningTasks(manager);
+    assertTrue(canaries.containsAll(old));
+    canaries.removeAll(old);
+    assertEquals(2, canaries.size());
+    manager.swarm("service", "pause", "web").ok();
+    manager.swarm("service", "resume", "web").ok();
+
+    environment.journal().step("the promotion");
+    manager.swarm("service", "promote", "web").ok();
+    assertTrue(balancer.served().fewestServers() >= REPLICAS);
+    assertEquals(Set.of("v3"), balancer.servedMore().pages().keySet());
+    assertTrue(runningTasks(manager).containsAll(canaries));
+    assertEquals(REPLICAS, runningTasks(manager).size());
+  }
+
+  private static Set<String> runningTasks(Host manager) {
+    return manager
+        .swarm("service", "ps", "-q", "-f", "desired-state=running", "web")
+        .ok()
+        .out()
+        .lines()
+        .collect(Collectors.toCollection(HashSet::new));
   }
 
   private static void awaitState(Host manager, String state, String notStarted) {

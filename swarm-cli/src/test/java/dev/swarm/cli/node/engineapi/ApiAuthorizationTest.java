@@ -87,7 +87,10 @@ class ApiAuthorizationTest {
           POST /services/{id}/update
           GET /services/{id}/logs
           POST /swarm/rebalance
+          POST /services/{id}/pause
+          POST /services/{id}/promote
           POST /services/{id}/restart
+          POST /services/{id}/resume
           GET /services/{id}/moves
           GET /services/{id}/progress
           GET /tasks
@@ -111,6 +114,7 @@ class ApiAuthorizationTest {
           POST /stacks/{id}/revisions
           POST /stacks/{id}/revisions/finish
           DELETE /stacks/{id}/revisions
+          POST /stacks/{id}/promote
           POST /stacks/{id}/rollback
           POST /stacks/{id}/deploy
           GET /stacks/{id}/deploy

@@ -111,6 +111,10 @@ class BadRequestsTest {
       DELETE /services/{id} | /services/taken?force=perhaps | | 400 | invalid value for force
       POST /swarm/rebalance | /swarm/rebalance | {"Services":["nope"]} | 404 | service nope not found
       POST /swarm/rebalance | /swarm/rebalance | {"DryRun":"yes"} | 400 | DryRun
+      POST /services/{id}/promote | /services/nope/promote | | 404 | service nope not found
+      POST /services/{id}/pause | /services/taken/pause | | 400 | no update is in progress
+      POST /services/{id}/resume | /services/taken/resume | | 400 | no update is paused
+      POST /stacks/{id}/promote | /stacks/app/promote | | 404 | nothing found in stack: app
       POST /services/{id}/restart | /services/taken/restart?node=nope | | 404 | node nope not found
       GET /services/{id}/moves | /services/taken/moves?since=-1 | | 400 | invalid value for since
       GET /services/{id}/logs | /services/taken/logs | | 400 | at least one of 'stdout' or 'stderr'

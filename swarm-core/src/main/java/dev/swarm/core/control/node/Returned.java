@@ -83,7 +83,12 @@ public record Returned(NodeId node, List<Told> tasks) {
    * if it can. Nodes are untrusted, so the task must match a service version in the backup.
    */
   Optional<String> objection(Snapshot snapshot, Told task) {
-    Service service = snapshot.services().get(task.service());
+    Service service =
+        snapshot
+            .services()
+            .find(task.service())
+            .map(found -> found.at(new Slot.Replica((int) task.slot())))
+            .orElse(null);
     Node self = snapshot.nodes().get(node);
     if (service == null || self == null) {
       return Optional.of("the task's service is not in the backup");

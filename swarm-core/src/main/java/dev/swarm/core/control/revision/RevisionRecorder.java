@@ -33,8 +33,12 @@ final class RevisionRecorder {
    *     empty if they are too large to store
    */
   static OptionalLong record(StagedChanges staged, StackRevision.Builder revision) {
+    return record(staged, revision, StackMembers.specs(staged.snapshot(), revision.getStack()));
+  }
+
+  static OptionalLong record(
+      StagedChanges staged, StackRevision.Builder revision, List<ServiceSpec> specs) {
     Snapshot snapshot = staged.snapshot();
-    List<ServiceSpec> specs = StackMembers.specs(snapshot, revision.getStack());
     if (specs.isEmpty()) {
       return OptionalLong.of(0);
     }

@@ -3,6 +3,7 @@ package dev.swarm.core.control.revision;
 import dev.swarm.core.control.Checks;
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.core.model.Service;
 import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Verdict;
@@ -20,6 +21,7 @@ import dev.swarm.v1.RollBackStackResponse;
 import dev.swarm.v1.StackRevision;
 import dev.swarm.v1.StackRevision.Cause;
 import dev.swarm.v1.StackRevision.Status;
+import docker.swarmkit.v1.ServiceSpec;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -42,8 +44,15 @@ public final class StackRevisionControl {
 
   private static Verdict<RecordRevisionResponse> record(
       StagedChanges staged, String stack, Cause cause) {
+    // A failed deploy returns to its baseline, which must not promote an earlier deploy's canaries.
+    List<ServiceSpec> specs =
+        StackMembers.services(staged.snapshot(), stack).stream()
+            .map(each -> cause == Cause.BASELINE ? each.stable().orElse(each) : each)
+            .map(Service::spec)
+            .toList();
     OptionalLong number =
-        RevisionRecorder.record(staged, StackRevision.newBuilder().setStack(stack).setCause(cause));
+        RevisionRecorder.record(
+            staged, StackRevision.newBuilder().setStack(stack).setCause(cause), specs);
     if (number.isEmpty()) {
       return Verdict.reject(
           Refuse.precondition(

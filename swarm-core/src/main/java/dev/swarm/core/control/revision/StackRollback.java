@@ -131,7 +131,7 @@ final class StackRollback {
         step.service().flatMap(old -> staged.snapshot().services().find(old.id()));
     Optional<Rejection> refused =
         live.isPresent()
-            ? staged.update(live.get(), HostAddresses.explicit(step.spec(), live.get().spec()))
+            ? staged.restore(live.get(), HostAddresses.explicit(step.spec(), live.get().spec()))
             : staged.run(
                 ServiceControl.create(
                     CreateServiceRequest.newBuilder().setSpec(step.spec()).build()));

@@ -1,6 +1,7 @@
 package dev.swarm.core.control.service;
 
 import dev.swarm.core.model.Service;
+import dev.swarm.core.spec.CanaryPolicy;
 import dev.swarm.core.spec.HostAddresses;
 import docker.swarmkit.v1.PortConfig;
 import docker.swarmkit.v1.ServiceSpec;
@@ -33,6 +34,10 @@ public final class PortHandover {
     ServiceSpec.Builder spec = owner.spec().toBuilder();
     // The label must not name a port that is gone, so its addresses move into the ports.
     spec.getAnnotationsBuilder().removeLabels(HostAddresses.LABEL);
+    if (owner.stable().isEmpty()) {
+      // The successor needs the port immediately, so this update cannot wait for a promotion.
+      spec.getAnnotationsBuilder().removeLabels(CanaryPolicy.COUNT_LABEL);
+    }
     spec.getEndpointBuilder().clearPorts();
     HostAddresses.ports(owner.spec()).stream()
         .filter(port -> released.stream().noneMatch(allocated -> isAllocatedAs(port, allocated)))

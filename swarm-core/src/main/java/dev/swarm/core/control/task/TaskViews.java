@@ -65,6 +65,14 @@ public final class TaskViews {
     boolean ofPredecessor =
         task.isRunnable() && cause != Cause.Plain.NONE && cause != Cause.Plain.ASKED_FOR;
     String reason = ofPredecessor ? "replaces a task: " + words : words;
+    if (task.isRunnable()
+        && snapshot
+            .services()
+            .find(task.serviceId())
+            .filter(service -> service.isCanary(task.slot()))
+            .isPresent()) {
+      return ofPredecessor ? "canary; " + reason : "canary";
+    }
     NodeId left = task.attempt().volumeLeftOn();
     return left.isNone()
         ? reason

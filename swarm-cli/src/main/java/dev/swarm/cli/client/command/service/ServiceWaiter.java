@@ -55,8 +55,8 @@ public final class ServiceWaiter {
                               service.request().getServiceId(), service.name()));
           printer.show(progress.toBuilder().setName(service.name()).build(), services.size() == 1);
           Progress.State state = progress.getProgress().getState();
-          if (state != Progress.State.WAITING) {
-            code |= state == Progress.State.DONE ? 0 : 1;
+          if (state != Progress.State.WAITING || progress.getAwaitsUser()) {
+            code |= state == Progress.State.DONE || progress.getAwaitsUser() ? 0 : 1;
             open.remove(service);
           }
         }

@@ -7,6 +7,7 @@ import dev.swarm.cli.client.command.framework.InterruptHook;
 import dev.swarm.cli.client.command.service.DeployStepPrinter;
 import dev.swarm.cli.client.command.service.ServiceProgressPrinter;
 import dev.swarm.compose.ServiceDependencies;
+import dev.swarm.core.deploy.DeployReport;
 import dev.swarm.core.deploy.DeployRun;
 import dev.swarm.core.deploy.StackCluster;
 import dev.swarm.core.spec.Durations;
@@ -39,6 +40,7 @@ final class DeployWatcher {
   private final Set<String> announced = new HashSet<>();
   private int steps;
   private int warnings;
+  private boolean awaitsUser;
   private volatile boolean submitted; // the interrupt hook reads it
 
   /** With {@code --detach}, a wait ends once all services have been submitted. */
@@ -68,6 +70,17 @@ final class DeployWatcher {
     }
   }
 
+  /** Like {@link #follow}, without printing the steps that {@code seen} has done. */
+  int followFrom(DeployStatus seen) throws IOException {
+    steps = seen.getDeployment().getDoneCount();
+    return follow(seen);
+  }
+
+  /** Whether the last wait ended because the deploy needs a promotion or a resume. */
+  boolean awaitsUser() {
+    return awaitsUser;
+  }
+
   /** Runs a deploy from this client, and returns the command's exit code. */
   int run(Deployment deploy, StackCluster cluster, Function<String, Optional<StackSpec>> parts)
       throws IOException {
@@ -94,6 +107,13 @@ final class DeployWatcher {
       show(status);
       if (status.getProgress().getState() != Progress.State.WAITING) {
         return status.getProgress().getState() == Progress.State.DONE ? 0 : 1;
+      }
+      awaitsUser = DeployReport.awaitsUser(status);
+      if (awaitsUser) {
+        context.line(
+            "The deploy is waiting: 'swarm stack promote %1$s' promotes its canaries, and 'swarm stack rollback %1$s' aborts it."
+                .formatted(deploy.getStack()));
+        return 0;
       }
       poller.pause();
     }

@@ -52,8 +52,9 @@ public final class StackStatusCommand {
                   + (progress.getMessage().isEmpty() ? "" : "\n" + progress.getMessage())));
       return progress.getState() == Progress.State.FAILED ? 1 : 0;
     }
-    int code = new DeployWatcher(context, flags).follow(status);
-    if (code == 0) {
+    DeployWatcher watcher = new DeployWatcher(context, flags);
+    int code = watcher.follow(status);
+    if (code == 0 && !watcher.awaitsUser()) {
       context.line(title + "succeeded");
     }
     return code;

@@ -1,0 +1,90 @@
+package dev.swarm.cli.sim;
+
+import dev.swarm.core.control.task.TaskViews;
+import dev.swarm.core.model.Cause;
+import dev.swarm.core.model.Service;
+import dev.swarm.core.model.Slot;
+import dev.swarm.core.model.Task;
+import dev.swarm.core.spec.CanaryPolicy;
+import dev.swarm.core.store.Snapshot;
+import docker.swarmkit.v1.UpdateStatus;
+import java.util.Optional;
+
+/**
+ * Checks that until a promotion each new task has its slot's version and the update stops no old
+ * task, that a rollback leaves no canary, and that only a user or the timer promotes.
+ */
+final class CanaryInvariant implements InvariantChecker.Invariant {
+  static final String WRONG_VERSION = "breaks the split between versions";
+  static final String OLD_TASK_STOPPED = "is stopped by an update that was not promoted";
+  static final String UNASKED_PROMOTION = "is promoted without a request";
+
+  private final Simulation simulation;
+  private final CanaryWorkload user;
+
+  CanaryInvariant(Simulation simulation, CanaryWorkload user) {
+    this.simulation = simulation;
+    this.user = user;
+  }
+
+  static String image(Service service) {
+    return service.spec().getTask().getContainer().getImage();
+  }
+
+  private static String image(Task task) {
+    return task.template().spec().getContainer().getImage();
+  }
+
+  /** Returns the image that the replicas must run, without the production code's view of them. */
+  private static String stableImage(Service service) {
+    return status(service).hasCanary()
+        ? service.previous().orElseThrow().getTask().getContainer().getImage()
+        : image(service);
+  }
+
+  private static UpdateStatus status(Service service) {
+    return service.updateStatus().orElse(UpdateStatus.getDefaultInstance());
+  }
+
+  private static boolean isCanary(Service service, Task task) {
+    return status(service)
+        .getCanary()
+        .getSlotsList()
+        .contains(((Slot.Replica) task.slot()).number());
+  }
+
+  @Override
+  public void check(Snapshot before, Snapshot after) {
+    Service was = before.serviceNamed(CanaryWorkload.NAME).orElse(null);
+    Service is = after.serviceNamed(CanaryWorkload.NAME).orElse(null);
+    if (was == null || is == null || !status(was).hasCanary()) {
+      return;
+    }
+    if (!stableImage(is).equals(stableImage(was))) {
+      if (!user.hasPromoted(stableImage(is))
+          && CanaryPolicy.of(was.spec()).promoteAfter().isEmpty()) {
+        simulation.reportViolation(stableImage(is) + " " + UNASKED_PROMOTION);
+      }
+      return;
+    }
+    TaskViews.of(after, is.id())
+        .forEach(task -> check(was, is, before.tasks().find(task.id()), task));
+  }
+
+  private void check(Service was, Service is, Optional<Task> earlier, Task task) {
+    String wanted = isCanary(is, task) ? image(is) : stableImage(is);
+    // Tasks of an earlier, unfinished update may remain in the other slots.
+    boolean judged = earlier.isEmpty() || isCanary(was, task) || isCanary(is, task);
+    if (task.isRunnable() && judged && !image(task).equals(wanted)) {
+      simulation.reportViolation(
+          "task %s with %s %s".formatted(task.id(), image(task), WRONG_VERSION));
+    }
+    Cause cause = task.attempt().cause();
+    if (!task.isRunnable()
+        && earlier.filter(Task::isRunnable).isPresent()
+        && image(task).equals(stableImage(is))
+        && (cause instanceof Cause.SpecChanged || cause instanceof Cause.RolledBack)) {
+      simulation.reportViolation("task %s %s".formatted(task.id(), OLD_TASK_STOPPED));
+    }
+  }
+}
