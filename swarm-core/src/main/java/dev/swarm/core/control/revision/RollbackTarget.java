@@ -119,7 +119,7 @@ final class RollbackTarget {
     }
     Service service = live.get();
     if (service.mode().isLike(ServiceMode.parse(spec))) {
-      steps.add(new Step(withRuntimeValues(spec, service.spec()), live));
+      steps.add(new Step(withRuntimeValues(spec, service), live));
     } else if (service.isSystem()) {
       problems.add(
           ("system service %1$s had another mode and must be replaced: remove it with 'swarm"
@@ -180,10 +180,10 @@ final class RollbackTarget {
    * Keeps the live restart counter, which would otherwise restart unchanged tasks, and the live
    * credentials for the same registry, because the stored ones may have expired.
    */
-  private static ServiceSpec withRuntimeValues(ServiceSpec spec, ServiceSpec live) {
+  private static ServiceSpec withRuntimeValues(ServiceSpec spec, Service live) {
     ServiceSpec.Builder changed = spec.toBuilder();
-    changed.getTaskBuilder().setForceUpdate(live.getTask().getForceUpdate());
-    ContainerSpec container = live.getTask().getContainer();
+    changed.getTaskBuilder().setForceUpdate(live.stable().orElse(live).spec().getTask().getForceUpdate());
+    ContainerSpec container = live.spec().getTask().getContainer();
     if (container.hasPullOptions()
         && spec.getTask().hasContainer()
         && registry(container).equals(registry(spec.getTask().getContainer()))) {
