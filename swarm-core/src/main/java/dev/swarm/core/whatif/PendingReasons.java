@@ -33,7 +33,8 @@ final class PendingReasons {
   }
 
   String of(Task task) {
-    Service service = snapshot.services().get(task.serviceId());
+    Service service =
+        snapshot.services().find(task.serviceId()).map(found -> found.at(task.slot())).orElse(null);
     Node node = snapshot.nodes().get(task.node());
     if (service == null || node == null || task.isUnscheduled()) {
       return task.status().err().isEmpty() ? UNSCHEDULED : task.status().err();

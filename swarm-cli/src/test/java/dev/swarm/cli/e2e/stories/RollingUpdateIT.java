@@ -209,7 +209,6 @@ final class RollingUpdateIT {
     return manager
         .swarm("service", "ps", "-q", "-f", "desired-state=running", "web")
         .ok()
-        .out()
         .lines()
         .collect(Collectors.toCollection(HashSet::new));
   }

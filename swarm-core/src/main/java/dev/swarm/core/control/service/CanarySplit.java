@@ -66,7 +66,8 @@ record CanarySplit(Snapshot draft, Service old, Service made, Instant now) {
   Optional<Rejection> refusal() {
     Service stable = stable();
     boolean shared =
-        made.endpoint().equals(old.endpoint())
+        made.endpoint().getSpec().equals(old.endpoint().getSpec())
+            && made.endpoint().getPortsList().equals(old.endpoint().getPortsList())
             && networks(made).equals(networks(stable))
             && PlacementRules.of(made.spec().getAnnotations())
                 .equals(PlacementRules.of(stable.spec().getAnnotations()));

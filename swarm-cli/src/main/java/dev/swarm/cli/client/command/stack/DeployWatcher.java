@@ -111,7 +111,7 @@ final class DeployWatcher {
       awaitsUser = DeployReport.awaitsUser(status);
       if (awaitsUser) {
         context.line(
-            "The deploy is waiting: 'swarm stack promote %1$s' promotes its canaries, and 'swarm stack rollback %1$s' aborts it."
+            "The deploy waits for 'swarm stack promote %1$s', or for paused updates to be resumed. 'swarm stack rollback %1$s' aborts it."
                 .formatted(deploy.getStack()));
         return 0;
       }
