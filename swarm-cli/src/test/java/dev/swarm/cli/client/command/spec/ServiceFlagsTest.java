@@ -143,6 +143,8 @@ class ServiceFlagsTest {
         c("--rebalance-after 5m", "/Labels", "{'dev.swarm.rebalance-after':'5m'}"),
         c("--system", "/Labels", "{'dev.swarm.system':'true'}"),
         c("--reschedule-after never", "/Labels", "{'dev.swarm.reschedule-after':'never'}"),
+        c("--update-canary 2", "/Labels", "{'dev.swarm.update-canary':'2'}"),
+        c("--update-promote-after 10m", "/Labels", "{'dev.swarm.update-promote-after':'10m'}"),
         c("-l a=b --label c", "/Labels", "{'a':'b','c':''}"),
         c(
             "--limit-cpu .5 --limit-memory 64m --limit-pids 9",
@@ -390,6 +392,7 @@ class ServiceFlagsTest {
             "/Labels",
             "{'a':'1'}",
             "{'a':'1','dev.swarm.rebalance-after':'5m'}"),
+        c("--update-canary 0", "/Labels", "{'a':'1'}", "{'a':'1','dev.swarm.update-canary':'2'}"),
         c("--system=false", "/Labels", "{'a':'1'}", "{'a':'1','dev.swarm.system':'true'}"),
         c("--label-add a=2 --label-rm b", "/Labels", "{'a':'2'}", "{'a':'1','b':'1'}"),
         c(
