@@ -114,6 +114,7 @@ class ArchitectureTest {
                   "scheduler",
                   "spec",
                   "store",
+                  "text",
                   "volume")),
           Map.entry(
               "control",
@@ -196,6 +197,7 @@ class ArchitectureTest {
               "maintenance",
               Set.of("drain", "health", "model", "plan", "spec", "store", "whatif", "wire")),
           Map.entry("image", Set.of("docker", "model", "spec", "store", "text")),
+          Map.entry("update", Set.of("control", "model", "orchestrator", "plan", "spec", "store")),
           Map.entry("stats", Set.of("model", "plan", "spec", "store", "text")),
           Map.entry(
               "drain",
@@ -571,9 +573,9 @@ class ArchitectureTest {
                     resideInAnyPackage(
                         "java..",
                         "javax.net.ssl",
-"javax.security.auth.x500",
-"jdk.net",
-"org.jspecify..",
+                        "javax.security.auth.x500",
+                        "jdk.net",
+                        "org.jspecify..",
                         "com.fasterxml.jackson..",
                         "org.snakeyaml.engine..",
                         "com.google.protobuf..",
@@ -600,7 +602,8 @@ class ArchitectureTest {
                         "dev.swarm.host.registry",
                         "dev.swarm.host.yaml"))
                 .or(type(DurableFiles.class))
-                .or(type(TextFileReader.class)).or(type(dev.swarm.host.tls.UserCredential.class)))
+                .or(type(TextFileReader.class))
+                .or(type(dev.swarm.host.tls.UserCredential.class)))
         .because("its class path has nothing else, and every command waits for what it loads")
         .check(CLASSES);
   }

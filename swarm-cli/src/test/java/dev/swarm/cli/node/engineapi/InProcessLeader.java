@@ -17,6 +17,7 @@ import dev.swarm.manager.api.DrainService;
 import dev.swarm.manager.api.Replies;
 import dev.swarm.manager.api.RevisionsService;
 import dev.swarm.manager.api.TaskMovesService;
+import dev.swarm.manager.api.UpdatesService;
 import dev.swarm.manager.api.WatchService;
 import dev.swarm.manager.api.WhatIfService;
 import dev.swarm.manager.ca.ClusterBootstrap;
@@ -103,6 +104,7 @@ final class InProcessLeader implements AutoCloseable {
                         Runnable::run)))
             .addService(watch)
             .addService(new TaskMovesService(control, clock, Runnable::run))
+            .addService(new UpdatesService(control))
             .addService(new RevisionsService(control, Runnable::run))
             .addService(
                 new DeploysService(

@@ -13,6 +13,7 @@ import dev.swarm.cli.http.ApiClient;
 import dev.swarm.cli.http.Json;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -76,6 +77,35 @@ class StackDeployTest {
   @AfterAll
   static void stop() throws IOException {
     cluster.close();
+  }
+
+  @Test
+  void deployWaitsForThePromotionThatThePlanAnnounces() throws IOException {
+    String file =
+        FAST
+            + """
+            services:
+              web: {image: 'web:1', deploy: {<<: *fast, labels: {dev.swarm.update-canary: '1'}}}
+            """;
+    cluster.deploy("trial", file);
+    Set<String> old = cluster.runningTasks("trial");
+    String edited = file.replace("web:1", "web:2");
+
+    String plan = cluster.stack("plan", "trial", edited).out();
+    assertTrue(plan.contains("keeps its old tasks until 1 canary is promoted"), plan);
+    assertTrue(plan.contains("1 to start, 0 to restart"), plan);
+    Outcome deploy = cluster.stack("deploy", "trial", edited);
+    assertEquals(0, deploy.code(), deploy.err());
+    assertTrue(deploy.out().contains("waits for 'swarm stack promote trial'"), deploy.out());
+    assertTrue(cluster.runningTasks("trial").containsAll(old));
+    String inspected = cluster.run("", "service", "inspect", "--pretty", "trial_web").out();
+    assertTrue(inspected.contains("Canaries:\ttrial_web.2"), inspected);
+
+    Outcome promote = cluster.run("", "stack", "promote", "-q", "trial");
+    assertEquals("Promoted service trial_web\n", promote.out(), promote.err());
+    assertTrue(cluster.run("", "stack", "status", "trial").out().endsWith("succeeded\n"));
+    assertTrue(Collections.disjoint(old, cluster.runningTasks("trial")));
+    assertTrue(cluster.run("", "stack", "promote", "trial").err().contains("none of its services"));
   }
 
   @Test
