@@ -82,6 +82,10 @@ enum InjectedBug {
   CANARY_STOPS_OLD_TASKS(CanaryInvariant.OLD_TASK_STOPPED),
   /** Canaries are promoted without a request or a timer. */
   CANARY_PROMOTES_ITSELF(CanaryInvariant.UNASKED_PROMOTION),
+  /** A scheduled job forgets which times it has used. */
+  SCHEDULE_FORGETS_TIMES(ScheduleInvariant.TWICE),
+  /** A scheduled run starts while the replaced run's task is still stopping. */
+  SCHEDULE_OVERLAPS(ScheduleInvariant.OVERLAP),
   /** A deploy's timers never fire. */
   DEPLOY_WITHOUT_TIMER(DeployInvariant.ENDLESS),
   /** The stored objects of a deploy are never removed. */
@@ -138,6 +142,9 @@ enum InjectedBug {
     if (name().startsWith("CANARY_")) {
       return Simulation.withCanaries(seed, this);
     }
+    if (name().startsWith("SCHEDULE_")) {
+      return Simulation.withSchedules(seed, this);
+    }
     if (name().startsWith("DEPLOY_")) {
       return Simulation.withDeploys(seed, this);
     }
@@ -189,6 +196,8 @@ enum InjectedBug {
       case CANARY_SPLIT_IGNORED -> changed(sound, CanaryBugInjector::ignoringSplit);
       case CANARY_STOPS_OLD_TASKS -> changed(sound, CanaryBugInjector::stoppingOldTasks);
       case CANARY_PROMOTES_ITSELF -> changed(sound, CanaryBugInjector::promotingAlways);
+      case SCHEDULE_FORGETS_TIMES -> changed(sound, ScheduleBugInjector::forgettingTimes);
+      case SCHEDULE_OVERLAPS -> changed(sound, ScheduleBugInjector::startingEarly);
       case DEPLOY_WITHOUT_TIMER ->
           changed(sound, (_, key, plan) -> DeployBugInjector.withoutTimer(key, plan));
       case DEPLOY_KEEPS_PARTS ->

@@ -8,6 +8,7 @@ import dev.swarm.core.move.VolumeMoveController;
 import dev.swarm.core.orchestrator.CanaryController;
 import dev.swarm.core.orchestrator.NodeController;
 import dev.swarm.core.orchestrator.RescheduleController;
+import dev.swarm.core.orchestrator.ScheduleController;
 import dev.swarm.core.orchestrator.ServiceController;
 import dev.swarm.core.orchestrator.SlotController;
 import dev.swarm.core.plan.Controller;
@@ -35,6 +36,7 @@ public final class Controllers implements Rules {
           List.of(
               new BootstrapKeyController(),
               new NodeController(),
+              new ScheduleController(),
               new ServiceController(),
               new CanaryController(),
  new SlotController(),

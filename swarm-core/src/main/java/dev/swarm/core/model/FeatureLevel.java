@@ -60,6 +60,9 @@ public final class FeatureLevel {
   /** The format version that adds canary updates, and updates that a user paused. */
   public static final int CANARIES = 7;
 
+  /** The format version that adds scheduled jobs. */
+  public static final int SCHEDULES = 7;
+
   private static final int KNOWN = VOLUMES;
 
   private FeatureLevel() {}

@@ -1,4 +1,5 @@
 package dev.swarm.core.permission;
+import dev.swarm.v1.RunJobRequest;
 
 import com.google.protobuf.Message;
 import dev.swarm.core.model.Payload;
@@ -54,6 +55,7 @@ record RequestRules(Scope scope) {
       case RestartServiceRequest it -> service(it.getServiceId());
       case UpdateActionRequest it -> service(it.getServiceId());
       case PromoteStackRequest it -> scope.requireStack(it.getStack());
+      case RunJobRequest it -> service(it.getServiceId());
       case UpdateSecretRequest it -> byId("secret", state.secrets(), it.getSecretId());
       case UpdateConfigRequest it -> byId("config", state.configs(), it.getConfigId());
       case ApplyDataRequest it when it.hasSecret() ->

@@ -1,4 +1,5 @@
 package dev.swarm.core.permission;
+import dev.swarm.core.spec.Schedule;
 
 import dev.swarm.core.model.Network;
 import dev.swarm.core.model.Payload;
@@ -86,6 +87,12 @@ final class SpecRules {
           AutoRebalance.LABEL,
           CanaryPolicy.COUNT_LABEL,
           CanaryPolicy.PROMOTE_LABEL,
+          Schedule.LABEL,
+          Schedule.TIME_ZONE_LABEL,
+          Schedule.OVERLAP_LABEL,
+          Schedule.DEADLINE_LABEL,
+          Schedule.TIME_LIMIT_LABEL,
+          Schedule.SUSPENDED_LABEL,
           RescheduleDelay.LABEL);
 
   /** A container has these anyway, so a service can only add them back after dropping all. */

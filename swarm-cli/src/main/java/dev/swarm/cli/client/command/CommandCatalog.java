@@ -1,7 +1,4 @@
 package dev.swarm.cli.client.command;
-import dev.swarm.cli.client.command.user.UserAccessCommands;
-import dev.swarm.cli.client.command.user.UserCommands;
-import dev.swarm.cli.client.command.user.UserCreateCommand;
 
 import dev.swarm.cli.client.command.adopt.AdoptCommand;
 import dev.swarm.cli.client.command.backup.BackupCommand;
@@ -43,6 +40,7 @@ import dev.swarm.cli.client.command.secret.SecretOrConfigKind;
 import dev.swarm.cli.client.command.secret.SecretOrConfigLsCommand;
 import dev.swarm.cli.client.command.secret.SecretOrConfigRmCommand;
 import dev.swarm.cli.client.command.secret.SecretOrConfigRotateCommand;
+import dev.swarm.cli.client.command.service.JobCommands;
 import dev.swarm.cli.client.command.service.RebalanceCommand;
 import dev.swarm.cli.client.command.service.ServiceCreateCommand;
 import dev.swarm.cli.client.command.service.ServiceInspectCommand;
@@ -76,6 +74,9 @@ import dev.swarm.cli.client.command.system.VersionCommand;
 import dev.swarm.cli.client.command.system.WhatIfCommand;
 import dev.swarm.cli.client.command.task.TaskInspectCommand;
 import dev.swarm.cli.client.command.task.TaskLsCommand;
+import dev.swarm.cli.client.command.user.UserAccessCommands;
+import dev.swarm.cli.client.command.user.UserCommands;
+import dev.swarm.cli.client.command.user.UserCreateCommand;
 import dev.swarm.cli.client.command.volume.VolumeExportCommand;
 import dev.swarm.cli.client.command.volume.VolumeImportCommand;
 import dev.swarm.cli.client.command.volume.VolumeInspectCommand;
@@ -143,6 +144,8 @@ final class CommandCatalog {
           "service pause",
           "service resume",
           "service restart",
+          "service run",
+          "service runs",
           "service logs",
           "service rm",
           "task ls",
@@ -194,8 +197,8 @@ final class CommandCatalog {
 
   static final List<String> GROUPS =
       List.of(
-          "node", "service", "task", "secret", "config", "network", "volume", "image", "stack", "user",
-          "context");
+          "node", "service", "task", "secret", "config", "network", "volume", "image", "stack",
+          "user", "context");
 
   /**
    * A section of {@code swarm --help}, such as "Backup" with {@code backup} and {@code restore}.
@@ -287,6 +290,8 @@ final class CommandCatalog {
           case "service pause" -> ServiceUpdateActionCommands.pause();
           case "service resume" -> ServiceUpdateActionCommands.resume();
           case "service restart" -> ServiceRestartCommand.command();
+          case "service run" -> JobCommands.run();
+          case "service runs" -> JobCommands.runs();
           case "rebalance" -> RebalanceCommand.command();
           case "service logs" -> ServiceLogsCommand.command();
           case "service rm", "service remove" -> ServiceRmCommand.command();

@@ -91,6 +91,8 @@ class ApiAuthorizationTest {
           POST /services/{id}/promote
           POST /services/{id}/restart
           POST /services/{id}/resume
+          POST /services/{id}/runs
+          GET /services/{id}/runs
           GET /services/{id}/moves
           GET /services/{id}/progress
           GET /tasks

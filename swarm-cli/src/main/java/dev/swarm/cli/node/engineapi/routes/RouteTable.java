@@ -61,6 +61,7 @@ public final class RouteTable {
     ServiceRoutes services = new ServiceRoutes(client, ids, engine);
     TaskMoveRoutes moves = new TaskMoveRoutes(client);
     UpdateRoutes updates = new UpdateRoutes(client);
+    JobRoutes jobs = new JobRoutes(client);
     TaskRoutes tasks = new TaskRoutes(client);
     var secrets = new SecretOrConfigRoutes<>(new SecretOperations(client));
     var configs = new SecretOrConfigRoutes<>(new ConfigOperations(client));
@@ -148,6 +149,8 @@ public final class RouteTable {
         Route.extension("POST", "/services/{id}/pause", DEPLOYER, updates::pause),
         Route.extension("POST", "/services/{id}/resume", DEPLOYER, updates::resume),
         Route.extension("POST", "/stacks/{id}/promote", DEPLOYER, updates::promoteStack),
+        Route.extension("POST", "/services/{id}/runs", DEPLOYER, jobs::run),
+        Route.extension("GET", "/services/{id}/runs", VIEWER, jobs::list),
         Route.extension("GET", "/services/{id}/moves", VIEWER, moves::progress),
         Route.of("GET", "/tasks", VIEWER, tasks::list),
         Route.of("GET", "/tasks/{id}", VIEWER, tasks::inspect),
