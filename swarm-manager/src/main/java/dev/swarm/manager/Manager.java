@@ -1,5 +1,4 @@
 package dev.swarm.manager;
-import dev.swarm.manager.api.JobsService;
 
 import static dev.swarm.core.access.Role.ADMIN;
 import static dev.swarm.core.access.Role.DEPLOYER;
@@ -37,6 +36,7 @@ import dev.swarm.manager.api.ControlSettings;
 import dev.swarm.manager.api.DeploysService;
 import dev.swarm.manager.api.DrainService;
 import dev.swarm.manager.api.HealthService;
+import dev.swarm.manager.api.JobsService;
 import dev.swarm.manager.api.Replies;
 import dev.swarm.manager.api.ResourceService;
 import dev.swarm.manager.api.RevisionsService;
@@ -120,8 +120,8 @@ import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
 import io.grpc.inprocess.InProcessChannelBuilder;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -528,7 +528,8 @@ public final class Manager implements AutoCloseable {
             .allow(VIEWER, "GetDrainStatus")
             .allowAudited(ADMIN, "DrainNode"),
         GrpcService.of(new UpdatesService(control), MANAGER, OF_NODES)
-            .allowAudited(DEPLOYER, "PromoteService", "PromoteStack", "PauseUpdate", "ResumeUpdate"),
+            .allowAudited(
+                DEPLOYER, "PromoteService", "PromoteStack", "PauseUpdate", "ResumeUpdate"),
         GrpcService.of(new JobsService(control, blocking), MANAGER, OF_NODES)
             .allow(VIEWER, "ListRuns")
             .allowAudited(DEPLOYER, "RunJob"),

@@ -206,7 +206,10 @@ final class Simulation {
 
   /** Whether the cluster has the newest feature level, instead of the first. */
   boolean hasNewestFeatures() {
-    return schedules.isPresent() || statefulSpecs.isPresent() || drains.isPresent() || deploys.isPresent();
+    return schedules.isPresent()
+        || statefulSpecs.isPresent()
+        || drains.isPresent()
+        || deploys.isPresent();
   }
 
   Optional<StatefulSpecGenerator> statefulSpecs() {

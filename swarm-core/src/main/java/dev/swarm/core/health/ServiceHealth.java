@@ -48,7 +48,17 @@ public record ServiceHealth(
       int crashLooping,
       String reason,
       Optional<String> pausedUpdate) {
-    this(name, desired, running, overdue, crashLooping, reason, pausedUpdate, List.of(), Optional.empty(), Optional.empty());
+    this(
+        name,
+        desired,
+        running,
+        overdue,
+        crashLooping,
+        reason,
+        pausedUpdate,
+        List.of(),
+        Optional.empty(),
+        Optional.empty());
   }
 
   /** Returns the health of every service, sorted by name. */

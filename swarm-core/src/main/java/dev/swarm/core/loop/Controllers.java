@@ -39,7 +39,7 @@ public final class Controllers implements Rules {
               new ScheduleController(),
               new ServiceController(),
               new CanaryController(),
- new SlotController(),
+              new SlotController(),
               new WaitingController(),
               new RescheduleController(),
               new AutoRebalanceController(),

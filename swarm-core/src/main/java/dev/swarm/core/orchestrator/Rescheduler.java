@@ -72,7 +72,8 @@ final class Rescheduler {
     proposed.sort(Comparator.comparing(Task::slot));
     // A dry run places one version. The next pass sees the capacity that it used.
     for (boolean canaries : List.of(false, true)) {
-      List<Task> alike = proposed.stream().filter(task -> service.isCanary(task.slot()) == canaries).toList();
+      List<Task> alike =
+          proposed.stream().filter(task -> service.isCanary(task.slot()) == canaries).toList();
       if (plan.isEmpty() && !alike.isEmpty()) {
         Plan placement = Scheduler.dryRun(snapshot, service, alike, now);
         placement.commands().forEach(this::adopt);
@@ -91,7 +92,7 @@ final class Rescheduler {
    */
   private Optional<Task> propose(Task task) {
     Slot slot = task.slot();
- Service version = service.at(slot);
+    Service version = service.at(slot);
     List<Task> runnable =
         snapshot.tasksIn(service.id(), slot).stream().filter(Task::isRunnable).toList();
     if (!runnable.getLast().id().equals(task.id())) {

@@ -211,7 +211,11 @@ public final class ServiceReconciler {
    */
   static List<Slot> surplusFirst(Snapshot snapshot, Service service) {
     record Ranked(Slot slot, boolean running, int rankOnNode) {}
-    List<Slot> ordered = snapshot.tasksOf(service.id()).runnable().keys().stream().filter(slot -> !service.isCanary(slot)).sorted().toList();
+    List<Slot> ordered =
+        snapshot.tasksOf(service.id()).runnable().keys().stream()
+            .filter(slot -> !service.isCanary(slot))
+            .sorted()
+            .toList();
     Map<NodeId, Integer> seen = new HashMap<>();
     List<Ranked> ranked = new ArrayList<>();
     for (Slot slot : ordered) {

@@ -368,7 +368,7 @@ public final class SlotReconciler {
    * moves.
    */
   static boolean isFinished(Snapshot snapshot, Service whole, Slot slot) {
- Service service = whole.at(slot);
+    Service service = whole.at(slot);
     Optional<Task> word = decidingTask(service, snapshot.tasksIn(service.id(), slot));
     if (word.isEmpty()) {
       return false;

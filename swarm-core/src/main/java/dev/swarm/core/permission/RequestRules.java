@@ -1,5 +1,4 @@
 package dev.swarm.core.permission;
-import dev.swarm.v1.RunJobRequest;
 
 import com.google.protobuf.Message;
 import dev.swarm.core.model.Payload;
@@ -22,6 +21,7 @@ import dev.swarm.v1.ResolveImageRequest;
 import dev.swarm.v1.RestartServiceRequest;
 import dev.swarm.v1.RollBackStackRequest;
 import dev.swarm.v1.RotateDataRequest;
+import dev.swarm.v1.RunJobRequest;
 import dev.swarm.v1.UpdateActionRequest;
 import dev.swarm.v1.WhatIfRequest;
 import docker.swarmkit.v1.Annotations;

@@ -1,5 +1,4 @@
 package dev.swarm.core.permission;
-import dev.swarm.core.spec.Schedule;
 
 import dev.swarm.core.model.Network;
 import dev.swarm.core.model.Payload;
@@ -10,6 +9,7 @@ import dev.swarm.core.spec.HostAddresses;
 import dev.swarm.core.spec.OnDisconnect;
 import dev.swarm.core.spec.PlacementRules;
 import dev.swarm.core.spec.RescheduleDelay;
+import dev.swarm.core.spec.Schedule;
 import dev.swarm.core.spec.StackLabel;
 import docker.swarmkit.v1.Annotations;
 import docker.swarmkit.v1.ContainerSpec;

@@ -1,5 +1,4 @@
 package dev.swarm.core.progress;
-import dev.swarm.core.schedule.JobRuns;
 
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
@@ -8,6 +7,7 @@ import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
+import dev.swarm.core.schedule.JobRuns;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.spec.RestartPolicy;
 import dev.swarm.core.spec.ServiceMode;
@@ -143,7 +143,8 @@ public final class ServiceConvergence {
     }
     out.setTotal(
         switch (service.mode()) {
-          case ServiceMode.Replicated(int count) -> update.hasCanary() ? service.canaries().size() : count;
+          case ServiceMode.Replicated(int count) ->
+              update.hasCanary() ? service.canaries().size() : count;
           case ServiceMode.ReplicatedJob job -> job.completions();
           case ServiceMode.Global _, ServiceMode.GlobalJob _ -> nodes;
         });

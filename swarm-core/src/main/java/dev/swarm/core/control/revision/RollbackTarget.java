@@ -183,7 +183,9 @@ final class RollbackTarget {
    */
   private static ServiceSpec withRuntimeValues(ServiceSpec spec, Service live) {
     ServiceSpec.Builder changed = spec.toBuilder();
-    changed.getTaskBuilder().setForceUpdate(live.stable().orElse(live).spec().getTask().getForceUpdate());
+    changed
+        .getTaskBuilder()
+        .setForceUpdate(live.stable().orElse(live).spec().getTask().getForceUpdate());
     ContainerSpec container = live.spec().getTask().getContainer();
     if (container.hasPullOptions()
         && spec.getTask().hasContainer()

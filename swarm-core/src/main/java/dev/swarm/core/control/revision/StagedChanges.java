@@ -78,9 +78,10 @@ public final class StagedChanges {
 
   private static UpdateServiceRequest request(Service service, ServiceSpec spec) {
     return UpdateServiceRequest.newBuilder()
-                .setServiceId(service.id().value())
-                .setServiceVersion(Version.newBuilder().setIndex(service.meta().version()))
-                .setSpec(spec).build();
+        .setServiceId(service.id().value())
+        .setServiceVersion(Version.newBuilder().setIndex(service.meta().version()))
+        .setSpec(spec)
+        .build();
   }
 
   /** Describes the result of {@link #update}, which always reruns a job without a schedule. */

@@ -100,7 +100,8 @@ public final class ServiceControl {
     return update(request, true);
   }
 
-  private static Decision<UpdateServiceResponse> update(UpdateServiceRequest request, boolean restoring) {
+  private static Decision<UpdateServiceResponse> update(
+      UpdateServiceRequest request, boolean restoring) {
     boolean rollback = request.getRollback() == Rollback.PREVIOUS;
     Optional<Rejection> wrong =
         Checks.refuseIf(
@@ -138,7 +139,11 @@ public final class ServiceControl {
   }
 
   private static Verdict<UpdateServiceResponse> update(
-      UpdateServiceRequest request, ServiceSpec spec, boolean restoring, Snapshot draft, Decision.Context context) {
+      UpdateServiceRequest request,
+      ServiceSpec spec,
+      boolean restoring,
+      Snapshot draft,
+      Decision.Context context) {
     Optional<Service> found = draft.services().find(new ServiceId(request.getServiceId()));
     if (found.isEmpty()) {
       return Verdict.reject(Refuse.notFound(KIND, request.getServiceId()));
@@ -176,14 +181,21 @@ public final class ServiceControl {
             .setStartedAt(Durations.toWire(context.now()))
             .build();
     return respecify(
-        old, old.previous().get(), Optional.of(old.spec()), Optional.of(started), true, draft, context);
+        old,
+        old.previous().get(),
+        Optional.of(old.spec()),
+        Optional.of(started),
+        true,
+        draft,
+        context);
   }
 
   private static Verdict<UpdateServiceResponse> respecify(
       Service old,
       ServiceSpec spec,
       Optional<ServiceSpec> previous,
-      Optional<UpdateStatus> status, boolean restoring,
+      Optional<UpdateStatus> status,
+      boolean restoring,
       Snapshot draft,
       Decision.Context context) {
     PortAllocation portAllocation =
@@ -215,7 +227,10 @@ public final class ServiceControl {
             .filter(_ -> sameTasks && !spec.equals(old.spec()) && old.stable().isEmpty());
     var split =
         new CanarySplit(
-            draft, old, status.filter(_ -> rollsOut).or(() -> pause).map(made::withUpdateStatus).orElse(made), context.now());
+            draft,
+            old,
+            status.filter(_ -> rollsOut).or(() -> pause).map(made::withUpdateStatus).orElse(made),
+            context.now());
     boolean onTrial = split.applies(restoring);
     Optional<Rejection> refused = onTrial ? split.refusal() : Checks.OK;
     if (refused.isPresent()) {
