@@ -118,7 +118,7 @@ enum InjectedBug {
    */
   int firstSeed() {
     return switch (this) {
-      case TIMEOUTS_STAY_WIDE -> 3;
+      case TIMEOUTS_STAY_WIDE, CANARY_PROMOTES_ITSELF -> 3;
       case SHUTDOWN_WITHOUT_ROOM -> 6;
       case HASTY_ROTATION, NO_RESCHEDULE_DELAY -> 7;
       case DOUBLE_RUN, DRAIN_LOST_IN_ELECTION -> 9;

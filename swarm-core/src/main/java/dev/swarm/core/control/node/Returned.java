@@ -87,7 +87,7 @@ public record Returned(NodeId node, List<Told> tasks) {
         snapshot
             .services()
             .find(task.service())
-            .map(found -> found.at(new Slot.Replica((int) task.slot())))
+            .map(found -> found.at(new Slot.Replica(task.slot())))
             .orElse(null);
     Node self = snapshot.nodes().get(node);
     if (service == null || self == null) {
