@@ -31,6 +31,7 @@ import dev.swarm.core.store.Snapshot;
 import dev.swarm.host.SystemClock;
 import dev.swarm.host.ThreadEventLoop;
 import dev.swarm.host.grpc.GrpcProviders;
+import dev.swarm.manager.access.SocketReadsService;
 import dev.swarm.manager.api.ControlService;
 import dev.swarm.manager.api.ControlSettings;
 import dev.swarm.manager.api.DeploysService;
@@ -552,6 +553,11 @@ public final class Manager implements AutoCloseable {
             .allow(VIEWER, "GetCaller")
             .allow(ADMIN, "GetUserAccess", "ListUsers")
             .allowAudited(ADMIN, "SetUserAccess", "CreateUser", "UpdateUser", "RemoveUser"));
+    SocketReadsService socketReads =
+        new SocketReadsService(
+            services.stream().map(GrpcService::handlers).toList(), control::snapshot, blocking);
+    control.listen(socketReads);
+    services.add(GrpcService.of(socketReads, NODE, OF_NODES));
     log.service().map(GrpcService::raft).ifPresent(services::add);
     return services;
   }

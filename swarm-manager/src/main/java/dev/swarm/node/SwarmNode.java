@@ -138,6 +138,7 @@ public final class SwarmNode implements AutoCloseable {
    */
   public String init(InitRequest request) {
     Arguments.notNull("request", request);
+    ManagerPreloader.start(Thread.ofPlatform().daemon().name("swarm-preload").factory());
     return initializer.init(request);
   }
 
@@ -413,6 +414,17 @@ public final class SwarmNode implements AutoCloseable {
   public void releaseAttachment(ContainerAttachment attachment) {
     Arguments.notNull("attachment", attachment);
     lifecycle.membership().ifPresent(member -> member.attachments().release(attachment));
+  }
+
+  /**
+   * A channel to the leader with this node's identity: through the local manager, or else over the
+   * agent's connection. Request it again for each call.
+   */
+  @PublicApi.Excluded
+  public Optional<Channel> nodeChannel() {
+    return localManager()
+        .flatMap(LocalManagerRunner::channel)
+        .or(() -> lifecycle.membership().flatMap(Membership::agentChannel));
   }
 
   private Optional<LocalManagerRunner> localManager() {

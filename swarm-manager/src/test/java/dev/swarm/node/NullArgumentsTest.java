@@ -8,6 +8,7 @@ import dev.swarm.node.adopt.AdoptRequest;
 import dev.swarm.node.client.DeployOptions;
 import dev.swarm.node.client.DrainOptions;
 import dev.swarm.node.client.ExecRequest;
+import dev.swarm.node.client.JobSchedule;
 import dev.swarm.node.client.LogQuery;
 import dev.swarm.node.client.MaintenanceSettings;
 import dev.swarm.node.client.Specs;
@@ -54,11 +55,14 @@ class NullArgumentsTest {
           List.of(
               node,
               worker,
+              client,
               node.adoption(),
               SwarmNode.builder(directory),
               WorkerNode.builder(directory),
               DockerRuntime.withoutEngine(),
               client.services(),
+              client.jobs(),
+              JobSchedule.cron("@daily"),
               client.tasks(),
               client.nodes(),
               client.networks(),

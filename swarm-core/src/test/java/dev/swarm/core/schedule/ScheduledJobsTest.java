@@ -19,6 +19,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.core.codec.TimeRewind;
 import dev.swarm.core.control.node.Restoration;
+import dev.swarm.core.control.service.JobControl;
 import dev.swarm.core.control.service.ServiceControl;
 import dev.swarm.core.health.ServiceHealth;
 import dev.swarm.core.model.Node;
@@ -327,5 +328,19 @@ class ScheduledJobsTest {
     assertTrue(rejection(creation(HOURLY)).contains("feature level 7"));
     create(PLAIN);
     assertTrue(rejection(run("")).contains("not a scheduled job"));
+  }
+
+  @Test
+  void globalRunDoesNotWaitForeverForADownNode() {
+    cluster.node("n2");
+    cluster.node("n3");
+    create(label(globalJob("job"), Schedule.LABEL, "@hourly"));
+    pass(HOUR);
+    cluster.liveTasks(id).stream()
+        .filter(task -> !task.node().equals(node))
+        .forEach(task -> cluster.report(task.id(), TaskState.COMPLETE));
+    cluster.state(node, Node.State.DOWN);
+    cluster.advanceTime(Duration.ofMinutes(30));
+    assertRuns(FAILED);
   }
 }

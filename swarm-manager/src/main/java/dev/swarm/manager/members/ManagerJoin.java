@@ -6,6 +6,7 @@ import dev.swarm.core.port.Reason;
 import dev.swarm.core.port.ReplicatedLog;
 import dev.swarm.core.port.ReplicatedLog.Peer;
 import dev.swarm.core.retry.Backoff;
+import dev.swarm.host.grpc.GrpcStatusText;
 import dev.swarm.manager.raft.storage.DataKeys;
 import dev.swarm.v1.EnterManagerRequest;
 import dev.swarm.v1.ManagersGrpc;
@@ -168,7 +169,7 @@ public final class ManagerJoin {
           if (e.getStatus().getCode() == Status.Code.UNIMPLEMENTED) {
             throw new IOException(DOCKER_ENGINE_MANAGERS_ERROR, e);
           }
-          failures.add(address + ": " + e.getStatus().getDescription());
+          failures.add(address + ": " + GrpcStatusText.of(e.getStatus()));
         } finally {
           channel.shutdownNow();
         }

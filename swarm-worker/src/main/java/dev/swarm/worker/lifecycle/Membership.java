@@ -31,6 +31,8 @@ import docker.swarmkit.v1.EncryptionKey;
 import docker.swarmkit.v1.Node;
 import docker.swarmkit.v1.NodeRole;
 import docker.swarmkit.v1.WeightedPeer;
+import io.grpc.Channel;
+import io.grpc.ManagedChannel;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -41,6 +43,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -95,6 +98,7 @@ public final class Membership implements AutoCloseable {
   private final AtomicBoolean following = new AtomicBoolean();
   private volatile NodeDirectory.State state;
   private volatile String problem = "";
+  private volatile Optional<Channel> agentChannel = Optional.empty();
   private volatile boolean closed;
 
   private Membership(Host host, NodeIdentity initial, NodeDirectory.State state, Startup startup)
@@ -157,16 +161,24 @@ public final class Membership implements AutoCloseable {
 
   /**
    * Starts the node's agent, engines and any manager, without waiting for the agent to register.
+   *
+   * @param keepsFiles whether the node will resume from its files if this start fails
    */
   static Membership start(
-      Host host, NodeIdentity identity, NodeDirectory.State state, Startup startup)
+      Host host,
+      NodeIdentity identity,
+      NodeDirectory.State state,
+      Startup startup,
+      BooleanSupplier keepsFiles)
       throws IOException {
     Membership membership = new Membership(host, identity, state, startup);
     try {
       membership.startParts(startup);
       return membership;
     } catch (IOException | RuntimeException e) {
-      if (startup.kind() == Startup.Kind.JOIN && membership.manager.isReady()) {
+      if (startup.kind() == Startup.Kind.JOIN
+          && !keepsFiles.getAsBoolean()
+          && membership.manager.isReady()) {
         // The caller deletes the Raft log, and a voter without one would count against the quorum.
         var _ = Thread.interrupted();
         membership.manager.leaveRaftGroup();
@@ -251,7 +263,12 @@ public final class Membership implements AutoCloseable {
     HostPort to =
         HostPort.manager(manager.forwardsToLeader() ? state.advertise() : preferRemote(address));
     return new GrpcAgentLink(
-        () -> channels.open(to, identity), () -> channels.openPooled(to, identity));
+        () -> {
+          ManagedChannel standing = channels.open(to, identity);
+          agentChannel = Optional.of(standing);
+          return standing;
+        },
+        () -> channels.openPooled(to, identity));
   }
 
   /** Returns {@code address}, or another manager's if {@code address} is this node's own. */
@@ -379,6 +396,11 @@ public final class Membership implements AutoCloseable {
 
   public NetworkAttachments attachments() {
     return attachments;
+  }
+
+  /** The agent's latest connection to a manager. It fails calls once the agent has given it up. */
+  public Optional<Channel> agentChannel() {
+    return agentChannel;
   }
 
   Optional<KeyPassphrase> unlockKey() {

@@ -115,6 +115,8 @@ class BadRequestsTest {
       POST /services/{id}/pause | /services/taken/pause | | 400 | no update is in progress
       POST /services/{id}/resume | /services/taken/resume | | 400 | no update is paused
       POST /stacks/{id}/promote | /stacks/app/promote | | 404 | nothing found in stack: app
+      POST /services/{id}/runs | /services/nope/runs | | 404 | service nope not found
+      GET /services/{id}/runs | /services/nope/runs | | 404 | service nope not found
       POST /services/{id}/restart | /services/taken/restart?node=nope | | 404 | node nope not found
       GET /services/{id}/moves | /services/taken/moves?since=-1 | | 400 | invalid value for since
       GET /services/{id}/logs | /services/taken/logs | | 400 | at least one of 'stdout' or 'stderr'
