@@ -119,6 +119,7 @@ class GrpcAuthorizationTest {
           Images/ResolveImage Revisions/ApplyData Revisions/RotateData Revisions/RollBackStack
           Revisions/RecordRevision Revisions/FinishRevision Revisions/RemoveRevisions
           Deploys/Deploy Deploys/PlanDeploy TaskMoves/RestartService Jobs/RunJob
+          Updates/PromoteService Updates/PromoteStack Updates/PauseUpdate Updates/ResumeUpdate
           """);
 
   private static final Set<String> FOR_ADMINS =

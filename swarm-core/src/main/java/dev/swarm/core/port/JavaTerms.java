@@ -51,6 +51,8 @@ public final class JavaTerms {
           command("service rollback" + ARG, "services().rollback(\"$1\")"),
           command("service run", "jobs().run()"),
           command("service (runs?)" + ARG, "jobs().$1(\"$2\")"),
+          command("service promote", "updates().promote()"),
+          command("service (promote|resume)" + ARG, "updates().$1(\"$2\")"),
           command("service rm --force" + ARG, "services().forceRemove(\"$1\")"),
           command("secret rotate", "secrets().rotate()"),
           command("stack deploy", "stacks().deploy()"),
