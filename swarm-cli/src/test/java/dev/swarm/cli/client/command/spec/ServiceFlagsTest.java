@@ -400,7 +400,11 @@ class ServiceFlagsTest {
             "/Labels",
             "{'a':'1'}",
             "{'a':'1','dev.swarm.rebalance-after':'5m'}"),
-        c("--update-promote-after never", "/Labels", "{'a':'1'}", "{'a':'1','dev.swarm.update-promote-after':'5m'}"),
+        c(
+            "--update-promote-after never",
+            "/Labels",
+            "{'a':'1'}",
+            "{'a':'1','dev.swarm.update-promote-after':'5m'}"),
         c("--update-canary 0", "/Labels", "{'a':'1'}", "{'a':'1','dev.swarm.update-canary':'2'}"),
         c(SCHEDULE_FLAGS, "/Labels", SCHEDULE_LABELS, "{}"),
         c("--schedule none --label-add a=1", "/Labels", "{'a':'1'}", SCHEDULE_LABELS),
