@@ -126,6 +126,7 @@ class ArchitectureTest {
                   "schedule",
                   "spec",
                   "store",
+                  "text",
                   "volume")),
           Map.entry(
               "control",
@@ -219,6 +220,7 @@ class ArchitectureTest {
               "maintenance",
               Set.of("drain", "health", "model", "plan", "spec", "store", "whatif", "wire")),
           Map.entry("image", Set.of("docker", "model", "spec", "store", "text")),
+          Map.entry("update", Set.of("control", "model", "orchestrator", "plan", "spec", "store")),
           Map.entry("stats", Set.of("model", "plan", "spec", "store", "text")),
           Map.entry(
               "drain",

@@ -42,6 +42,7 @@ import dev.swarm.manager.api.Replies;
 import dev.swarm.manager.api.ResourceService;
 import dev.swarm.manager.api.RevisionsService;
 import dev.swarm.manager.api.TaskMovesService;
+import dev.swarm.manager.api.UpdatesService;
 import dev.swarm.manager.api.WatchService;
 import dev.swarm.manager.api.WhatIfService;
 import dev.swarm.manager.backup.RecoveryService;
@@ -527,6 +528,9 @@ public final class Manager implements AutoCloseable {
                 OF_PEOPLE)
             .allow(VIEWER, "GetDrainStatus")
             .allowAudited(ADMIN, "DrainNode"),
+        GrpcService.of(new UpdatesService(control), MANAGER, OF_NODES)
+            .allowAudited(
+                DEPLOYER, "PromoteService", "PromoteStack", "PauseUpdate", "ResumeUpdate"),
         GrpcService.of(new JobsService(control, blocking), MANAGER, OF_NODES)
             .allow(VIEWER, "ListRuns")
             .allowAudited(DEPLOYER, "RunJob"),

@@ -70,6 +70,7 @@ class NullArgumentsTest {
               client.configs(),
               client.stacks(),
               client.moves(),
+              client.updates(),
               client.drains(),
               client.volumes(),
               client.images(),

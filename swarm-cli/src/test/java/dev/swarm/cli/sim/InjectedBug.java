@@ -76,6 +76,12 @@ enum InjectedBug {
   FIXED_TIMEOUTS(SingleFaultScenario.FALSE_DOWN + " (" + SingleFaultScenario.Kind.STARVATION),
   /** Widened heartbeat timeouts never return to normal. */
   TIMEOUTS_STAY_WIDE(SingleFaultScenario.LATE_DOWN),
+  /** A replacement of an old task gets the canaries' version. */
+  CANARY_SPLIT_IGNORED(CanaryInvariant.WRONG_VERSION),
+  /** Old tasks are stopped before the promotion. */
+  CANARY_STOPS_OLD_TASKS(CanaryInvariant.OLD_TASK_STOPPED),
+  /** Canaries are promoted without a request or a timer. */
+  CANARY_PROMOTES_ITSELF(CanaryInvariant.UNASKED_PROMOTION),
   /** A scheduled job forgets which times it has used. */
   SCHEDULE_FORGETS_TIMES(ScheduleInvariant.TWICE),
   /** A scheduled run starts while the replaced run's task is still stopping. */
@@ -112,7 +118,7 @@ enum InjectedBug {
    */
   int firstSeed() {
     return switch (this) {
-      case TIMEOUTS_STAY_WIDE -> 3;
+      case TIMEOUTS_STAY_WIDE, CANARY_PROMOTES_ITSELF -> 3;
       case SHUTDOWN_WITHOUT_ROOM -> 6;
       case HASTY_ROTATION, NO_RESCHEDULE_DELAY -> 7;
       case DOUBLE_RUN, DRAIN_LOST_IN_ELECTION -> 9;
@@ -132,6 +138,9 @@ enum InjectedBug {
     }
     if (this == NO_LAST_PASS) {
       return Simulation.withVolumeRequests(seed, this);
+    }
+    if (name().startsWith("CANARY_")) {
+      return Simulation.withCanaries(seed, this);
     }
     if (name().startsWith("SCHEDULE_")) {
       return Simulation.withSchedules(seed, this);
@@ -184,6 +193,9 @@ enum InjectedBug {
           changed(sound, (now, _, plan) -> FailoverBugInjector.hidingLeftVolumes(now, plan));
       case DRAIN_LOST_IN_ELECTION -> DrainBugInjector.forgettingDrains(sound);
       case DRAIN_UNPACED_AFTER_ELECTION -> DrainBugInjector.forgettingParallelism(sound);
+      case CANARY_SPLIT_IGNORED -> changed(sound, CanaryBugInjector::ignoringSplit);
+      case CANARY_STOPS_OLD_TASKS -> changed(sound, CanaryBugInjector::stoppingOldTasks);
+      case CANARY_PROMOTES_ITSELF -> changed(sound, CanaryBugInjector::promotingAlways);
       case SCHEDULE_FORGETS_TIMES -> changed(sound, ScheduleBugInjector::forgettingTimes);
       case SCHEDULE_OVERLAPS -> changed(sound, ScheduleBugInjector::startingEarly);
       case DEPLOY_WITHOUT_TIMER ->

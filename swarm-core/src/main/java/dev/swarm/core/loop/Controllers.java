@@ -5,6 +5,7 @@ import dev.swarm.core.allocator.BootstrapKeyController;
 import dev.swarm.core.deploy.DeployController;
 import dev.swarm.core.model.Cluster;
 import dev.swarm.core.move.VolumeMoveController;
+import dev.swarm.core.orchestrator.CanaryController;
 import dev.swarm.core.orchestrator.NodeController;
 import dev.swarm.core.orchestrator.RescheduleController;
 import dev.swarm.core.orchestrator.ScheduleController;
@@ -37,6 +38,7 @@ public final class Controllers implements Rules {
               new NodeController(),
               new ScheduleController(),
               new ServiceController(),
+              new CanaryController(),
               new SlotController(),
               new WaitingController(),
               new RescheduleController(),

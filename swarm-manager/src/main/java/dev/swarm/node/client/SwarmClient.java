@@ -165,6 +165,11 @@ public final class SwarmClient implements AutoCloseable {
     return ExecSession.open(retryingManagerConnection, request);
   }
 
+  /** Returns the operations that promote, pause and resume updates. */
+  public Updates updates() {
+    return new Updates(retryingManagerConnection);
+  }
+
   /** Returns the operations on scheduled jobs. */
   public Jobs jobs() {
     return new Jobs(retryingManagerConnection);

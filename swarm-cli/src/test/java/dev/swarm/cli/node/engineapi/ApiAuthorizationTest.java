@@ -87,7 +87,10 @@ class ApiAuthorizationTest {
           POST /services/{id}/update
           GET /services/{id}/logs
           POST /swarm/rebalance
+          POST /services/{id}/pause
+          POST /services/{id}/promote
           POST /services/{id}/restart
+          POST /services/{id}/resume
           POST /services/{id}/runs
           GET /services/{id}/runs
           GET /services/{id}/moves
@@ -113,6 +116,7 @@ class ApiAuthorizationTest {
           POST /stacks/{id}/revisions
           POST /stacks/{id}/revisions/finish
           DELETE /stacks/{id}/revisions
+          POST /stacks/{id}/promote
           POST /stacks/{id}/rollback
           POST /stacks/{id}/deploy
           GET /stacks/{id}/deploy

@@ -236,6 +236,7 @@ public final class ServiceFlags {
     flags.addAll(SchedulingLabelFlags.common());
     flags.addAll(ScheduleFlags.all());
     flags.addAll(policy("update", "pause", "continue", "rollback"));
+    flags.addAll(CanaryFlags.ALL);
     flags.addAll(policy("rollback", "pause", "continue"));
     return flags;
   }

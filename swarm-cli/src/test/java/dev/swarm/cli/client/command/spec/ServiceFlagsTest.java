@@ -151,6 +151,8 @@ class ServiceFlagsTest {
         c("--system", "/Labels", "{'dev.swarm.system':'true'}"),
         c(SCHEDULE_FLAGS, "/Labels", SCHEDULE_LABELS),
         c("--reschedule-after never", "/Labels", "{'dev.swarm.reschedule-after':'never'}"),
+        c("--update-canary 2", "/Labels", "{'dev.swarm.update-canary':'2'}"),
+        c("--update-promote-after 10m", "/Labels", "{'dev.swarm.update-promote-after':'10m'}"),
         c("-l a=b --label c", "/Labels", "{'a':'b','c':''}"),
         c(
             "--limit-cpu .5 --limit-memory 64m --limit-pids 9",
@@ -403,6 +405,12 @@ class ServiceFlagsTest {
             "/Labels",
             "{'a':'1'}",
             "{'a':'1','dev.swarm.rebalance-after':'5m'}"),
+        c(
+            "--update-promote-after never",
+            "/Labels",
+            "{'a':'1'}",
+            "{'a':'1','dev.swarm.update-promote-after':'5m'}"),
+        c("--update-canary 0", "/Labels", "{'a':'1'}", "{'a':'1','dev.swarm.update-canary':'2'}"),
         c(SCHEDULE_FLAGS, "/Labels", SCHEDULE_LABELS, "{}"),
         c("--schedule none --label-add a=1", "/Labels", "{'a':'1'}", SCHEDULE_LABELS),
         c("--system=false", "/Labels", "{'a':'1'}", "{'a':'1','dev.swarm.system':'true'}"),
