@@ -35,7 +35,8 @@
     <recompile.module>true</recompile.module>
     <!-- Many unit tests wait for elections and timeouts, so three JVMs share the test classes. -->
     <test.forks>3</test.forks>
-    <!-- Error Prone checks the tests only in the profile "release", which CI uses. -->
+    <!-- Only NullAway runs, on the main source, except in the profile "release", which CI uses. -->
+    <lint.checks>-XepDisableAllChecks</lint.checks>
     <lint.excluded>.*/(jmh_generated|src/test/java)/.*</lint.excluded>
     <test.fixed.order>alphabetical</test.fixed.order>
     <!-- The profile "random-order" overrides these. -->
@@ -656,7 +657,7 @@
                   <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
                   <!-- Switched off: identity of shared immutable values is what the store compares by; numbers
                        of enums and arrays in records are met on the wire; the rest is taste. -->
-                  <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:${lint.excluded} -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -Xep:MissingSummary:OFF -Xep:InvalidBlockTag:OFF -Xep:ReferenceEquality:OFF -Xep:IdentityHashMapUsage:OFF -Xep:EnumOrdinal:OFF -Xep:ArrayRecordComponent:OFF -Xep:ImmutableEnumChecker:OFF -Xep:AddressSelection:OFF -Xep:StringSplitter:OFF -Xep:StringConcatToTextBlock:OFF -Xep:ListRemoveAmbiguous:OFF -Xep:JdkObsolete:OFF -Xep:AvoidCommonTypeNames:OFF -Xep:VoidUsed:OFF -Xep:UndefinedEquals:OFF -Xep:InlineMeSuggester:OFF</arg>
+                  <arg>-Xplugin:ErrorProne ${lint.checks} -XepExcludedPaths:${lint.excluded} -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -Xep:MissingSummary:OFF -Xep:InvalidBlockTag:OFF -Xep:ReferenceEquality:OFF -Xep:IdentityHashMapUsage:OFF -Xep:EnumOrdinal:OFF -Xep:ArrayRecordComponent:OFF -Xep:ImmutableEnumChecker:OFF -Xep:AddressSelection:OFF -Xep:StringSplitter:OFF -Xep:StringConcatToTextBlock:OFF -Xep:ListRemoveAmbiguous:OFF -Xep:JdkObsolete:OFF -Xep:AvoidCommonTypeNames:OFF -Xep:VoidUsed:OFF -Xep:UndefinedEquals:OFF -Xep:InlineMeSuggester:OFF</arg>
                   <!-- The compiler ends before C2 pays off. Only Linux knows the huge pages option. -->
                   <arg>-J-XX:TieredStopAtLevel=1</arg>
                   <arg>-J-XX:ReservedCodeCacheSize=240m</arg>
@@ -767,6 +768,7 @@
         </property>
       </activation>
       <properties>
+        <lint.checks>-XepDisableWarningsInGeneratedCode</lint.checks>
         <lint.excluded>.*/jmh_generated/.*</lint.excluded>
       </properties>
       <build>

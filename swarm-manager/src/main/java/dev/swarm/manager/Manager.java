@@ -1,10 +1,7 @@
 package dev.swarm.manager;
 
 import static dev.swarm.core.access.Role.ADMIN;
-import static dev.swarm.core.access.Role.DEPLOYER;
-import static dev.swarm.core.access.Role.VIEWER;
 import static dev.swarm.core.wire.Bounds.OF_NODES;
-import static dev.swarm.core.wire.Bounds.OF_PEOPLE;
 import static dev.swarm.manager.tls.Access.ANYONE;
 import static dev.swarm.manager.tls.Access.LOG_MEMBER;
 import static dev.swarm.manager.tls.Access.MANAGER;
@@ -31,27 +28,16 @@ import dev.swarm.core.store.Snapshot;
 import dev.swarm.host.SystemClock;
 import dev.swarm.host.ThreadEventLoop;
 import dev.swarm.host.grpc.GrpcProviders;
-import dev.swarm.manager.access.SocketReadsService;
-import dev.swarm.manager.api.ControlService;
 import dev.swarm.manager.api.ControlSettings;
-import dev.swarm.manager.api.DeploysService;
-import dev.swarm.manager.api.DrainService;
 import dev.swarm.manager.api.HealthService;
-import dev.swarm.manager.api.JobsService;
 import dev.swarm.manager.api.Replies;
 import dev.swarm.manager.api.ResourceService;
-import dev.swarm.manager.api.RevisionsService;
-import dev.swarm.manager.api.TaskMovesService;
-import dev.swarm.manager.api.UpdatesService;
 import dev.swarm.manager.api.WatchService;
-import dev.swarm.manager.api.WhatIfService;
-import dev.swarm.manager.backup.RecoveryService;
 import dev.swarm.manager.ca.CaService;
 import dev.swarm.manager.ca.CertificateIssuer;
 import dev.swarm.manager.ca.Cfssl;
 import dev.swarm.manager.ca.ClusterBootstrap;
 import dev.swarm.manager.ca.ClusterKeys;
-import dev.swarm.manager.ca.InvitationsService;
 import dev.swarm.manager.ca.NodeCaService;
 import dev.swarm.manager.ca.RootKeeper;
 import dev.swarm.manager.ca.TokenGuesses;
@@ -66,19 +52,14 @@ import dev.swarm.manager.edge.Edge;
 import dev.swarm.manager.edge.NodeAddresses;
 import dev.swarm.manager.edge.RemoteLog;
 import dev.swarm.manager.exec.ExecBroker;
-import dev.swarm.manager.exec.ExecService;
 import dev.swarm.manager.health.Checkup;
 import dev.swarm.manager.health.ClusterCheckupService;
 import dev.swarm.manager.health.ManagerCheckupService;
 import dev.swarm.manager.health.OwnCheckup;
 import dev.swarm.manager.image.ClusterImages;
 import dev.swarm.manager.image.ImagePruner;
-import dev.swarm.manager.image.ImagesService;
-import dev.swarm.manager.image.OutdatedImages;
 import dev.swarm.manager.loop.ControlLoop;
 import dev.swarm.manager.loop.Faults;
-import dev.swarm.manager.maintenance.LeaderMaintenanceFacts;
-import dev.swarm.manager.maintenance.MaintenanceService;
 import dev.swarm.manager.members.LeaderChannel;
 import dev.swarm.manager.members.LeaderGate;
 import dev.swarm.manager.members.LevelFile;
@@ -93,26 +74,20 @@ import dev.swarm.manager.metrics.Measures;
 import dev.swarm.manager.raft.RatisLog;
 import dev.swarm.manager.servicelogs.LogBroker;
 import dev.swarm.manager.servicelogs.LogBrokerService;
-import dev.swarm.manager.servicelogs.LogsService;
-import dev.swarm.manager.stats.StatsService;
 import dev.swarm.manager.tls.Authority;
 import dev.swarm.manager.tls.Caller;
 import dev.swarm.manager.tls.LocalCallers;
 import dev.swarm.manager.tls.OpenCalls;
 import dev.swarm.manager.tls.P521NodeDetector;
 import dev.swarm.manager.tls.UserAuthenticator;
-import dev.swarm.manager.user.UsersService;
 import dev.swarm.manager.volume.MoveRunner;
 import dev.swarm.manager.volume.TransferBroker;
-import dev.swarm.manager.volume.VolumesService;
 import dev.swarm.v1.ClusterCheckupGrpc;
-import dev.swarm.v1.ExecGrpc;
 import dev.swarm.v1.ListSilencesRequest;
 import dev.swarm.v1.ManagerCheckupGrpc;
 import dev.swarm.v1.ReadIndexRequest;
 import dev.swarm.v1.RecoveryGrpc;
 import dev.swarm.v1.TellFeatureLevelRequest;
-import dev.swarm.v1.VolumesGrpc;
 import docker.swarmkit.v1.CAGrpc;
 import docker.swarmkit.v1.LogBrokerGrpc;
 import docker.swarmkit.v1.NodeSpec;
@@ -404,7 +379,6 @@ public final class Manager implements AutoCloseable {
             options.certificateValidity(),
             new Cfssl(options.identity()),
             blocking);
-    WhatIfService whatIf = new WhatIfService(control, voters::status, clock, portCalls);
     List<GrpcService> services = new ArrayList<>();
     Collections.addAll(
         services,
@@ -432,112 +406,29 @@ public final class Manager implements AutoCloseable {
             new ClusterCheckupService(
                 log.log(), dispatcher.heard()::all, dispatcher::silences, this::setAside),
             MANAGER,
-            OF_NODES),
-        // For API clients, which call through a manager.
-        GrpcService.of(
-                measured.reads(new ControlService(measured.requests(control), controlSettings())),
-                MANAGER,
-                OF_PEOPLE)
-            .allow(
-                VIEWER,
-                "GetNode",
-                "ListNodes",
-                "GetTask",
-                "ListTasks",
-                "GetService",
-                "ListServices")
-            .allow(VIEWER, "ListServiceStatuses", "GetNetwork", "ListNetworks", "GetCluster")
-            .allow(VIEWER, "ListClusters", "GetSecret", "ListSecrets", "GetConfig", "ListConfigs")
-            .allowAudited(DEPLOYER, "CreateService", "UpdateService", "RemoveService")
-            .allowAudited(DEPLOYER, "CreateNetwork", "RemoveNetwork")
-            .allowAudited(DEPLOYER, "CreateSecret", "UpdateSecret", "RemoveSecret")
-            .allowAudited(DEPLOYER, "CreateConfig", "UpdateConfig", "RemoveConfig")
-            .allowAudited(ADMIN, "UpdateNode", "RemoveNode", "RemoveTask", "UpdateCluster"),
-        GrpcService.of(watch, MANAGER, OF_PEOPLE).allow(VIEWER, "Watch"),
-        GrpcService.of(new LogsService(broker, Replies::status), MANAGER, OF_PEOPLE)
-            .allow(DEPLOYER, "SubscribeLogs"),
-        GrpcService.of(new ExecService(execs), MANAGER, OF_NODES)
-            .except(ExecGrpc.getAttachMethod(), NODE)
-            // The broker audits each session.
-            .allow(DEPLOYER, "Run"),
-        GrpcService.of(
-                new VolumesService(control, transfers, volumeMoves, ids, clock, blocking),
-                MANAGER,
-                OF_NODES)
-            .except(VolumesGrpc.getAttachVolumeMethod(), NODE)
-            .allow(VIEWER, "ListVolumes", "GetVolumeMove")
-            .allowAudited(ADMIN, "RemoveVolume", "ResolveVolume", "MoveVolume", "CancelVolumeMove")
-            .allowAudited(ADMIN, "ExportVolume", "ImportVolume"),
-        GrpcService.of(
-                new StatsService(control, dispatcher.requests(), clock, blocking),
-                MANAGER,
-                OF_PEOPLE)
-            .allow(VIEWER, "GetStats"),
-        GrpcService.of(
-                new ImagesService(dispatcher.requests(), control::snapshot, images),
-                MANAGER,
-                OF_PEOPLE)
-            .allow(VIEWER, "ListImages")
-            .allow(DEPLOYER, "ResolveImage")
-            .allowAudited(ADMIN, "PruneImages"),
-        GrpcService.of(
-                new MaintenanceService(
-                    control,
-                    () ->
-                        new LeaderMaintenanceFacts(
-                            log.log(), log::dial, checkup, dispatcher.heard()),
-                    clock,
-                    ids,
-                    portCalls),
-                MANAGER,
-                OF_PEOPLE)
-            .allow(VIEWER, "GetMaintenance")
-            // A client polls AdvanceMaintenance throughout a run.
-            .allow(ADMIN, "AdvanceMaintenance")
-            .allowAudited(ADMIN, "StartMaintenance", "ResumeMaintenance", "AbortMaintenance"),
-        GrpcService.of(
-                new RecoveryService(control, log.log(), dispatcher::returned, clock),
-                MANAGER,
-                OF_NODES)
-            .allow(ADMIN, "ReadIndex", "DescribeRestore")
-            .allowAudited(ADMIN, "FinishRestore", "ReadmitNode"),
-        GrpcService.of(new InvitationsService(control, secrets, clock), MANAGER, OF_NODES)
-            .allow(ADMIN, "ListInvitations")
-            .allowAudited(ADMIN, "CreateInvitation", "RemoveInvitation"),
-        GrpcService.of(new RevisionsService(control, blocking), MANAGER, OF_PEOPLE)
-            .allow(VIEWER, "ListRevisions")
-            .allowAudited(DEPLOYER, "ApplyData", "RotateData", "RollBackStack")
-            .allowAudited(DEPLOYER, "RecordRevision", "FinishRevision", "RemoveRevisions"),
-        GrpcService.of(whatIf, MANAGER, OF_PEOPLE).allow(VIEWER, "Predict"),
-        GrpcService.of(
-                new DeploysService(
-                    control,
-                    whatIf,
-                    new OutdatedImages(dispatcher.requests(), blocking)::warnings,
-                    clock,
-                    ids,
-                    blocking),
-                MANAGER,
-                OF_PEOPLE)
-            .allow(VIEWER, "GetDeploy", "GetServiceProgress")
-            // A plan shows whether a value equals a secret's, so guessing must leave a trace.
-            .allowAudited(DEPLOYER, "Deploy", "PlanDeploy"),
-        GrpcService.of(
-                new DrainService(control, whatIf, volumeMoves::withProgress, clock, portCalls),
-                MANAGER,
-                OF_PEOPLE)
-            .allow(VIEWER, "GetDrainStatus")
-            .allowAudited(ADMIN, "DrainNode"),
-        GrpcService.of(new UpdatesService(control), MANAGER, OF_NODES)
-            .allowAudited(
-                DEPLOYER, "PromoteService", "PromoteStack", "PauseUpdate", "ResumeUpdate"),
-        GrpcService.of(new JobsService(control, blocking), MANAGER, OF_NODES)
-            .allow(VIEWER, "ListRuns")
-            .allowAudited(DEPLOYER, "RunJob"),
-        GrpcService.of(new TaskMovesService(control, clock, blocking), MANAGER, OF_NODES)
-            .allow(VIEWER, "ListMoves")
-            .allowAudited(DEPLOYER, "RestartService")
-            .allowAudited(ADMIN, "Rebalance"));
+            OF_NODES));
+    services.addAll(
+        new ApiServices(
+                control,
+                controlSettings(),
+                dispatcher,
+                log,
+                voters,
+                measured,
+                watch,
+                broker,
+                execs,
+                transfers,
+                volumeMoves,
+                images,
+                checkup,
+                secrets,
+                clock,
+                ids,
+                random,
+                blocking,
+                portCalls)
+            .all());
     if (log.isShared()) {
       services.add(
           GrpcService.of(
@@ -545,19 +436,6 @@ public final class Manager implements AutoCloseable {
               MANAGER,
               OF_NODES));
     }
-    services.add(
-        GrpcService.of(
-                new UsersService(control, log.log()::peers, clock, random, blocking),
-                MANAGER,
-                OF_NODES)
-            .allow(VIEWER, "GetCaller")
-            .allow(ADMIN, "GetUserAccess", "ListUsers")
-            .allowAudited(ADMIN, "SetUserAccess", "CreateUser", "UpdateUser", "RemoveUser"));
-    SocketReadsService socketReads =
-        new SocketReadsService(
-            services.stream().map(GrpcService::handlers).toList(), control::snapshot, blocking);
-    control.listen(socketReads);
-    services.add(GrpcService.of(socketReads, NODE, OF_NODES));
     log.service().map(GrpcService::raft).ifPresent(services::add);
     return services;
   }

@@ -386,7 +386,7 @@ class GrpcAuthorizationTest {
             FOR_VIEWERS,
             FOR_DEPLOYERS,
             FOR_ADMINS),
-        "declare a new method's role in Manager.services, and list it in this test");
+        "declare a new method's role in ApiServices, and list it in this test");
     Channel toLeader = swarm.channel(follower.identity, leader);
     Map<Role, Set<String>> letIn = new TreeMap<>();
     for (Role role : Role.values()) {

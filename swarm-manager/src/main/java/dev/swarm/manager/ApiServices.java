@@ -1,0 +1,200 @@
+package dev.swarm.manager;
+
+import static dev.swarm.core.access.Role.ADMIN;
+import static dev.swarm.core.access.Role.DEPLOYER;
+import static dev.swarm.core.access.Role.VIEWER;
+import static dev.swarm.core.wire.Bounds.OF_NODES;
+import static dev.swarm.core.wire.Bounds.OF_PEOPLE;
+import static dev.swarm.manager.tls.Access.MANAGER;
+import static dev.swarm.manager.tls.Access.NODE;
+
+import dev.swarm.core.control.cluster.ClusterSecrets;
+import dev.swarm.core.port.Clock;
+import dev.swarm.core.port.IdSource;
+import dev.swarm.manager.access.SocketReadsService;
+import dev.swarm.manager.api.ControlService;
+import dev.swarm.manager.api.ControlSettings;
+import dev.swarm.manager.api.DeploysService;
+import dev.swarm.manager.api.DrainService;
+import dev.swarm.manager.api.JobsService;
+import dev.swarm.manager.api.Replies;
+import dev.swarm.manager.api.RevisionsService;
+import dev.swarm.manager.api.TaskMovesService;
+import dev.swarm.manager.api.UpdatesService;
+import dev.swarm.manager.api.WatchService;
+import dev.swarm.manager.api.WhatIfService;
+import dev.swarm.manager.backup.RecoveryService;
+import dev.swarm.manager.ca.InvitationsService;
+import dev.swarm.manager.dispatcher.Dispatcher;
+import dev.swarm.manager.exec.ExecBroker;
+import dev.swarm.manager.exec.ExecService;
+import dev.swarm.manager.health.Checkup;
+import dev.swarm.manager.image.ClusterImages;
+import dev.swarm.manager.image.ImagesService;
+import dev.swarm.manager.image.OutdatedImages;
+import dev.swarm.manager.loop.ControlLoop;
+import dev.swarm.manager.maintenance.LeaderMaintenanceFacts;
+import dev.swarm.manager.maintenance.MaintenanceService;
+import dev.swarm.manager.members.LogVoters;
+import dev.swarm.manager.metrics.Measured;
+import dev.swarm.manager.servicelogs.LogBroker;
+import dev.swarm.manager.servicelogs.LogsService;
+import dev.swarm.manager.stats.StatsService;
+import dev.swarm.manager.user.UsersService;
+import dev.swarm.manager.volume.MoveRunner;
+import dev.swarm.manager.volume.TransferBroker;
+import dev.swarm.manager.volume.VolumesService;
+import dev.swarm.v1.ExecGrpc;
+import dev.swarm.v1.VolumesGrpc;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.ExecutorService;
+
+/** Registers the gRPC services for API clients, each with the roles that may call its methods. */
+record ApiServices(
+    ControlLoop control,
+    ControlSettings settings,
+    Dispatcher dispatcher,
+    ManagerRaftLog log,
+    LogVoters voters,
+    Measured measured,
+    WatchService watch,
+    LogBroker broker,
+    ExecBroker execs,
+    TransferBroker transfers,
+    MoveRunner volumeMoves,
+    ClusterImages images,
+    Checkup checkup,
+    ClusterSecrets secrets,
+    Clock clock,
+    IdSource ids,
+    SecureRandom random,
+    ExecutorService blocking,
+    ExecutorService portCalls) {
+  List<GrpcService> all() {
+    WhatIfService whatIf = new WhatIfService(control, voters::status, clock, portCalls);
+    List<GrpcService> services = new ArrayList<>();
+    Collections.addAll(
+        services,
+        GrpcService.of(
+                measured.reads(new ControlService(measured.requests(control), settings)),
+                MANAGER,
+                OF_PEOPLE)
+            .allow(
+                VIEWER,
+                "GetNode",
+                "ListNodes",
+                "GetTask",
+                "ListTasks",
+                "GetService",
+                "ListServices")
+            .allow(VIEWER, "ListServiceStatuses", "GetNetwork", "ListNetworks", "GetCluster")
+            .allow(VIEWER, "ListClusters", "GetSecret", "ListSecrets", "GetConfig", "ListConfigs")
+            .allowAudited(DEPLOYER, "CreateService", "UpdateService", "RemoveService")
+            .allowAudited(DEPLOYER, "CreateNetwork", "RemoveNetwork")
+            .allowAudited(DEPLOYER, "CreateSecret", "UpdateSecret", "RemoveSecret")
+            .allowAudited(DEPLOYER, "CreateConfig", "UpdateConfig", "RemoveConfig")
+            .allowAudited(ADMIN, "UpdateNode", "RemoveNode", "RemoveTask", "UpdateCluster"),
+        GrpcService.of(watch, MANAGER, OF_PEOPLE).allow(VIEWER, "Watch"),
+        GrpcService.of(new LogsService(broker, Replies::status), MANAGER, OF_PEOPLE)
+            .allow(DEPLOYER, "SubscribeLogs"),
+        GrpcService.of(new ExecService(execs), MANAGER, OF_NODES)
+            .except(ExecGrpc.getAttachMethod(), NODE)
+            // The broker audits each session.
+            .allow(DEPLOYER, "Run"),
+        GrpcService.of(
+                new VolumesService(control, transfers, volumeMoves, ids, clock, blocking),
+                MANAGER,
+                OF_NODES)
+            .except(VolumesGrpc.getAttachVolumeMethod(), NODE)
+            .allow(VIEWER, "ListVolumes", "GetVolumeMove")
+            .allowAudited(ADMIN, "RemoveVolume", "ResolveVolume", "MoveVolume", "CancelVolumeMove")
+            .allowAudited(ADMIN, "ExportVolume", "ImportVolume"),
+        GrpcService.of(
+                new StatsService(control, dispatcher.requests(), clock, blocking),
+                MANAGER,
+                OF_PEOPLE)
+            .allow(VIEWER, "GetStats"),
+        GrpcService.of(
+                new ImagesService(dispatcher.requests(), control::snapshot, images),
+                MANAGER,
+                OF_PEOPLE)
+            .allow(VIEWER, "ListImages")
+            .allow(DEPLOYER, "ResolveImage")
+            .allowAudited(ADMIN, "PruneImages"),
+        GrpcService.of(
+                new MaintenanceService(
+                    control,
+                    () ->
+                        new LeaderMaintenanceFacts(
+                            log.log(), log::dial, checkup, dispatcher.heard()),
+                    clock,
+                    ids,
+                    portCalls),
+                MANAGER,
+                OF_PEOPLE)
+            .allow(VIEWER, "GetMaintenance")
+            // A client polls AdvanceMaintenance throughout a run.
+            .allow(ADMIN, "AdvanceMaintenance")
+            .allowAudited(ADMIN, "StartMaintenance", "ResumeMaintenance", "AbortMaintenance"),
+        GrpcService.of(
+                new RecoveryService(control, log.log(), dispatcher::returned, clock),
+                MANAGER,
+                OF_NODES)
+            .allow(ADMIN, "ReadIndex", "DescribeRestore")
+            .allowAudited(ADMIN, "FinishRestore", "ReadmitNode"),
+        GrpcService.of(new InvitationsService(control, secrets, clock), MANAGER, OF_NODES)
+            .allow(ADMIN, "ListInvitations")
+            .allowAudited(ADMIN, "CreateInvitation", "RemoveInvitation"),
+        GrpcService.of(new RevisionsService(control, blocking), MANAGER, OF_PEOPLE)
+            .allow(VIEWER, "ListRevisions")
+            .allowAudited(DEPLOYER, "ApplyData", "RotateData", "RollBackStack")
+            .allowAudited(DEPLOYER, "RecordRevision", "FinishRevision", "RemoveRevisions"),
+        GrpcService.of(whatIf, MANAGER, OF_PEOPLE).allow(VIEWER, "Predict"),
+        GrpcService.of(
+                new DeploysService(
+                    control,
+                    whatIf,
+                    new OutdatedImages(dispatcher.requests(), blocking)::warnings,
+                    clock,
+                    ids,
+                    blocking),
+                MANAGER,
+                OF_PEOPLE)
+            .allow(VIEWER, "GetDeploy", "GetServiceProgress")
+            // A plan shows whether a value equals a secret's, so guessing must leave a trace.
+            .allowAudited(DEPLOYER, "Deploy", "PlanDeploy"),
+        GrpcService.of(
+                new DrainService(control, whatIf, volumeMoves::withProgress, clock, portCalls),
+                MANAGER,
+                OF_PEOPLE)
+            .allow(VIEWER, "GetDrainStatus")
+            .allowAudited(ADMIN, "DrainNode"),
+        GrpcService.of(new UpdatesService(control), MANAGER, OF_NODES)
+            .allowAudited(
+                DEPLOYER, "PromoteService", "PromoteStack", "PauseUpdate", "ResumeUpdate"),
+        GrpcService.of(new JobsService(control, blocking), MANAGER, OF_NODES)
+            .allow(VIEWER, "ListRuns")
+            .allowAudited(DEPLOYER, "RunJob"),
+        GrpcService.of(new TaskMovesService(control, clock, blocking), MANAGER, OF_NODES)
+            .allow(VIEWER, "ListMoves")
+            .allowAudited(DEPLOYER, "RestartService")
+            .allowAudited(ADMIN, "Rebalance"));
+    services.add(
+        GrpcService.of(
+                new UsersService(control, log.log()::peers, clock, random, blocking),
+                MANAGER,
+                OF_NODES)
+            .allow(VIEWER, "GetCaller")
+            .allow(ADMIN, "GetUserAccess", "ListUsers")
+            .allowAudited(ADMIN, "SetUserAccess", "CreateUser", "UpdateUser", "RemoveUser"));
+    SocketReadsService socketReads =
+        new SocketReadsService(
+            services.stream().map(GrpcService::handlers).toList(), control::snapshot, blocking);
+    control.listen(socketReads);
+    services.add(GrpcService.of(socketReads, NODE, OF_NODES));
+    return services;
+  }
+}
