@@ -111,6 +111,7 @@ class ArchitectureTest {
                   "model",
                   "placement",
                   "plan",
+                  "schedule",
                   "spec",
                   "store",
                   "volume")),

@@ -74,8 +74,13 @@ public record Canaries(Snapshot snapshot, Service service) {
     return ended
         && service.template().isCurrent(task)
         && (task.isRunnable() || task.attempt().cause().equals(end))
-        && Stream.of(Interruption.HOST_SHUTDOWN, Interruption.ENGINE_SHUTDOWN)
-            .noneMatch(interruption -> task.status().err().startsWith(interruption.error()));
+        && !wasInterrupted(task);
+  }
+
+  /** Such a canary is replaced whatever its restart policy, or it would block the promotion. */
+  static boolean wasInterrupted(Task task) {
+    return Stream.of(Interruption.HOST_SHUTDOWN, Interruption.ENGINE_SHUTDOWN)
+        .anyMatch(interruption -> task.status().err().startsWith(interruption.error()));
   }
 
   /** Returns the changes by which the canaries replace old tasks and the rolling update starts. */

@@ -179,11 +179,12 @@ final class RollingUpdater {
             snapshot.index() + 1,
             Optional.empty());
     UpdateStatus status =
-        UpdateStatus.newBuilder()
-            .setState(UpdateState.ROLLBACK_STARTED)
-            .setMessage("update rolled back due to failure or early termination of task " + cause)
+        UpdateRules.startingRollback(
+                snapshot,
+                service,
+                "update rolled back due to failure or early termination of task " + cause,
+                now)
             .setCanaryFailure(canaryFailure)
-            .setStartedAt(Durations.toWire(now))
             .build();
     plan.add(
         new Command.Make(

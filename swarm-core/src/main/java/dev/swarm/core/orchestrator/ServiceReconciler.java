@@ -145,7 +145,8 @@ public final class ServiceReconciler {
       Slot slot = new Slot.Replica(number);
       if (tasks.runnable().contains(slot)) {
         filled--;
-      } else if (!SlotReconciler.isFinished(snapshot, service, slot)) {
+      } else if (!SlotReconciler.isFinished(snapshot, service, slot)
+          || Canaries.wasInterrupted(snapshot.tasksIn(service.id(), slot).getLast())) {
         create(service, slot, plan);
       }
     }

@@ -109,7 +109,13 @@ public final class ServiceConvergence {
     out.setJob(service.mode().isJob()).setGlobal(service.mode().isGlobal());
     if (JobRuns.of(service).isPresent()) {
       // A change starts no run, so there is nothing to wait for.
-      return out.setProgress(Progresses.done().toBuilder().setMessage(JobRuns.summary(service)))
+      return out.setProgress(
+              request.getGoal() == Goal.COMPLETED
+                  ? Progresses.failed(
+                      "job "
+                          + service.name()
+                          + " did not run, because it had a schedule: deploy again")
+                  : Progresses.done().toBuilder().setMessage(JobRuns.summary(service)).build())
           .build();
     }
     findReplicas();

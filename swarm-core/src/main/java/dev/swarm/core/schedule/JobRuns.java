@@ -1,8 +1,10 @@
 package dev.swarm.core.schedule;
 
+import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.spec.Schedule;
+import dev.swarm.core.spec.ServiceMode;
 import dev.swarm.core.store.OrchestrationPause;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.v1.JobRun;
@@ -10,6 +12,7 @@ import dev.swarm.v1.JobRun.State;
 import dev.swarm.v1.ScheduleStatus;
 import dev.swarm.v1.ScheduleStatusOrBuilder;
 import docker.swarmkit.v1.JobStatus;
+import docker.swarmkit.v1.ServiceSpec;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -26,6 +29,13 @@ public final class JobRuns {
   public static boolean isScheduled(Service service) {
     return of(service).isPresent()
         && service.spec().getAnnotations().containsLabels(Schedule.LABEL);
+  }
+
+  /** Whether an update to {@code spec} runs a job. A lower feature level ignores a schedule. */
+  public static boolean runsOnChange(Snapshot snapshot, ServiceSpec spec) {
+    return snapshot.featureLevel() < FeatureLevel.SCHEDULES
+        ? ServiceMode.parse(spec).isJob()
+        : Schedule.runsOnChange(spec);
   }
 
   /** Returns the run that is pending or running. */

@@ -129,6 +129,7 @@ public final class PlacementChanges {
     Service service = now.services().get(id);
     return service != null
         && (hasOutdatedTasks(id)
+            || service.stable().isPresent()
             || (volumesMayMove && service.spec().getTask().getContainer().getMountsCount() > 0)
             || Filters.couldTake(now, changedNodes.values(), service));
   }

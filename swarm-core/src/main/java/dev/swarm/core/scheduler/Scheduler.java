@@ -19,6 +19,7 @@ import dev.swarm.core.placement.Neighbors;
 import dev.swarm.core.placement.Room;
 import dev.swarm.core.plan.Command;
 import dev.swarm.core.plan.Plan;
+import dev.swarm.core.schedule.JobRuns;
 import dev.swarm.core.spec.TaskPolicy;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
@@ -57,6 +58,14 @@ public final class Scheduler {
       return Plan.NOTHING;
     }
     Plan.Builder plan = Plan.builder();
+    if (JobRuns.isIdle(snapshot, service.get())) {
+      // A restored backup can hold a pending task of a run that has ended since.
+      waiting.keys().stream()
+          .sorted()
+          .limit(Plan.COMMANDS_MAX)
+          .forEach(id -> plan.add(Command.callOff(id, TaskState.SHUTDOWN, Cause.Plain.RUN_ENDED)));
+      return plan.more().build();
+    }
     List<Task> anywhere = new ArrayList<>();
     List<Task> preset = new ArrayList<>();
     boolean cut = false;

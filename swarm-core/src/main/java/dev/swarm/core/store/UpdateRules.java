@@ -79,6 +79,24 @@ public final class UpdateRules {
         .build();
   }
 
+  /**
+   * Returns the status of a rollback that starts now. Removing canaries restarts no other task, so
+   * it leaves an earlier update that had not finished paused.
+   */
+  public static UpdateStatus.Builder startingRollback(
+      Snapshot snapshot, Service service, String message, Instant now) {
+    boolean unfinished = service.stable().isPresent() && hasSlotsToUpdate(snapshot, service);
+    return UpdateStatus.newBuilder()
+        .setState(unfinished ? UpdateState.ROLLBACK_PAUSED : UpdateState.ROLLBACK_STARTED)
+        .setMessage(
+            unfinished
+                ? message
+                    + "; the update before the canaries stays paused: run 'swarm service resume %s' to continue it"
+                        .formatted(service.name())
+                : message)
+        .setStartedAt(Durations.toWire(now));
+  }
+
   /** Whether the update stands still on purpose: a user paused it, or it waits for promotion. */
   public static boolean isHeld(UpdateStatus status) {
     return status.getPausedOnRequest() || status.getCanary().getPhase() == Canary.Phase.WAITING;

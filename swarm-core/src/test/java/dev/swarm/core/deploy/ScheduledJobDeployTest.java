@@ -28,6 +28,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class ScheduledJobDeployTest {
@@ -65,6 +66,19 @@ class ScheduledJobDeployTest {
         .addServices(
             DeployFixture.after(DeployFixture.spec("shop_web", "web"), Goal.COMPLETED, "shop_job"));
     assertTrue(stack.rejection(request).orElseThrow().message().contains("has a schedule"));
+  }
+
+  @Test
+  void deployThatRemovesTheScheduleDoesNotStartADependentBeforeTheJobHasRun() {
+    stack.deploy(stack.request(JOB));
+    DeployRequest.Builder request = stack.request(job("shop_job", 1, 1));
+    request
+        .getSpecBuilder()
+        .addServices(
+            DeployFixture.after(DeployFixture.spec("shop_web", "web"), Goal.COMPLETED, "shop_job"));
+    stack.start(request);
+    stack.finish(Deployment.State.FAILED);
+    assertEquals(Set.of("shop_job"), stack.images().keySet());
   }
 
   @Test

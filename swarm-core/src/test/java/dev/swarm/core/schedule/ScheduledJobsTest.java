@@ -43,6 +43,7 @@ import dev.swarm.v1.Progress;
 import dev.swarm.v1.RunJobRequest;
 import dev.swarm.v1.ServiceProgressRequest;
 import docker.swarmkit.v1.CreateServiceRequest;
+import docker.swarmkit.v1.NodeSpec.Availability;
 import docker.swarmkit.v1.RestartPolicy.RestartCondition;
 import docker.swarmkit.v1.ServiceSpec;
 import docker.swarmkit.v1.UpdateServiceRequest;
@@ -282,6 +283,20 @@ class ScheduledJobsTest {
     pass(Duration.ofMinutes(50));
     assertRuns(SUCCEEDED, MISSED, SUCCEEDED, RUNNING);
     assertEquals(cluster.now(), Durations.toJava(runs().getLast().getScheduledAt()));
+  }
+
+  @Test
+  void restoreCancelsARunWhoseTaskHadNoNode() {
+    cluster.availability(node, Availability.PAUSE);
+    create(HOURLY);
+    pass(HOUR);
+    cluster.restore(cluster.snapshot(), new NodeId("m"));
+    cluster.state(node, Node.State.READY);
+    cluster.availability(node, Availability.ACTIVE);
+    cluster.accept(Restoration.finish(List.of()));
+    cluster.run();
+    assertEquals(List.of(), cluster.liveTasks(id));
+    assertRuns(FAILED);
   }
 
   @Test

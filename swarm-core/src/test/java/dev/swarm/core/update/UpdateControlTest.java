@@ -122,6 +122,53 @@ class UpdateControlTest {
   }
 
   @Test
+  void abortingCanariesLeavesAnUnfinishedUpdatePaused() {
+    cluster.accept(ServiceControl.update(change(label(V2, CanaryPolicy.COUNT_LABEL, "0")).build()));
+    cluster.accept(UpdateControl.pause(request));
+    submit(image(V1, "v3"));
+    assertEquals(List.of("v1", "v1", "v1", "v3"), images());
+
+    cluster.accept(rollback());
+    pass(30);
+
+    assertEquals(List.of("v1", "v1", "v1"), images());
+    assertEquals(original, ids("v1"));
+    cluster.accept(UpdateControl.resume(request));
+    pass(30);
+    assertEquals(List.of("v2", "v2", "v2"), images());
+  }
+
+  @Test
+  void secondRollbackDoesNotRollOutTheAbortedVersion() {
+    submit(V2);
+    cluster.accept(rollback());
+    pass(30);
+    assertRejected("does not have a previous spec", rollback());
+  }
+
+  @Test
+  void canaryThatAHostShutdownStoppedIsReplacedWithoutARestartPolicy() {
+    ServiceSpec.Builder once = V2.toBuilder();
+    once.getTaskBuilder().getRestartBuilder().setCondition(RestartCondition.NONE);
+    submit(once.build());
+    cluster.apply(
+        Change.AdvanceTask.report(
+            canary().id(),
+            TaskStatus.of(TaskState.FAILED, cluster.now(), "stopped")
+                .withErr(Interruption.HOST_SHUTDOWN.error())));
+    pass(30);
+
+    cluster.accept(UpdateControl.promote(request));
+    pass(30);
+    assertEquals(List.of("v2", "v2", "v2"), images());
+  }
+
+  private Decision<?> rollback() {
+    return ServiceControl.update(
+        change(V2).setRollback(UpdateServiceRequest.Rollback.PREVIOUS).build());
+  }
+
+  @Test
   void failuresDrainsRestartsAndElectionsKeepTheSplit() {
     submit(V2);
     List<Runnable> events =
@@ -261,6 +308,9 @@ class UpdateControlTest {
   @Test
   void unsuitableRequestsAreRejected() {
     assertRejected("local volume data", ServiceControl.update(change(volume(V2, "data")).build()));
+    ServiceSpec.Builder numbered = V2.toBuilder();
+    numbered.getTaskBuilder().getContainerBuilder().setHostname("db-{{.Task.Slot}}");
+    assertRejected("per replica", ServiceControl.update(change(numbered.build()).build()));
     assertRejected("cannot change its ports", ServiceControl.update(change(port(V2, 80)).build()));
     assertRejected(
         "from 0 to 999",

@@ -14,7 +14,7 @@ import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.port.IdSource;
-import dev.swarm.core.spec.Schedule;
+import dev.swarm.core.schedule.JobRuns;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.v1.ApplyDataRequest;
 import dev.swarm.v1.ApplyDataResponse;
@@ -210,7 +210,7 @@ public final class DataVersionControl {
             .sorted(Comparator.comparing(Service::name))
             .toList();
     for (Service service : users) {
-      if (Schedule.runsOnChange(service.spec()) && !rerunJobs) {
+      if (JobRuns.runsOnChange(staged.snapshot(), service.spec()) && !rerunJobs) {
         reply.addWarnings(
             ("job %s keeps an older version of %s %s, because updating a job runs it: rotate again"
                     + " with --rerun-jobs to update it")
@@ -227,6 +227,16 @@ public final class DataVersionControl {
       }
       reply.addServices(staged.outcomeOfUpdate(service));
     }
+    staged.snapshot().services().stream()
+        .filter(
+            service -> service.stable().filter(stable -> uses(stable.spec(), older)).isPresent())
+        .map(Service::name)
+        .sorted()
+        .forEach(
+            service ->
+                reply.addWarnings(
+                    "service %s keeps an older version of %s %s until its canaries are promoted"
+                        .formatted(service, type.noun(), name)));
     return Optional.empty();
   }
 

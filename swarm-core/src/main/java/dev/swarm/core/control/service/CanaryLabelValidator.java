@@ -11,9 +11,12 @@ import dev.swarm.core.spec.OnDisconnect;
 import dev.swarm.core.spec.ServiceMode;
 import dev.swarm.core.spec.Storage;
 import dev.swarm.core.store.Snapshot;
+import docker.swarmkit.v1.ContainerSpec;
+import docker.swarmkit.v1.Mount;
 import docker.swarmkit.v1.ServiceSpec;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Validates the labels behind {@code --update-canary} and {@code --update-promote-after}. */
 final class CanaryLabelValidator {
@@ -62,6 +65,16 @@ final class CanaryLabelValidator {
       return Optional.of(
           "%s cannot be used with the local %s, because a canary would share the old tasks' data or start without it: set it to 0"
               .formatted(COUNT, Storage.describeLocal(spec.getTask())));
+    }
+    ContainerSpec container = spec.getTask().getContainer();
+    if (Stream.concat(
+            Stream.of(container.getHostname()),
+            container.getMountsList().stream().map(Mount::getSource))
+        .anyMatch(text -> text.contains(".Task.Slot"))) {
+      return Optional.of(
+          COUNT
+              + " cannot be used with a mount or hostname per replica, because canaries get new"
+              + " replica numbers: set it to 0");
     }
     return OnDisconnect.of(spec.getAnnotations())
         .map(

@@ -13,12 +13,12 @@ import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.schedule.JobRuns;
 import dev.swarm.core.spec.ContainerOption;
-import dev.swarm.core.spec.Durations;
 import dev.swarm.core.spec.HostAddresses;
 import dev.swarm.core.spec.ServiceMode;
 import dev.swarm.core.spec.SystemService;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.UpdateRules;
 import dev.swarm.core.wire.ToWire;
 import docker.swarmkit.v1.CreateServiceRequest;
 import docker.swarmkit.v1.CreateServiceResponse;
@@ -173,17 +173,15 @@ public final class ServiceControl {
       return Verdict.reject(
           Refuse.precondition("service %s does not have a previous spec".formatted(old.name())));
     }
-    UpdateStatus started =
-        UpdateStatus.newBuilder()
-            .setState(UpdateStatus.UpdateState.ROLLBACK_STARTED)
-            .setMessage("manually requested rollback")
-            .setStartedAt(Durations.toWire(context.now()))
-            .build();
+    UpdateStatus.Builder started =
+        UpdateRules.startingRollback(draft, old, "manually requested rollback", context.now());
+    started.setPausedOnRequest(started.getState() == UpdateStatus.UpdateState.ROLLBACK_PAUSED);
     return respecify(
         old,
         old.previous().get(),
-        Optional.of(old.spec()),
-        Optional.of(started),
+        // A second rollback must not roll out a version that was never promoted.
+        Optional.of(old.spec()).filter(_ -> old.stable().isEmpty()),
+        Optional.of(started.build()),
         true,
         draft,
         context);

@@ -7,6 +7,7 @@ import dev.swarm.core.spec.CanaryPolicy;
 import dev.swarm.core.spec.ContainerOption;
 import dev.swarm.core.spec.PlacementRules;
 import dev.swarm.core.spec.ReadOnlySocket;
+import dev.swarm.core.spec.Schedule;
 import dev.swarm.core.spec.SystemService;
 import docker.swarmkit.v1.ServiceSpec;
 import java.io.IOException;
@@ -52,6 +53,9 @@ public final class LabelSupportValidator {
             .findFirst();
     if (CanaryPolicy.of(spec).count() > 0 && CanaryPolicy.of(before).count() == 0) {
       commandContext.requireFeatureLevel(FeatureLevel.CANARIES, "set --update-canary");
+    }
+    if (Schedule.of(spec).isPresent() && Schedule.of(before).isEmpty()) {
+      commandContext.requireFeatureLevel(FeatureLevel.SCHEDULES, "set --schedule");
     }
     if (added.isPresent()) {
       commandContext.requireFeatureLevel(LEVEL, "set the service label " + added.get());

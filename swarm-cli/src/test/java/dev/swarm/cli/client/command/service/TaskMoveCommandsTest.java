@@ -99,6 +99,15 @@ class TaskMoveCommandsTest {
   }
 
   @Test
+  void scheduleIsNotSentToALeaderThatWouldRunTheJobAtOnce() throws IOException {
+    answer("/swarm", "{'FeatureLevel':6}");
+    Outcome outcome =
+        run("service create --mode replicated-job --schedule @daily --no-resolve-image -d busybox");
+    assertEquals("", outcome.changes());
+    assertTrue(outcome.err().startsWith("cannot set --schedule: that requires"), outcome.err());
+  }
+
+  @Test
   void restartFailsIfAReplacementFailed() throws IOException {
     answer("/services/web/restart", PLAN);
     answer("/services/s1/moves", "{'Remaining':0,'Failures':['web.2 failed on a: exit 1']}");
