@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -52,7 +53,7 @@ final class EarlyElectionTrigger {
   private final Duration leaderTimeout;
   private final Duration ledForMin;
 
-  // Accessed only by the timer's thread.
+  // Accessed by one check at a time.
   private String leader = "";
   private long term;
   private Timestamp leadsSince = Timestamp.currentTime();
@@ -71,26 +72,24 @@ final class EarlyElectionTrigger {
     ledForMin = timeoutMin.multipliedBy(ESTABLISHED_AFTER_TIMEOUTS);
   }
 
-  /**
-   * Checks every 50 ms whether the leader's heartbeats have stopped, until {@code timer} shuts
-   * down.
-   */
+  /** Checks whether the leader's heartbeats have stopped, until {@code timer} shuts down. */
   void watch(ScheduledExecutorService timer) {
-    var _ =
-        timer.scheduleWithFixedDelay(
-            this::checkLeader,
-            CHECK_INTERVAL.toMillis(),
-            CHECK_INTERVAL.toMillis(),
-            TimeUnit.MILLISECONDS);
+    long waitMillis = Math.max(CHECK_INTERVAL.toMillis(), leaderTimeout.toMillis() - checkLeader());
+    try {
+      var _ = timer.schedule(() -> watch(timer), waitMillis, TimeUnit.MILLISECONDS);
+    } catch (RejectedExecutionException _) {
+      // The log is closed.
+    }
   }
 
-  private void checkLeader() {
+  /** Returns for how many milliseconds the leader has been silent, or 0 if there is none. */
+  private long checkLeader() {
     try {
       DivisionInfo info = division.getInfo();
       RaftPeerId now = info.getLeaderId();
       if (!info.isFollower() || now == null || now.equals(server.getId())) {
         leader = "";
-        return;
+        return 0;
       }
       if (!now.toString().equals(leader) || term != info.getCurrentTerm()) {
         leader = now.toString();
@@ -109,8 +108,10 @@ final class EarlyElectionTrigger {
           && askedAt.elapsedTimeMs() >= TURN.toMillis()) {
         holdPreVote(now, silentMillis);
       }
+      return silentMillis;
     } catch (RuntimeException e) {
       LOG.debug("cannot check whether the leader is unresponsive", e);
+      return leaderTimeout.toMillis();
     }
   }
 

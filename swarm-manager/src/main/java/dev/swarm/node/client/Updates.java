@@ -10,6 +10,7 @@ import dev.swarm.v1.UpdateActionRequest;
 import dev.swarm.v1.UpdateActionResponse;
 import dev.swarm.v1.UpdatesGrpc;
 import dev.swarm.v1.UpdatesGrpc.UpdatesBlockingStub;
+import dev.swarm.worker.api.InvalidRequestException;
 import docker.swarmkit.v1.Service;
 import java.time.Duration;
 import java.util.List;

@@ -5,9 +5,12 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,6 +23,7 @@ final class ConntrackCleanup {
   private static final Logger LOG = LoggerFactory.getLogger(ConntrackCleanup.class);
   private static final int QUEUED_BATCHES_MAX = 1_000;
   private static final int USAGE_ERROR = 2;
+  private static final int UNLISTED_LINES_MAX = 2;
 
   private final KernelPrograms programs;
   private final Duration waitMax;
@@ -55,7 +59,10 @@ final class ConntrackCleanup {
   private boolean drain() {
     for (Batch batch = next(); batch != null; batch = next()) {
       try {
-        run(batch);
+        Batch needed = withoutUnmatched(batch);
+        if (!needed.lines().isEmpty()) {
+          run(needed);
+        }
         failing = false;
       } catch (KernelException e) {
         if (!failing) {
@@ -68,6 +75,38 @@ final class ConntrackCleanup {
       }
     }
     return true;
+  }
+
+  /**
+   * Drops the deletions that can match no entry. Each deletion scans the kernel's whole hash table,
+   * which takes 10 ms even if it is empty, so one listing is cheaper than a few deletions. An entry
+   * can match only if its text contains every value of the filter.
+   */
+  private Batch withoutUnmatched(Batch batch) throws KernelException {
+    if (batch.lines().size() <= UNLISTED_LINES_MAX) {
+      return batch;
+    }
+    Map<String, List<String>> unmatched = new HashMap<>();
+    batch
+        .lines()
+        .forEach(
+            line ->
+                unmatched.put(
+                    line,
+                    Stream.of(line.split(" ", -1))
+                        .filter(word -> !word.startsWith("-"))
+                        .toList()
+                        .reversed()));
+    ProcessResult listing =
+        programs.scan(
+            NamespaceCommandBuilder.of(batch.namespace(), "conntrack", "-L"),
+            entry ->
+                unmatched.values().removeIf(values -> values.stream().allMatch(entry::contains)));
+    List<String> lines =
+        batch.lines().stream()
+            .filter(line -> !listing.succeeded() || !unmatched.containsKey(line))
+            .toList();
+    return new Batch(batch.tool(), batch.namespace(), lines, batch.rowsOnly());
   }
 
   private synchronized @Nullable Batch next() {

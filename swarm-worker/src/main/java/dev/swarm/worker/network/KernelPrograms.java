@@ -1,8 +1,11 @@
 package dev.swarm.worker.network;
 
+import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InputStreamReader;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -13,6 +16,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -58,6 +63,28 @@ public final class KernelPrograms {
   }
 
   ProcessResult run(List<String> command, String input) throws KernelException {
+    return run(command, input, out -> keep(out, OUT_BYTES_MAX + 1));
+  }
+
+  /** Passes each line of the output to {@code line} instead of keeping it. */
+  ProcessResult scan(List<String> command, Consumer<String> line) throws KernelException {
+    try {
+      return run(
+          command,
+          "",
+          out -> {
+            new BufferedReader(new InputStreamReader(out, StandardCharsets.UTF_8))
+                .lines()
+                .forEach(line);
+            return new byte[0];
+          });
+    } catch (UncheckedIOException e) {
+      throw new KernelException(command.get(0) + ": " + e.getMessage());
+    }
+  }
+
+  private ProcessResult run(List<String> command, String input, Function<InputStream, byte[]> read)
+      throws KernelException {
     List<String> words = new ArrayList<>(host);
     words.addAll(command);
     ProcessBuilder builder = new ProcessBuilder(words);
@@ -66,7 +93,7 @@ public final class KernelPrograms {
     environment.put("PATH", PATH);
     environment.put("LC_ALL", "C");
     try {
-      return run(builder.start(), command, input);
+      return run(builder.start(), command, input, read);
     } catch (KernelException e) {
       throw e;
     } catch (IOException e) {
@@ -74,7 +101,8 @@ public final class KernelPrograms {
     }
   }
 
-  private ProcessResult run(Process process, List<String> command, String input)
+  private ProcessResult run(
+      Process process, List<String> command, String input, Function<InputStream, byte[]> read)
       throws IOException {
     CompletableFuture<Process> end =
         process.onExit().orTimeout(LIMIT.toMillis(), TimeUnit.MILLISECONDS);
@@ -92,7 +120,7 @@ public final class KernelPrograms {
     CompletableFuture<byte[]> message =
         CompletableFuture.supplyAsync(
             () -> keep(process.getErrorStream(), MESSAGE_BYTES_MAX), pipes);
-    byte[] out = keep(process.getInputStream(), OUT_BYTES_MAX + 1);
+    byte[] out = read.apply(process.getInputStream());
     try {
       watch.join();
       written.join();

@@ -46,6 +46,7 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
   private static final Duration PORTS_LOOKED_AT = Duration.ofSeconds(2);
   private static final Duration WRITTEN_WITHIN = Duration.ofSeconds(1);
 
+  private final SystemKernel kernel;
   private final NetworkKeeper keeper;
   private final OverlayEncryption encryption;
   private final NetworkStateFile file;
@@ -90,6 +91,7 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
     this.file = new NetworkStateFile(file);
     this.watcher = watcher;
     this.loop = loop;
+    this.kernel = kernel;
     features = kernel.features();
     settings = features.sysctls();
     encryption = kernel.encryption();
@@ -420,6 +422,7 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
   @Override
   public void close() {
     keeper.close();
+    kernel.close();
     synchronized (this) {
       holder.close();
     }

@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.Set;
 
 /**
@@ -38,7 +38,11 @@ public final class SystemKernel implements NetworkKeeper.Kernel {
   private final KernelReader reader;
   private final KernelWriter writer;
   private final FirewallForwardingConfigurer firewallForwardingConfigurer;
-  private OptionalInt nftGeneration = OptionalInt.empty();
+  private OptionalLong nftGeneration = OptionalLong.empty();
+
+  private volatile Optional<KernelState> lastRead = Optional.empty();
+  private Optional<KernelWatch> watch = Optional.empty();
+  private boolean closed;
   private final OverlayEncryption encryption;
   private boolean looked;
   private boolean forwards;
@@ -78,13 +82,43 @@ public final class SystemKernel implements NetworkKeeper.Kernel {
   @Override
   public KernelState read(String prefix) throws KernelException {
     looked = true;
-    return reader.read(prefix);
+    if (!programs.runsLocally()) {
+      return reader.read(prefix);
+    }
+    Optional<KernelState> known = unchanged(prefix);
+    if (known.isPresent()) {
+      return known.get();
+    }
+    KernelState state = reader.read(prefix);
+    lastRead = Optional.of(state);
+    return state;
+  }
+
+  /** Returns the state that was last read if it is still valid, or else starts a new watch. */
+  private synchronized Optional<KernelState> unchanged(String prefix) {
+    if (lastRead.isEmpty() || watch.filter(since -> since.isQuiet(prefix)).isEmpty()) {
+      forget();
+      watch = closed ? Optional.empty() : Optional.of(new KernelWatch(prefix));
+    }
+    return lastRead;
+  }
+
+  private synchronized void forget() {
+    watch.ifPresent(KernelWatch::close);
+    watch = Optional.empty();
+    lastRead = Optional.empty();
+  }
+
+  /** Stops watching the kernel. Thread-safe. */
+  synchronized void close() {
+    closed = true;
+    forget();
   }
 
   @Override
   public Optional<Namespace> hostRulesIfChanged() throws KernelException {
-    OptionalInt generation =
-        programs.runsLocally() ? NftRulesetGenerationReader.current() : OptionalInt.empty();
+    OptionalLong generation =
+        programs.runsLocally() ? NetlinkSocket.nftGeneration() : OptionalLong.empty();
     if (generation.isEmpty() || generation.equals(nftGeneration)) {
       return Optional.empty();
     }
@@ -115,6 +149,7 @@ public final class SystemKernel implements NetworkKeeper.Kernel {
 
   @Override
   public void apply(List<Batch> batches) throws KernelException {
+    forget();
     firewallForwardingConfigurer.beforeApply(batches);
     writer.apply(batches);
   }

@@ -56,6 +56,32 @@ class KernelWriterTest {
   }
 
   @Test
+  void onlyDeletionsThatMatchAListedEntryAreRun() throws IOException {
+    String matching = "-D -p tcp --state ESTABLISHED --orig-src 10.0.1.6";
+    List<String> lines =
+        List.of(
+            "-D -p udp --dst-nat --reply-src 10.0.1.6",
+            matching,
+            "-D -p tcp --state ESTABLISHED --orig-src 10.0.1.8");
+    List<Batch> batch = List.of(new Batch(Batch.Tool.CONNTRACK, KernelState.HOST, lines, true));
+    String conntrack =
+"""
+[ $2 = -R ] && exec cat > deleted
+echo "tcp 6 99 ESTABLISHED src=10.0.1.6 dst=10.0.1.7 sport=4000 dport=80 use=1"
+echo "tcp 6 99 TIME_WAIT src=10.0.1.8 dst=10.0.1.7 sport=4000 dport=80 use=1"
+""";
+    try (ExecutorService pipes = Executors.newVirtualThreadPerTaskExecutor()) {
+      writer(conntrack, pipes).apply(batch);
+    }
+    assertEquals(List.of(matching), Files.readAllLines(directory.resolve("deleted")));
+
+    try (ExecutorService pipes = Executors.newVirtualThreadPerTaskExecutor()) {
+      writer(conntrack + "exit 1", pipes).apply(batch);
+    }
+    assertEquals(lines, Files.readAllLines(directory.resolve("deleted")), "the listing failed");
+  }
+
+  @Test
   void failedConntrackCleanupDoesNotFailTheNetworkChange() throws IOException {
     try (ExecutorService pipes = Executors.newVirtualThreadPerTaskExecutor()) {
       writer("exit 127", pipes).apply(List.of(CLEANUP, CHANGE));

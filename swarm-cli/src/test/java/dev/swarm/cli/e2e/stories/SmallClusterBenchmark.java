@@ -1,0 +1,299 @@
+package dev.swarm.cli.e2e.stories;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.swarm.cli.e2e.lab.CommandResult;
+import dev.swarm.cli.e2e.lab.Concurrently;
+import dev.swarm.cli.e2e.lab.ContainerEngineProcess;
+import dev.swarm.cli.e2e.lab.DaemonProcess;
+import dev.swarm.cli.e2e.lab.EngineKind;
+import dev.swarm.cli.e2e.lab.ExternalCommands;
+import dev.swarm.cli.e2e.lab.Host;
+import dev.swarm.cli.e2e.lab.NeedsHosts;
+import dev.swarm.cli.e2e.lab.Poller;
+import dev.swarm.cli.e2e.lab.ScenarioLog;
+import dev.swarm.cli.e2e.lab.SwarmDriver;
+import dev.swarm.cli.e2e.lab.TestEnvironment;
+import dev.swarm.cli.http.ApiClient;
+import dev.swarm.cli.http.Endpoint;
+import dev.swarm.cli.http.RequestTarget;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/**
+ * Compares the packaged daemon with Docker's swarm mode on three managers, with 30 containers on
+ * one overlay network. The sides alternate, each on new hosts. CPU time and memory count {@code
+ * dockerd} on both sides, and the daemon with its finished child processes. Times come from the
+ * engines and tasks, so that polling can be rare. {@code -Dsmall.rounds} sets the number of pairs.
+ */
+@NeedsHosts
+final class SmallClusterBenchmark {
+  private static final int REPLICAS = 30;
+  private static final Duration SETTLE = Duration.ofSeconds(40);
+  private static final Duration CPU_WINDOW = Duration.ofSeconds(20);
+  private static final String SERVER = "trap exit TERM; sleep 100000 & wait";
+  private static final ObjectMapper JSON = new ObjectMapper();
+
+  private enum Row {
+    CREATE("s until 30 containers run", 0.9),
+    UPDATE("s for a rolling update, 6 at a time", 0.7),
+    IDLE_CPU("% of a core per idle node", 1.5),
+    MEMORY("MB resident per node", 2.4),
+    EXEC("s for 200 MB from exec", 3),
+    SCHEDULING("ms to schedule one task", 1),
+    NETWORK("ms to set up its network on the node", 1),
+    CONTAINER("ms to create its container", 1),
+    START("ms to start its container", 1);
+
+    private final String text;
+    private final double wanted;
+
+    Row(String text, double wanted) {
+      this.text = text;
+      this.wanted = wanted;
+    }
+  }
+
+  @Test
+  @Timeout(value = 1, unit = TimeUnit.HOURS)
+  void threeManagersRunThirtyContainers() throws Exception {
+    List<Map<Row, Double>> ours = new ArrayList<>();
+    List<Map<Row, Double>> theirs = new ArrayList<>();
+    for (int round = 0; round < Integer.getInteger("small.rounds", 3); round++) {
+      theirs.add(measure(false, round));
+      ours.add(measure(true, round));
+    }
+    ScenarioLog log =
+        ScenarioLog.of(
+            "small", Path.of(System.getProperty("swarm.e2e.records", "target/e2e"), "small"));
+    for (Row row : Row.values()) {
+      double swarm = median(ours, row);
+      double docker = median(theirs, row);
+      log.atMost(
+          "%s, %.2f against %.2f".formatted(row.text, swarm, docker), swarm / docker, row.wanted);
+    }
+  }
+
+  private static double median(List<Map<Row, Double>> rounds, Row row) {
+    return rounds.stream().map(round -> round.get(row)).sorted().toList().get(rounds.size() / 2);
+  }
+
+  private static Map<Row, Double> measure(boolean swarm, int round) throws Exception {
+    try (TestEnvironment lab =
+        TestEnvironment.open("small-" + (swarm ? "swarm" : "docker") + round)) {
+      Cluster cluster =
+          new Cluster(swarm, IntStream.range(0, 3).mapToObj(i -> lab.host("h" + i)).toList());
+      cluster.form();
+      Map<Row, Double> rows = new EnumMap<>(Row.class);
+      cluster.run("network create -d overlay many");
+      Instant start = Instant.now();
+      cluster.create("web", "many", "--replicas " + REPLICAS + " --update-parallelism 6");
+      rows.put(Row.CREATE, millis(start, cluster.awaitRunning("web", start, REPLICAS)) / 1000);
+      start = Instant.now();
+      cluster.run("service update -d --no-resolve-image --env-add V=2 web");
+      rows.put(Row.UPDATE, millis(start, cluster.awaitRunning("web", start, REPLICAS)) / 1000);
+
+      Poller.pause(SETTLE);
+      long before = cluster.cpuTicks();
+      Poller.pause(CPU_WINDOW);
+      rows.put(Row.IDLE_CPU, (cluster.cpuTicks() - before) / 3.0 / CPU_WINDOW.toSeconds());
+      rows.put(Row.MEMORY, cluster.residentKilobytes() / 3.0 / 1024);
+
+      List<Double> first = cluster.phasesOfOneTask("first", true);
+      List<Double> second = cluster.phasesOfOneTask("second", false);
+      rows.put(Row.SCHEDULING, second.get(0));
+      rows.put(Row.NETWORK, first.get(0) - second.get(0));
+      rows.put(Row.CONTAINER, second.get(1));
+      rows.put(Row.START, second.get(2));
+      rows.put(Row.EXEC, cluster.execSeconds("second"));
+      lab.journal().step(rows.toString());
+      return rows;
+    }
+  }
+
+  private static double millis(Instant from, Instant to) {
+    return Duration.between(from, to).toNanos() / 1e6;
+  }
+
+  /** Commands go to the first manager, and single tasks run on the last. */
+  private record Cluster(boolean swarm, List<Host> hosts) {
+    CommandResult run(Host host, List<String> words) {
+      String[] arguments = words.toArray(String[]::new);
+      return swarm ? host.swarm(arguments) : host.docker(arguments);
+    }
+
+    String run(String words) {
+      return run(hosts.getFirst(), List.of(words.split(" "))).ok().strip();
+    }
+
+    void form() {
+      Concurrently.forEach(
+          hosts,
+          host -> {
+            host.engine().of(EngineKind.NEWER).start();
+            if (swarm) {
+              host.daemon().start();
+            }
+          });
+      String group = swarm ? "" : "swarm ";
+      String leader = hosts.getFirst().address();
+      run(group + "init --advertise-addr " + leader);
+      String join =
+          "%sjoin --token %s %s:2377"
+              .formatted(group, run(group + "join-token -q manager"), leader);
+      hosts.stream().skip(1).forEach(host -> run(host, List.of(join.split(" "))).ok());
+      Poller.await(
+          "three nodes are Ready",
+          SwarmDriver.LIMIT,
+          () -> run("node ls --format {{.Status}}").equals("Ready\nReady\nReady"));
+      Poller.pause(Duration.ofSeconds(3)); // the new nodes set up the ingress network
+    }
+
+    void create(String name, String network, String options) {
+      String words =
+          "service create -d --no-resolve-image --endpoint-mode dnsrr --name %s --network %s %s busybox sh -c"
+              .formatted(name, network, options);
+      run(hosts.getFirst(), Stream.concat(Stream.of(words.split(" ")), Stream.of(SERVER)).toList())
+          .ok();
+    }
+
+    private List<JsonNode> running(String service, Instant since) throws IOException {
+      Host first = hosts.getFirst();
+      try (ApiClient client =
+          new ApiClient(Endpoint.parse(swarm ? first.daemon().url() : first.engine().url()))) {
+        String id = client.get(RequestTarget.of("services", service)).path("ID").asText();
+        return client
+            .get(RequestTarget.of("tasks"))
+            .valueStream()
+            .filter(task -> task.path("ServiceID").asText().equals(id))
+            .filter(task -> task.at("/Status/State").asText().equals("running"))
+            .filter(task -> Instant.parse(task.path("CreatedAt").asText()).isAfter(since))
+            .toList();
+      }
+    }
+
+    /** Returns when the last of the tasks that were created after {@code since} began to run. */
+    Instant awaitRunning(String service, Instant since, int count) throws IOException {
+      List<JsonNode> tasks = List.of();
+      while (tasks.size() < count) {
+        assertTrue(
+            Instant.now().isBefore(since.plus(Duration.ofMinutes(3))), "the tasks do not start");
+        Poller.pause(Duration.ofSeconds(1));
+        tasks = running(service, since);
+      }
+      return tasks.stream()
+          .map(task -> Instant.parse(task.at("/Status/Timestamp").asText()))
+          .max(Comparator.naturalOrder())
+          .orElseThrow();
+    }
+
+    /**
+     * Returns the milliseconds until the engine begins a container, has created it and has started
+     * it.
+     */
+    List<Double> phasesOfOneTask(String name, boolean newNetwork) throws IOException {
+      if (newNetwork) {
+        run("network create -d overlay few");
+      }
+      Instant start = Instant.now();
+      create(name, "few", "--constraint node.hostname==" + hosts.getLast().name());
+      var _ = awaitRunning(name, start, 1);
+      JsonNode task = running(name, start).getFirst();
+      String id = task.at("/Status/ContainerStatus/ContainerID").asText();
+      Instant begun =
+          Instant.parse(
+              JSON.readTree(hosts.getLast().docker("inspect", id).ok()).at("/0/Created").asText());
+      String events =
+          "events --since %s --until %s -f container=%s -f event=create -f event=start --format {{.TimeNano}}"
+              .formatted(start, Instant.now(), id);
+      List<Instant> times =
+          hosts
+              .getLast()
+              .docker(events.split(" "))
+              .ok()
+              .lines()
+              .map(nanos -> Instant.EPOCH.plusNanos(Long.parseLong(nanos)))
+              .toList();
+      return List.of(
+          millis(Instant.parse(task.path("CreatedAt").asText()), begun),
+          millis(begun, times.get(0)),
+          millis(times.get(0), times.get(1)));
+    }
+
+    /** Docker cannot reach another node's task, so its client runs on the task's node. */
+    double execSeconds(String service) throws IOException {
+      String container =
+          running(service, Instant.EPOCH)
+              .getFirst()
+              .at("/Status/ContainerStatus/ContainerID")
+              .asText();
+      String exec =
+          swarm
+              ? "%s -H %s exec %s"
+                  .formatted(DaemonProcess.program(), hosts.getFirst().daemon().url(), service)
+              : "%s -H %s exec %s"
+                  .formatted(
+                      ContainerEngineProcess.CLIENT, hosts.getLast().engine().url(), container);
+      Instant start = Instant.now();
+      CommandResult counted =
+          ExternalCommands.run(
+              List.of(
+                  "sh",
+                  "-c",
+                  exec + " /bin/busybox dd if=/dev/zero bs=1000000 count=200 </dev/null | wc -c"));
+      assertEquals("200000000", counted.line());
+      return millis(start, Instant.now()) / 1000;
+    }
+
+    private Stream<Path> processes() {
+      return hosts.stream()
+          .flatMap(
+              host ->
+                  swarm
+                      ? Stream.of(host.engine().pid(), host.daemon().pid())
+                      : Stream.of(host.engine().pid()))
+          .map(pid -> Path.of("/proc", pid.toString()));
+    }
+
+    /** Returns hundredths of a second: user and system time, of each process and its children. */
+    long cpuTicks() throws IOException {
+      long ticks = 0;
+      for (Path process : processes().toList()) {
+        ticks +=
+            Arrays.stream(Files.readString(process.resolve("stat")).split(" ", -1), 13, 17)
+                .mapToLong(Long::parseLong)
+                .sum();
+      }
+      return ticks;
+    }
+
+    long residentKilobytes() throws IOException {
+      long kilobytes = 0;
+      for (Path process : processes().toList()) {
+        kilobytes +=
+            Files.readAllLines(process.resolve("status")).stream()
+                .filter(line -> line.startsWith("VmRSS:"))
+                .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")))
+                .sum();
+      }
+      return kilobytes;
+    }
+  }
+}

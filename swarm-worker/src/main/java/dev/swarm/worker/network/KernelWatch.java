@@ -1,0 +1,108 @@
+package dev.swarm.worker.network;
+
+import dev.swarm.core.kernel.KernelState;
+import dev.swarm.core.kernel.Settings;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Tells whether anything that {@link KernelReader} reads may have changed since this watch began,
+ * without starting a process. When in doubt, it reports a change. Its sockets keep their network
+ * namespaces alive, so close it before deleting one. Create and ask it on a dedicated platform
+ * thread.
+ */
+final class KernelWatch implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(KernelWatch.class);
+
+  /**
+   * The netlink groups of links and IPv4 addresses. Routes and neighbors of the host are not ours.
+   */
+  private static final int HOST_GROUPS = 0x1 | 0x10;
+
+  /** Adds neighbors (with forwarding entries), IPv4 routes and IPv4 routing rules. */
+  private static final int OVERLAY_GROUPS = HOST_GROUPS | 0x4 | 0x40 | 0x80;
+
+  private final String prefix;
+  private final List<NetlinkSocket> sockets = new ArrayList<>();
+  private Optional<Map<Object, List<String>>> polled = Optional.empty();
+
+  /** Begins to watch the host's namespace and those whose names start with {@code prefix}. */
+  KernelWatch(String prefix) {
+    this.prefix = prefix;
+    try {
+      // Polls first, so that a namespace that appears in between counts as a change.
+      Map<Object, List<String>> now = poll();
+      sockets.add(NetlinkSocket.subscribe(HOST_GROUPS));
+      for (Path namespace : namespaces()) {
+        sockets.add(NamespaceSockets.in(namespace, () -> NetlinkSocket.subscribe(OVERLAY_GROUPS)));
+      }
+      polled = Optional.of(now);
+    } catch (IOException e) {
+      LOG.debug("cannot watch the kernel's network configuration: {}", e.getMessage());
+    }
+  }
+
+  synchronized boolean isQuiet(String wantedPrefix) {
+    try {
+      return prefix.equals(wantedPrefix)
+          && sockets.stream().noneMatch(NetlinkSocket::hasEvents)
+          && polled.equals(Optional.of(poll()));
+    } catch (IOException _) {
+      return false;
+    }
+  }
+
+  /** Reads what sends no route event: the namespaces, their nftables generations and sysctls. */
+  private Map<Object, List<String>> poll() throws IOException {
+    Map<Object, List<String>> values = new HashMap<>();
+    values.put(KernelState.HOST, values(true));
+    for (Path namespace : namespaces()) {
+      values.put(
+          List.of(namespace, NamespaceSockets.identity(namespace)),
+          NamespaceSockets.in(namespace, () -> values(false)));
+    }
+    return values;
+  }
+
+  private static List<String> values(boolean host) throws IOException {
+    List<String> values = new ArrayList<>();
+    values.add(
+        ""
+            + NetlinkSocket.nftGeneration()
+                .orElseThrow(() -> new IOException("nftables has no generation")));
+    for (String name : Settings.read(host)) {
+      // A sysctl file must be read in one call.
+      try (InputStream file = Files.newInputStream(Path.of("/proc/sys", name.replace('.', '/')))) {
+        values.add(new String(file.readNBytes(64), StandardCharsets.US_ASCII));
+      } catch (NoSuchFileException _) {
+        values.add("");
+      }
+    }
+    return values;
+  }
+
+  private List<Path> namespaces() throws IOException {
+    try (Stream<Path> all = Files.list(Path.of("/run/netns"))) {
+      return all.filter(path -> path.getFileName().toString().startsWith(prefix)).toList();
+    }
+  }
+
+  @Override
+  public synchronized void close() {
+    polled = Optional.empty();
+    sockets.forEach(NetlinkSocket::close);
+    sockets.clear();
+  }
+}

@@ -1,0 +1,143 @@
+package dev.swarm.worker.network;
+
+import static java.lang.foreign.ValueLayout.ADDRESS;
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+import static java.lang.foreign.ValueLayout.JAVA_LONG;
+import static java.lang.foreign.ValueLayout.JAVA_SHORT;
+
+import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.Linker;
+import java.lang.foreign.MemoryLayout;
+import java.lang.foreign.MemorySegment;
+import java.lang.invoke.MethodHandle;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.OptionalLong;
+
+/**
+ * A non-blocking netlink socket in the network namespace of the thread that opened it. A request
+ * costs microseconds, while running {@code ip} or {@code nft} costs milliseconds.
+ */
+final class NetlinkSocket implements AutoCloseable {
+  private static final int AF_NETLINK = 16;
+  private static final int SOCK_RAW_NONBLOCK_CLOEXEC = 0x3 | 0x800 | 0x80000;
+  private static final int NETLINK_ROUTE = 0;
+  private static final int NETLINK_NETFILTER = 12;
+  private static final short NFT_MSG_NEWGEN = 10 << 8 | 15;
+  private static final short NFT_MSG_GETGEN = 10 << 8 | 16;
+  private static final short NLM_F_REQUEST = 1;
+  private static final short NFTA_GEN_ID = 1;
+
+  /** The size of struct nlmsghdr and struct nfgenmsg. */
+  private static final int HEADER_BYTES = 20;
+
+  private static final int REPLY_BYTES_MAX = 256;
+
+  private static final MethodHandle SOCKET =
+      function("socket", JAVA_INT, JAVA_INT, JAVA_INT, JAVA_INT);
+  private static final MethodHandle BIND = function("bind", JAVA_INT, JAVA_INT, ADDRESS, JAVA_INT);
+  private static final MethodHandle WRITE =
+      function("write", JAVA_LONG, JAVA_INT, ADDRESS, JAVA_LONG);
+  private static final MethodHandle READ =
+      function("read", JAVA_LONG, JAVA_INT, ADDRESS, JAVA_LONG);
+  private static final MethodHandle POLL = function("poll", JAVA_INT, ADDRESS, JAVA_LONG, JAVA_INT);
+  private static final MethodHandle CLOSE = function("close", JAVA_INT, JAVA_INT);
+
+  private final int descriptor;
+
+  private NetlinkSocket(int protocol) throws IOException {
+    descriptor =
+        (int) call(_ -> (int) SOCKET.invokeExact(AF_NETLINK, SOCK_RAW_NONBLOCK_CLOEXEC, protocol));
+    if (descriptor < 0) {
+      throw new IOException("cannot open a netlink socket");
+    }
+  }
+
+  /** Subscribes to changes of links, addresses and the like, by a mask of {@code RTMGRP_} bits. */
+  static NetlinkSocket subscribe(int groups) throws IOException {
+    NetlinkSocket socket = new NetlinkSocket(NETLINK_ROUTE);
+    long result =
+        call(
+            arena -> {
+              // struct sockaddr_nl
+              MemorySegment address = arena.allocateFrom(JAVA_INT, 0, 0, groups);
+              address.set(JAVA_SHORT, 0, (short) AF_NETLINK);
+              return (int) BIND.invokeExact(socket.descriptor, address, (int) address.byteSize());
+            });
+    if (result < 0) {
+      socket.close();
+      throw new IOException("cannot subscribe to the kernel's network events");
+    }
+    return socket;
+  }
+
+  /** Whether an event has arrived, or was lost. Does not consume it. */
+  boolean hasEvents() {
+    return 0
+        != call(
+            arena -> {
+              // struct pollfd, asking for POLLIN
+              MemorySegment request = arena.allocateFrom(JAVA_INT, descriptor, 0);
+              request.set(JAVA_SHORT, Integer.BYTES, (short) 1);
+              return (int) POLL.invokeExact(request, 1L, 0);
+            });
+  }
+
+  /**
+   * Returns the generation of the nftables ruleset in this thread's network namespace, which every
+   * committed change increments; empty if the kernel rejects the request.
+   */
+  static OptionalLong nftGeneration() {
+    try (NetlinkSocket socket = new NetlinkSocket(NETLINK_NETFILTER)) {
+      long generation = call(socket::askGeneration);
+      return generation < 0 ? OptionalLong.empty() : OptionalLong.of(generation);
+    } catch (IOException _) {
+      return OptionalLong.empty();
+    }
+  }
+
+  private long askGeneration(Arena arena) throws Throwable {
+    MemorySegment memory = arena.allocate(REPLY_BYTES_MAX, Long.BYTES);
+    ByteBuffer message = memory.asByteBuffer().order(ByteOrder.nativeOrder());
+    message.putInt(HEADER_BYTES).putShort(NFT_MSG_GETGEN).putShort(NLM_F_REQUEST);
+    // The kernel queues its reply before write returns.
+    boolean answered =
+        (long) WRITE.invokeExact(descriptor, memory, (long) HEADER_BYTES) == HEADER_BYTES
+            && (long) READ.invokeExact(descriptor, memory, memory.byteSize())
+                >= HEADER_BYTES + 2 * Integer.BYTES
+            && message.getShort(Integer.BYTES) == NFT_MSG_NEWGEN
+            && message.getShort(HEADER_BYTES + Short.BYTES) == NFTA_GEN_ID;
+    return answered
+        ? Integer.toUnsignedLong(
+            message.order(ByteOrder.BIG_ENDIAN).getInt(HEADER_BYTES + Integer.BYTES))
+        : -1;
+  }
+
+  @Override
+  public void close() {
+    var _ = call(_ -> (int) CLOSE.invokeExact(descriptor));
+  }
+
+  private interface NativeCall {
+    long run(Arena arena) throws Throwable;
+  }
+
+  private static long call(NativeCall call) {
+    try (Arena arena = Arena.ofConfined()) {
+      return call.run(arena);
+    } catch (Throwable e) {
+      throw new IllegalStateException(
+          "cannot use a netlink socket: a call to the C library failed", e);
+    }
+  }
+
+  @SuppressWarnings("restricted")
+  private static MethodHandle function(
+      String name, MemoryLayout result, MemoryLayout... arguments) {
+    Linker linker = Linker.nativeLinker();
+    return linker.downcallHandle(
+        linker.defaultLookup().findOrThrow(name), FunctionDescriptor.of(result, arguments));
+  }
+}

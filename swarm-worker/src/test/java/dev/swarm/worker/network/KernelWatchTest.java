@@ -1,0 +1,78 @@
+package dev.swarm.worker.network;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.IOException;
+import java.util.UUID;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Changes a real network namespace, which needs root, iproute2 and nftables. */
+class KernelWatchTest {
+  private final String name = "swarm-test-" + UUID.randomUUID();
+
+  private boolean run(String script) throws IOException, InterruptedException {
+    ProcessBuilder shell =
+        new ProcessBuilder("sh", "-ec", script.replace("NS", name))
+            .redirectErrorStream(true)
+            .redirectOutput(ProcessBuilder.Redirect.DISCARD);
+    shell.environment().put("PATH", KernelPrograms.PATH);
+    return shell.start().waitFor() == 0;
+  }
+
+  @BeforeEach
+  void createNamespace() throws Exception {
+    assumeTrue(
+        run(
+"""
+nft --version; ip netns add NS
+ip -n NS link add br0 type bridge; ip -n NS link add one type veth peer name two
+ip -n NS link set one master br0; ip -n NS link set lo up
+"""),
+        "needs root, iproute2 and nftables");
+  }
+
+  @AfterEach
+  void deleteNamespaces() throws Exception {
+    run("ip netns delete NS-2 || true; ip netns delete NS");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "ip -n NS link set one mtu 1400",
+        "ip -n NS link delete one",
+        "ip -n NS address add 10.0.0.1/24 dev br0",
+        "ip -n NS route add 10.1.0.0/24 dev lo table 7",
+        "ip -n NS rule add fwmark 1 table 7",
+        "ip -n NS neighbour add 10.0.0.2 lladdr 02:00:00:00:00:02 dev br0",
+        "bridge -n NS fdb add 02:00:00:00:00:03 dev one master permanent",
+        "nsenter --net=/run/netns/NS sysctl net.ipv4.conf.default.rp_filter=3",
+        "nsenter --net=/run/netns/NS nft add table ip other",
+        "ip netns add NS-2",
+        "ip netns delete NS",
+        "ip netns delete NS; ip netns add NS"
+      })
+  void quietWatchNoticesAChange(String change) throws Exception {
+    try (KernelWatch watch = quietWatch()) {
+      assertTrue(run(change));
+      assertFalse(watch.isQuiet(name));
+    }
+  }
+
+  /** Other programs may change the host's own namespace at any time. */
+  private KernelWatch quietWatch() {
+    for (int attempt = 0; attempt < 100; attempt++) {
+      KernelWatch watch = new KernelWatch(name);
+      if (watch.isQuiet(name)) {
+        return watch;
+      }
+      watch.close();
+    }
+    throw new AssertionError("the watch is never quiet");
+  }
+}
