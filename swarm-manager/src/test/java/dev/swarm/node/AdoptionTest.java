@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import dev.swarm.core.adopt.AdoptionReport;
 import dev.swarm.core.net.HostPort;
 import dev.swarm.node.adopt.AdoptRequest;
 import dev.swarm.node.adopt.Adoption;
@@ -51,6 +52,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Adopts generated Docker manager directories with real nodes. */
 class AdoptionTest {
@@ -391,9 +394,37 @@ class AdoptionTest {
     }
 
     Path elsewhere = root.resolve("elsewhere");
-    DockerDirectoryWriter.of(new DockerStateBuilder("192.0.2.1:2377").build()).write(elsewhere);
+    DockerDirectoryWriter.of(
+            new DockerStateBuilder("192.0.2.1:2377").worker(WORKER_ID, "worker").build())
+        .write(elsewhere);
     assertRefused(
         node, request.withFrom(elsewhere), ConflictException.class, "not an address of this");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void singleNodeIsAdoptedAtItsNewAddress(boolean forcedNewCluster) throws Exception {
+    String current = nodes.address("old");
+    String former = "192.0.2.1:" + HostPort.exact(current).port();
+    DockerDirectoryWriter.of(new DockerStateBuilder(former).build()).write(from);
+    String given = forcedNewCluster ? current : former;
+    Files.writeString(
+        from.resolve("docker-state.json"),
+        "{\"LocalAddr\":\"%s\",\"ListenAddr\":\"%s\",\"AdvertiseAddr\":\"%2$s\"}"
+            .formatted(HostPort.exact(given).host(), given));
+    SwarmNode node = nodes.start("new");
+
+    AdoptionPreview preview = node.adoption().check(request);
+    assertEquals(List.of(), preview.obstacles());
+    AdoptionReport report = preview.report().orElseThrow();
+    assertEquals(current, report.address());
+    assertEquals(
+        List.of("address-changed"),
+        report.warnings().stream().map(AdoptionReport.Finding::code).toList());
+
+    node.adoption().adopt(request);
+    awaitPhase(node.adoption(), Phase.ADOPTED);
+    assertEquals(current, node.client().nodes().list().getFirst().getManagerStatus().getAddr());
   }
 
   @Test

@@ -52,15 +52,14 @@ final class AdoptionBlockers {
     docker
         .nodes()
         .forEach(
-            node -> blockers.format("node " + node.getDescription().getHostname(), node.getSpec()));
+            node -> blockers.size("node " + node.getDescription().getHostname(), node.getSpec()));
     docker.services().forEach(blockers::service);
     state.networks().stream().sorted(Comparator.comparing(Network::id)).forEach(blockers::network);
     docker.secrets().forEach(blockers::secret);
     docker
         .configs()
         .forEach(
-            config ->
-                blockers.format(subject("config", config.getSpec().getAnnotations()), config));
+            config -> blockers.size(subject("config", config.getSpec().getAnnotations()), config));
     blockers.otherObjects(docker);
     return blockers.found;
   }
@@ -99,7 +98,7 @@ final class AdoptionBlockers {
           "it does not have three gossip keys and three IPsec keys",
           "Move the services to a new swarm instead.");
     }
-    format(SWARM, cluster);
+    size(SWARM, cluster);
   }
 
   private void rootCa(RootCA root, Instant now) {
@@ -174,7 +173,7 @@ final class AdoptionBlockers {
           "its spec is larger than %d KiB".formatted(ServiceControl.SPEC_BYTES_MAX >> 10),
           "Move large values into configs, or " + remove);
     } else {
-      format(subject, wire);
+      size(subject, wire);
     }
   }
 
@@ -209,7 +208,7 @@ final class AdoptionBlockers {
           "its IPAM driver '%s' is not supported".formatted(ipam),
           "Move its services to a network with the default IPAM driver, and " + remove);
     }
-    format(subject, object);
+    size(subject, object);
   }
 
   private void secret(Secret secret) {
@@ -224,7 +223,7 @@ final class AdoptionBlockers {
               .formatted(
                   ShellWords.object(secret.getSpec().getAnnotations().getName(), secret.getId())));
     }
-    format(subject, secret);
+    size(subject, secret);
   }
 
   private void otherObjects(DockerState docker) {
@@ -246,8 +245,8 @@ final class AdoptionBlockers {
     }
   }
 
-  /** Checks that an object is small enough to store and has no setting that would be ignored. */
-  private void format(String subject, Message object) {
+  /** Checks that an object is small enough to store. */
+  private void size(String subject, Message object) {
     if (object.getSerializedSize() > OBJECT_BYTES_MAX) {
       add(
           "too-large",
@@ -255,13 +254,5 @@ final class AdoptionBlockers {
           "it is larger than %d KiB".formatted(OBJECT_BYTES_MAX >> 10),
           "Make it smaller, or remove it.");
     }
-    UnknownFields.first(object)
-        .ifPresent(
-            field ->
-                add(
-                    "unknown-field",
-                    subject,
-                    "it has a setting of a newer Docker Engine (%s)".formatted(field),
-                    "Install a newer version of Swarm, or remove the setting."));
   }
 }

@@ -15,7 +15,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 
 /** Examines the state of a Docker manager and reports what an adoption would do. */
 public final class AdoptionCheck {
@@ -28,35 +27,52 @@ public final class AdoptionCheck {
 
   private AdoptionCheck() {}
 
+  /** Reports on a manager that keeps its address in Docker's Raft group. */
   public static AdoptionReport report(DockerState docker, AdoptionFacts facts, Instant now) {
+    return report(docker, facts, docker.ownAddress(), now);
+  }
+
+  /** Reports on a manager whose successor advertises {@code address}. */
+  public static AdoptionReport report(
+      DockerState docker, AdoptionFacts facts, String address, Instant now) {
     Snapshot state = DockerImport.convert(docker);
     NodeId id = new NodeId(docker.nodeId());
-    Optional<DockerState.Member> member =
-        docker.members().stream().filter(one -> one.nodeId().equals(id.value())).findFirst();
     Node self = state.nodes().get(id);
 
     List<Finding> blockers = new ArrayList<>(AdoptionBlockers.find(docker, state, now));
+    NetworkSettingsCheck networks = new NetworkSettingsCheck(state);
+    FieldCheck fields = new FieldCheck(docker, state);
+    blockers.addAll(networks.blockers());
+    blockers.addAll(fields.blockers());
     List<AffectedService> affected = List.of();
     List<Restart> restarts = List.of();
-    List<Finding> warnings = List.of();
+    List<Finding> warnings = new ArrayList<>();
     List<Procedure> procedures = List.of();
-    if (self == null || member.isEmpty()) {
+    if (self == null || docker.ownAddress().isEmpty()) {
       blockers.addFirst(NOT_A_MEMBER);
     } else {
       AdoptionScope scope = AdoptionScope.of(docker, facts, state, self);
       RestartForecast forecast = RestartForecast.of(scope, now);
       affected = DemotionImpact.find(scope);
       restarts = forecast.restarts();
-      warnings = AdoptionWarnings.find(scope, forecast);
+      warnings.addAll(AdoptionWarnings.find(scope, forecast, address));
+      warnings.addAll(networks.warnings());
+      warnings.addAll(fields.warnings());
       if (blockers.isEmpty()) {
-        procedures = new ProcedurePlanner(scope, member.get().address(), affected).plan();
+        // A new Docker manager would call this one at its outdated Raft address.
+        boolean joinable = address.equals(docker.ownAddress()) || docker.members().size() > 1;
+        procedures =
+            new ProcedurePlanner(scope, address, affected)
+                .plan().stream()
+                    .filter(procedure -> joinable || !procedure.id().equals("spare-machine"))
+                    .toList();
       }
     }
     return new AdoptionReport(
         docker.cluster().getId(),
         docker.nodeId(),
         state.nodeName(id),
-        member.map(DockerState.Member::address).orElse(""),
+        address,
         docker.cluster().getSpec().getEncryptionConfig().getAutoLockManagers(),
         docker.members().stream()
             .map(one -> manager(one, state))

@@ -36,8 +36,9 @@ final class AdoptionWarnings {
     this.scope = scope;
   }
 
-  static List<Finding> find(AdoptionScope scope, RestartForecast forecast) {
+  static List<Finding> find(AdoptionScope scope, RestartForecast forecast, String address) {
     AdoptionWarnings warnings = new AdoptionWarnings(scope);
+    warnings.address(address);
     warnings.settings();
     scope.state().nodes().stream().sorted(Comparator.comparing(Node::name)).forEach(warnings::node);
     warnings.engineVersion();
@@ -50,6 +51,19 @@ final class AdoptionWarnings {
 
   private void add(String code, String subject, String message, String remedy) {
     found.add(new Finding(code, subject, message, remedy));
+  }
+
+  private void address(String address) {
+    String former = scope.docker().ownAddress();
+    if (!address.equals(former)) {
+      add(
+          "address-changed",
+          "node " + scope.self().name(),
+          "its address has changed from %s, and the new manager advertises %s"
+              .formatted(former, address),
+          "If that address is wrong, run 'swarm update --advertise-addr ADDRESS' after the"
+              + " adoption.");
+    }
   }
 
   private void settings() {

@@ -1,5 +1,6 @@
 package dev.swarm.core.adopt;
 
+import com.google.protobuf.ByteString;
 import dev.swarm.core.allocator.BootstrapKeys;
 import dev.swarm.core.model.Cluster;
 import dev.swarm.core.model.FeatureLevel;
@@ -154,8 +155,20 @@ public final class DockerImport {
     if (wire.getSpec().hasCaConfig()) {
       // Docker keeps the CA of a finished rotation in the spec, where it requests a rotation.
       object.getSpecBuilder().getCaConfigBuilder().clearSigningCaCert().clearSigningCaKey();
+      ByteString root = wire.getRootCa().getCaCert();
+      for (var external :
+          object.getSpecBuilder().getCaConfigBuilder().getExternalCasBuilderList()) {
+        // Docker ignores whitespace when it selects the external CAs for a root certificate.
+        if (withoutWhitespace(external.getCaCert()).equals(withoutWhitespace(root))) {
+          external.setCaCert(root);
+        }
+      }
     }
     return FromWire.cluster(object.build());
+  }
+
+  private static String withoutWhitespace(ByteString pem) {
+    return pem.toStringUtf8().replaceAll("\\s", "");
   }
 
   /** Docker does not record when a node went Down; its last update is the best estimate. */

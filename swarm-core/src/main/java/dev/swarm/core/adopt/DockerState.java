@@ -55,6 +55,15 @@ public record DockerState(
     extensions = List.copyOf(extensions);
   }
 
+  /** Returns this manager's address in the Raft group; empty if it is not a member. */
+  public String ownAddress() {
+    return members.stream()
+        .filter(member -> member.nodeId().equals(nodeId))
+        .map(Member::address)
+        .findFirst()
+        .orElse("");
+  }
+
   @Override
   public String toString() {
     return "DockerState[cluster=%s, node=%s, lastIndex=%d]"

@@ -10,22 +10,22 @@ import java.util.Optional;
 import java.util.Set;
 
 /** A list of protobuf fields. A field that a later version adds is not in it. */
-final class FieldList {
+public final class FieldList {
   private final Map<String, Set<String>> fields = new HashMap<>();
 
   /** Parses entries such as {@code Mount.TmpfsOptions: size_bytes mode;}, without packages. */
-  FieldList(String text) {
+  public FieldList(String text) {
     for (String entry : text.strip().split(";")) {
       List<String> words = List.of(entry.strip().split(":?\\s+"));
       fields.put(words.getFirst(), Set.copyOf(words.subList(1, words.size())));
     }
   }
 
-  boolean has(FieldDescriptor field) {
+  public boolean has(FieldDescriptor field) {
     return fields.getOrDefault(name(field.getContainingType()), Set.of()).contains(field.getName());
   }
 
-  static String name(Descriptor type) {
+  public static String name(Descriptor type) {
     return type.getFullName().substring(type.getFile().getPackage().length() + 1);
   }
 

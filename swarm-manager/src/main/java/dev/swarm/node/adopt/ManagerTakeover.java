@@ -6,6 +6,7 @@ import dev.swarm.core.adopt.AdoptionReport;
 import dev.swarm.core.adopt.DockerImport;
 import dev.swarm.core.adopt.DockerState;
 import dev.swarm.core.model.NodeId;
+import dev.swarm.core.net.HostPort;
 import dev.swarm.core.pki.CredentialException;
 import dev.swarm.core.pki.NodeIdentity;
 import dev.swarm.core.store.Snapshot;
@@ -45,9 +46,27 @@ final class ManagerTakeover implements PreparedAdoption {
     this.starter = starter;
     this.facts = facts;
     docker = source.readState(unlockKey);
-    report = AdoptionCheck.report(docker, facts, context.clock().now());
-    addresses = ManagerAddresses.of(report.address(), source.directory().settings());
+    addresses =
+        ManagerAddresses.of(
+            docker.ownAddress(),
+            source.directory().settings(),
+            DockerImport.awaited(docker).isEmpty(),
+            machine(context, docker));
+    report =
+        AdoptionCheck.report(
+            docker, facts, addresses.advertise().toString(), context.clock().now());
     imported = report.isSupported() ? Optional.of(convert()) : Optional.empty();
+  }
+
+  private static ManagerAddresses.Machine machine(AdoptionContext context, DockerState docker) {
+    return new ManagerAddresses.Machine(
+        docker.nodes().stream()
+            .filter(node -> node.getId().equals(docker.nodeId()))
+            .anyMatch(node -> node.getDescription().getHostname().equals(NodeAddresses.hostname())),
+        ManagerAddresses::isLocal,
+        () ->
+            HostPort.manager(context.lifecycle().defaults().resolve("", "", "").advertise())
+                .host());
   }
 
   private Imported convert() {
@@ -86,9 +105,7 @@ final class ManagerTakeover implements PreparedAdoption {
     // Docker's manager, or its successor, holds the port for as long as it runs.
     boolean portInUse = facts.dockerRunning() || context.manager().get().isPresent();
     Optional<String> address =
-        addresses
-            .foreign(report.hostname().equals(NodeAddresses.hostname()))
-            .or(() -> portInUse ? Optional.empty() : addresses.unbindable());
+        addresses.obstacle().or(() -> portInUse ? Optional.empty() : addresses.unbindable());
     return Stream.concat(address.stream(), overlayObstacle().stream()).toList();
   }
 

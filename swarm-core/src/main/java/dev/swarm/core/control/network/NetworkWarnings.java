@@ -81,7 +81,8 @@ public final class NetworkWarnings {
                 .formatted(subnet.text(), subnet.prefix()));
   }
 
-  private static boolean hasOwnConfig(NetworkSpec spec) {
+  /** Whether the spec has settings that a configuration network could provide. */
+  public static boolean hasOwnConfig(NetworkSpec spec) {
     return spec.getIpv6Enabled()
         || spec.getIpam().getConfigsCount() > 0
         || spec.getIpam().getDriver().getOptionsCount() > 0
