@@ -19,6 +19,7 @@ import docker.swarmkit.v1.ServiceSpec;
 import docker.swarmkit.v1.TaskState;
 import java.net.URI;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
@@ -70,7 +71,7 @@ class UnsupportedSettingsTest {
     assertBlocked(
         "several-subnets",
         "--ingress",
-        swarm -> addSubnet(swarm.networks.get("ingress"), "10.9.0.0/24"));
+        swarm -> addSubnet(Objects.requireNonNull(swarm.networks.get("ingress")), "10.9.0.0/24"));
   }
 
   @Test
