@@ -242,6 +242,8 @@ class ArchitectureTest {
                   "control",
                   "loop",
                   "model",
+                  "net",
+                  "permission",
                   "pki",
                   "plan",
                   "spec",
