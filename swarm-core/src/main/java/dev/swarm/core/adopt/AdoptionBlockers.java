@@ -193,7 +193,7 @@ final class AdoptionBlockers {
       add(
           "unallocated-network",
           subject,
-          "Docker has not allocated it, usually because its subnet is in use",
+          "Docker has not allocated it, usually because its subnet is in use or is an IPv6 subnet",
           "If the network is new, check again. Otherwise " + remove);
     } else if (allocated && !network.spansNodes()) {
       add(

@@ -50,19 +50,20 @@ final class NetworkSettingsCheck {
     var allocated = network.object().getIpam().getConfigsList();
     List<Subnet> subnets =
         allocated.stream().flatMap(config -> Subnet.parse(config.getSubnet()).stream()).toList();
-    String listed = AdoptionScope.list(subnets.stream().map(Subnet::text));
-    if (!subnets.stream().allMatch(Subnet::isIpv4)) {
+    String ipv6 =
+        AdoptionScope.list(subnets.stream().filter(one -> !one.isIpv4()).map(Subnet::text));
+    if (!ipv6.isEmpty()) {
       replace(
           "ipv6-subnet",
           network,
           "it has an IPv6 subnet (%s), but tasks on Swarm daemon nodes get only IPv4 addresses on overlay networks"
-              .formatted(listed));
+              .formatted(ipv6));
     } else if (subnets.size() > 1) {
       replace(
           "several-subnets",
           network,
           "it has several subnets (%s), but tasks on Swarm daemon nodes would not reach those in another subnet"
-              .formatted(listed));
+              .formatted(AdoptionScope.list(subnets.stream().map(Subnet::text))));
     } else if (network.object().getSpec().getDriverConfig().containsOptions(DIRECT_SERVER_RETURN)) {
       replace(
           "dsr",
