@@ -123,7 +123,7 @@ record ManagerAddresses(
           Optional.empty());
     } catch (InvalidRequestException ambiguous) {
       return refused(
-          "this machine no longer has Docker's address %s, and Swarm cannot choose a new one: start the Swarm daemon with --advertise-addr"
+          "this machine no longer has Docker's address %s, and Swarm cannot choose a new one: start the Swarm daemon with --swarm-default-advertise-addr"
               .formatted(lost));
     }
   }

@@ -95,6 +95,6 @@ class ManagerAddressesTest {
             .obstacle()
             .orElseThrow();
 
-    assertTrue(obstacle.contains("daemon with --advertise-addr"), obstacle);
+    assertTrue(obstacle.contains("daemon with --swarm-default-advertise-addr"), obstacle);
   }
 }
