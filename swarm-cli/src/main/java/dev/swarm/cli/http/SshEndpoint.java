@@ -5,6 +5,7 @@ import dev.swarm.core.net.HostPort;
 import dev.swarm.core.text.Printable;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -14,14 +15,20 @@ import java.util.Optional;
  *
  * @param program the ssh executable
  * @param socket the path of the daemon's socket on the host
+ * @param identity a private key file; empty for ssh's default
  */
-public record SshEndpoint(String program, SshTarget target, String socket, Optional<Tunnel> tunnel)
+public record SshEndpoint(
+    String program, SshTarget target, String socket, Optional<Tunnel> tunnel, String identity)
     implements Endpoint {
   private static final String SCHEME = "ssh://";
   private static final String SOCKET = DEFAULT.substring("unix://".length());
 
   /** Long enough for a user to answer the prompts of ssh. */
   private static final Duration LOGIN_TIMEOUT = Duration.ofMinutes(2);
+
+  public SshEndpoint(String program, SshTarget target, String socket, Optional<Tunnel> tunnel) {
+    this(program, target, socket, tunnel, "");
+  }
 
   /** TLS to a port on the host's loopback address, which needs no privileges on the host. */
   public record Tunnel(int port, ClientTls tls) {
@@ -51,7 +58,7 @@ public record SshEndpoint(String program, SshTarget target, String socket, Optio
       throw new IllegalArgumentException(
           "cannot use a certificate with " + this + ": omit the socket's path");
     }
-    return new SshEndpoint(program, target, socket, Optional.of(to));
+    return new SshEndpoint(program, target, socket, Optional.of(to), identity);
   }
 
   @Override
@@ -60,11 +67,10 @@ public record SshEndpoint(String program, SshTarget target, String socket, Optio
   }
 
   private Link connect(Duration timeout) throws IOException {
-    List<String> words =
-        target.words(
-            program,
-            timeout,
-            tunnel.map(to -> List.of("-W", to.at().toString())).orElse(List.of()));
+    List<String> options =
+        new ArrayList<>(identity.isEmpty() ? List.of() : List.of("-i", identity));
+    tunnel.ifPresent(to -> options.addAll(List.of("-W", to.at().toString())));
+    List<String> words = target.words(program, timeout, options);
     if (tunnel.isEmpty()) {
       // The socket is always named, so that the remote account's context cannot redirect it.
       words.add("swarm --host " + ShellWords.quote("unix://" + socket) + " system dial-stdio");

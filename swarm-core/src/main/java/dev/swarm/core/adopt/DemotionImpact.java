@@ -38,10 +38,8 @@ final class DemotionImpact {
   private DemotionImpact(AdoptionScope scope, Service service) {
     this.scope = scope;
     this.service = service;
-    TaskSpec task = service.spec().getTask();
     roleConstraints = roleConstraints(service);
-    mountsSocket =
-        mountsSocketDirectory(task) || bindSources(task).anyMatch(s -> s.endsWith("/docker.sock"));
+    mountsSocket = mountsSocket(service.spec().getTask());
   }
 
   /** Returns the affected services: first those that are evicted, then by name. */
@@ -86,6 +84,11 @@ final class DemotionImpact {
       }
     }
     return texts;
+  }
+
+  static boolean mountsSocket(TaskSpec task) {
+    return mountsSocketDirectory(task)
+        || bindSources(task).anyMatch(s -> s.endsWith("/docker.sock"));
   }
 
   static boolean mountsSocketDirectory(TaskSpec task) {

@@ -20,6 +20,9 @@ public final class RevertRules {
       "the root CA has been rotated since the adoption, or is being rotated, so Docker's"
           + " certificate is no longer trusted";
 
+  /** The beginning of the refusal that demotions remove. */
+  public static final String OTHER_MANAGERS = "the swarm has other managers";
+
   /** Nodes hold three keys and can follow a change of only one key at a time. */
   private static final int KEY_ROTATIONS_MAX = 1;
 
@@ -54,7 +57,8 @@ public final class RevertRules {
     return names.isEmpty()
         ? Optional.empty()
         : Optional.of(
-            ("the swarm has other managers (%s), which would lead beside Docker's manager: demote"
+            (OTHER_MANAGERS
+                    + " (%s), which would lead beside Docker's manager: demote"
                     + " them first with 'swarm node demote'")
                 .formatted(list(names)));
   }

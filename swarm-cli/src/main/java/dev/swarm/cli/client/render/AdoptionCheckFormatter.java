@@ -13,10 +13,13 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** Formats the report of {@code swarm adopt --check}. */
 public final class AdoptionCheckFormatter {
   private static final int NAMES_MAX = 8;
+  private static final String RESOLVE =
+      "Next steps: resolve the problems above, and run this check again.";
 
   private final ReportTextBuilder out = new ReportTextBuilder("swarm adopt --check --format json");
   private final Preview preview;
@@ -34,11 +37,19 @@ public final class AdoptionCheckFormatter {
     return new AdoptionCheckFormatter(preview).report(repeatFrom);
   }
 
+  /** Returns a summary and the one command. Empty if that command does not apply. */
+  public static Optional<String> overview(Preview preview) {
+    if (preview.source().isWorker() || !preview.dockerRunning()) {
+      return Optional.empty();
+    }
+    return Optional.of(new AdoptionCheckFormatter(preview).overview());
+  }
+
   /** Returns what the user must know to confirm an adoption that is ready to run. */
   public static String summary(Preview preview) {
     AdoptionCheckFormatter formatter = new AdoptionCheckFormatter(preview);
     formatter.heading();
-    formatter.effects();
+    formatter.effects("");
     return formatter
         .out
         .paragraph(
@@ -62,15 +73,35 @@ public final class AdoptionCheckFormatter {
     return out + "Nothing was changed.";
   }
 
+  private String overview() {
+    heading();
+    out.section("Cannot be adopted:", preview.report().blockers(), this::finding);
+    effects(preview.report().managers().size() > 1 ? " in the first step of an adoption" : "");
+    List<String> affected =
+        preview.report().affected().stream().map(AffectedService::service).toList();
+    if (!affected.isEmpty()) {
+      out.paragraph(
+          "Services that depend on a manager, and that --cluster keeps running: "
+              + ReportTextBuilder.names(affected, NAMES_MAX));
+    }
+    if (!preview.supported()) {
+      return out.paragraph(RESOLVE).toString();
+    }
+    return out.paragraph(
+            "To adopt the whole swarm, run this command. It shows its plan, and asks first:")
+        .line("    swarm adopt --cluster")
+        .line("'swarm adopt --check --steps' prints the manual procedure.")
+        .toString();
+  }
+
   private String report(boolean repeatFrom) {
     heading();
     out.section(
         "Affected by demoting the other managers:", preview.report().affected(), this::affected);
     out.section("Cannot be adopted:", preview.report().blockers(), this::finding);
-    effects();
+    effects(preview.report().procedures().size() > 1 ? " (option 1)" : "");
     if (!preview.supported()) {
-      return out.paragraph("Next steps: resolve the problems above, and run this check again.")
-          .toString();
+      return out.paragraph(RESOLVE).toString();
     }
     out.section("Before 'swarm adopt' can run:", preview.obstacles());
     if (preview.source().isWorker()) {
@@ -101,7 +132,7 @@ public final class AdoptionCheckFormatter {
                 preview.report().autolock() ? " The swarm is autolocked." : ""));
   }
 
-  private void effects() {
+  private void effects(String option) {
     if (preview.source().isWorker()) {
       out.paragraph("The node keeps its ID, labels and volumes.")
           .line("Stopping Docker stops its containers. Tasks that stay assigned to it restart.")
@@ -120,11 +151,11 @@ public final class AdoptionCheckFormatter {
                     count(imported.networks(), "network"),
                     count(imported.secrets(), "secret"),
                     count(imported.configs(), "config")));
-    restarts(preview.report().restarts());
+    restarts(preview.report().restarts(), option);
     out.section("Warnings:", preview.report().warnings(), this::finding);
   }
 
-  private void restarts(List<Restart> restarts) {
+  private void restarts(List<Restart> restarts, String option) {
     if (restarts.isEmpty()) {
       out.paragraph("No task would restart.");
     }
@@ -138,9 +169,7 @@ public final class AdoptionCheckFormatter {
           .add(restart.task());
     }
     out.section(
-        preview.report().procedures().size() > 1
-            ? "Tasks that would restart (option 1):"
-            : "Tasks that would restart:",
+        "Tasks that would restart" + option + ":",
         List.copyOf(groups.entrySet()),
         group -> out.item(ReportTextBuilder.names(group.getValue(), NAMES_MAX) + group.getKey()));
   }

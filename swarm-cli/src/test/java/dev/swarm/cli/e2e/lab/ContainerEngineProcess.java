@@ -52,6 +52,11 @@ public final class ContainerEngineProcess {
     return this;
   }
 
+  /** Returns the command line that starts the engine on its host. */
+  public List<String> command() {
+    return kind.command(host);
+  }
+
   List<String> options() {
     return options;
   }

@@ -40,6 +40,12 @@ public final class SshHost {
       exec chroot . /usr/sbin/sshd -D -e -f "$2/sshd_config"
       """;
 
+  private static final String SERVE_SHARED =
+      """
+      install -D -m 644 '%s/key.pub' /run/sshd/key.pub &&
+      exec /usr/sbin/sshd -D -e -f "$2/sshd_config"
+      """;
+
   private final Host host;
   private final Set<String> atFirst;
 
@@ -50,12 +56,35 @@ public final class SshHost {
 
   /** Starts the server on a host that runs an engine. */
   public static SshHost start(Host host) throws IOException {
-    Path disk = host.disk();
-    for (String key : List.of("host_key", "key")) {
+    serve(host, SERVE);
+    return new SshHost(host);
+  }
+
+  /**
+   * Starts a server whose sessions share their files with the host's engine. The host must have its
+   * own /run and installation directories.
+   *
+   * @param client logs in with the returned key, which is the same for all its servers
+   */
+  public static Path startShared(Host host, Host client) throws IOException {
+    generateKey(client.disk().resolve("key"));
+    serve(host, SERVE_SHARED.formatted(client.disk()));
+    acceptNewHosts(client);
+    return client.disk().resolve("key");
+  }
+
+  private static void generateKey(Path file) {
+    if (!Files.exists(file)) {
       ExternalCommands.run(
-              List.of("ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", disk.resolve(key) + ""))
+              List.of("ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", file.toString()))
           .ok();
     }
+  }
+
+  private static void serve(Host host, String script) throws IOException {
+    Path disk = host.disk();
+    generateKey(disk.resolve("host_key"));
+    generateKey(disk.resolve("key"));
     Files.writeString(
         disk.resolve("sshd_config"),
         """
@@ -68,13 +97,12 @@ public final class SshHost {
         """
             .formatted(disk));
     List<String> serve =
-        List.of("sh", "-c", SERVE, "serve", system(host).toString(), disk.toString());
+        List.of("sh", "-c", script, "serve", system(host).toString(), disk.toString());
     host.start(serve, Map.of(), host.log("sshd"));
     Poller.await(
         "ssh is served",
         BOOT_LIMIT,
         () -> Files.readString(host.log("sshd")).contains("Server listening"));
-    return new SshHost(host);
   }
 
   public String key() {
@@ -90,6 +118,10 @@ public final class SshHost {
    * own settings stay unchanged.
    */
   public void knownTo(Host client) throws IOException {
+    acceptNewHosts(client);
+  }
+
+  private static void acceptNewHosts(Host client) throws IOException {
     Path settings = client.disk().resolve("ssh_config");
     Files.writeString(
         settings,

@@ -8,6 +8,7 @@ import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.framework.ConfirmationPrompt;
 import dev.swarm.cli.client.command.framework.KeyReader;
 import dev.swarm.cli.client.command.framework.LocalTerminal;
+import dev.swarm.cli.client.command.node.SshFlags;
 import dev.swarm.cli.client.render.AdoptionCheckFormatter;
 import dev.swarm.cli.client.render.AdoptionStatusFormatter;
 import dev.swarm.cli.client.render.InspectOutputFormatter;
@@ -25,15 +26,17 @@ import dev.swarm.core.text.InvalidValueException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** Implements {@code swarm adopt}, which takes over a Docker swarm or one of its workers. */
 public final class AdoptCommand {
   /** The exit code of a check that ran, and found that the operation would be rejected. */
-  private static final int BLOCKED = 2;
+  static final int BLOCKED = 2;
 
   private static final Duration GRACE_MAX = Duration.ofHours(24);
 
@@ -43,6 +46,7 @@ public final class AdoptCommand {
               "check",
               "Only report what the adoption or --revert would do; exit with 2 if it is not"
                   + " possible"),
+          Flag.toggle("cluster", "Adopt, revert or finish the whole swarm, over SSH"),
           Flag.toggle("detach", "Do not wait for the other nodes to reconnect").withLetter('d'),
           Flag.toggle("finish", "Delete Docker's old state, which --revert needs"),
           Flag.value("format", "string", "With --check or --status: \"json\" or a Go template")
@@ -57,13 +61,26 @@ public final class AdoptCommand {
               "duration",
               "Time for the other nodes to reconnect before their tasks are rescheduled (default"
                   + " 5m)"),
+          SshFlags.IDENTITY,
           Flag.value(
                   "key-file",
                   "file",
                   "File with the unlock key; if omitted, the key is prompted for when needed")
               .notEmpty(),
           Flag.toggle("revert", "Return to Docker's swarm mode, and lose the changes made since"),
+          Flag.value(
+                  "spare",
+                  "URL",
+                  "With --cluster: adopt on this spare machine (ssh://[USER@]HOST[:PORT])")
+              .notEmpty(),
+          SshFlags.HOST,
+          SshFlags.PORT,
+          SshFlags.USER,
           Flag.toggle("status", "Show the progress of this node's adoption"),
+          Flag.toggle("steps", "With --check: print the manual procedure"),
+          Flag.value("timeout", "duration", "With --cluster: limit of each wait")
+              .withDefault("10m"),
+          Flag.toggle("workers", "With --cluster: also convert the workers"),
           Flag.toggle("yes", "Do not prompt for confirmation").withLetter('y'));
 
   private final CommandContext context;
@@ -104,7 +121,9 @@ public final class AdoptCommand {
   }
 
   private static void requireCompatible(ParsedFlags flags) {
-    if (flags.on("status")) {
+    if (flags.on("cluster")) {
+      requireCompatibleWithCluster(flags);
+    } else if (flags.on("status")) {
       allowOnly(flags, "--status", "format");
     } else if (flags.on("finish")) {
       allowOnly(flags, "--finish", "yes");
@@ -113,10 +132,30 @@ public final class AdoptCommand {
     } else if (flags.on("revert")) {
       allowOnly(flags, "--revert", "key-file", "yes");
     } else if (flags.on("check")) {
-      allowOnly(flags, "--check", "format", "from", "key-file");
+      allowOnly(flags, "--check", "format", "from", "key-file", "steps");
     } else if (flags.has("format")) {
       throw UsageError.conflict("--format requires --check or --status");
+    } else if (flags.on("steps")) {
+      throw UsageError.conflict("--steps requires --check");
+    } else {
+      allowOnly(
+          flags, "'swarm adopt' without --cluster", "detach", "from", "grace", "key-file", "yes");
     }
+  }
+
+  private static void requireCompatibleWithCluster(ParsedFlags flags) {
+    List<String> allowed = new ArrayList<>(List.of("timeout", "yes"));
+    ClusterAdoption.SSH_FLAGS.forEach(flag -> allowed.add(flag.name()));
+    String mode = Stream.of("status", "finish", "revert").filter(flags::on).findFirst().orElse("");
+    switch (mode) {
+      case "" -> allowed.addAll(List.of("check", "key-file", "spare", "workers"));
+      case "revert" -> allowed.add("key-file");
+      default -> {}
+    }
+    allowOnly(
+        flags,
+        mode.isEmpty() ? "--cluster" : "--cluster --" + mode,
+        allowed.toArray(String[]::new));
   }
 
   private static void allowOnly(ParsedFlags flags, String mode, String... allowed) {
@@ -130,15 +169,14 @@ public final class AdoptCommand {
   }
 
   private int run() throws IOException {
+    if (flags.on("cluster")) {
+      return new ClusterAdoption(context, flags, client.unlockKey(), this::confirm).run();
+    }
     if (flags.on("check")) {
       boolean possible =
           flags.on("revert")
               ? print(Revert.class, client.checkRevert(), RevertPreviewFormatter::render).allowed()
-              : print(
-                      Preview.class,
-                      client.check(from()),
-                      preview -> AdoptionCheckFormatter.render(preview, flags.has("from")))
-                  .supported();
+              : print(Preview.class, client.check(from()), this::checkReport).supported();
       return possible ? 0 : BLOCKED;
     }
     if (flags.on("status")) {
@@ -151,6 +189,12 @@ public final class AdoptCommand {
       adopt();
     }
     return 0;
+  }
+
+  private String checkReport(Preview preview) {
+    return AdoptionCheckFormatter.overview(preview)
+        .filter(_ -> !flags.on("steps") && !flags.has("from"))
+        .orElseGet(() -> AdoptionCheckFormatter.render(preview, flags.has("from")));
   }
 
   /** With {@code --format}, prints {@code json} itself, to keep the fields of a newer daemon. */

@@ -87,7 +87,19 @@ final class AdoptionClient {
     return post(target, RecordJson.write(new Request(directory, grace, Optional.of(requireKey()))));
   }
 
-  private String requireKey() throws IOException {
+  /** Returns the key that a manager of either kind reports; empty without autolock. */
+  static String currentUnlockKey(CommandContext manager) throws IOException {
+    return manager
+        .get(SwarmBodies.Unlock.class, RequestTarget.of("swarm", "unlockkey"))
+        .unlockKey();
+  }
+
+  /** Returns the key that the user has given so far, which may be empty. */
+  String unlockKey() {
+    return unlockKey;
+  }
+
+  String requireKey() throws IOException {
     if (unlockKey.isEmpty()) {
       unlockKey = KeyReader.ask(context, "the unlock key of the Docker swarm");
     }

@@ -2,7 +2,6 @@ package dev.swarm.cli.client.command.node;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.cli.http.Json;
-import dev.swarm.cli.http.SshTarget;
 import dev.swarm.core.text.Printable;
 import docker.swarmkit.v1.Node;
 import java.io.ByteArrayOutputStream;
@@ -67,15 +66,6 @@ final class HostCommand {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
   /**
-   * How to connect to a node's host.
-   *
-   * @param user empty for ssh's default
-   * @param identity a private key file; empty for ssh's default
-   * @param byHostname whether to connect to the node's hostname instead of its address
-   */
-  record Ssh(String user, Optional<Integer> port, String identity, boolean byHostname) {}
-
-  /**
    * What is known about a command so far.
    *
    * @param started false if ssh did not get as far as the command
@@ -87,7 +77,7 @@ final class HostCommand {
 
   record Result(Progress progress, int exitCode) {}
 
-  private final Optional<Ssh> ssh;
+  private final Optional<SshOptions> ssh;
   private final Map<String, String> environment;
 
   /**
@@ -96,7 +86,7 @@ final class HostCommand {
    * @param ssh empty to run commands on this machine
    * @param environment for local commands, as it was before the launcher script changed it
    */
-  HostCommand(Optional<Ssh> ssh, Map<String, String> environment) {
+  HostCommand(Optional<SshOptions> ssh, Map<String, String> environment) {
     this.environment = environment;
     this.ssh = ssh;
   }
@@ -157,8 +147,10 @@ final class HostCommand {
     return process;
   }
 
-  private static Process remote(Ssh ssh, Node node, String command) throws IOException {
-    List<String> words = target(ssh, node).command(ssh.identity(), REMOTE_SCRIPT);
+  private static Process remote(SshOptions ssh, Node node, String command) throws IOException {
+    List<String> words =
+        ssh.target(node.getDescription().getHostname(), node.getStatus().getAddr())
+            .command(ssh.identity(), REMOTE_SCRIPT);
     Process process;
     try {
       process = new ProcessBuilder(words).redirectErrorStream(true).start();
@@ -176,21 +168,6 @@ final class HostCommand {
   static byte[] input(Node node, String command) {
     return (String.join("\n", variables(node).values()) + "\n" + command)
         .getBytes(StandardCharsets.UTF_8);
-  }
-
-  /** A node chooses its own hostname, so it is validated like any other SSH destination. */
-  private static SshTarget target(Ssh ssh, Node node) throws IOException {
-    String host =
-        ssh.byHostname() ? node.getDescription().getHostname() : node.getStatus().getAddr();
-    try {
-      SshTarget parsed = SshTarget.parse("ssh://" + (host.contains(":") ? "[" + host + "]" : host));
-      if (parsed.host().equals(host)) {
-        return new SshTarget(ssh.user(), host, ssh.port());
-      }
-    } catch (IllegalArgumentException e) {
-      // Reported below.
-    }
-    throw new IOException("cannot connect to \"" + host + "\": it is not a host name or address");
   }
 
   /** Returns the values in the order of {@link #VARIABLES}, each without control characters. */

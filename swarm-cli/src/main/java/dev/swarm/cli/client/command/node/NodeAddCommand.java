@@ -1,7 +1,5 @@
 package dev.swarm.cli.client.command.node;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import dev.swarm.cli.client.command.cluster.JoinInstructionsPrinter;
 import dev.swarm.cli.client.command.cluster.JoinTokenCreateCommand;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.flag.UsageError;
@@ -9,37 +7,23 @@ import dev.swarm.cli.client.command.framework.ApiObjects;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.framework.DaemonPoller;
-import dev.swarm.cli.client.render.DoctorReportFormatter;
-import dev.swarm.cli.doctor.DaemonSwarmStatus;
 import dev.swarm.cli.http.DaemonErrorException;
-import dev.swarm.cli.http.Json;
 import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.http.SshTarget;
 import dev.swarm.cli.json.ApiViews.NewJoinToken;
 import dev.swarm.cli.json.SwarmBodies.CreatedJoinToken;
 import dev.swarm.cli.terminal.Flag;
-import dev.swarm.core.doctor.ClockChecks;
-import dev.swarm.core.doctor.Finding;
-import dev.swarm.core.net.HostPort;
-import dev.swarm.core.net.Subnet;
 import dev.swarm.core.port.Reason;
-import dev.swarm.core.text.TextSplitter;
 import docker.swarmkit.v1.Node;
 import docker.swarmkit.v1.NodeRole;
 import docker.swarmkit.v1.NodeStatus;
 import docker.swarmkit.v1.RaftMemberStatus.Reachability;
 import java.io.IOException;
-import java.io.InputStream;
-import java.lang.ProcessBuilder.Redirect;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 
 /**
  * Implements {@code swarm node add}, which runs a shell script over SSH to install Swarm on a
@@ -96,19 +80,21 @@ public final class NodeAddCommand {
   private void add(ParsedFlags parsedFlags) throws IOException {
     var labels = Optional.of(JoinTokenCreateCommand.labels(parsedFlags));
     var token = new NewJoinToken("worker", "active", TOKEN_LIFE, Optional.of(1L), labels);
-    String manager = JoinInstructionsPrinter.managers(commandContext).getFirst();
-    String dataPathPort = commandContext.swarmView().dataPathPort().map(String::valueOf).orElse("");
-    String subnets =
-        DaemonSwarmStatus.overlaySubnets(commandContext.api()).stream()
-            .filter(Subnet::isIpv4)
-            .map(Subnet::prefix)
-            .collect(Collectors.joining(" "));
-    Path home = home();
+    String swarm = HostInstaller.swarmSettings(commandContext);
+    HostInstaller.home();
     commandContext.line("Checking " + target + " …");
-    try (SshSession there = SshSession.open(target, parsedFlags.text("identity"), script())) {
-      there.sendLine(HostPort.manager(manager) + " " + dataPathPort + " " + subnets);
+    String script = HostInstaller.script(NodeAddCommand.class, SCRIPT);
+    try (SshSession there =
+        SshSession.open(
+            target.toString(),
+            target,
+            parsedFlags.text("identity"),
+            HostInstaller.functions() + script)) {
       try {
-        install(there, home);
+        HostInstaller installer = HostInstaller.greet(commandContext, there);
+        installer.copy();
+        installer.examine(swarm, _ -> true);
+        installer.start();
         join(there, token, parsedFlags.text("role").equals("manager"));
       } catch (IOException e) {
         // Let the script make the node leave first, if it still can.
@@ -118,76 +104,6 @@ public final class NodeAddCommand {
         }
         throw undone.isEmpty() ? e : new IOException(Reason.of(e) + " (" + undone + ")", e);
       }
-    }
-  }
-
-  private void install(SshSession there, Path home) throws IOException {
-    Platform.of(there.expectLine("machine")).requireLike(Platform.current());
-    Duration ahead =
-        Duration.ofSeconds(
-            Long.parseLong(there.expectLine("clock"))
-                - commandContext.clientEnvironment().clock().instant().getEpochSecond());
-    Finding clock = ClockChecks.offset(target.toString(), ahead);
-    if (clock.status() == Finding.Status.FAILED) {
-      throw new IOException(clock.text());
-    }
-    there.expectLine("checked");
-    commandContext.line("Copying Swarm to /opt/swarm on the machine …");
-    there.sendLine("install");
-    copy(there, home);
-    there.expectLine("installed");
-    requireChecksPassed(Json.parse(there.expectLine("examined")));
-    there.sendLine("start");
-    commandContext.line(
-        there.expectLine("started").equals("systemd")
-            ? "Started the service swarm.service."
-            : "Started 'swarm daemon'. The machine does not run systemd, so the daemon will not"
-                + " start at boot.");
-  }
-
-  /**
-   * Throws if the machine's {@code swarm doctor} report has failures; otherwise prints its
-   * warnings.
-   */
-  private void requireChecksPassed(JsonNode report) throws IOException {
-    List<String> failures = DoctorReportFormatter.lines(report, Finding.Status.FAILED);
-    if (!failures.isEmpty()) {
-      throw new IOException(target + ": " + String.join("; ", failures));
-    }
-    DoctorReportFormatter.lines(report, Finding.Status.WARNING)
-        .forEach(line -> commandContext.warn("WARNING: " + target + ": " + line));
-  }
-
-  /** Sends the client's own installation directory to the machine as a tar archive. */
-  private static void copy(SshSession there, Path home) throws IOException {
-    // The files compress poorly, so a higher gzip level would cost more time than it saves.
-    String[] words = {
-      "tar", "-c", "-I", "gzip -1", "-f", "-", "--owner=0", "--group=0", "-C", home.toString(), "."
-    };
-    Process tar = new ProcessBuilder(words).redirectError(Redirect.INHERIT).start();
-    try (InputStream archive = tar.getInputStream()) {
-      there.send(archive);
-    } finally {
-      tar.destroy();
-    }
-  }
-
-  private static Path home() throws IOException {
-    Path home = Path.of(System.getProperty("swarm.home", "")).toRealPath();
-    if (!Files.isExecutable(home.resolve("bin/swarm")) || !Files.exists(home.resolve("systemd"))) {
-      throw new IOException(
-          "cannot copy Swarm: this client is not running from a complete installation; install the"
-              + " package or the archive on this machine");
-    }
-    return home;
-  }
-
-  private static String script() throws IOException {
-    try (InputStream script = NodeAddCommand.class.getResourceAsStream(SCRIPT)) {
-      if (script == null) {
-        throw new IllegalStateException("missing resource: " + SCRIPT);
-      }
-      return new String(script.readAllBytes(), StandardCharsets.UTF_8);
     }
   }
 
@@ -250,36 +166,6 @@ public final class NodeAddCommand {
       commandContext.api().delete(requestTarget);
     } catch (DaemonErrorException e) {
       commandContext.warn(String.valueOf(e.getMessage()));
-    }
-  }
-
-  /**
-   * An operating system and CPU architecture. The new machine's must match the client's, whose
-   * binaries it receives.
-   */
-  private record Platform(String system, String processor) {
-    static Platform of(String text) throws IOException {
-      String[] words = text.split(" ", 3);
-      if (words.length < 3) {
-        throw new IOException(
-            "cannot detect the machine's platform: unexpected uname output "
-                + TextSplitter.quoted(text));
-      }
-      return new Platform(words[0], words[1]);
-    }
-
-    static Platform current() {
-      String processor = System.getProperty("os.arch", "");
-      return new Platform(
-          System.getProperty("os.name", ""), processor.equals("amd64") ? "x86_64" : processor);
-    }
-
-    void requireLike(Platform own) throws IOException {
-      if (!system.equals(own.system) || !processor.equals(own.processor)) {
-        throw new IOException(
-            "the machine runs %s on %s, but this Swarm build is for %s on %s: install the matching build on the machine"
-                .formatted(system, processor, own.system, own.processor));
-      }
     }
   }
 }

@@ -168,7 +168,7 @@ public final class NodeMaintainCommand {
     return completed ? 0 : 1;
   }
 
-  private Optional<HostCommand.Ssh> ssh() {
+  private Optional<SshOptions> ssh() {
     if (!flags.on("local")) {
       return Optional.of(SshFlags.read(flags));
     }

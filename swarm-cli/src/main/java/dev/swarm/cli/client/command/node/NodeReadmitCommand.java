@@ -25,7 +25,7 @@ import java.util.Set;
 public final class NodeReadmitCommand {
   private final CommandContext context;
   private final ParsedFlags flags;
-  private final Optional<HostCommand.Ssh> ssh;
+  private final Optional<SshOptions> ssh;
 
   private NodeReadmitCommand(CommandContext context, ParsedFlags flags) {
     this.context = context;

@@ -55,7 +55,7 @@ public final class NodeUpdateCommand {
   /**
    * Applies {@code edit} to a node that was already fetched, and retries after a version conflict.
    */
-  static void change(
+  public static void change(
       CommandContext commandContext,
       String reference,
       JsonNode node,

@@ -5,15 +5,15 @@ import dev.swarm.cli.terminal.Flag;
 import dev.swarm.core.text.InvalidValueException;
 
 /** The flags that say how to connect to the nodes' hosts. */
-final class SshFlags {
-  static final Flag IDENTITY =
+public final class SshFlags {
+  public static final Flag IDENTITY =
       Flag.value("identity", "file", "Private key file for SSH").notEmpty();
-  static final Flag HOST =
+  public static final Flag HOST =
       Flag.value("ssh-host", "string", "Connect to each node's \"address\" or \"hostname\"")
           .withChoices("address", "hostname")
           .withDefault("\"address\"");
-  static final Flag PORT = Flag.value("ssh-port", "port", "Port for SSH");
-  static final Flag USER = Flag.value("ssh-user", "string", "User for SSH").notEmpty();
+  public static final Flag PORT = Flag.value("ssh-port", "port", "Port for SSH");
+  public static final Flag USER = Flag.value("ssh-user", "string", "User for SSH").notEmpty();
 
   private static final int PORT_MAX = 65_535;
 
@@ -23,8 +23,8 @@ final class SshFlags {
     return flags.hasAny("identity", "ssh-host", "ssh-port", "ssh-user");
   }
 
-  static HostCommand.Ssh read(ParsedFlags flags) {
-    return new HostCommand.Ssh(
+  public static SshOptions read(ParsedFlags flags) {
+    return new SshOptions(
         flags.value("ssh-user", SshFlags::user).orElse(""),
         flags.value("ssh-port", SshFlags::port),
         flags.text("identity"),

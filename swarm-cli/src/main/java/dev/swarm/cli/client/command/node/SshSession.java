@@ -9,23 +9,24 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 
 /**
  * Exchanges lines of text with a script that runs on another machine over SSH. The system's ssh
  * client prompts for passwords and prints its own connection errors. Not thread-safe.
  */
-final class SshSession implements Closeable {
+public final class SshSession implements Closeable {
   private static final int PIECE_BYTES = 1 << 20;
   private static final String FAILED = "failed ";
   private static final String UNDONE = "undone ";
 
-  private final SshTarget target;
+  private final String target;
   private final Process ssh;
   private final OutputStream to;
   private final BufferedReader from;
   private String undone = "";
 
-  private SshSession(SshTarget target, Process ssh) {
+  private SshSession(String target, Process ssh) {
     this.target = target;
     this.ssh = ssh;
     to = ssh.getOutputStream();
@@ -35,29 +36,44 @@ final class SshSession implements Closeable {
   /**
    * Connects and starts {@code script}. Later writes go to the script's standard input.
    *
+   * @param name the machine's name for messages
    * @param identity a private key file; empty for ssh's default
    */
-  static SshSession open(SshTarget target, String identity, String script) throws IOException {
-    byte[] bytes = script.getBytes(StandardCharsets.UTF_8);
-    String command = "exec sh -c 'eval \"$(head -c " + bytes.length + ")\"'";
+  public static SshSession open(String name, SshTarget target, String identity, String script)
+      throws IOException {
     Process ssh;
     try {
-      ssh =
-          new ProcessBuilder(target.command(identity, command))
-              .redirectError(Redirect.INHERIT)
-              .start();
+      ssh = start(target.command(identity, command(script)));
     } catch (IOException e) {
       throw new IOException("cannot run ssh on this machine: install openssh-client", e);
     }
-    SshSession session = new SshSession(target, ssh);
-    session.write(bytes, bytes.length);
-    return session;
+    return new SshSession(name, ssh).run(script);
+  }
+
+  /** Starts {@code script} on this machine, without SSH. */
+  public static SshSession local(String name, String script) throws IOException {
+    return new SshSession(name, start(List.of("sh", "-c", command(script)))).run(script);
+  }
+
+  private static String command(String script) {
+    int length = script.getBytes(StandardCharsets.UTF_8).length;
+    return "exec sh -c 'eval \"$(head -c " + length + ")\"'";
+  }
+
+  private static Process start(List<String> command) throws IOException {
+    return new ProcessBuilder(command).redirectError(Redirect.INHERIT).start();
+  }
+
+  private SshSession run(String script) throws IOException {
+    byte[] bytes = script.getBytes(StandardCharsets.UTF_8);
+    write(bytes, bytes.length);
+    return this;
   }
 
   /**
    * Writes {@code line} and a line feed to the remote script's standard input, without escaping.
    */
-  void sendLine(String line) throws IOException {
+  public void sendLine(String line) throws IOException {
     byte[] bytes = (line + "\n").getBytes(StandardCharsets.UTF_8);
     write(bytes, bytes.length);
   }
@@ -93,7 +109,7 @@ final class SshSession implements Closeable {
    *
    * @throws IOException with the script's error message if the script failed
    */
-  String expectLine(String word) throws IOException {
+  public String expectLine(String word) throws IOException {
     String line = from.readLine();
     if (line == null) {
       throw new IOException("the connection to " + target + " was closed");
@@ -105,6 +121,20 @@ final class SshSession implements Closeable {
       throw new IOException(target + " sent an unexpected response: " + Printable.of(line));
     }
     return line.substring(word.length()).strip();
+  }
+
+  /** Like {@link #expectLine}, for a line that holds a number. */
+  public long expectNumber(String word) throws IOException {
+    String text = expectLine(word);
+    if (!text.matches("\\d{1,18}")) {
+      throw new IOException(target + " sent an unexpected number: " + Printable.of(text));
+    }
+    return Long.parseLong(text);
+  }
+
+  /** Returns the machine's name for messages. */
+  public String name() {
+    return target;
   }
 
   private IOException ended(IOException cause) throws IOException {
@@ -127,7 +157,7 @@ final class SshSession implements Closeable {
    * Closes the remote script's input, so that it undoes the installation. Returns its summary of
    * what it undid, which may be empty.
    */
-  String abort() throws IOException {
+  public String abort() throws IOException {
     closeInput();
     for (String line = from.readLine(); line != null; line = from.readLine()) {
       note(line);

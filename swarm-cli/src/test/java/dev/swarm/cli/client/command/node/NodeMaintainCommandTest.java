@@ -262,7 +262,7 @@ final class NodeMaintainCommandTest {
   @ValueSource(strings = {"-oBatchMode=yes", "user@localhost", "localhost/", "a b", ""})
   void hostnameThatIsNotAPlainHostIsNeverPassedToSsh(String name) {
     hostname = name;
-    var ssh = new HostCommand.Ssh("", Optional.empty(), "", true);
+    var ssh = new SshOptions("", Optional.empty(), "", true);
     HostCommand host = new HostCommand(Optional.of(ssh), Map.of());
 
     IOException refused =

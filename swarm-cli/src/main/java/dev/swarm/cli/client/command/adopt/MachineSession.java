@@ -1,0 +1,193 @@
+package dev.swarm.cli.client.command.adopt;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.swarm.cli.client.command.framework.CommandContext;
+import dev.swarm.cli.client.command.node.HostInstaller;
+import dev.swarm.cli.client.command.node.SshOptions;
+import dev.swarm.cli.client.command.node.SshSession;
+import dev.swarm.cli.http.Endpoint;
+import dev.swarm.cli.http.Json;
+import dev.swarm.cli.http.SshTarget;
+import dev.swarm.cli.json.AdoptionBodies.Status;
+import dev.swarm.cli.json.RecordJson;
+import dev.swarm.cli.json.SwarmBodies.LocalNode;
+import dev.swarm.cli.json.SwarmBodies.State;
+import dev.swarm.core.adopt.ClusterFacts.Engine;
+import dev.swarm.core.adopt.ClusterFacts.Host;
+import dev.swarm.core.adopt.ClusterFacts.Phase;
+import dev.swarm.core.adopt.ClusterRecord.Machine;
+import dev.swarm.core.doctor.PortChecks;
+import dev.swarm.core.text.Printable;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Talks to machine.sh on one machine of {@code swarm adopt --cluster}. Not thread-safe. */
+final class MachineSession implements Closeable {
+  /** Room for the installation and a Raft log. */
+  private static final long FREE_KIB_MIN = 1 << 20;
+
+  private final SshSession session;
+  private final HostInstaller installer;
+  private final long freeKib;
+  private boolean installed;
+  private boolean copied;
+
+  private MachineSession(CommandContext context, SshSession session, String daemon, String bin)
+      throws IOException {
+    this.session = session;
+    try {
+      session.sendLine(daemon + "\n" + bin);
+      installer = HostInstaller.greet(context, session);
+      freeKib = session.expectNumber("free");
+    } catch (IOException e) {
+      session.close();
+      throw e;
+    }
+  }
+
+  static MachineSession local(CommandContext context) throws IOException {
+    Path bin = Path.of(System.getProperty("swarm.home", "/usr"), "bin").toAbsolutePath();
+    return new MachineSession(
+        context,
+        SshSession.local("this machine", script()),
+        context.api().endpoint().toString(),
+        bin.toString());
+  }
+
+  static MachineSession remote(CommandContext context, Machine machine, SshOptions ssh)
+      throws IOException {
+    SshSession session =
+        SshSession.open(
+            Printable.of(machine.name()), target(machine, ssh), ssh.identity(), script());
+    return new MachineSession(context, session, Endpoint.DEFAULT, "/usr/local/bin");
+  }
+
+  static SshTarget target(Machine machine, SshOptions ssh) throws IOException {
+    if (!machine.isSpare()) {
+      return ssh.target(machine.hostname(), machine.address());
+    }
+    SshTarget url = SshTarget.parse(machine.address());
+    return new SshTarget(
+        url.user().isEmpty() ? ssh.user() : url.user(), url.host(), url.port().or(ssh::port));
+  }
+
+  private static String script() throws IOException {
+    String job = HostInstaller.script(MachineSession.class, "switch.sh").replace("'", "'\\''");
+    return HostInstaller.functions()
+        + "switch='"
+        + job
+        + "'\n"
+        + HostInstaller.script(MachineSession.class, "machine.sh");
+  }
+
+  /** Keeps other runs off this machine until the session ends. */
+  void lock() throws IOException {
+    session.sendLine("lock");
+    session.expectLine("locked");
+  }
+
+  Host observe() throws IOException {
+    session.sendLine("state");
+    String engineText = session.expectLine("engine");
+    Set<String> tasks = Set.copyOf(List.of(session.expectLine("tasks").split(" +")));
+    String daemonText = session.expectLine("daemon");
+    installed = !daemonText.isEmpty();
+    JsonNode engine = engineText.isEmpty() ? Json.object() : Json.parse(engineText);
+    LocalNode docker = RecordJson.readResponse(LocalNode.class, engine.path("Swarm"));
+    Status status =
+        RecordJson.readResponse(Status.class, installed ? Json.parse(daemonText) : Json.object());
+    Phase phase = installed ? phase(status) : Phase.NONE;
+    boolean member = installed && !status.nodeIs(State.INACTIVE);
+    String nodeId = phase == Phase.NONE ? docker.nodeId() : status.source().nodeId();
+    if (nodeId.isEmpty() && member) {
+      session.sendLine("member");
+      nodeId = session.expectLine("member");
+    }
+    return new Host(
+        nodeId,
+        engine(docker),
+        engine.path("ServerVersion").asText(),
+        phase,
+        docker.isIn(State.LOCKED) || status.nodeIs(State.LOCKED),
+        member,
+        tasks);
+  }
+
+  private Phase phase(Status status) throws IOException {
+    return Stream.of(Phase.values())
+        .filter(phase -> phase.name().equalsIgnoreCase(status.phase()))
+        .findFirst()
+        .orElseThrow(
+            () -> new IOException(session.name() + " reports the unknown phase " + status.phase()));
+  }
+
+  private static Engine engine(LocalNode docker) {
+    if (docker.localNodeState().isEmpty()) {
+      return Engine.STOPPED;
+    }
+    return docker.isIn(State.INACTIVE)
+        ? Engine.INACTIVE
+        : docker.controlAvailable() ? Engine.MANAGER : Engine.MEMBER;
+  }
+
+  /** Whether the last {@link #observe} found Swarm on the machine. */
+  boolean isInstalled() {
+    return installed;
+  }
+
+  /**
+   * Runs {@code swarm doctor}, and first copies Swarm if the machine lacks it. Without {@link
+   * #keep}, the copy is deleted when the session ends.
+   */
+  void examine(String swarmSettings, boolean inDockerSwarm) throws IOException {
+    if (freeKib < FREE_KIB_MIN) {
+      throw new IOException(
+          "%s: /opt or /var/lib has only %d MiB free: free 1 GiB"
+              .formatted(session.name(), freeKib >> 10));
+    }
+    if (!installed) {
+      session.sendLine("copy");
+      installer.copy();
+      copied = true;
+    }
+    session.sendLine("examine");
+    installer.examine(swarmSettings, check -> !(inDockerSwarm && isAboutDockerSwarm(check)));
+  }
+
+  /** Docker's swarm mode uses the ports until its engine stops. */
+  private static boolean isAboutDockerSwarm(JsonNode check) {
+    return check.path("Name").asText().equals(PortChecks.CHECK)
+        || check.toString().contains("swarm adopt");
+  }
+
+  /** Completes the installation, if {@link #examine} has begun one. */
+  void keep() throws IOException {
+    if (copied) {
+      session.sendLine("keep");
+      installer.start();
+      session.expectLine("kept");
+      copied = false;
+    }
+  }
+
+  /** Runs an operation of switch.sh, which continues even if this client ends. */
+  void run(String operation, String unlockKey) throws IOException {
+    if (!unlockKey.matches("\\p{Graph}*")) {
+      throw new IOException("the unlock key contains invalid characters");
+    }
+    session.sendLine(operation + " " + unlockKey);
+    session.expectLine("switched");
+  }
+
+  /** Waits until the script has undone an incomplete installation and released its lock. */
+  @Override
+  public void close() throws IOException {
+    try (session) {
+      var _ = session.abort();
+    }
+  }
+}

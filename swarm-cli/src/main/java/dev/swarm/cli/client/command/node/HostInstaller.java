@@ -1,0 +1,180 @@
+package dev.swarm.cli.client.command.node;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.swarm.cli.client.command.cluster.JoinInstructionsPrinter;
+import dev.swarm.cli.client.command.framework.CommandContext;
+import dev.swarm.cli.client.render.DoctorReportFormatter;
+import dev.swarm.cli.doctor.DaemonSwarmStatus;
+import dev.swarm.cli.http.Json;
+import dev.swarm.core.doctor.ClockChecks;
+import dev.swarm.core.doctor.Finding;
+import dev.swarm.core.net.HostPort;
+import dev.swarm.core.net.Subnet;
+import dev.swarm.core.text.TextSplitter;
+import java.io.IOException;
+import java.io.InputStream;
+import java.lang.ProcessBuilder.Redirect;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/** Checks a machine and installs Swarm on it. Each method talks to one function of install.sh. */
+public final class HostInstaller {
+  private final CommandContext context;
+  private final SshSession there;
+  private final Platform platform;
+
+  private HostInstaller(CommandContext context, SshSession there, Platform platform) {
+    this.context = context;
+    this.there = there;
+    this.platform = platform;
+  }
+
+  /** Returns the shell functions with which a session's script must begin. */
+  public static String functions() throws IOException {
+    return script(HostInstaller.class, "install.sh");
+  }
+
+  /** Returns a resource of the package of {@code owner}. */
+  public static String script(Class<?> owner, String name) throws IOException {
+    try (InputStream script = owner.getResourceAsStream(name)) {
+      if (script == null) {
+        throw new IllegalStateException("missing resource: " + name);
+      }
+      return new String(script.readAllBytes(), StandardCharsets.UTF_8);
+    }
+  }
+
+  /** Asks a manager for the argument of {@link #examine}. */
+  public static String swarmSettings(CommandContext manager) throws IOException {
+    String address = JoinInstructionsPrinter.managers(manager).getFirst();
+    String dataPathPort =
+        manager.swarmView().dataPathPort().filter(port -> port != 0).orElse(4789L).toString();
+    String subnets =
+        DaemonSwarmStatus.overlaySubnets(manager.api()).stream()
+            .filter(Subnet::isIpv4)
+            .map(Subnet::prefix)
+            .collect(Collectors.joining(" "));
+    return HostPort.manager(address) + " " + dataPathPort + " " + subnets;
+  }
+
+  /** Reads the machine's description, and throws if its clock is wrong. */
+  public static HostInstaller greet(CommandContext context, SshSession there) throws IOException {
+    Platform platform = Platform.of(there.expectLine("machine"));
+    Duration ahead =
+        Duration.ofSeconds(
+            there.expectNumber("clock")
+                - context.clientEnvironment().clock().instant().getEpochSecond());
+    Finding clock = ClockChecks.offset(there.name(), ahead);
+    if (clock.status() == Finding.Status.FAILED) {
+      throw new IOException(clock.text());
+    }
+    return new HostInstaller(context, there, platform);
+  }
+
+  /** Copies Swarm to the machine. From here on, the script undoes its changes when it exits. */
+  public void copy() throws IOException {
+    platform.requireLike(Platform.current());
+    Path home = home();
+    there.expectLine("checked");
+    context.line("Copying Swarm to /opt/swarm on " + there.name() + " …");
+    there.sendLine("install");
+    copy(there, home);
+    there.expectLine("installed");
+  }
+
+  /**
+   * Throws if the machine's {@code swarm doctor} report has failures; otherwise prints its
+   * warnings.
+   *
+   * @param relevant selects the report's checks
+   */
+  public void examine(String swarmSettings, Predicate<JsonNode> relevant) throws IOException {
+    there.sendLine(swarmSettings);
+    ObjectNode report = Json.object();
+    report
+        .putArray("Checks")
+        .addAll(
+            Json.parse(there.expectLine("examined"))
+                .path("Checks")
+                .valueStream()
+                .filter(relevant)
+                .toList());
+    List<String> failures = DoctorReportFormatter.lines(report, Finding.Status.FAILED);
+    if (!failures.isEmpty()) {
+      throw new IOException(there.name() + ": " + String.join("; ", failures));
+    }
+    DoctorReportFormatter.lines(report, Finding.Status.WARNING)
+        .forEach(line -> context.warn("WARNING: " + there.name() + ": " + line));
+  }
+
+  public void start() throws IOException {
+    there.sendLine("start");
+    context.line(
+        there.expectLine("started").equals("systemd")
+            ? "Started the service swarm.service on " + there.name() + "."
+            : "Started 'swarm daemon' on "
+                + there.name()
+                + ". The machine does not run systemd, so the daemon will not"
+                + " start at boot.");
+  }
+
+  /** Sends the client's own installation directory to the machine as a tar archive. */
+  private static void copy(SshSession there, Path home) throws IOException {
+    // The files compress poorly, so a higher gzip level would cost more time than it saves.
+    String[] words = {
+      "tar", "-c", "-I", "gzip -1", "-f", "-", "--owner=0", "--group=0", "-C", home.toString(), "."
+    };
+    Process tar = new ProcessBuilder(words).redirectError(Redirect.INHERIT).start();
+    try (InputStream archive = tar.getInputStream()) {
+      there.send(archive);
+    } finally {
+      tar.destroy();
+    }
+  }
+
+  static Path home() throws IOException {
+    Path home = Path.of(System.getProperty("swarm.home", "")).toRealPath();
+    if (!Files.isExecutable(home.resolve("bin/swarm")) || !Files.exists(home.resolve("systemd"))) {
+      throw new IOException(
+          "cannot copy Swarm: this client is not running from a complete installation; install the"
+              + " package or the archive on this machine");
+    }
+    return home;
+  }
+
+  /**
+   * An operating system and CPU architecture. The new machine's must match the client's, whose
+   * binaries it receives.
+   */
+  private record Platform(String system, String processor) {
+    static Platform of(String text) throws IOException {
+      String[] words = text.split(" ", 3);
+      if (words.length < 3) {
+        throw new IOException(
+            "cannot detect the machine's platform: unexpected uname output "
+                + TextSplitter.quoted(text));
+      }
+      return new Platform(words[0], words[1]);
+    }
+
+    static Platform current() {
+      String processor = System.getProperty("os.arch", "");
+      return new Platform(
+          System.getProperty("os.name", ""), processor.equals("amd64") ? "x86_64" : processor);
+    }
+
+    void requireLike(Platform own) throws IOException {
+      if (!system.equals(own.system) || !processor.equals(own.processor)) {
+        throw new IOException(
+            "the machine runs %s on %s, but this Swarm build is for %s on %s: install the matching build on the machine"
+                .formatted(system, processor, own.system, own.processor));
+      }
+    }
+  }
+}

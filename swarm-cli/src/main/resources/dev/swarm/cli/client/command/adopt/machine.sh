@@ -1,0 +1,57 @@
+# Serves the requests of 'swarm adopt --cluster' on one machine. Follows install.sh, and the
+# variable $switch, which holds switch.sh.
+IFS= read -r SWARM_HOST && IFS= read -r bin || exit 1
+unset SWARM_CONTEXT DOCKER_CONTEXT DOCKER_API_VERSION DOCKER_TLS DOCKER_TLS_VERIFY
+export SWARM_HOST DOCKER_HOST=unix:///var/run/docker.sock PATH="$bin:$PATH"
+describe
+for tool in docker flock setsid systemctl timeout; do
+  command -v $tool || fail "the command $tool is missing: install it, or follow 'swarm adopt --check --steps'"
+done
+systemctl cat docker.service </dev/null ||
+  fail "systemd has no docker.service: follow 'swarm adopt --check --steps'"
+say "free $(df -Pk /opt /var/lib | awk 'NR > 1 { print $4 }' | sort -n | head -n 1)"
+
+# A running switch.sh inherits the lock, so no later run sees a machine in the middle of a switch.
+lock() {
+  (umask 077 && : >>/run/swarm-adopt.lock) && exec 9>>/run/swarm-adopt.lock
+  flock -w 3 9 ||
+    fail "another 'swarm adopt --cluster' is running, or is completing its last step: wait for it ('fuser /run/swarm-adopt.lock' lists its processes)"
+  say locked
+}
+
+state() {
+  say "engine $(timeout 30 docker info --format '{"ServerVersion":{{json .ServerVersion}},"Swarm":{{json .Swarm}}}')"
+  say "tasks $(timeout 30 docker ps --format '{{.Label "com.docker.swarm.task.id"}}')"
+  if ! command -v swarm; then
+    say "daemon"
+  elif status=$(swarm adopt --status --format json 2>&1); then
+    say "daemon $status"
+  else
+    say "failed the Swarm daemon does not respond: start it, or uninstall Swarm ($status)"
+  fi
+}
+
+# The switch gets its own session and no pipe to this script, so that it outlives the client, the
+# connection and the terminal. Its own scope protects it from systemd's KillUserProcesses.
+run_switch() {
+  scope="systemd-run --scope --quiet"
+  [ -d /run/systemd/system ] && $scope true </dev/null || scope=
+  if printf '%s\n' "$key" |
+    setsid -w $scope sh -c "$switch" switch "$1" >/dev/null 2>/run/swarm-adopt.log 3>&-; then
+    say switched
+  else
+    say "failed $(tail -n 12 /run/swarm-adopt.log)"
+  fi
+}
+
+while read -r request key; do
+  case $request in
+    lock) lock ;;
+    state) state </dev/null ;;
+    member) say "member $(swarm info --format '{{.Swarm.NodeID}}' </dev/null)" ;;
+    copy) install_swarm "start its daemon, or uninstall it" ;;
+    examine) examine ;;
+    keep) start_daemon && trap - EXIT && say kept ;;
+    *) run_switch "$request" ;;
+  esac
+done

@@ -1,0 +1,116 @@
+# Functions that install Swarm on this machine, for a client that talks on standard input. If the
+# script exits after install_swarm and before 'trap - EXIT', everything is undone.
+set -u
+umask 022
+export LC_ALL=C PATH="/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
+# Answers alone reach the other side; what programs say is in them where it matters.
+exec 3>&1 >/dev/null 2>&1
+touched=
+joined=
+daemon=
+plugins=
+namespaces=
+
+say() { printf '%s' "$*" | tr '\n' ' ' >&3 && echo >&3; }
+fail() {
+  say "failed $*"
+  exit 1
+}
+
+undo() {
+  trap - EXIT
+  trap '' HUP INT TERM PIPE
+  [ -n "$touched" ] || exit 1
+  if [ -n "$joined" ] && [ "$(swarm info --format '{{.Swarm.ControlAvailable}}')" = true ]; then
+    say "undone not rolled back because the machine is a manager: run 'swarm node demote' and 'swarm leave' first"
+    exit 1
+  fi
+  [ -z "$joined" ] || swarm leave
+  if [ -d /run/systemd/system ]; then
+    systemctl disable --now swarm.service swarm.socket
+    rm -f /etc/systemd/system/swarm.service /etc/systemd/system/swarm.socket
+    rm -f /etc/needrestart/conf.d/swarm.conf
+    systemctl daemon-reload
+    systemctl reset-failed swarm.service swarm.socket
+  elif [ -n "$daemon" ]; then
+    kill "$daemon"
+    wait "$daemon"
+  fi
+  rm -rf --one-file-system /opt/swarm /var/lib/swarm
+  rm -f /usr/bin/swarm /var/log/swarm.log /var/run/swarm.sock
+  rm -rf /run/docker/plugins/swarm.sock /run/docker/plugins/swarm.endpoints /run/docker/plugins/swarm.nodes
+  [ -n "$plugins" ] || rmdir /run/docker/plugins
+  if [ -z "$namespaces" ] && [ -z "$(ls -A /run/netns)" ]; then
+    umount -n /run/netns # 'ip netns add' has mounted it on itself
+    rmdir /run/netns
+  fi
+  say "undone the changes to the machine were rolled back"
+  exit 1
+}
+
+# Pieces of a stream, each after a line with its length, up to one of none.
+receive() {
+  while read -r size && [ "$size" -gt 0 ]; do
+    head -c "$size"
+  done
+}
+
+describe() {
+  [ "$(id -u)" = 0 ] || fail "$(id -un) cannot install a service: log in as root"
+  say "machine $(uname -s) $(uname -m) $(uname -r)"
+  say "clock $(date +%s)"
+}
+
+# $1 is the remedy if Swarm is already installed.
+install_swarm() {
+  for path in /opt/swarm /usr/bin/swarm /var/lib/swarm /etc/systemd/system/swarm.service; do
+    [ -e "$path" ] && fail "Swarm is already installed ($path): $1"
+  done
+  command -v tar || fail "tar is missing: run 'apt install tar' on the machine"
+  say "checked"
+
+  read -r word && [ "$word" = install ] || exit 1
+  trap undo EXIT
+  trap 'exit 1' HUP INT TERM
+  trap '' PIPE
+  touched=yes
+  [ ! -d /run/docker/plugins ] || plugins=yes
+  [ ! -d /run/netns ] || namespaces=yes
+  mkdir /opt/swarm || fail "cannot create /opt/swarm"
+  receive | tar -xzf - -C /opt/swarm || fail "cannot unpack Swarm in /opt/swarm"
+  ln -s /opt/swarm/bin/swarm /usr/bin/swarm
+  version=$(swarm --version 2>&1) || fail "'swarm --version' failed: $version"
+  say "installed $version"
+}
+
+examine() {
+  read -r manager data_port subnets || exit 1
+  set -- --format json --manager "$manager" --data-path-port "$data_port"
+  for subnet in $subnets; do
+    set -- "$@" --subnet "$subnet"
+  done
+  report=$(swarm doctor "$@" </dev/null)
+  [ -n "$report" ] || fail "'swarm doctor' failed: $(swarm doctor "$@" 2>&1 </dev/null)"
+  say "examined $report"
+}
+
+start_daemon() {
+  read -r word && [ "$word" = start ] || exit 1
+  if [ -d /run/systemd/system ]; then
+    cp /opt/swarm/systemd/swarm.service /opt/swarm/systemd/swarm.socket /etc/systemd/system/
+    [ ! -d /etc/needrestart/conf.d ] || cp /opt/swarm/needrestart.conf /etc/needrestart/conf.d/swarm.conf
+    systemctl daemon-reload
+    why=$(systemctl enable --now swarm.socket swarm.service 2>&1) ||
+      fail "systemd failed to start the service: $why"
+    say "started systemd"
+  else
+    setsid swarm daemon >/var/log/swarm.log 2>&1 </dev/null 3>&- 9>&- &
+    daemon=$!
+    say "started alone"
+  fi
+  for attempt in $(seq 60); do
+    [ -S /var/run/swarm.sock ] && break
+    [ "$attempt" -lt 60 ] || fail "the daemon did not start within 60 s: $(tail -n 1 /var/log/swarm.log 2>/dev/null)"
+    sleep 1
+  done
+}
