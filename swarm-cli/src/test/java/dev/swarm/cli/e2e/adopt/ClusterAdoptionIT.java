@@ -113,8 +113,6 @@ final class ClusterAdoptionIT {
     soft.check("the swarm is healthy", () -> node1.swarm("health").ok());
   }
 
-  // THROWAWAY
-
   private void createSwarm() throws IOException {
     lab.journal().step("a Docker swarm whose leader is node2");
     Stream.of(node1, node2, node3, worker).parallel().forEach(host -> host.engine().start());

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Follows the steps that {@code swarm adopt --check} prints for a spare machine, from a running
+ * Follows the steps that {@code swarm adopt --check --steps} prints for a spare machine, from a running
  * Docker swarm to three managers that run the Swarm daemon.
  */
 @NeedsHosts
@@ -127,7 +127,7 @@ final class SpareMachineAdoptionIT {
     List<String> keys = DiskContents.listing(certificates);
     List<String> ownFiles = DiskContents.listing(manager.daemon().data());
 
-    report = new AdoptCommandDriver(manager).runWithKey(unlockKey, "--check").ok();
+    report = new AdoptCommandDriver(manager).runWithKey(unlockKey, "--check", "--steps").ok();
     soft.check(
         "the check names Traefik first",
         () -> {
@@ -204,7 +204,7 @@ final class SpareMachineAdoptionIT {
           LIMIT,
           () -> follow(node, managers).contains(endpoint(spare)));
     }
-    report = adopt.runWithKey(unlockKey, "--check").ok();
+    report = adopt.runWithKey(unlockKey, "--check", "--steps").ok();
     soft.check(
         "the second check predicts no restart",
         () -> assertContains(report, "the only manager", "No task would restart"));
