@@ -138,7 +138,10 @@ public record ServicePins(ClusterRecord record, ClusterFacts facts) {
     if (current.stream().noneMatch(text -> text.startsWith(LABELS + MANAGER_LABEL))) {
       return kept;
     }
-    List<String> original = record.constraints().getOrDefault(service.getId(), List.of());
+    List<String> original =
+        record.constraints().getOrDefault(service.getId(), List.of()).stream()
+            .filter(text -> !isTemporary(text))
+            .toList();
     List<String> roles = original.stream().filter(text -> excludes(text, "worker")).toList();
     return !roles.isEmpty()
             && original.stream().filter(t -> !roles.contains(t)).toList().equals(kept)
