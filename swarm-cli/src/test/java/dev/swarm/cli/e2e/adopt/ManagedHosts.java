@@ -32,14 +32,14 @@ final class ManagedHosts {
   private static final String SYSTEMCTL =
       """
       #!/bin/sh
-      cd '%s' && [ "$2" = docker.service ] || exit 5
+      cd '@DISK@' && [ "$2" = docker.service ] || exit 5
       case $1 in stop | restart)
         pid=$(cat docker.pid) && kill $pid && while kill -0 $pid; do sleep 0.1; done 2>/dev/null
         [ ! -e hold ] || touch held
         while [ -e hold ]; do sleep 0.1; done
       esac
       case $1 in start | restart)
-        [ -e docker.pid ] || setsid %s >>'%s' 2>&1 </dev/null &
+        [ -e docker.pid ] || setsid @ENGINE@ >>'@LOG@' 2>&1 </dev/null &
       esac
       """;
 
@@ -52,7 +52,12 @@ final class ManagedHosts {
         host.engine().command().stream().map(ShellWords::quote).collect(Collectors.joining(" "));
     Path systemctl = host.disk().resolve("systemctl");
     try {
-      Files.writeString(systemctl, SYSTEMCTL.formatted(host.disk(), engine, host.log("engine")));
+      Files.writeString(
+          systemctl,
+          SYSTEMCTL
+              .replace("@DISK@", host.disk().toString())
+              .replace("@ENGINE@", engine)
+              .replace("@LOG@", host.log("engine").toString()));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

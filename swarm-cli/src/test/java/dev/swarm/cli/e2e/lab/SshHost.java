@@ -42,7 +42,7 @@ public final class SshHost {
 
   private static final String SERVE_SHARED =
       """
-      install -D -m 644 '%s/key.pub' /run/sshd/key.pub &&
+      install -D -m 644 '@CLIENT@/key.pub' /run/sshd/key.pub &&
       exec /usr/sbin/sshd -D -e -f "$2/sshd_config"
       """;
 
@@ -68,7 +68,7 @@ public final class SshHost {
    */
   public static Path startShared(Host host, Host client) throws IOException {
     generateKey(client.disk().resolve("key"));
-    serve(host, SERVE_SHARED.formatted(client.disk()));
+    serve(host, SERVE_SHARED.replace("@CLIENT@", client.disk().toString()));
     acceptNewHosts(client);
     return client.disk().resolve("key");
   }

@@ -442,4 +442,30 @@ class AdoptCommandTest {
     assertEquals(0, outcome.code(), outcome.err());
     assertEquals("POST /swarm/unlock {\"UnlockKey\":\"SWMKEY-1-x\"}", outcome.changes());
   }
+
+  @Test
+  void checkOfARunningManagerPrintsTheOneCommandUnlessStepsAreRequested() throws IOException {
+    on(CHECK, preview("'Supported':true,'DockerRunning':true,'Procedures':[{'Title':'Here'}]"));
+    String summary = run("adopt --check").out();
+    assertInOrder(summary, "swarm adopt --cluster\n", "--steps");
+    assertFalse(summary.contains("Here"));
+    assertInOrder(run("adopt --check --steps").out(), "Next steps: Here");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "adopt --workers, --cluster",
+    "adopt --steps, --check",
+    "adopt --cluster --from /d, --from",
+    "adopt --cluster --revert --workers, --workers",
+    "adopt --cluster --finish --revert, --revert",
+    "adopt --cluster --spare ssh://-oProxyCommand=x, --spare",
+    "adopt --cluster --ssh-user=-x, --ssh-user"
+  })
+  void invalidClusterFlagsAreRejectedBeforeAnyRequest(String line, String named)
+      throws IOException {
+    Outcome outcome = run(line);
+    assertInOrder(outcome.err(), named);
+    assertEquals(List.of(), outcome.requests());
+  }
 }
