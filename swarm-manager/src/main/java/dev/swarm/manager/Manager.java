@@ -189,6 +189,7 @@ public final class Manager implements AutoCloseable {
   private final Set<CompletableFuture<Void>> keyWaiters = ConcurrentHashMap.newKeySet();
   private final Object closing = new Object();
   private volatile @Nullable GrpcServers grpcServers;
+  private final String localName;
   private final ManagedChannel localChannel;
   private volatile boolean closed;
 
@@ -236,7 +237,7 @@ public final class Manager implements AutoCloseable {
     execs = new ExecBroker(logEvents, ids, control, dispatcher.requests());
     control.listen(execs);
     String self = options.identity().current().nodeId();
-    leader = new LeaderChannel(log.log(), self, log::dial);
+    leader = new LeaderChannel(log.log(), self, log::dial, log::dialBulk);
     gate = new LeaderGate(this::leads, leader::get, leader::bulk, memberEvents);
     leadershipHandler =
         new LeadershipHandler(
@@ -282,9 +283,9 @@ public final class Manager implements AutoCloseable {
             memberEvents,
             blocking);
     control.listen(users);
-    String name = "swarm-" + ids.next();
+    localName = "swarm-" + ids.next();
     GrpcProviders.registerMissing();
-    localChannel = InProcessChannelBuilder.forName(name).build();
+    localChannel = openLocalChannel();
     ownCheckup = new OwnCheckup(log.log(), localChannel, options.directory(), clock, blocking);
     checkup =
         new Checkup(
@@ -297,7 +298,7 @@ public final class Manager implements AutoCloseable {
             clock,
             blocking);
     try {
-      GrpcServers servers = serve(name);
+      GrpcServers servers = serve();
       grpcServers = servers;
       log.log().start(measured.machine(control.stateMachine()));
       acceptConnectionsWhenUseful(servers);
@@ -440,7 +441,7 @@ public final class Manager implements AutoCloseable {
     return services;
   }
 
-  private GrpcServers serve(String localName) throws IOException {
+  private GrpcServers serve() throws IOException {
     List<GrpcService> services = services();
     Authority authority =
         new Authority(
@@ -544,6 +545,12 @@ public final class Manager implements AutoCloseable {
    */
   public Channel localChannel() {
     return LocalCallers.withCallingUser(localChannel);
+  }
+
+  /** Opens another channel like {@link #localChannel}, which the caller must shut down. */
+  @PublicApi.Excluded
+  public ManagedChannel openLocalChannel() {
+    return InProcessChannelBuilder.forName(localName).build();
   }
 
   /** Returns what a server outside the library needs to authenticate this swarm's users. */

@@ -190,6 +190,11 @@ final class ManagerRaftLog implements AutoCloseable {
     return dial(shared.orElseThrow().channels(), to);
   }
 
+  /** Like {@link #dial(Peer)}, for exec and volume data. */
+  ManagedChannel dialBulk(Peer to) {
+    return shared.orElseThrow().channels().openBulk(HostPort.exact(to.address()));
+  }
+
   /**
    * Returns the file that records the data format version of the Raft log; empty for an in-memory
    * log.

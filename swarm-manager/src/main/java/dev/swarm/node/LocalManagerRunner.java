@@ -22,6 +22,7 @@ import docker.swarmkit.v1.NodeRole;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
 import io.grpc.Context;
+import io.grpc.ManagedChannel;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -220,6 +221,11 @@ final class LocalManagerRunner implements ManagerRole {
     return running()
         .filter(own -> own.otherLeader().isPresent() && !isBeingDemoted(own))
         .isPresent();
+  }
+
+  @Override
+  public Optional<ManagedChannel> openChannelIfFollower() {
+    return running().filter(_ -> forwardsToLeader()).map(Manager::openLocalChannel);
   }
 
   private boolean isBeingDemoted(Manager own) {

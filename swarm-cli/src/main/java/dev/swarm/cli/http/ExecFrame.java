@@ -56,11 +56,18 @@ public record ExecFrame(Type type, byte[] payload) {
   }
 
   public ByteBuffer encoded() {
-    return ByteBuffer.allocate(HEADER_BYTES + payload.length)
-        .putInt(type.ordinal() << 24)
-        .putInt(payload.length)
-        .put(payload)
-        .flip();
+    return encode(type, payload, 0, payload.length);
+  }
+
+  /** Encodes data as one frame, or as several if it exceeds {@link #PAYLOAD_BYTES_MAX}. */
+  public static ByteBuffer encode(Type type, byte[] data, int offset, int length) {
+    int count = Math.max(1, Math.ceilDiv(length, PAYLOAD_BYTES_MAX));
+    ByteBuffer frames = ByteBuffer.allocate(count * HEADER_BYTES + length);
+    for (int done = 0; frames.hasRemaining(); done += PAYLOAD_BYTES_MAX) {
+      int size = Math.min(length - done, PAYLOAD_BYTES_MAX);
+      frames.putInt(type.ordinal() << 24).putInt(size).put(data, offset + done, size);
+    }
+    return frames.flip();
   }
 
   /** Reads the next frame, or returns empty at the end of {@code in}. */

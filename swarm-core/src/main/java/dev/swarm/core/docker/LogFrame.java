@@ -65,4 +65,24 @@ public record LogFrame(Stream stream, byte[] bytes) {
     }
     return Optional.of(new LogFrame(stream, bytes));
   }
+
+  /**
+   * Returns whether the next frame belongs to {@code stream}, has 1 to {@code bytesMax} bytes, and
+   * can be read without blocking. Consumes nothing.
+   *
+   * @param in must support {@link InputStream#mark}
+   */
+  public static boolean hasArrived(InputStream in, Stream stream, int bytesMax) throws IOException {
+    int available = in.available() - HEADER_BYTES;
+    if (available <= 0) {
+      return false;
+    }
+    in.mark(HEADER_BYTES);
+    ByteBuffer header = ByteBuffer.wrap(in.readNBytes(HEADER_BYTES));
+    in.reset();
+    int length = header.getInt(4);
+    return header.get(0) == stream.ordinal()
+        && length > 0
+        && length <= Math.min(available, bytesMax);
+  }
 }

@@ -63,6 +63,9 @@ public final class FeatureLevel {
   /** The format version that adds scheduled jobs. */
   public static final int SCHEDULES = 7;
 
+  /** The level from which a follower forwards exec output in messages over 32 KiB. */
+  public static final int LARGE_EXEC_OUTPUT = 7;
+
   private static final int KNOWN = VOLUMES;
 
   private FeatureLevel() {}

@@ -39,8 +39,8 @@ public record Bounds(int textBytesMax, int elementsMax, Map<String, Limit> speci
               exec("ExecInput.start", ExecProtocol.START_BYTES_MAX),
               exec("ExecStart.command", ExecProtocol.START_BYTES_MAX),
               exec("ExecInput.stdin", ExecProtocol.CHUNK_BYTES_MAX),
-              exec("ExecOutput.stdout", ExecProtocol.CHUNK_BYTES_MAX),
-              exec("ExecOutput.stderr", ExecProtocol.CHUNK_BYTES_MAX),
+              exec("ExecOutput.stdout", ExecProtocol.OUTPUT_BYTES_MAX),
+              exec("ExecOutput.stderr", ExecProtocol.OUTPUT_BYTES_MAX),
               Map.entry(
                   "dev.swarm.v1.VolumeFrame.data", new Limit(VolumeProtocol.CHUNK_BYTES_MAX, 1)),
               Map.entry("dev.swarm.v1.VolumeFrame.started", new Limit(64 << 10, 1)),

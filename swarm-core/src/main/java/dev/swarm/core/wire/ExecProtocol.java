@@ -21,8 +21,11 @@ public final class ExecProtocol {
   /** The number of consumed data messages that one ack message acknowledges. */
   public static final int MESSAGES_PER_ACK = 4;
 
-  /** The most bytes in one data message. */
+  /** The most bytes in one input message, and in one output message below feature level 7. */
   public static final int CHUNK_BYTES_MAX = 32 << 10;
+
+  /** The most bytes in one output message. Every message costs thread switches on each node. */
+  public static final int OUTPUT_BYTES_MAX = 128 << 10;
 
   /** The size limit of a start message, which consists mostly of the command. */
   public static final int START_BYTES_MAX = 256 << 10;

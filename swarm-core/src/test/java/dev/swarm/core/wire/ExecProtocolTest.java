@@ -36,8 +36,8 @@ class ExecProtocolTest {
 
   @Test
   void oversizedChunksAndCommandsAreRejected() {
-    assertEquals(Optional.empty(), outputProblem(ExecProtocol.CHUNK_BYTES_MAX));
-    assertTrue(outputProblem(ExecProtocol.CHUNK_BYTES_MAX + 1).isPresent());
+    assertEquals(Optional.empty(), outputProblem(ExecProtocol.OUTPUT_BYTES_MAX));
+    assertTrue(outputProblem(ExecProtocol.OUTPUT_BYTES_MAX + 1).isPresent());
     assertEquals(Optional.empty(), scriptProblem(128 << 10));
     assertTrue(scriptProblem(ExecProtocol.START_BYTES_MAX).isPresent());
   }

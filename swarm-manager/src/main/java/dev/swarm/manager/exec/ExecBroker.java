@@ -2,6 +2,7 @@ package dev.swarm.manager.exec;
 
 import dev.swarm.core.access.Principal;
 import dev.swarm.core.control.task.ExecTargets;
+import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Task;
@@ -124,6 +125,7 @@ public final class ExecBroker implements CommitListener {
             .setSessionId(session.id)
             .setTaskId(session.task.id().value())
             .setCaller(caller)
+            .setLargeOutput(state.snapshot().featureLevel() >= FeatureLevel.LARGE_EXEC_OUTPUT)
             .build();
     agents
         .ask(session.task.node(), ExecProtocol.INVITE, invitation, INVITATION_TIMEOUT)

@@ -23,6 +23,7 @@ public final class LeaderChannel implements AutoCloseable {
   private final ReplicatedLog log;
   private final String self;
   private final Function<Peer, ManagedChannel> dial;
+  private final Function<Peer, ManagedChannel> dialBulk;
   private @Nullable Peer to;
   private final Map<Boolean, ManagedChannel> channels = new HashMap<>(); // by whether for bulk data
 
@@ -31,9 +32,19 @@ public final class LeaderChannel implements AutoCloseable {
    * {@code dial} opens.
    */
   public LeaderChannel(ReplicatedLog log, String self, Function<Peer, ManagedChannel> dial) {
+    this(log, self, dial, dial);
+  }
+
+  /** Creates a channel that opens the connection for {@link #bulk} with {@code dialBulk}. */
+  public LeaderChannel(
+      ReplicatedLog log,
+      String self,
+      Function<Peer, ManagedChannel> dial,
+      Function<Peer, ManagedChannel> dialBulk) {
     this.log = log;
     this.self = self;
     this.dial = dial;
+    this.dialBulk = dialBulk;
   }
 
   /** Returns the leader, if it is known and is another manager. */
@@ -71,7 +82,7 @@ public final class LeaderChannel implements AutoCloseable {
     // If the leader has just changed again, the caller waits for that change to be reported.
     return leader
         .filter(peer -> peer.equals(to))
-        .map(peer -> channels.computeIfAbsent(bulk, _ -> dial.apply(peer)));
+        .map(peer -> channels.computeIfAbsent(bulk, _ -> (bulk ? dialBulk : dial).apply(peer)));
   }
 
   private static Channel forwarding(ManagedChannel connection) {

@@ -2,6 +2,7 @@ package dev.swarm.manager.members;
 
 import dev.swarm.core.port.EventLoop;
 import dev.swarm.manager.tls.ForwardedCaller;
+import dev.swarm.v1.ExecGrpc;
 import dev.swarm.v1.VolumesGrpc;
 import docker.swarmkit.v1.DispatcherGrpc;
 import io.grpc.Channel;
@@ -37,6 +38,8 @@ public final class LeaderGate implements ServerInterceptor {
 
   private static final Set<String> BULK_METHODS =
       Set.of(
+          ExecGrpc.getRunMethod().getFullMethodName(),
+          ExecGrpc.getAttachMethod().getFullMethodName(),
           VolumesGrpc.getExportVolumeMethod().getFullMethodName(),
           VolumesGrpc.getImportVolumeMethod().getFullMethodName(),
           VolumesGrpc.getAttachVolumeMethod().getFullMethodName());
@@ -56,7 +59,9 @@ public final class LeaderGate implements ServerInterceptor {
     this(leads, leader, leader, events);
   }
 
-  /** Creates a gate that forwards volume data on the channel that {@code bulk} supplies. */
+  /**
+   * Creates a gate that forwards exec and volume data on the channel that {@code bulk} supplies.
+   */
   public LeaderGate(
       BooleanSupplier leads,
       Supplier<Optional<Channel>> leader,

@@ -5,6 +5,7 @@ import dev.swarm.core.pki.IdentityHolder;
 import dev.swarm.core.pki.PeerIdentity;
 import dev.swarm.core.wire.MessageLimits;
 import dev.swarm.host.grpc.GrpcProviders;
+import dev.swarm.host.tls.NativeClientSslContext;
 import dev.swarm.host.tls.TolerantSslContext;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
@@ -20,6 +21,7 @@ public final class ManagerChannels {
   private static final int KEEPALIVE_SECONDS = 10;
   private static final int KEEPALIVE_TIMEOUT_SECONDS = 5;
 
+  private final IdentityHolder identity;
   private final SslContext sslContext;
   private final EventLoopGroup loops;
   private final Executor callbacks;
@@ -41,6 +43,7 @@ public final class ManagerChannels {
       EventLoopGroup loops,
       Executor callbacks,
       Optional<Executor> lookups) {
+    this.identity = identity;
     this.lookups = lookups;
     this.sslContext = TolerantSslContext.client(identity);
     this.loops = loops;
@@ -52,9 +55,18 @@ public final class ManagerChannels {
    * latest certificate. The caller must shut the channel down.
    */
   public ManagedChannel open(HostPort manager) {
+    return open(manager, sslContext);
+  }
+
+  /** Like {@link #open(HostPort)}, with native TLS, which saves CPU time in a bulk transfer. */
+  public ManagedChannel openBulk(HostPort manager) {
+    return open(manager, new NativeClientSslContext(identity));
+  }
+
+  private ManagedChannel open(HostPort manager, SslContext tls) {
     GrpcProviders.registerMissing();
     return NettyChannelBuilder.forAddress(manager.host(), manager.port())
-        .sslContext(sslContext)
+        .sslContext(tls)
         .overrideAuthority(PeerIdentity.MANAGER_NAME)
         .eventLoopGroup(loops)
         .channelType(NioSocketChannel.class)

@@ -29,9 +29,10 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A command that runs in a task, started by {@link SwarmClient#exec}. At most 256 KiB is buffered
- * in each direction, so a command with much input and output needs one thread that writes {@link
- * #stdin} and another that calls {@link #transferTo}. Any thread may close the session.
+ * A command that runs in a task, started by {@link SwarmClient#exec}. At most 256 KiB of input and
+ * 1 MiB of output are buffered, so a command with much input and output needs one thread that
+ * writes {@link #stdin} and another that calls {@link #transferTo}. Any thread may close the
+ * session.
  */
 @PublicApi
 public final class ExecSession implements AutoCloseable {

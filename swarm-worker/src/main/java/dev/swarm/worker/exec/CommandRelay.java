@@ -96,13 +96,14 @@ final class CommandRelay {
   }
 
   private void copyOutput(TaskCommand command) throws IOException, InterruptedException {
+    int chunkBytes =
+        invitation.getLargeOutput() ? ExecProtocol.OUTPUT_BYTES_MAX : ExecProtocol.CHUNK_BYTES_MAX;
     for (Optional<TaskCommand.Output> next = command.read();
         next.isPresent();
         next = command.read()) {
       ByteString bytes = next.get().bytes();
-      for (int from = 0; from < bytes.size(); from += ExecProtocol.CHUNK_BYTES_MAX) {
-        ByteString chunk =
-            bytes.substring(from, Math.min(bytes.size(), from + ExecProtocol.CHUNK_BYTES_MAX));
+      for (int from = 0; from < bytes.size(); from += chunkBytes) {
+        ByteString chunk = bytes.substring(from, Math.min(bytes.size(), from + chunkBytes));
         credits.acquire();
         if (ended.isDone()) {
           throw new IOException("the session ended");

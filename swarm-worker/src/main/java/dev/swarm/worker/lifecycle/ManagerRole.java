@@ -7,6 +7,7 @@ import dev.swarm.worker.api.SwarmException;
 import dev.swarm.worker.identity.MembershipFiles;
 import dev.swarm.worker.identity.NodeDirectory;
 import docker.swarmkit.v1.NodeRole;
+import io.grpc.ManagedChannel;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -76,6 +77,12 @@ public interface ManagerRole extends AutoCloseable {
   Optional<AgentLink> linkIfLeader();
 
   boolean forwardsToLeader();
+
+  /**
+   * Opens an in-process channel to the local manager, which saves a TLS connection to this node's
+   * own port. Empty unless {@link #forwardsToLeader}. The caller must shut the channel down.
+   */
+  Optional<ManagedChannel> openChannelIfFollower();
 
   /**
    * Completes when the local manager and this node are both ready; immediately if no manager runs.

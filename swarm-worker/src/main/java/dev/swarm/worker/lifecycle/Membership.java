@@ -268,7 +268,7 @@ public final class Membership implements AutoCloseable {
           agentChannel = Optional.of(standing);
           return standing;
         },
-        () -> channels.openPooled(to, identity));
+        () -> manager.openChannelIfFollower().orElseGet(() -> channels.openPooled(to, identity)));
   }
 
   /** Returns {@code address}, or another manager's if {@code address} is this node's own. */

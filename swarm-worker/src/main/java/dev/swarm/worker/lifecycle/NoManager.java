@@ -3,6 +3,7 @@ package dev.swarm.worker.lifecycle;
 import dev.swarm.core.port.AgentLink;
 import dev.swarm.worker.api.InvalidRequestException;
 import dev.swarm.worker.api.SwarmException;
+import io.grpc.ManagedChannel;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -68,6 +69,11 @@ public record NoManager(ManagerRole.Context context) implements ManagerRole {
   @Override
   public boolean forwardsToLeader() {
     return false;
+  }
+
+  @Override
+  public Optional<ManagedChannel> openChannelIfFollower() {
+    return Optional.empty();
   }
 
   @Override

@@ -39,6 +39,7 @@ import docker.swarmkit.v1.UpdateTaskStatusResponse;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
+import io.grpc.Context;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
@@ -55,8 +56,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An agent's connection to a manager, over gRPC. The caller supplies the channels and configures
- * TLS on them. One long-lived channel carries all streams. It needs keep-alive pings, or a stream
- * on a dead connection would never fail. Thread-safe.
+ * TLS on them. One long-lived channel carries the control streams. It needs keep-alive pings, or a
+ * stream on a dead connection would never fail. Thread-safe.
  */
 @PublicApi
 public final class GrpcAgentLink implements AgentLink {
@@ -72,12 +73,15 @@ public final class GrpcAgentLink implements AgentLink {
   private final Supplier<ManagedChannel> fresh;
   private final AtomicBoolean closed = new AtomicBoolean();
 
+  /** Ends the exec sessions with the link, so that their commands stop if the leader is lost. */
+  private final Context.CancellableContext execs = Context.ROOT.withCancellation();
+
   /**
    * Creates a link.
    *
    * @param standing called once for the persistent channel, which is shut down on close
    * @param fresh supplies a single-use channel for each repeat of an unanswered heartbeat, and for
-   *     each volume transfer
+   *     each exec session and volume transfer
    */
   public GrpcAgentLink(Supplier<ManagedChannel> standing, Supplier<ManagedChannel> fresh) {
     this.standing = standing.get();
@@ -160,22 +164,32 @@ public final class GrpcAgentLink implements AgentLink {
 
   @Override
   public StreamReceiver<ExecOutput> attachExec(StreamReceiver<ExecInput> receiver) {
-    return sender(ExecGrpc.newStub(standing).attach(observer(receiver)));
+    Context previous = execs.attach();
+    try {
+      return bulkStream(ExecGrpc.getAttachMethod(), receiver);
+    } finally {
+      execs.detach(previous);
+    }
+  }
+
+  @Override
+  public StreamReceiver<VolumeFrame> attachVolume(StreamReceiver<VolumeFrame> receiver) {
+    return bulkStream(VolumesGrpc.getAttachVolumeMethod(), receiver);
   }
 
   /**
-   * Uses a connection of its own, so that heartbeats do not queue behind the data. A new connection
+   * Uses a channel of its own, so that heartbeats do not queue behind the data. A new connection
    * also gets the native cipher, which may not have been loaded yet when the daemon first
    * connected.
    */
-  @Override
-  public StreamReceiver<VolumeFrame> attachVolume(StreamReceiver<VolumeFrame> receiver) {
+  private <Q, R> StreamReceiver<Q> bulkStream(
+      MethodDescriptor<Q, R> method, StreamReceiver<R> receiver) {
     ManagedChannel channel = fresh.get();
-    StreamReceiver<VolumeFrame> closing =
+    StreamReceiver<R> closing =
         new StreamReceiver<>() {
           @Override
-          public void next(VolumeFrame frame) {
-            receiver.next(frame);
+          public void next(R message) {
+            receiver.next(message);
           }
 
           @Override
@@ -184,7 +198,9 @@ public final class GrpcAgentLink implements AgentLink {
             receiver.closed(cause);
           }
         };
-    return sender(VolumesGrpc.newStub(channel).attachVolume(observer(closing)));
+    return sender(
+        ClientCalls.asyncBidiStreamingCall(
+            channel.newCall(method, CallOptions.DEFAULT), observer(closing)));
   }
 
   private static <T> StreamReceiver<T> sender(StreamObserver<T> call) {
@@ -209,6 +225,7 @@ public final class GrpcAgentLink implements AgentLink {
   @Override
   public void close() {
     closed.set(true);
+    execs.close();
     standing.shutdownNow();
   }
 

@@ -48,7 +48,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -66,8 +68,8 @@ class ExecClusterTest {
   private static final Duration LIMIT = Duration.ofMinutes(1);
   private static final OutputStream DISCARD = OutputStream.nullOutputStream();
 
-  private final FakeExecEngine engine = new FakeExecEngine();
-  private final List<AutoCloseable> open = new ArrayList<>(List.of(engine));
+  private final BlockingQueue<FakeCommand> started = new LinkedBlockingQueue<>();
+  private final List<AutoCloseable> open = new ArrayList<>();
   private SwarmNode second;
   private String host = "";
   private String tcpHost = "";
@@ -78,7 +80,7 @@ class ExecClusterTest {
 
   @BeforeAll
   void startCluster(@TempDir Path directory) throws IOException {
-    second = startNodes(directory, engine, "worker", "closed").second();
+    second = startNodes(directory, started, "worker", "closed").second();
 
     Path socket = directory.resolve("api.sock");
     host = "unix://" + socket;
@@ -101,16 +103,16 @@ class ExecClusterTest {
   }
 
   /** Starts two managers and the workers, each with a task. The worker "closed" refuses exec. */
-  private Managers startNodes(Path directory, FakeExecEngine engine, String... workers)
-      throws IOException {
+  private Managers startNodes(
+      Path directory, BlockingQueue<FakeCommand> commands, String... workers) throws IOException {
     String address = InProcessNodes.freeAddress();
-    SwarmNode first = start(directory, engine, "first", address, true);
+    SwarmNode first = start(directory, commands, "first", address, true);
     first.init(address);
     JoinTokens tokens = first.client().joinTokens();
-    SwarmNode other = start(directory, engine, "second", InProcessNodes.freeAddress(), true);
+    SwarmNode other = start(directory, commands, "second", InProcessNodes.freeAddress(), true);
     other.join(tokens.manager(), address);
     for (String name : workers) {
-      start(directory, engine, name, InProcessNodes.freeAddress(), !name.equals("closed"))
+      start(directory, commands, name, InProcessNodes.freeAddress(), !name.equals("closed"))
           .join(tokens.worker(), address);
     }
     first.client().services().create(Specs.container("web", "nginx").global()).awaitRunning(LIMIT);
@@ -118,8 +120,14 @@ class ExecClusterTest {
   }
 
   private SwarmNode start(
-      Path directory, FakeExecEngine engine, String name, String address, boolean exec)
+      Path directory,
+      BlockingQueue<FakeCommand> commands,
+      String name,
+      String address,
+      boolean exec)
       throws IOException {
+    FakeExecEngine engine = new FakeExecEngine(commands);
+    open.add(engine);
     SwarmNode node =
         SwarmNode.builder(directory.resolve(name))
             .hostname(name)
@@ -133,7 +141,7 @@ class ExecClusterTest {
 
   @BeforeEach
   void forgetCommands() {
-    engine.started.clear();
+    started.clear();
   }
 
   @AfterAll
@@ -199,6 +207,14 @@ class ExecClusterTest {
   }
 
   @Test
+  void outputLargerThanAFrameArrivesIntact() {
+    Outcome outcome = swarm(new byte[0], "exec --node second web long");
+
+    assertEquals(0, outcome.code(), outcome.err());
+    assertEquals(FakeExecEngine.LONG_OUTPUT, outcome.out().toString(UTF_8));
+  }
+
+  @Test
   void standardErrorAndTheExitCodeAreTheCommandsOwn() {
     Outcome outcome = swarm(new byte[0], "exec --node self web -- fail --help");
 
@@ -212,7 +228,7 @@ class ExecClusterTest {
     Outcome outcome = swarm(new byte[4 << 20], "-H " + tcpHost + " exec -i --node worker web fail");
 
     assertEquals(List.of(3, "err"), List.of(outcome.code(), outcome.err()));
-    assertEquals("unauthenticated client at 127.0.0.1", engine.started.take().user);
+    assertEquals("unauthenticated client at 127.0.0.1", started.take().user);
   }
 
   @Test
@@ -223,14 +239,14 @@ class ExecClusterTest {
     assertNotRun("exec web -i cat", "flags such as -i must come before the service or task");
     assertThrows(
         NotFoundException.class, () -> second.client().exec(ExecRequest.of("no-such-task", "cat")));
-    assertTrue(engine.started.isEmpty());
+    assertTrue(started.isEmpty());
   }
 
   @Test
   void stalledClientStopsTheCommandsOutputButNotTheNodesOtherCalls() throws Exception {
     FakeCommand yes;
     try (ExecSession _ = second.client().exec(ExecRequest.of("web", "yes").onNode("worker"))) {
-      yes = engine.started.take();
+      yes = started.take();
       await("the window is full", () -> yes.reads.get() > ExecProtocol.WINDOW);
 
       assertEquals(0, swarm(new byte[1 << 20], "exec -i --node worker web cat").code());
@@ -249,7 +265,7 @@ class ExecClusterTest {
       }
     }
 
-    engine.started.take().closed.get();
+    started.take().closed.get();
   }
 
   @Test
@@ -261,7 +277,7 @@ class ExecClusterTest {
       connection.write(ByteBuffer.allocate(8).putInt(4, Integer.MAX_VALUE));
 
       assertTrue(nextFrame(connection).matches("ERROR .* longer than 32 KiB"));
-      engine.started.take().closed.get();
+      started.take().closed.get();
     }
   }
 
@@ -270,8 +286,7 @@ class ExecClusterTest {
     // This test destroys its cluster, so it cannot use the shared one.
     int shared = open.size();
     try {
-      FakeExecEngine own = new FakeExecEngine();
-      open.add(own);
+      BlockingQueue<FakeCommand> own = new LinkedBlockingQueue<>();
       Managers managers = startNodes(directory, own, "worker");
       boolean firstLeads = managers.first().manager().orElseThrow().leads();
       SwarmNode follower = firstLeads ? managers.second() : managers.first();
@@ -283,7 +298,7 @@ class ExecClusterTest {
             assertThrows(UnavailableException.class, () -> cat.transferTo(DISCARD, DISCARD));
 
         assertTrue(String.valueOf(failure.getMessage()).contains("interrupted"), failure::toString);
-        own.started.take().closed.get();
+        own.take().closed.get();
       }
     } finally {
       closeAllButFirst(shared);

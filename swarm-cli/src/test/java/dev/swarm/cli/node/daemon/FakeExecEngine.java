@@ -17,21 +17,29 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * An engine with idle tasks and four commands. {@code cat} copies its input and reports terminal
- * sizes, {@code yes} writes forever, {@code sleep} never reads, and {@code fail} writes to both
- * streams and exits with 3. Other commands are left to the default, which refuses.
+ * An engine with idle tasks and five commands. {@code cat} copies its input and reports terminal
+ * sizes, {@code yes} writes forever, {@code sleep} never reads, {@code long} writes more than one
+ * message holds, and {@code fail} writes to both streams and exits with 3. Other commands are left
+ * to the default, which refuses.
  */
 final class FakeExecEngine extends ForwardingEngine {
-  final BlockingQueue<FakeCommand> started = new LinkedBlockingQueue<>();
+  static final String LONG_OUTPUT = "0123456789".repeat(30_000);
+
+  final BlockingQueue<FakeCommand> started;
 
   FakeExecEngine() {
+    this(new LinkedBlockingQueue<>());
+  }
+
+  FakeExecEngine(BlockingQueue<FakeCommand> started) {
     super(SimpleEngine.of("container", _ -> new CountDownLatch(1).await()));
+    this.started = started;
   }
 
   @Override
   public CompletionStage<TaskCommand> exec(Task task, ExecStart start) {
     String program = start.getCommand(0);
-    if (!program.matches("cat|yes|sleep|fail")) {
+    if (!program.matches("cat|yes|sleep|long|fail")) {
       return super.exec(task, start);
     }
     FakeCommand command = new FakeCommand(program, start.getUser());
@@ -52,6 +60,9 @@ final class FakeExecEngine extends ForwardingEngine {
       if (program.equals("fail")) {
         print(false, "out");
         print(true, "err");
+        closeInput();
+      } else if (program.equals("long")) {
+        print(false, LONG_OUTPUT);
         closeInput();
       }
     }

@@ -1,7 +1,9 @@
 package dev.swarm.worker.engine.docker;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
 import dev.swarm.core.docker.LogFrame;
+import dev.swarm.core.wire.ExecProtocol;
 import dev.swarm.worker.engine.TaskCommand.Output;
 import java.io.IOException;
 import java.io.InputStream;
@@ -42,6 +44,7 @@ final class CommandOutputReader {
   /**
    * Creates a reader.
    *
+   * @param in must support {@link InputStream#mark}
    * @param startFailed whether the stream has only the engine's error message. The engine sends it
    *     as standard output, where it would pass for data.
    */
@@ -108,7 +111,7 @@ final class CommandOutputReader {
 
   private Optional<Output> decode() throws IOException {
     try {
-      return tty ? readTerminal() : LogFrame.read(in, FRAME_BYTES_MAX).map(this::output);
+      return tty ? readTerminal() : readFrames();
     } catch (SocketException e) {
       // The engine resets the connection, after all output, if the command left input unread.
       return Optional.empty();
@@ -123,8 +126,20 @@ final class CommandOutputReader {
         : Optional.of(new Output(startFailed, ByteString.copyFrom(buffer, 0, count)));
   }
 
-  private Output output(LogFrame frame) {
-    return new Output(
-        startFailed || frame.stream() == LogFrame.Stream.ERR, ByteString.copyFrom(frame.bytes()));
+  /**
+   * Waits for one frame, and appends those of the same stream that have already arrived. Bulk
+   * output thus travels in full messages, and interactive output is never delayed.
+   */
+  private Optional<Output> readFrames() throws IOException {
+    LogFrame first = LogFrame.read(in, FRAME_BYTES_MAX).orElse(null);
+    if (first == null) {
+      return Optional.empty();
+    }
+    ByteString bytes = UnsafeByteOperations.unsafeWrap(first.bytes());
+    while (LogFrame.hasArrived(in, first.stream(), ExecProtocol.OUTPUT_BYTES_MAX - bytes.size())) {
+      LogFrame next = LogFrame.read(in, FRAME_BYTES_MAX).orElseThrow();
+      bytes = bytes.concat(UnsafeByteOperations.unsafeWrap(next.bytes()));
+    }
+    return Optional.of(new Output(startFailed || first.stream() == LogFrame.Stream.ERR, bytes));
   }
 }

@@ -9,7 +9,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
@@ -115,7 +114,7 @@ final class ExecConnection extends AbstractConnection implements Connection.Upgr
   private void sendKeepalives() {
     try {
       while (!finished.await(KEEPALIVE_SECONDS, TimeUnit.SECONDS)) {
-        send(new ExecFrame(ExecFrame.Type.STDOUT, new byte[0]));
+        send(new ExecFrame(ExecFrame.Type.STDOUT, new byte[0]).encoded());
       }
     } catch (IOException e) {
       getEndPoint().close(e);
@@ -124,9 +123,9 @@ final class ExecConnection extends AbstractConnection implements Connection.Upgr
     }
   }
 
-  private synchronized void send(ExecFrame frame) throws IOException {
+  private synchronized void send(ByteBuffer frames) throws IOException {
     if (finished.getCount() > 0) {
-      client.deliver(frame.encoded());
+      client.deliver(frames);
     }
   }
 
@@ -134,7 +133,7 @@ final class ExecConnection extends AbstractConnection implements Connection.Upgr
   private synchronized void finish(ExecFrame last) {
     session.close();
     try {
-      send(last);
+      send(last.encoded());
       finished.countDown();
       getEndPoint().shutdownOutput();
       getEndPoint().setIdleTimeout(LINGER_MILLIS);
@@ -143,7 +142,7 @@ final class ExecConnection extends AbstractConnection implements Connection.Upgr
     }
   }
 
-  /** Sends each write as one frame. The session writes at most one frame's payload at a time. */
+  /** Sends each write immediately, in as many frames as it needs. */
   private final class FrameOutput extends OutputStream {
     private final ExecFrame.Type type;
 
@@ -158,7 +157,7 @@ final class ExecConnection extends AbstractConnection implements Connection.Upgr
 
     @Override
     public void write(byte[] bytes, int offset, int length) throws IOException {
-      send(new ExecFrame(type, Arrays.copyOfRange(bytes, offset, offset + length)));
+      send(ExecFrame.encode(type, bytes, offset, length));
     }
   }
 
