@@ -78,7 +78,8 @@ final class GrpcServers implements AutoCloseable {
       InProcessServerBuilder local =
           InProcessServerBuilder.forName(localName)
               .directExecutor()
-              .intercept(new LocalCallers(options.identity(), authority));
+              .intercept(new LocalCallers(options.identity(), authority))
+              .intercept(new DeferredCallStart());
       List<GrpcService> inProcess =
           services.stream()
               .filter(service -> service.routing() != GrpcService.Routing.RAFT)

@@ -44,8 +44,9 @@ class MaliciousClientTest {
   @AfterEach
   void end() {
     try {
-      fixture.assertHealthy();
+      // Read first: the health check makes a change, which is audited.
       List<String> lines = capturedLog.lines();
+      fixture.assertHealthy();
       assertTrue(lines.size() <= LINES_MAX, () -> String.join("\n", lines));
       assertTrue(lines.stream().noneMatch(line -> line.stripLeading().startsWith("at ")));
     } finally {

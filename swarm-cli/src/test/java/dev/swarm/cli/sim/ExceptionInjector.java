@@ -3,6 +3,8 @@ package dev.swarm.cli.sim;
 import dev.swarm.core.deploy.DeployController;
 import dev.swarm.core.loop.Rules;
 import dev.swarm.core.model.ServiceId;
+import dev.swarm.core.orchestrator.CanaryController.CanaryKey;
+import dev.swarm.core.orchestrator.ScheduleController.ScheduleKey;
 import dev.swarm.core.orchestrator.ServiceController.ServiceKey;
 import dev.swarm.core.orchestrator.SlotController.SlotKey;
 import dev.swarm.core.plan.Decision;
@@ -99,6 +101,13 @@ final class ExceptionInjector {
         // The simulated services do not opt in to rebalancing, so nothing else wakes these keys.
         if (keys.equals(Optional.of(RebalanceKey.class))) {
           delta.services().forEach(changed -> wake.accept(new RebalanceKey(changed.latest().id())));
+        }
+        // Nor do they have a schedule or canaries.
+        if (keys.equals(Optional.of(ScheduleKey.class))) {
+          delta.services().forEach(changed -> wake.accept(new ScheduleKey(changed.latest().id())));
+        }
+        if (keys.equals(Optional.of(CanaryKey.class))) {
+          delta.services().forEach(changed -> wake.accept(new CanaryKey(changed.latest().id())));
         }
         // Nor do they belong to a stack.
         if (keys.equals(Optional.of(DeployController.StackKey.class))) {

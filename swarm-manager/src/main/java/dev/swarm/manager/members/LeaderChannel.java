@@ -107,9 +107,8 @@ public final class LeaderChannel implements AutoCloseable {
   }
 
   /**
-   * Closes the connection if {@code condition} holds. Shuts down outside this object's lock, to
-   * avoid a deadlock with gRPC's in-process transport, which holds its own lock during {@link
-   * #get}.
+   * Closes the connection if {@code condition} holds. Shuts down outside this object's lock,
+   * because that runs the listeners of open calls.
    */
   private void closeIf(BooleanSupplier condition) {
     List<ManagedChannel> former;

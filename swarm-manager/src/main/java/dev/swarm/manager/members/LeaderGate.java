@@ -91,8 +91,7 @@ public final class LeaderGate implements ServerInterceptor {
         new PendingCall<>(call, () -> begin(call, headers, next), held::remove);
     held.add(waiting);
     waiting.endsWith(events.schedule(HOLD_TIMEOUT, waiting::refuse));
-    // A leader may have appeared just before the call was held. This thread may hold the in-process
-    // transport's lock, so it must not wait for the pending call's lock.
+    // A leader may have appeared just before the call was held.
     events.execute(waiting::tryToBegin);
     return waiting.listener();
   }

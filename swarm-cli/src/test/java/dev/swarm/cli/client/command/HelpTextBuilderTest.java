@@ -33,6 +33,6 @@ class HelpTextBuilderTest {
         page.lines().filter(line -> line.endsWith(":")).toList());
     assertTrue(page.contains("\nWorkloads:\n  stack        Manage stacks\n"), page);
     assertTrue(
-        page.contains("\nSecurity:\n  ca           " + CommandCatalog.get("ca").summary()), page);
+        page.contains("\nSecurity:\n  user         " + CommandCatalog.get("user").summary()), page);
   }
 }

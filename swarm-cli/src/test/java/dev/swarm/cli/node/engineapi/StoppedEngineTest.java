@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.swarm.cli.client.command.CommandDispatcher;
 import dev.swarm.cli.client.command.FakeSleeper;
 import dev.swarm.cli.client.command.framework.CommandContext.ClientEnvironment;
+import docker.swarmkit.v1.Cluster;
 import docker.swarmkit.v1.Network;
 import docker.swarmkit.v1.Node;
 import java.io.ByteArrayOutputStream;
@@ -38,6 +39,9 @@ class StoppedEngineTest {
     Network.Builder network = Network.newBuilder().setId(NETWORK_ID);
     network.getSpecBuilder().getAnnotationsBuilder().setName("back");
     api.leader.networks.put(NETWORK_ID, network.build());
+    Cluster.Builder cluster = api.leader.cluster.toBuilder();
+    cluster.getRootCaBuilder().getJoinTokensBuilder().setWorker("SWMTKN-1-w");
+    api.leader.cluster = cluster.build();
     api.stopEngine();
   }
 

@@ -3,6 +3,7 @@ package dev.swarm.cli.client.command.spec;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.core.spec.Schedule;
+import dev.swarm.core.text.DurationParser;
 import docker.swarmkit.v1.Annotations;
 import java.util.List;
 import java.util.Map;
@@ -45,6 +46,9 @@ final class ScheduleFlags {
   static void apply(ParsedFlags flags, Annotations.Builder spec) {
     if (flags.has("schedule") && flags.text("schedule").equals(NONE)) {
       Schedule.LABELS.forEach(spec::removeLabels);
+    }
+    for (String flag : List.of("schedule-deadline", "schedule-time-limit")) {
+      var _ = flags.value(flag, text -> text.equals(NONE) ? 0 : DurationParser.parseNanos(text));
     }
     LABELS.forEach(
         (flag, label) -> {

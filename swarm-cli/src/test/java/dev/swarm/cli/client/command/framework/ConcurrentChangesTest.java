@@ -172,7 +172,8 @@ class ConcurrentChangesTest {
     assertEquals(0, run(2, node, "node", "promote", "n1").code());
     IntFunction<String> swarm =
         version ->
-            "{'Version':{'Index':" + version + "},'Spec':{'Labels':{'a':'" + version + "'}}}";
+            "{'Version':{'Index':%d},'Spec':{'Labels':{'a':'%d'}},'JoinTokens':{'Worker':'t'}}"
+                .formatted(version, version);
     Outcome updated = run(1, swarm, "update", "--task-history-limit", "3");
     assertTrue(lastPost(updated).contains("\"a\":\"2\""), updated.changes());
     assertEquals(0, run(1, swarm, "join-token", "-q", "--rotate", "worker").code());
