@@ -32,7 +32,6 @@ class HelpTextBuilderTest {
             "Options:"),
         page.lines().filter(line -> line.endsWith(":")).toList());
     assertTrue(page.contains("\nWorkloads:\n  stack        Manage stacks\n"), page);
-    assertTrue(
-        page.contains("\nSecurity:\n  user         " + CommandCatalog.get("user").summary()), page);
+    assertTrue(page.contains("\n  ca           " + CommandCatalog.get("ca").summary()), page);
   }
 }

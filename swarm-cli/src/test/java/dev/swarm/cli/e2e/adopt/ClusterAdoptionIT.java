@@ -113,6 +113,25 @@ final class ClusterAdoptionIT {
     soft.check("the swarm is healthy", () -> node1.swarm("health").ok());
   }
 
+  @Test
+  void oneCommandReturnsAllManagersToDocker() throws IOException {
+    createSwarm();
+    List<String> objects = docker.objects();
+    SshHost.startShared(node2, node1);
+    SshHost.startShared(node3, node1);
+    assertContains(adopt("--yes", identity).ok(), "Swarm adopted.");
+
+    lab.journal().step("revert");
+    adopt("--revert", "--yes").ok();
+
+    for (Host manager : managers) {
+      assertEquals("true", manager.docker("info", "--format={{.Swarm.ControlAvailable}}").line());
+    }
+    docker.awaitServices("web 4/4", "db 1/1", "console 3/3");
+    assertSameLines(objects, docker.objects());
+    awaitRows();
+  }
+
   private void createSwarm() throws IOException {
     lab.journal().step("a Docker swarm whose leader is node2");
     Stream.of(node1, node2, node3, worker).parallel().forEach(host -> host.engine().start());

@@ -111,6 +111,7 @@ final class ClusterMachines implements Closeable {
     return record.machines().stream()
         .filter(machine -> !facts.isRemoved(machine))
         .flatMap(machine -> Stream.ofNullable(failures.get(machine.id())))
+        .distinct()
         .toList();
   }
 
