@@ -36,8 +36,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Follows the steps that {@code swarm adopt --check --steps} prints for a spare machine, from a running
- * Docker swarm to three managers that run the Swarm daemon.
+ * Follows the steps that {@code swarm adopt --check --steps} prints for a spare machine, from a
+ * running Docker swarm to three managers that run the Swarm daemon.
  */
 @NeedsHosts
 @NeedsRealPrograms
