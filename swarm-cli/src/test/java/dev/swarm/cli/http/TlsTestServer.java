@@ -38,6 +38,7 @@ public final class TlsTestServer implements AutoCloseable {
   public final List<Socket> connections = new CopyOnWriteArrayList<>();
   private final SSLServerSocket server;
   private final Handler handler;
+  private final Thread acceptor;
 
   public TlsTestServer(Handler handler) throws Exception {
     this.handler = handler;
@@ -62,7 +63,7 @@ public final class TlsTestServer implements AutoCloseable {
                 .getServerSocketFactory()
                 .createServerSocket(0, 0, InetAddress.ofLiteral("127.0.0.1"));
     server.setNeedClientAuth(true);
-    Thread.ofPlatform().daemon().start(this::accept);
+    acceptor = Thread.ofPlatform().daemon().start(this::accept);
   }
 
   /** Returns a server that answers with raw responses, or disconnects for an empty one. */
@@ -143,6 +144,12 @@ public final class TlsTestServer implements AutoCloseable {
 
   public void stop() throws IOException {
     server.close();
+    // The port stays open until the blocked accept call has returned.
+    try {
+      acceptor.join();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
     for (Socket socket : connections) {
       socket.close();
     }
