@@ -36,6 +36,12 @@ final class ClusterRunner {
   /** Managers reject changes during an election, or while the last role change settles. */
   private static final Duration RETRY_TIME = Duration.ofMinutes(1);
 
+  /**
+   * How often a wait checks all machines, because any of them can be its cause. For example, Docker
+   * sometimes locks a manager of an autolocked swarm some time after its demotion.
+   */
+  private static final Duration RECHECK_PERIOD = Duration.ofSeconds(10);
+
   /** A second attempt is needed if the first finds that a daemon is locked. */
   private static final int HOST_ATTEMPTS_MAX = 2;
 
@@ -79,6 +85,7 @@ final class ClusterRunner {
   ClusterRecord run(Duration timeout) throws IOException {
     ClusterStep last = new ClusterStep.Done();
     Instant since = poller.now();
+    Instant checked = since;
     int attempts = 0;
     while (true) {
       ClusterFacts facts = machines.facts(record);
@@ -94,7 +101,12 @@ final class ClusterRunner {
         show("  waiting for " + awaited);
         poller.pause();
         poller.pause();
-        machineIds.forEach(machines::refresh);
+        if (poller.now().isAfter(checked.plus(RECHECK_PERIOD))) {
+          machines.refreshAll();
+          checked = poller.now();
+        } else {
+          machineIds.forEach(machines::refresh);
+        }
         continue;
       }
       attempts = step.equals(last) ? attempts + 1 : 1;
