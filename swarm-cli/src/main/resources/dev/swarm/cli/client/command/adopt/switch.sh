@@ -16,7 +16,8 @@ retry() {
 
 start_docker() {
   systemctl "$1" docker.service 9>&- && retry docker version || return
-  [ "$(docker info --format '{{.Swarm.LocalNodeState}}')" != locked ] || with_key docker swarm unlock
+  [ "$(docker info --format '{{.Swarm.LocalNodeState}}')" != locked ] && return
+  with_key docker swarm unlock && unlocked=yes
 }
 
 # A demoted node gets its worker certificate after a delay.
@@ -26,6 +27,19 @@ can_adopt() {
   return 1
 }
 
+# An engine that learns of its demotion after an unlock creates no overlay network until it restarts.
+restart_if_demoted() {
+  for attempt in $(seq 8); do
+    timeout 3 docker node ls 2>/dev/null && return
+    if (key='' && can_adopt worker 2>/dev/null); then
+      start_docker restart
+      return
+    fi
+    sleep 1
+  done
+}
+
+unlocked=
 case $1 in
   manager | worker)
     retry can_adopt "$1" || exit 1
@@ -51,6 +65,7 @@ case $1 in
     ;;
   start)
     start_docker start || exit 1
+    [ -z "$unlocked" ] || restart_if_demoted || exit 1
     [ "$(swarm adopt --status --format '{{.LocalNodeState}}')" != locked ] || with_key swarm unlock
     ;;
   finish) swarm adopt --finish --yes ;;
