@@ -205,7 +205,6 @@ public final class EngineApiServer implements AutoCloseable {
             listenAddresses.exposedAddresses(),
             userPort,
             serving);
-    List<Route> dockerRoutes = routes.stream().filter(route -> !route.isExtension()).toList();
     // Without the engine, no route can reveal its containers, events or proxy credentials.
     List<Route> restrictedRoutes =
         RouteTable.of(
@@ -221,10 +220,10 @@ public final class EngineApiServer implements AutoCloseable {
             serving);
     BiFunction<Connector, Principal, List<Route>> served =
         (connector, caller) -> {
-          if (caller.role() != Role.ADMIN) {
-            return restrictedRoutes;
-          }
-          return tasks.equals(Optional.of(connector)) ? dockerRoutes : routes;
+          List<Route> allowed = caller.role() == Role.ADMIN ? routes : restrictedRoutes;
+          return tasks.equals(Optional.of(connector))
+              ? allowed.stream().filter(route -> !route.isExtension()).toList()
+              : allowed;
         };
     server.setHandler(
         new AuthenticationHandler(

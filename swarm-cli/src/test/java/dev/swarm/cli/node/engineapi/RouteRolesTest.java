@@ -427,6 +427,20 @@ class RouteRolesTest {
     assertNothingHappened(name);
   }
 
+  @ParameterizedTest
+  @EnumSource
+  void taskSocketServesNoExtensionRouteToAnyUser(Role role) throws IOException {
+    String name = UserCertificateHeader.NAME;
+    String user = UserCertificateHeader.of(credential(role).certificate()).get(name);
+
+    for (String operation : server.extensions()) {
+      var _ = socket("task.sock").exchange(request(operation, name + ": " + user + "\r\n", BODY));
+
+      assertEquals(List.of(), leaderCallers, operation);
+      assertEquals(List.of(), List.copyOf(node.requests), operation);
+    }
+  }
+
   @Test
   void denialsAndLocalChangesAreAuditedWithoutTheirQueries() throws Exception {
     // A caller's denials are rate limited, so this test has its own.
