@@ -72,6 +72,9 @@ public final class DrainReport {
     replicas().forEach((replica, task) -> status.addTasks(describe(replica, task)));
     boolean pinnedStay = drain.filter(one -> one.keepVolumes() && !one.moveVolumes()).isPresent();
     status.addAllWarnings(DrainRisks.warnings(snapshot, node.id(), pinnedStay));
+    if (drain.filter(Drain::keepVolumes).isEmpty()) {
+      status.addAllWarnings(DrainRisks.idleData(snapshot, node));
+    }
     status.setComplete(status.getTasksList().stream().allMatch(DrainedTask::getDone));
     drain
         .filter(Drain::moveVolumes)

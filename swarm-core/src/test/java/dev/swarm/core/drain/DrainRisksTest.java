@@ -13,6 +13,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.NodeId;
+import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.spec.PlacementRules;
 import dev.swarm.core.stage.ClusterFixture;
@@ -128,6 +129,19 @@ class DrainRisksTest {
     assertEquals(List.of("db", "files"), warnedServices(request().setLeaveVolumes(true)));
     cluster.runtimes(a, "container");
     assertEquals(List.of("db", "files"), warnedServices(request().setMoveVolumes(true)));
+  }
+
+  @Test
+  void dataOfAReplicaThatDoesNotExistCausesAWarningUnlessItWouldWait() {
+    cluster.cluster(FeatureLevel.known(), 5);
+    ServiceId idle = cluster.running(volume(replicated("idle", 1), "old"));
+    cluster.running(volume(replicated("db", 1), "data"));
+    cluster.update(idle, volume(replicated("idle", 0), "old"));
+    cluster.run();
+    cluster.node("b");
+
+    assertEquals(List.of(), warnedServices(request().setStopPinned(true)));
+    assertEquals(List.of("idle"), warnedServices(request().setLeaveVolumes(true)));
   }
 
   @Test
