@@ -77,6 +77,7 @@ class NullArgumentsTest {
               client.whatIf(),
               client.stats(),
               client.maintenance(),
+              client.users(),
               Specs.container("web", "nginx"),
               Specs.overlay("net"),
               Specs.stack(),

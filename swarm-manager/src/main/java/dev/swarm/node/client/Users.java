@@ -1,5 +1,6 @@
 package dev.swarm.node.client;
 
+import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.v1.CreateUserRequest;
@@ -46,6 +47,7 @@ public final class Users {
    * users.
    */
   public UserAccessSpec setAccess(UserAccessSpec access) {
+    Arguments.notNull("access", access);
     return call(users -> users.setUserAccess(access));
   }
 
@@ -58,6 +60,7 @@ public final class Users {
    * @throws InvalidRequestException if user access is disabled
    */
   public String create(UserSpec spec, Duration expiresAfter) {
+    Arguments.notNull("spec", spec, "expiresAfter", expiresAfter);
     CreateUserRequest request =
         CreateUserRequest.newBuilder()
             .setSpec(spec)
@@ -78,6 +81,7 @@ public final class Users {
    * @throws NotFoundException if the user does not exist
    */
   public UserInfo update(UpdateUserRequest change) {
+    Arguments.notNull("change", change);
     return call(users -> users.updateUser(change));
   }
 
@@ -87,6 +91,7 @@ public final class Users {
    * @throws NotFoundException if the user does not exist
    */
   public void remove(String name) {
+    Arguments.notNull("name", name);
     RemoveUserRequest request = RemoveUserRequest.newBuilder().setName(name).build();
     AtomicBoolean mayBeRemoved = new AtomicBoolean();
     try {
