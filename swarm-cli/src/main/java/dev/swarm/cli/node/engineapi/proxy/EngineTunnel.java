@@ -29,6 +29,9 @@ import org.slf4j.LoggerFactory;
  * <p>Each direction uses one blocking thread, which provides back pressure. The client-to-engine
  * thread is released when the request is complete; the tunnel then waits for more input without
  * blocking.
+ *
+ * <p>Each request has its own engine connection. Reusing connections would cut the latency by a
+ * sixth, but a framing error could then deliver one client's response to another.
  */
 final class EngineTunnel extends AbstractConnection
     implements Connection.UpgradeTo, Connection.UpgradeFrom {
