@@ -161,6 +161,10 @@ final class DockerEngineIT {
         "the task did not finish: its container was stopped from outside the swarm",
         get(engine.await(stopped)).failure());
 
+    Task graceful = server("t16", "SIGUSR1");
+    host.engine().docker("stop", containerOf(graceful)).ok();
+    assertEquals(get(engine.await(stopped)).failure(), get(engine.await(graceful)).failure());
+
     Task finished = server("t13");
     Task unwatched = server("t14");
     String container = containerOf(finished);
@@ -181,7 +185,14 @@ final class DockerEngineIT {
 
   /** Starts a task that exits with 0 on SIGTERM and on SIGUSR1. */
   private Task server(String id) throws Exception {
-    Task task = task(id, "sh", "-c", "trap 'exit 0' TERM USR1; echo up; sleep 1000 & wait");
+    return server(id, "");
+  }
+
+  private Task server(String id, String stopSignal) throws Exception {
+    Task.Builder spec =
+        task(id, "sh", "-c", "trap 'exit 0' TERM USR1; echo up; sleep 1000 & wait").toBuilder();
+    spec.getSpecBuilder().getContainerBuilder().setStopSignal(stopSignal);
+    Task task = spec.build();
     get(engine.prepare(task, AssignmentSet.EMPTY));
     get(engine.start(task));
     assertEquals("up\n", firstLine(task, true));

@@ -11,6 +11,7 @@ import dev.swarm.worker.secret.SecretEnvironment;
 import docker.swarmkit.v1.ContainerStatus;
 import docker.swarmkit.v1.Task;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 
 /**
@@ -47,6 +48,11 @@ record InspectedContainer(JsonNode inspected, Optional<Interruption> interruptio
 
   boolean exitedWithZero() {
     return !isRunning() && !isNew() && state().path("ExitCode").asInt() == 0;
+  }
+
+  /** Returns the stop signal's number, or its name without "SIG"; empty for the default. */
+  String stopSignal() {
+    return inspected.at("/Config/StopSignal").asText().toUpperCase(Locale.ROOT).replace("SIG", "");
   }
 
   String finishedAt() {

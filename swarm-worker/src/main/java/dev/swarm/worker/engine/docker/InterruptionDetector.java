@@ -10,8 +10,8 @@ import java.time.OffsetDateTime;
 import java.time.format.DateTimeParseException;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -22,8 +22,9 @@ import java.util.stream.Stream;
 record InterruptionDetector(EngineApi api) {
   private static final int EVENTS_KEPT = 256;
 
-  /** SIGHUP, SIGUSR1 and SIGUSR2, which ask a program to reload rather than to stop. */
-  private static final Set<String> RELOAD_SIGNALS = Set.of("1", "10", "12");
+  /** By number, the signals that ask a program to reload, unless one is its stop signal. */
+  private static final Map<String, String> RELOAD_SIGNALS =
+      Map.of("1", "HUP", "10", "USR1", "12", "USR2");
 
   private static final String BOOT_TIME = "btime ";
 
@@ -47,15 +48,16 @@ record InterruptionDetector(EngineApi api) {
     return time(info.path("SystemTime").asText())
         .filter(_ -> docker)
         .flatMap(this::eventsUntil)
-        .flatMap(
-            events -> judge(container.id(), events, info.path("LiveRestoreEnabled").asBoolean()));
+        .flatMap(events -> judge(container, events, info.path("LiveRestoreEnabled").asBoolean()));
   }
 
   private static Optional<Interruption> judge(
-      String id, List<JsonNode> events, boolean liveRestore) {
+      InspectedContainer container, List<JsonNode> events, boolean liveRestore) {
     List<JsonNode> own =
-        events.stream().filter(event -> event.at("/Actor/ID").asText().equals(id)).toList();
-    if (own.stream().anyMatch(InterruptionDetector::isStopSignal)) {
+        events.stream()
+            .filter(event -> event.at("/Actor/ID").asText().equals(container.id()))
+            .toList();
+    if (own.stream().anyMatch(event -> isStopSignal(event, container.stopSignal()))) {
       return Optional.of(Interruption.SIGNAL);
     }
     // An engine closes its API before it stops its containers, so only its successor reports them.
@@ -67,9 +69,11 @@ record InterruptionDetector(EngineApi api) {
         : Optional.empty();
   }
 
-  private static boolean isStopSignal(JsonNode event) {
+  private static boolean isStopSignal(JsonNode event, String stopSignal) {
+    String number = event.at("/Actor/Attributes/signal").asText();
+    String reload = RELOAD_SIGNALS.get(number);
     return event.path("Action").asText().equals("kill")
-        && !RELOAD_SIGNALS.contains(event.at("/Actor/Attributes/signal").asText());
+        && (reload == null || stopSignal.equals(reload) || stopSignal.equals(number));
   }
 
   /** {@code now} must be the engine's time, or the engine would wait for later events. */
