@@ -67,7 +67,8 @@ public final class UpgradeOrderFormatter {
     int others = 0;
     for (JsonNode node : nodes) {
       NodeVersion nodeVersion = NodeVersion.of(node);
-      if (nodeVersion.level > 0) {
+      // The first release reports no level, but its managers count toward the quorum.
+      if (nodeVersion.level > 0 || nodeVersion.role != Role.WORKER) {
         ours.add(nodeVersion);
       } else {
         others++;

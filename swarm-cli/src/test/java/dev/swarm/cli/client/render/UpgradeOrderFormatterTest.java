@@ -65,6 +65,21 @@ class UpgradeOrderFormatterTest {
   }
 
   @Test
+  void managerWithoutAFeatureLevelIsPartOfTheOrder() {
+    assertEquals(
+        narrow(
+            """
+            NODE  ROLE     VERSION  FEATURE LEVEL  UPGRADE
+            m2    Manager  -        0              Offline
+            m1    Leader   0.9.0    4              Done
+            Wait: manager m2 is unreachable. Bring it back online before you stop another node.
+            """),
+        text(
+            manager(node("m1", "0.9.0", 4, "ready"), "reachable", true),
+            manager(node("m2", "", 0, "ready"), "unreachable", false)));
+  }
+
+  @Test
   void workerIsSuggestedFirstIfAllNodesRunTheSameVersion() {
     assertEquals(
         narrow(
