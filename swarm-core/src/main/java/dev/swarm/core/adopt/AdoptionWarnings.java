@@ -268,7 +268,8 @@ final class AdoptionWarnings {
           "node " + scope.self().name(),
           "these standalone containers lose their swarm networks when Docker Engine stops: "
               + AdoptionScope.list(containers.stream()),
-          "After the adoption, create them again through the Swarm daemon's socket.");
+          "After the adoption, run 'docker network disconnect', 'network connect' and 'start' for"
+              + " each, through the Swarm daemon's socket.");
     }
   }
 }

@@ -263,9 +263,9 @@ final class IngressNamespaceBuilder {
   }
 
   /**
-   * Adds an nftables load balancing chain for each published port. Traffic forwarded by a Docker
-   * Engine node goes to a local task if there is one. This prevents forwarding loops when the
-   * managers run Docker Engine.
+   * Adds an nftables load balancing chain for each published port. If Docker Engine nodes also run
+   * the service, traffic that they forward goes to a local task if there is one. This prevents
+   * forwarding loops when the managers run Docker Engine.
    */
   private void ports(NftTableBuilder table) {
     SortedMap<String, String> ports = new TreeMap<>();
