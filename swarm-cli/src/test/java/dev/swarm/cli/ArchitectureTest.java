@@ -233,7 +233,8 @@ class ArchitectureTest {
                   "placement",
                   "plan",
                   "spec",
-                  "store")),
+                  "store",
+                  "volume")),
           Map.entry(
               "adopt",
               Set.of(
