@@ -21,6 +21,7 @@ import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -242,9 +243,16 @@ final class VolumeMoveIT {
   }
 
   private void assertCopies(String... expected) {
-    assertEquals(
-        Stream.of(expected).sorted().toList(),
-        shell("swarm volume ls --format '{{.Node}} {{.State}}'").ok().lines().toList());
+    // A manager that has just booted can lose the leader briefly, which fails its forwarded calls.
+    List<CommandResult> attempts = new ArrayList<>();
+    Poller.await(
+        "the leader lists the volumes",
+        LIMIT,
+        () -> {
+          attempts.add(shell("swarm volume ls --format '{{.Node}} {{.State}}'"));
+          return attempts.getLast().succeeded();
+        });
+    assertEquals(Stream.of(expected).sorted().toList(), attempts.getLast().ok().lines().toList());
   }
 
   private void awaitManagers() {
