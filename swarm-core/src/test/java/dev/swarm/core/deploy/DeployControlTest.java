@@ -14,6 +14,8 @@ import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.permission.Permissions;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Rejection.RejectedException;
+import dev.swarm.core.spec.PlacementRules;
+import dev.swarm.core.stage.ServiceSpecFixtures;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
 import dev.swarm.v1.DeployRequest;
@@ -25,6 +27,7 @@ import dev.swarm.v1.ServiceProgressRequest.Goal;
 import dev.swarm.v1.StackRevision;
 import docker.swarmkit.v1.ServiceSpec;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
@@ -44,6 +47,17 @@ class DeployControlTest {
         "failed to update service web: service mode change is not allowed: remove the service and"
             + " create it again; nothing was changed",
         why.message());
+  }
+
+  @Test
+  void deployReplacesADependentsWithRuleByItsTargetsConflictsRule() {
+    stack.deploy(
+        stack.request(API, ServiceSpecFixtures.label(WEB, PlacementRules.WITH_LABEL, "api")));
+    DeployRequest.Builder apart =
+        stack.request(ServiceSpecFixtures.label(API, PlacementRules.CONFLICTS_LABEL, "web"));
+    apart.getSpecBuilder().addServices(DeployFixture.after(WEB, Goal.STARTED, "api"));
+
+    assertEquals(Optional.empty(), stack.rejection(apart));
   }
 
   @Test

@@ -7,7 +7,6 @@ import dev.swarm.core.spec.PlacementRules;
 import dev.swarm.core.store.Snapshot;
 import docker.swarmkit.v1.Annotations;
 import java.util.ArrayDeque;
-import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
@@ -27,24 +26,8 @@ final class PlacementRuleValidator {
   static Optional<Rejection> check(Annotations service, Snapshot snapshot) {
     PlacementRuleValidator validator = new PlacementRuleValidator(service, snapshot);
     return Checks.each(
-            validator.targetsOf(service),
-            target -> validator.cycle(target).or(() -> validator.contradiction(service, target)))
-        .or(
-            () ->
-                Checks.each(
-                    validator.followers(),
-                    follower -> validator.contradiction(follower, service.getName())));
-  }
-
-  /** Returns the other services whose {@code --with} rules name this one. */
-  private List<Annotations> followers() {
-    return snapshot.placementRules().keys().stream()
-        .flatMap(id -> snapshot.services().find(id).stream())
-        .map(other -> other.spec().getAnnotations())
-        .filter(other -> !other.getName().equals(service.getName()))
-        .filter(other -> targetsOf(other).contains(service.getName()))
-        .sorted(Comparator.comparing(Annotations::getName))
-        .toList();
+        validator.targetsOf(service),
+        target -> validator.cycle(target).or(() -> validator.contradiction(target)));
   }
 
   private List<String> targetsOf(Annotations follower) {
@@ -74,9 +57,9 @@ final class PlacementRuleValidator {
             .formatted(target, service.getName()));
   }
 
-  private Optional<Rejection> contradiction(Annotations follower, String target) {
+  private Optional<Rejection> contradiction(String target) {
     Annotations other = find(target).orElse(Annotations.newBuilder().setName(target).build());
-    return conflict(follower, other, target).or(() -> conflict(other, follower, target));
+    return conflict(service, other, target).or(() -> conflict(other, service, target));
   }
 
   private static Optional<Rejection> conflict(Annotations holder, Annotations other, String with) {

@@ -77,7 +77,6 @@ class SchedulingLabelValidatorTest {
     assertRejected(
         "contradicts --conflicts * of service x",
         ServiceSpecFixtures.label(spec("x", "with", "a"), "dev.swarm.conflicts", "*"));
-    assertRejected("--with c contradicts --conflicts b of service c", spec("c", "conflicts", "b"));
   }
 
   @Test
