@@ -233,8 +233,7 @@ class ArchitectureTest {
                   "placement",
                   "plan",
                   "spec",
-                  "store",
-                  "volume")),
+                  "store")),
           Map.entry(
               "adopt",
               Set.of(

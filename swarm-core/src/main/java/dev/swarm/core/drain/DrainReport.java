@@ -1,5 +1,6 @@
 package dev.swarm.core.drain;
 
+import dev.swarm.core.control.service.MountWarnings;
 import dev.swarm.core.model.Cause;
 import dev.swarm.core.model.Drain;
 import dev.swarm.core.model.Move;
@@ -73,7 +74,7 @@ public final class DrainReport {
     boolean pinnedStay = drain.filter(one -> one.keepVolumes() && !one.moveVolumes()).isPresent();
     status.addAllWarnings(DrainRisks.warnings(snapshot, node.id(), pinnedStay));
     if (drain.filter(Drain::keepVolumes).isEmpty()) {
-      status.addAllWarnings(DrainRisks.idleData(snapshot, node));
+      status.addAllWarnings(MountWarnings.ofIdleData(snapshot, node));
     }
     status.setComplete(status.getTasksList().stream().allMatch(DrainedTask::getDone));
     drain

@@ -3,18 +3,14 @@ package dev.swarm.core.drain;
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.control.service.MountWarnings;
 import dev.swarm.core.model.Cause;
-import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Slot;
-import dev.swarm.core.model.Task;
-import dev.swarm.core.model.VolumeWriter;
 import dev.swarm.core.placement.Filters;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.spec.PlacementRules;
 import dev.swarm.core.spec.Storage;
 import dev.swarm.core.store.Snapshot;
-import dev.swarm.core.volume.Volumes;
 import dev.swarm.v1.DrainNodeRequest;
 import dev.swarm.v1.PendingTask;
 import dev.swarm.v1.Prediction;
@@ -85,33 +81,6 @@ public final class DrainRisks {
                     .stream())
         .sorted()
         .toList();
-  }
-
-  /**
-   * Returns a warning for each service that has data on the node in replicas that do not exist now.
-   * A prediction cannot show that they would start without it.
-   */
-  static List<String> idleData(Snapshot snapshot, Node node) {
-    return Volumes.on(snapshot, node.id()).stream()
-        .filter(copy -> !Volumes.isShared(snapshot, copy.name(), node.id()))
-        .flatMap(copy -> Volumes.writers(snapshot, copy).stream())
-        .filter(writer -> !hasReplica(snapshot, writer))
-        .map(
-            writer ->
-                ("service %s has data in volume %s on node %s. If its replica starts while the node"
-                        + " is drained, it starts without that data. To make it wait, drain with"
-                        + " --stop-pinned.")
-                    .formatted(writer.service(), writer.volume(), node.name()))
-        .distinct()
-        .sorted()
-        .toList();
-  }
-
-  private static boolean hasReplica(Snapshot snapshot, VolumeWriter writer) {
-    return snapshot.serviceNamed(writer.service()).stream()
-        .flatMap(
-            service -> snapshot.tasksIn(service.id(), new Slot.Replica(writer.replica())).stream())
-        .anyMatch(Task::isRunnable);
   }
 
   /**

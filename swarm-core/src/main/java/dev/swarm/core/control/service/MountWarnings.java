@@ -1,12 +1,19 @@
 package dev.swarm.core.control.service;
 
+import dev.swarm.core.model.Node;
+import dev.swarm.core.model.Slot;
+import dev.swarm.core.model.Task;
+import dev.swarm.core.model.VolumeWriter;
 import dev.swarm.core.spec.ServiceMode;
 import dev.swarm.core.spec.Storage;
 import dev.swarm.core.spec.TaskPolicy;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.volume.Volumes;
 import docker.swarmkit.v1.Endpoint;
 import docker.swarmkit.v1.Mount;
 import docker.swarmkit.v1.ServiceSpec;
 import docker.swarmkit.v1.UpdateConfig.UpdateOrder;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -55,6 +62,33 @@ public final class MountWarnings {
                         + " another node starts without it. To keep the service on its node, use"
                         + " --constraint node.hostname==NODE.")
                     .formatted(spec.getAnnotations().getName(), mounts));
+  }
+
+  /**
+   * Returns a warning for each service that has data on the node in replicas that do not exist now.
+   * A drain's prediction cannot show that they would start without it.
+   */
+  public static List<String> ofIdleData(Snapshot snapshot, Node node) {
+    return Volumes.on(snapshot, node.id()).stream()
+        .filter(copy -> !Volumes.isShared(snapshot, copy.name(), node.id()))
+        .flatMap(copy -> Volumes.writers(snapshot, copy).stream())
+        .filter(writer -> !hasReplica(snapshot, writer))
+        .map(
+            writer ->
+                ("service %s has data in volume %s on node %s. If its replica starts while the node"
+                        + " is drained, it starts without that data. To make it wait, drain with"
+                        + " --stop-pinned.")
+                    .formatted(writer.service(), writer.volume(), node.name()))
+        .distinct()
+        .sorted()
+        .toList();
+  }
+
+  private static boolean hasReplica(Snapshot snapshot, VolumeWriter writer) {
+    return snapshot.serviceNamed(writer.service()).stream()
+        .flatMap(
+            service -> snapshot.tasksIn(service.id(), new Slot.Replica(writer.replica())).stream())
+        .anyMatch(Task::isRunnable);
   }
 
   /** Names the selected mounts that hold written data: {@code volume db, host path /srv}. */
