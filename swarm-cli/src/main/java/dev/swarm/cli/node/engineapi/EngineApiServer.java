@@ -218,12 +218,15 @@ public final class EngineApiServer implements AutoCloseable {
             List.of(),
             userPort,
             serving);
+    List<Route> dockerRoutes = withoutExtensions(routes);
+    List<Route> restrictedDockerRoutes = withoutExtensions(restrictedRoutes);
     BiFunction<Connector, Principal, List<Route>> served =
         (connector, caller) -> {
-          List<Route> allowed = caller.role() == Role.ADMIN ? routes : restrictedRoutes;
-          return tasks.equals(Optional.of(connector))
-              ? allowed.stream().filter(route -> !route.isExtension()).toList()
-              : allowed;
+          boolean admin = caller.role() == Role.ADMIN;
+          if (tasks.equals(Optional.of(connector))) {
+            return admin ? dockerRoutes : restrictedDockerRoutes;
+          }
+          return admin ? routes : restrictedRoutes;
         };
     server.setHandler(
         new AuthenticationHandler(
@@ -244,6 +247,10 @@ public final class EngineApiServer implements AutoCloseable {
       running.close();
       throw new IOException("cannot listen on " + listenAddresses + ": " + e.getMessage(), e);
     }
+  }
+
+  private static List<Route> withoutExtensions(List<Route> routes) {
+    return routes.stream().filter(route -> !route.isExtension()).toList();
   }
 
   /**
