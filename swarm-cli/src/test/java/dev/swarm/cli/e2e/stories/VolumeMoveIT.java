@@ -21,7 +21,6 @@ import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -243,16 +242,14 @@ final class VolumeMoveIT {
   }
 
   private void assertCopies(String... expected) {
-    // A manager that has just booted can lose the leader briefly, which fails its forwarded calls.
-    List<CommandResult> attempts = new ArrayList<>();
-    Poller.await(
-        "the leader lists the volumes",
-        LIMIT,
-        () -> {
-          attempts.add(shell("swarm volume ls --format '{{.Node}} {{.State}}'"));
-          return attempts.getLast().succeeded();
-        });
-    assertEquals(Stream.of(expected).sorted().toList(), attempts.getLast().ok().lines().toList());
+    String list = "swarm volume ls --format '{{.Node}} {{.State}}'";
+    CommandResult copies = shell(list);
+    // A follower that loses the leader fails its forwarded calls.
+    if (copies.err().contains("Channel shutdownNow invoked")) {
+      awaitManagers();
+      copies = shell(list);
+    }
+    assertEquals(Stream.of(expected).sorted().toList(), copies.ok().lines().toList());
   }
 
   private void awaitManagers() {
