@@ -624,6 +624,8 @@
           <configuration>
             <fork>true</fork>
             <parameters>true</parameters>
+            <!-- Otherwise tests do not compile once 'package' has added swarm-worker's module descriptor. -->
+            <useModulePath>false</useModulePath>
           </configuration>
         </plugin>
       </plugins>
