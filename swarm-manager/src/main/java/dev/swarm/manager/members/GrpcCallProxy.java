@@ -1,8 +1,10 @@
 package dev.swarm.manager.members;
 
+import dev.swarm.host.grpc.GrpcStatusText;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
+import io.grpc.ClientStreamTracer;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
@@ -19,19 +21,39 @@ final class GrpcCallProxy<Q, R> {
   private boolean requestsWait; // guarded by lock
   private boolean responsesWait; // guarded by lock
 
-  private GrpcCallProxy(ServerCall<Q, R> caller, ClientCall<Q, R> leader) {
+  private volatile boolean endedByLeader;
+
+  private GrpcCallProxy(ServerCall<Q, R> caller, Channel leader) {
     this.caller = caller;
-    this.leader = leader;
+    this.leader =
+        leader.newCall(
+            caller.getMethodDescriptor(),
+            CallOptions.DEFAULT.withStreamTracerFactory(new TrailerDetector()));
   }
 
   static <Q, R> ServerCall.Listener<Q> start(
       ServerCall<Q, R> call, Metadata headers, Channel leader) {
-    GrpcCallProxy<Q, R> grpcCallProxy =
-        new GrpcCallProxy<>(call, leader.newCall(call.getMethodDescriptor(), CallOptions.DEFAULT));
+    GrpcCallProxy<Q, R> grpcCallProxy = new GrpcCallProxy<>(call, leader);
     grpcCallProxy.leader.start(grpcCallProxy.new ResponseForwarder(), headers);
     grpcCallProxy.leader.request(1);
     call.request(1);
     return grpcCallProxy.new RequestForwarder();
+  }
+
+  /**
+   * Only trailers tell the leader's own status from one that gRPC made up for a lost connection.
+   */
+  private final class TrailerDetector extends ClientStreamTracer.Factory {
+    @Override
+    public ClientStreamTracer newClientStreamTracer(
+        ClientStreamTracer.StreamInfo info, Metadata headers) {
+      return new ClientStreamTracer() {
+        @Override
+        public void inboundTrailers(Metadata trailers) {
+          endedByLeader = true;
+        }
+      };
+    }
   }
 
   private final class RequestForwarder extends ServerCall.Listener<Q> {
@@ -105,7 +127,15 @@ final class GrpcCallProxy<Q, R> {
 
     @Override
     public void onClose(Status status, @Nullable Metadata trailers) {
-      caller.close(status, trailers == null ? new Metadata() : trailers);
+      boolean lost = status.getCode() == Status.Code.UNAVAILABLE && !endedByLeader;
+      caller.close(
+          lost ? status.withDescription(LeaderGate.LEADER_LOST + cause(status)) : status,
+          trailers == null ? new Metadata() : trailers);
+    }
+
+    /** Without a cause, the description only says that the channel was closed. */
+    private static String cause(Status status) {
+      return status.getCause() == null ? "" : " (" + GrpcStatusText.of(status) + ")";
     }
   }
 }

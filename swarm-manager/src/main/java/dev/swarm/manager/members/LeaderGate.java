@@ -28,6 +28,11 @@ public final class LeaderGate implements ServerInterceptor {
       "The swarm does not have a leader. It's possible that too few managers are online. Make sure"
           + " more than half of the managers are online.";
 
+  /** How the error of a forwarded call begins if the leader did not end that call. */
+  public static final String LEADER_LOST =
+      "this manager lost its connection to the leader, so the outcome of the request is unknown;"
+          + " check its effect before you retry";
+
   private static final Duration HOLD_TIMEOUT = Duration.ofSeconds(3);
   private static final int HELD_MAX = 1000;
 
@@ -119,6 +124,13 @@ public final class LeaderGate implements ServerInterceptor {
   public void close() {
     heldCalls.forEach(PendingCall::refuse);
     heldRegistrations.forEach(PendingCall::refuse);
+  }
+
+  public static boolean isLeaderLost(Status status) {
+    String description = status.getDescription();
+    return status.getCode() == Status.Code.UNAVAILABLE
+        && description != null
+        && description.startsWith(LEADER_LOST);
   }
 
   static <Q, R> ServerCall.Listener<Q> refuse(ServerCall<Q, R> call) {

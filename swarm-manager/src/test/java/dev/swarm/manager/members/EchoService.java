@@ -95,6 +95,8 @@ final class EchoService {
     switch (word) {
       case "hang" -> hanging.complete(null);
       case "fail" -> answer.onError(failure());
+      case "busy" ->
+          answer.onError(Status.UNAVAILABLE.withDescription("too busy").asRuntimeException());
       default -> {
         answer.onNext(manager + ": " + word);
         answer.onCompleted();

@@ -96,6 +96,14 @@ class LeaderGateTest {
   }
 
   @Test
+  void unavailableFromTheLeaderIsNotReportedAsALostConnection() {
+    managers.otherLeads();
+    ResponseRecorder.CallOutcome end = say("busy").end();
+    assertEquals(Code.UNAVAILABLE, end.code());
+    assertEquals("too busy", end.description());
+  }
+
+  @Test
   void streamsAreForwardedInBothDirections() {
     managers.otherLeads();
     assertEquals(
@@ -147,6 +155,8 @@ class LeaderGateTest {
     managers.leader.dropFormer();
     assertEquals(Code.UNAVAILABLE, unary.end().code());
     assertEquals(Code.UNAVAILABLE, stream.end().code());
+    assertEquals(LeaderGate.LEADER_LOST, unary.end().description());
+    assertEquals(LeaderGate.LEADER_LOST, stream.end().description());
     ResponseRecorder.await(other.cancelled);
 
     managers.otherLeads();

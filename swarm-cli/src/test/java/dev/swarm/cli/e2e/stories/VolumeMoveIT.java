@@ -242,13 +242,7 @@ final class VolumeMoveIT {
   }
 
   private void assertCopies(String... expected) {
-    String list = "swarm volume ls --format '{{.Node}} {{.State}}'";
-    CommandResult copies = shell(list);
-    // A follower that loses the leader fails its forwarded calls.
-    if (copies.err().contains("Channel shutdownNow invoked")) {
-      awaitManagers();
-      copies = shell(list);
-    }
+    CommandResult copies = shell("swarm volume ls --format '{{.Node}} {{.State}}'");
     assertEquals(Stream.of(expected).sorted().toList(), copies.ok().lines().toList());
   }
 

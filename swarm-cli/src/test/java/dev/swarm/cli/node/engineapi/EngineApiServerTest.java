@@ -12,6 +12,7 @@ import dev.swarm.cli.node.engineapi.http.DaemonVersionAndHostInfo;
 import dev.swarm.cli.node.engineapi.http.HostFacts;
 import dev.swarm.cli.node.engineapi.http.HttpBodyCodec;
 import dev.swarm.host.SystemClock;
+import dev.swarm.manager.members.LeaderGate;
 import dev.swarm.node.InitRequest;
 import dev.swarm.worker.api.JoinRequest;
 import dev.swarm.worker.api.LocalNodeStatus;
@@ -27,6 +28,7 @@ import docker.swarmkit.v1.SubscribeLogsRequest;
 import docker.swarmkit.v1.UpdateClusterRequest;
 import docker.swarmkit.v1.UpdateNodeRequest;
 import docker.swarmkit.v1.UpdateServiceRequest;
+import io.grpc.Channel;
 import io.grpc.Status;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
@@ -39,8 +41,11 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -59,6 +64,7 @@ class EngineApiServerTest {
 
   @TempDir Path directory;
   private final FakeNode node = new FakeNode();
+  private final Queue<String> leaderFailures = new ConcurrentLinkedQueue<>();
   private FakeLeader leader;
   private EngineApiServer server;
   private RawHttpClient client;
@@ -75,16 +81,45 @@ class EngineApiServerTest {
         new EngineApiServer.ListenAddresses(List.of(sockets), List.of()),
         identity,
         node,
-        leader::channel,
+        this::leaderChannel,
         () -> "abcdefghijklmnopqrstuvwxy",
         new SystemClock(),
         Optional.empty());
+  }
+
+  private Channel leaderChannel() {
+    String failure = leaderFailures.poll();
+    if (failure != null) {
+      throw Status.UNAVAILABLE.withDescription(failure).asRuntimeException();
+    }
+    return leader.channel();
   }
 
   @AfterEach
   void stop() throws IOException {
     server.close();
     leader.close();
+  }
+
+  @Test
+  void onlyAReadIsRepeatedAfterTheLeaderIsLost() throws IOException {
+    leaderFailures.add(LeaderGate.LEADER_LOST);
+    assertEquals(200, client.get("/services").status());
+    assertTrue(leaderFailures.isEmpty());
+
+    leaderFailures.add(LeaderGate.LEADER_LOST);
+    RawHttpClient.Reply write = client.post("/services/create", WEB);
+    assertEquals(503, write.status());
+    assertEquals(LeaderGate.LEADER_LOST, write.json().path("message").asText());
+
+    leaderFailures.add(LeaderGate.NO_LEADER);
+    assertEquals(503, client.get("/services").status());
+  }
+
+  @Test
+  void readFailsIfTheLeaderStaysUnreachable() throws IOException {
+    leaderFailures.addAll(Collections.nCopies(1000, LeaderGate.LEADER_LOST));
+    assertEquals(503, client.get("/services").status());
   }
 
   @Test

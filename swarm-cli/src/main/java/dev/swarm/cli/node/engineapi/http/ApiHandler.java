@@ -118,7 +118,7 @@ public final class ApiHandler extends Handler.Wrapper {
       requireVersion(route, apiMinor);
       requireNames(route, variables);
       ApiExchange apiExchange = new ApiExchange(caller, request, response, variables, apiMinor);
-      runAudited(route, apiExchange);
+      runAudited(route, apiExchange, response);
       if (apiExchange.proxied()) {
         response.reset();
         return proxy(caller, request, response, callback);
@@ -133,10 +133,11 @@ public final class ApiHandler extends Handler.Wrapper {
     return true;
   }
 
-  private static void runAudited(Route route, ApiExchange exchange) throws IOException {
+  private static void runAudited(Route route, ApiExchange exchange, Response response)
+      throws IOException {
     boolean succeeded = false;
     try {
-      route.action().run(exchange);
+      ReadRetrier.run(route, exchange, response);
       succeeded = true;
     } finally {
       if (exchange.isAuditedLocally() && !exchange.proxied()) {
