@@ -103,7 +103,7 @@ public final class StackRevisionControl {
   private static ListRevisionsResponse list(Snapshot snapshot, String stack) {
     return ListRevisionsResponse.newBuilder()
         .addAllRevisions(RevisionSummaries.of(snapshot, stack))
-        .setPrevious(previous(snapshot, stack).map(StackRevision::getNumber).orElse(0L))
+        .setPrevious(previous(snapshot, stack, false).map(StackRevision::getNumber).orElse(0L))
         .build();
   }
 
@@ -126,17 +126,21 @@ public final class StackRevisionControl {
         stack,
         staged -> {
           Snapshot snapshot = staged.snapshot();
-          return (number == 0 ? previous(snapshot, stack) : find(snapshot, stack, number))
-              .map(revision -> new StackRollback(staged, revision, request.getRerunJobs()).run())
+          boolean rerunJobs = request.getRerunJobs();
+          return (number == 0
+                  ? previous(snapshot, stack, rerunJobs)
+                  : find(snapshot, stack, number))
+              .map(revision -> new StackRollback(staged, revision, rerunJobs).run())
               .orElseGet(() -> Verdict.reject(notFound(snapshot, stack, number)));
         });
   }
 
   /** Returns the newest revision that did not fail and whose restoration would change a service. */
-  private static Optional<StackRevision> previous(Snapshot snapshot, String stack) {
+  private static Optional<StackRevision> previous(
+      Snapshot snapshot, String stack, boolean rerunJobs) {
     return RevisionRecorder.revisions(snapshot, stack).reversed().stream()
         .filter(revision -> revision.getStatus() != Status.FAILED)
-        .filter(revision -> new RollbackTarget(snapshot, revision, false).changesServices())
+        .filter(revision -> new RollbackTarget(snapshot, revision, rerunJobs).changesServices())
         .findFirst();
   }
 

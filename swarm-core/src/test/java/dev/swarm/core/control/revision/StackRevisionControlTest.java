@@ -208,6 +208,19 @@ class StackRevisionControlTest {
   }
 
   @Test
+  void rollbackThatRerunsJobsStopsAtARevisionThatDiffersOnlyInAJob() {
+    deploy("nginx:1", true);
+    stack.put("job", JOB.andThen(image("migrate:1")));
+    deploy("nginx:2", true);
+    stack.put("job", JOB.andThen(image("migrate:2")));
+    deploy("nginx:2", true);
+
+    api.accept(StackFixture.rollback(0, true));
+    assertEquals("migrate:1", stack.imageOf("job"));
+    assertEquals("nginx:2", stack.imageOf("web"));
+  }
+
+  @Test
   void systemServiceIsKeptWithAWarning() {
     deploy("nginx:1", true);
     stack.put(
