@@ -150,7 +150,7 @@ class ContainerNetworkAttachmentTest {
 
   @Test
   void connectingARunningContainerTwiceToOneNetworkIsRejected() throws Exception {
-    String body = "{\"Container\":\"c\",\"EndpointConfig\":{\"Aliases\":[\"x\"]}}";
+    String body = "{\"Container\":\"web\",\"EndpointConfig\":{\"Aliases\":[\"x\"]}}";
     try (SocketChannel client = post("/v1.41/networks/attachable/connect", body)) {
       reply(200, STAND_IN);
       reply(200, "{\"State\":{\"Running\":true},\"NetworkSettings\":{\"Networks\":{}}}");
@@ -169,13 +169,13 @@ class ContainerNetworkAttachmentTest {
           "{\"State\":{\"Running\":true},"
               + "\"NetworkSettings\":{\"Networks\":{\"attachable-here\":{}}}}");
       String told = FakeEngine.readAll(client);
-      assertTrue(told.contains("c is already attached to network attachable-here"), told);
+      assertTrue(told.contains("web is already attached to network attachable-here"), told);
     }
   }
 
   @Test
   void stoppedContainerIsReconnectedWithNewEndpointSettings() throws Exception {
-    String body = "{\"Container\":\"c\",\"EndpointConfig\":{\"Aliases\":[\"x\"]}}";
+    String body = "{\"Container\":\"web\",\"EndpointConfig\":{\"Aliases\":[\"x\"]}}";
     try (SocketChannel client = post("/networks/attachable/connect", body)) {
       reply(200, STAND_IN);
       reply(
@@ -195,6 +195,19 @@ class ContainerNetworkAttachmentTest {
       }
       assertTrue(client.isOpen());
     }
+  }
+
+  @Test
+  void containerThatIsConnectedByAShortIdIsRegisteredUnderItsName() throws Exception {
+    try (SocketChannel client = post("/networks/attachable/connect", "{\"Container\":\"3fa\"}")) {
+      reply(200, STAND_IN);
+      reply(200, "{\"Name\":\"/web\"}");
+      reply(200, "{\"Name\":\"/web\"}");
+      reply(200, STAND_IN);
+      reply(200, "{}");
+      assertTrue(FakeEngine.readAll(client).startsWith("HTTP/1.1 200 "));
+    }
+    assertEquals("web", apiServerFixture.node.attachmentRequests.take().container());
   }
 
   @Test

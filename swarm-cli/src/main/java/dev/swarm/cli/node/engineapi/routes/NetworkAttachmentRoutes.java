@@ -33,7 +33,9 @@ final class NetworkAttachmentRoutes {
 
   private static final String ENDPOINTS = "/NetworkingConfig/EndpointsConfig";
   private static final int UNAVAILABLE = 503;
-  private static final Pattern ID = Pattern.compile("[0-9a-f]{12,64}");
+
+  /** The engine accepts any unique prefix of an ID. */
+  private static final Pattern ID = Pattern.compile("[0-9a-f]{1,64}");
 
   private final LocalSwarmOperations node;
   private final Optional<LocalEngineClient> engine;
