@@ -197,7 +197,8 @@ public final class SwarmNode implements AutoCloseable {
   }
 
   /**
-   * Removes the node's tasks and deletes its swarm state. The node can then join another swarm.
+   * Removes the node's tasks and deletes its swarm state. The node can then join another swarm. A
+   * node that is locked or in an error state leaves its tasks running.
    *
    * @param force required on a manager, and on a node that is locked or in an error state
    */

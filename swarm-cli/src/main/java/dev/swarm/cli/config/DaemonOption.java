@@ -30,7 +30,8 @@ public enum DaemonOption {
   INSECURE_TCP(
       Flag.toggle(
           "insecure-tcp",
-          "Allow tcp:// without TLS beyond loopback; every client gets root on this machine"),
+          "Allow a tcp:// --host without TLS on an address other than loopback; every client then"
+              + " has root access to this machine"),
       false),
   ENGINE(
       Flag.value("engine", "URL", "Socket of the container engine, or none"),
@@ -47,8 +48,8 @@ public enum DaemonOption {
   NO_TASK_SOCKET(
       Flag.toggle(
           "no-task-socket",
-          "Do not add the swarm API to the Docker socket that tasks mount; tasks get the"
-              + " plain Docker Engine socket"),
+          "Give tasks that mount the Docker socket the engine's own socket, which lacks this"
+              + " daemon's swarm API"),
       false),
   NO_EXEC(Flag.toggle("no-exec", "Refuse 'swarm exec' for the tasks on this node"), false),
   REGISTRY_CONFIG(
@@ -67,7 +68,7 @@ public enum DaemonOption {
           .withChoices("devices", "gpus", "security-opt", "privileged"),
       false),
   RUNTIME(
-      Flag.list("runtime", "NAME", "Additional runtime, repeatable: process")
+      Flag.list("runtime", "NAME", "Enable an additional task runtime; the only value is process")
           .withChoices("process"),
       false),
   PROCESS_USER(
@@ -110,7 +111,8 @@ public enum DaemonOption {
       Flag.value(
           "bootstrap-expect",
           "NUMBER",
-          "Number of --bootstrap-peers required to initialize a swarm; at least a majority"),
+          "How many of the --bootstrap-peers must agree before they initialize a swarm; must be a"
+              + " majority"),
       false),
   BOOTSTRAP_PEERS(
       Flag.list(
