@@ -60,8 +60,6 @@ final class AddressPool {
     for (IPAMConfig config : network.object().getIpam().getConfigsList()) {
       Subnet.parse(config.getSubnet()).ifPresent(subnet -> pool.add(subnet, config));
     }
-    // A task gets one address, and IPv4 is preferred.
-    pool.parts.sort(java.util.Comparator.comparingInt(subnetRange -> subnetRange.subnet().width()));
     return pool;
   }
 
@@ -116,10 +114,16 @@ final class AddressPool {
     return Optional.empty();
   }
 
-  /** Returns the next free address after the last allocated one, in CIDR notation. */
+  /**
+   * Returns the next free address after the last allocated one, in CIDR notation. It is IPv6 only
+   * if the network has no IPv4 subnet, because a task gets one address and nodes cannot use IPv6
+   * ones.
+   */
   Optional<String> next(Addresses taken) {
+    boolean hasIpv4 = parts.stream().anyMatch(range -> range.subnet().isIpv4());
     for (SubnetRange subnetRange : parts) {
-      Optional<String> found = subnetRange.next(taken);
+      Optional<String> found =
+          subnetRange.subnet().isIpv4() == hasIpv4 ? subnetRange.next(taken) : Optional.empty();
       if (found.isPresent()) {
         return found;
       }

@@ -91,6 +91,17 @@ class NetworkAllocationTest {
   }
 
   @Test
+  void taskOnAFullIpv4SubnetWaitsInsteadOfGettingAnIpv6Address() {
+    clusterFixture.makeNativeNode(clusterFixture.node("a"));
+    NetworkSpec.Builder dualStack = named("small", "10.1.0.0/29").toBuilder();
+    dualStack.getIpamBuilder().addConfigsBuilder().setSubnet("fd00::/64");
+    Network net = clusterFixture.network(dualStack.build()).orElseThrow();
+    ServiceId web = clusterFixture.service(on(net, 4)); // the subnet has room for three
+    clusterFixture.settle();
+    assertEquals(1, waiting(web).size());
+  }
+
+  @Test
   void nodeAttachesToFullIngressNetworkOnceAnAddressIsFree() {
     List<NodeId> nodes = onSmallIngress(5);
     NodeId late = clusterFixture.makeNativeNode(clusterFixture.node("late"));
