@@ -50,12 +50,14 @@ public final class Room {
   }
 
   /**
-   * Whether the CPU, memory, ports and replica limit would allow {@code next} once {@code old} has
+   * Whether the resources, ports and replica limit would allow {@code next} once {@code old} has
    * stopped.
    */
   public boolean couldReplace(TaskPolicy old, TaskPolicy next) {
     return (next.nanoCpus() <= 0 || next.nanoCpus() <= nanoCpus + old.nanoCpus())
         && (next.memoryBytes() <= 0 || next.memoryBytes() <= memoryBytes + old.memoryBytes())
+        && next.generic().keySet().stream()
+            .allMatch(kind -> has(Map.of(kind, growth(old, next, kind))))
         && (next.maxReplicas() == 0 || ofService <= next.maxReplicas())
         && next.portsOn(node.carriesOverlays()).stream()
             .allMatch(
@@ -63,6 +65,10 @@ public final class Room {
                     load.ports().keys().stream()
                         .filter(port::conflictsWith)
                         .allMatch(old.portsOn(node.carriesOverlays())::contains));
+  }
+
+  private static int growth(TaskPolicy old, TaskPolicy next, String kind) {
+    return next.generic().getOrDefault(kind, 0) - old.generic().getOrDefault(kind, 0);
   }
 
   private boolean has(Map<String, Integer> wanted) {

@@ -150,7 +150,15 @@ class VolumeRuleTest {
     cluster.running(port(replicated("proxy", 1), 443));
     ServiceId id = start(spec);
     Task old = current(id);
-    for (ServiceSpec next : List.of(cpus(spec, 6), port(spec, 443))) {
+    ServiceSpec.Builder gpu = spec.toBuilder();
+    gpu.getTaskBuilder()
+        .getResourcesBuilder()
+        .getReservationsBuilder()
+        .addGenericBuilder()
+        .getDiscreteResourceSpecBuilder()
+        .setKind("gpu")
+        .setValue(1);
+    for (ServiceSpec next : List.of(cpus(spec, 6), port(spec, 443), gpu.build())) {
       cluster.update(id, next);
       cluster.advanceTime(Duration.ofHours(1));
       assertWaits(id, "waiting for node home");
