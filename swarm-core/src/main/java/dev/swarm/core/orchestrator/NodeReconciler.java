@@ -9,6 +9,7 @@ import dev.swarm.core.model.TaskState;
 import dev.swarm.core.model.TaskStatus;
 import dev.swarm.core.plan.Command;
 import dev.swarm.core.plan.Plan;
+import dev.swarm.core.spec.OnDisconnect;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.NodeLoad;
 import dev.swarm.core.store.Snapshot;
@@ -17,6 +18,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Reconciles the tasks of one node. It marks tasks ORPHANED if the node was removed or has been
@@ -59,11 +61,12 @@ public final class NodeReconciler {
 
   private static void orphan(
       Snapshot snapshot, NodeId id, Cause cause, Instant now, Plan.Builder plan) {
-    boolean removed = !snapshot.nodes().contains(id);
+    Optional<Node> down = snapshot.nodes().find(id);
     snapshot
         .tasksOnInOrder(id)
         .filter(task -> !task.state().isTerminal())
-        .filter(task -> removed || !task.isRunnable() || task.serviceId().isNone())
+        .filter(task -> down.isEmpty() || !task.isRunnable() || task.serviceId().isNone())
+        .filter(task -> down.isEmpty() || isFenceOver(task, down.get(), now, plan))
         .limit(Plan.COMMANDS_MAX)
         .forEach(
             task ->
@@ -72,6 +75,20 @@ public final class NodeReconciler {
                         task.id(),
                         TaskStatus.of(TaskState.ORPHANED, now, "the task's node is gone"),
                         cause)));
+  }
+
+  /**
+   * An orphaned task no longer delays its replacement, so an at-most-one task must have stopped.
+   */
+  private static boolean isFenceOver(Task task, Node down, Instant now, Plan.Builder plan) {
+    Instant end =
+        OnDisconnect.of(task.template().service())
+            .map(fence -> fence.endedBy(down.status().since(), task.template().spec()))
+            .orElse(now);
+    if (end.isAfter(now)) {
+      plan.wakeAt(end);
+    }
+    return !end.isAfter(now);
   }
 
   private static boolean isSystem(Snapshot snapshot, Task task) {

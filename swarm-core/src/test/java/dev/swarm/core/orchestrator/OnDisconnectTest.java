@@ -63,6 +63,25 @@ class OnDisconnectTest {
   }
 
   @Test
+  void taskOnDownNodeIsNotOrphanedBeforeItMustHaveStopped() {
+    ServiceId id =
+        clusterFixture.running(
+            ServiceSpecFixtures.label(
+                ServiceSpecFixtures.replicated("alone", 1), OnDisconnect.LABEL, "stop=24h"));
+    Task lost = clusterFixture.only(clusterFixture.liveTasks(id));
+    clusterFixture.state(lost.node(), Node.State.DOWN);
+    clusterFixture.settle();
+    Task next = clusterFixture.only(clusterFixture.liveTasks(id));
+    clusterFixture.advanceTime(NodeReconciler.ORPHANED_AFTER);
+    assertEquals(TaskState.READY, clusterFixture.task(next.id()).desired());
+    clusterFixture.advanceTime(Duration.ofSeconds(10).plus(OnDisconnect.MARGIN));
+    assertEquals(TaskState.RUNNING, clusterFixture.task(next.id()).desired());
+    assertTrue(
+        clusterFixture.tasks(id).stream()
+            .noneMatch(task -> task.id().equals(lost.id()) && !task.state().isTerminal()));
+  }
+
+  @Test
   void replacementWaitsIndefinitelyForDrainedTaskToStop() {
     ServiceId id = atMostOneService();
     Task old = clusterFixture.only(clusterFixture.liveTasks(id));
