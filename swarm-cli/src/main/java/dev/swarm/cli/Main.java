@@ -17,6 +17,8 @@ import java.io.OutputStream;
 import java.io.PrintStream;
 import java.lang.reflect.InvocationTargetException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -87,7 +89,16 @@ public final class Main {
               InstantSource.system(),
               Sleeper.real(),
               Boolean.getBoolean("swarm.terminal"));
-      return CommandDispatcher.run(Arrays.asList(arguments), Endpoint.DEFAULT, clientEnvironment);
+      int code =
+          CommandDispatcher.run(Arrays.asList(arguments), Endpoint.DEFAULT, clientEnvironment);
+      // A pipe's reader may stop early, as head does. A file must not be truncated silently.
+      if (out.checkError() && Files.isRegularFile(Path.of("/dev/stdout"))) {
+        err.print(
+            "swarm: cannot write to standard output, so the file is incomplete: check for a full"
+                + " disk\n");
+        return code == 0 ? 1 : code;
+      }
+      return code;
     } catch (RuntimeException | StackOverflowError | OutOfMemoryError e) {
       err.print(internalError(e));
       return 1;

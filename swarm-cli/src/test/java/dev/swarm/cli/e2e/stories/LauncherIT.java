@@ -55,6 +55,18 @@ final class LauncherIT {
     assertTrue(out.contains("/tmp/données"), out);
   }
 
+  @Test
+  void failedWriteToAnOutputFileFailsTheCommand() throws IOException {
+    // A read-only descriptor fails like a full disk.
+    CommandResult result =
+        shell(
+            COMPOSE_FILE.formatted("a", "c.yml")
+                + "touch out; \"$SWARM\" stack config -c c.yml 1<out || echo \"exit $?\"");
+
+    assertEquals("exit 1", result.out().strip());
+    assertTrue(result.err().contains("cannot write to standard output"), result::toString);
+  }
+
   /** Without the launcher, the JVM is in the same state as on a host that lacks C.UTF-8. */
   @Test
   void argumentsAndVariablesSurviveInAnAsciiJvm() throws IOException {
