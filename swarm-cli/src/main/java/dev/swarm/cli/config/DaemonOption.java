@@ -75,7 +75,7 @@ public enum DaemonOption {
       Flag.value(
           "process-user",
           "USER",
-          "User for all process runtime tasks; a root daemon needs this or --process-users"),
+          "User for all process tasks; as root, --runtime process needs this or --process-users"),
       false),
   PROCESS_USERS(
       Flag.value(
@@ -118,8 +118,8 @@ public enum DaemonOption {
       Flag.list(
           "bootstrap-peers",
           "HOST[:PORT]",
-          "Addresses of the machines that form a swarm automatically, including this one;"
-              + " must be the same on all of them"),
+          "Addresses of the machines that form a swarm automatically; must be the same on"
+              + " every machine"),
       false),
   BOOTSTRAP_SECRET_FILE(
       Flag.value(

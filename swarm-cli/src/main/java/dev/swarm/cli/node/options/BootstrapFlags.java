@@ -40,7 +40,7 @@ final class BootstrapFlags {
     if (peers.isEmpty()) {
       throw invalid(
           "--bootstrap-expect and --bootstrap-secret-file need --bootstrap-peers, the addresses of"
-              + " all peers including this machine");
+              + " all peers");
     }
     if (file.isEmpty()) {
       throw invalid(
