@@ -48,7 +48,8 @@ final class CandidateFinder {
     boolean mayExcludeDocker = needs.networks().isOpen() && !snapshot.withoutGossip().isEmpty();
     if (mayExcludeDocker || !labels.isEmpty() || needs.neighbors().hasFollowers()) {
       // Each of these cases needs the complete set of nodes that fit.
-      List<CandidateNode> fit = all().stream().filter(node -> node.fits(filters)).toList();
+      List<CandidateNode> all = all();
+      List<CandidateNode> fit = all.stream().filter(node -> node.fits(filters)).toList();
       if (needs.neighbors().hasFollowers()) {
         // If a restart or an update chose another node, the followers would have to move too.
         fit.stream()
@@ -56,10 +57,15 @@ final class CandidateFinder {
             .filter(node -> !needs.neighbors().hasFollowerDataOn(node.node().id()))
             .forEach(CandidateNode::loseTies);
       }
-      return SpreadTree.of(mayExcludeDocker ? mutuallyReachable(fit) : fit, labels);
+      // Tasks on a drained or Down node are about to be replaced.
+      List<CandidateNode> counted =
+          all.stream().filter(one -> !one.node().isDrained() && !one.node().isDown()).toList();
+      return SpreadTree.of(mayExcludeDocker ? mutuallyReachable(fit) : fit, counted, labels);
     }
     long scanUpTo = INDEXED_FROM_NODES + (long) NODES_PER_SLOT * own.runnable().size();
-    return snapshot.nodes().size() < scanUpTo ? SpreadTree.of(all(), labels) : byLoad();
+    return snapshot.nodes().size() < scanUpTo
+        ? SpreadTree.flat(all(), Collections.emptyIterator())
+        : byLoad();
   }
 
   private List<CandidateNode> all() {

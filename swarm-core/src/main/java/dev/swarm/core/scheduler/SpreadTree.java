@@ -6,9 +6,10 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.PriorityQueue;
-import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
  * Implements spread placement preferences as a tree of candidate nodes, grouped by label value.
@@ -24,11 +25,12 @@ final class SpreadTree {
   private SpreadTree(
       String value,
       List<CandidateNode> candidates,
+      List<CandidateNode> counted,
       Iterator<CandidateNode> ascending,
       List<String> labels) {
     this.value = value;
-    for (int i = 0; i < candidates.size(); i++) {
-      tasks += candidates.get(i).ofService();
+    for (CandidateNode node : counted) {
+      tasks += node.ofService();
     }
     branches =
         new PriorityQueue<>(
@@ -39,21 +41,33 @@ final class SpreadTree {
       return;
     }
     queue = new CandidateQueue(List.of(), Collections.emptyIterator());
-    TreeMap<String, List<CandidateNode>> byValue = new TreeMap<>();
-    for (CandidateNode candidateNode : candidates) {
-      byValue
-          .computeIfAbsent(
-              SpreadGroups.valueOf(candidateNode.node(), labels.getFirst()), v -> new ArrayList<>())
-          .add(candidateNode);
-    }
+    Map<String, List<CandidateNode>> countedByValue = byValue(counted, labels.getFirst());
     List<String> rest = labels.subList(1, labels.size());
-    byValue.forEach(
-        (v, members) ->
-            branches.add(new SpreadTree(v, members, Collections.emptyIterator(), rest)));
+    byValue(candidates, labels.getFirst())
+        .forEach(
+            (v, members) ->
+                branches.add(
+                    new SpreadTree(
+                        v,
+                        members,
+                        countedByValue.getOrDefault(v, List.of()),
+                        Collections.emptyIterator(),
+                        rest)));
   }
 
-  static SpreadTree of(List<CandidateNode> candidates, List<String> labels) {
-    return new SpreadTree("", candidates, Collections.emptyIterator(), labels);
+  private static Map<String, List<CandidateNode>> byValue(List<CandidateNode> nodes, String label) {
+    return nodes.stream()
+        .collect(Collectors.groupingBy(node -> SpreadGroups.valueOf(node.node(), label)));
+  }
+
+  /**
+   * Creates a tree with one level per label.
+   *
+   * @param counted the nodes whose tasks count toward their branch, even if no further task fits
+   */
+  static SpreadTree of(
+      List<CandidateNode> candidates, List<CandidateNode> counted, List<String> labels) {
+    return new SpreadTree("", candidates, counted, Collections.emptyIterator(), labels);
   }
 
   /**
@@ -61,7 +75,7 @@ final class SpreadTree {
    * CandidateQueue#CandidateQueue}.
    */
   static SpreadTree flat(List<CandidateNode> unordered, Iterator<CandidateNode> ascending) {
-    return new SpreadTree("", unordered, ascending, List.of());
+    return new SpreadTree("", unordered, List.of(), ascending, List.of());
   }
 
   /**

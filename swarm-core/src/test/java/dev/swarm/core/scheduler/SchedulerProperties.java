@@ -265,6 +265,29 @@ class SchedulerProperties {
         "node.id", "node.hostname", "Node.Platform.OS", "node.platform.arch", "com.x", "");
   }
 
+  @Property(tries = 20)
+  void spreadPreferenceCountsTasksOnFullNodes(@ForAll @IntRange(min = 2, max = 5) int perZone) {
+    ClusterFixture clusterFixture = new ClusterFixture();
+    for (String zone : List.of("a", "b")) {
+      for (int i = 0; i < perZone; i++) {
+        clusterFixture.label(clusterFixture.node(zone + i), "zone", zone);
+      }
+    }
+    ServiceSpec.Builder spec = ServiceSpecFixtures.replicated("web", 0).toBuilder();
+    spread(spec);
+    spec.getTaskBuilder().getPlacementBuilder().setMaxReplicas(1);
+    ServiceId id = clusterFixture.service(spec.build());
+    for (int replicas = 1; replicas <= 2 * perZone; replicas++) {
+      clusterFixture.update(id, ServiceSpecFixtures.replicas(spec.build(), replicas));
+      clusterFixture.run();
+      long inA =
+          clusterFixture.liveTasks(id).stream()
+              .filter(task -> task.node().value().startsWith("a"))
+              .count();
+      assertTrue(Math.abs(2 * inA - replicas) <= 1, inA + " of " + replicas);
+    }
+  }
+
   @Property(tries = 200)
   void spreadPreferenceBalancesZonesBeforeNodes(
       @ForAll @IntRange(min = 1, max = 5) int inA,
