@@ -84,8 +84,7 @@ public enum DaemonOption {
           "UID range that gives each process runtime task its own user, such as 200000-265535"),
       false),
   LISTEN_ADDR(
-      Flag.value(
-          "listen-addr", "HOST:PORT", "Manager listen address, unless init or join sets one"),
+      Flag.value("listen-addr", "HOST:PORT", "Default manager listen address for init and join"),
       true,
       "0.0.0.0:2377"),
   ADVERTISE_ADDR(
@@ -106,7 +105,11 @@ public enum DaemonOption {
           "no-gossip",
           "Disable gossip; this node then shares no networks with Docker Engine nodes"),
       false),
-  PUBLISH_IPV6(Flag.toggle("publish-ipv6", "Also accept IPv6 clients on published ports"), false),
+  PUBLISH_IPV6(
+      Flag.toggle(
+          "publish-ipv6",
+          "Accept IPv6 clients on TCP and UDP ingress ports, unless published on one address"),
+      false),
   BOOTSTRAP_EXPECT(
       Flag.value(
           "bootstrap-expect",
