@@ -22,6 +22,9 @@ import org.junit.jupiter.api.TestInfo;
 final class FailureDetectionIT {
   private static final Duration BRIEF_PARTITION = Duration.ofSeconds(2);
 
+  /** At 2 s, the Swarm daemon's next heartbeat sometimes misses the 2.7 s timeout. */
+  private static final Duration BRIEF_PARTITION_OF_DAEMON = Duration.ofMillis(1500);
+
   private TestEnvironment testEnvironment;
   private Host manager;
   private Host nativeWorker;
@@ -50,14 +53,14 @@ final class FailureDetectionIT {
   }
 
   @Test
-  @Tag("alone") // a 2 s partition is within half a second of the heartbeat timeout
+  @Tag("alone") // the partitions end shortly before the heartbeat timeouts
   void briefPartitionMovesNothing() {
     for (Host worker : List.of(nativeWorker, dockerWorker)) {
       testEnvironment.journal().step("brief partition of " + worker);
       List<String> before = swarm.placement("idle");
       List<String> containers = worker.engine().tasks();
       worker.partition();
-      Poller.pause(BRIEF_PARTITION);
+      Poller.pause(worker == nativeWorker ? BRIEF_PARTITION_OF_DAEMON : BRIEF_PARTITION);
       worker.heal();
       // Longer than any heartbeat gap that such a partition causes.
       assertNothingMoves(before, Duration.ofSeconds(10));
