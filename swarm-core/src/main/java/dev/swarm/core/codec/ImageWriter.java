@@ -26,6 +26,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Comparator;
 import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -51,7 +52,9 @@ public final class ImageWriter {
 
   private final Sink out;
   private final Map<TaskTemplate, Integer> templates = new IdentityHashMap<>();
-  private final java.util.ArrayList<TaskTemplate> templatesInOrder = new java.util.ArrayList<>();
+
+  /** By value, because the same state can share its templates differently after a restart. */
+  private final Map<TemplateRecord, Integer> templatesInOrder = new LinkedHashMap<>();
 
   private ImageWriter(Sink out) {
     this.out = out;
@@ -95,8 +98,8 @@ public final class ImageWriter {
       kind.codec().setCount().accept(header, snapshot.table(kind).size());
     }
     put(header.build());
-    for (TaskTemplate template : templatesInOrder) {
-      put(template(template));
+    for (TemplateRecord template : templatesInOrder.keySet()) {
+      put(template);
     }
     for (var node : sorted(snapshot.nodes(), Comparator.comparing(n -> n.id()))) {
       put(NodeCodec.encode(node));
@@ -182,11 +185,7 @@ public final class ImageWriter {
 
   private int number(TaskTemplate template) {
     return templates.computeIfAbsent(
-        template,
-        t -> {
-          templatesInOrder.add(t);
-          return templatesInOrder.size() - 1;
-        });
+        template, t -> templatesInOrder.computeIfAbsent(template(t), _ -> templatesInOrder.size()));
   }
 
   private void put(MessageLite record) throws IOException {

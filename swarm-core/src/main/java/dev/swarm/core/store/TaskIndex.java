@@ -219,6 +219,8 @@ final class TaskIndex {
     if (task != null
         && task.isRunnable()
         && task.occupiesNode()
+        // A scheduled job's task stays current, although an update changes the spec.
+        && !service.at(task.slot()).template().isCurrent(task)
         && !task.template().runsLike(service.at(task.slot()).template())) {
       Tables.add(index.leaving, task.node(), sign);
     }
