@@ -492,6 +492,9 @@ public final class Worker implements AutoCloseable {
     @Override
     public String refusal(SessionMessage first) {
       asked = first.getAsksForTasks();
+      if (asked || generation.precedes(first)) {
+        tasks.managersRestored();
+      }
       return generation.refusal(first);
     }
 

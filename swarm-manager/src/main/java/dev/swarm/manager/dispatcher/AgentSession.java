@@ -54,6 +54,9 @@ final class AgentSession {
   /** The tasks that the node reported after a restore from backup. Thread-safe. */
   volatile Optional<Returned> reportedTasks = Optional.empty();
 
+  /** Whether the agent asked for node updates while orchestration was paused, and got none. */
+  boolean awaitsUpdates;
+
   /** Whether session messages list other workers as gossip peers. */
   boolean advertisesPeers;
 

@@ -439,6 +439,7 @@ public final class Dispatcher implements CommitListener {
             return;
           }
           if (seen.holdsStill()) {
+            session.awaitsUpdates = true;
             return;
           }
           SentAssignmentsTracker set = newTracker(node);
@@ -675,7 +676,7 @@ public final class Dispatcher implements CommitListener {
     nativeUpdates.clear();
     notifier.allNodesChanged();
     for (AgentSession session : List.copyOf(sessions.all())) {
-      if (session.isNative) {
+      if (session.isNative || session.awaitsUpdates) {
         sessions.drop(session, "node must disconnect");
       } else {
         notifier.sendSession(session, false);

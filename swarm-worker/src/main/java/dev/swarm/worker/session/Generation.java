@@ -56,4 +56,9 @@ public final class Generation {
     }
     return "";
   }
+
+  /** Whether the swarm has been restored since this node's last session. */
+  public boolean precedes(SessionMessage first) {
+    return latest < Integer.toUnsignedLong(first.getGeneration());
+  }
 }

@@ -209,6 +209,13 @@ public final class TaskSet {
     }
   }
 
+  /**
+   * Makes new tasks wait for the tasks that a restored swarm does not know, and so cannot count.
+   */
+  public void managersRestored() {
+    wasAway = true;
+  }
+
   /** Records that this node has registered with a manager. */
   public void heard() {
     wasAway |= managerContactTracker.isAway();

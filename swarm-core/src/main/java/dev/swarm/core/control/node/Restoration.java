@@ -35,8 +35,15 @@ public final class Restoration {
    * @param manager the only manager; the former managers become workers
    */
   public static Snapshot begin(Snapshot kept, Node manager, Instant now) {
-    long index = ((kept.index() >>> GENERATION_BITS) + 1) << GENERATION_BITS;
     Instant at = now.isAfter(kept.at()) ? now : kept.at();
+    // Two restores of one backup share a generation, so the later one starts at a higher number.
+    long ageMillis =
+        kept.cluster()
+            .map(cluster -> now.toEpochMilli() - cluster.meta().createdAtMillis())
+            .orElse(0L);
+    long index =
+        ((generation(kept) + 1L) << GENERATION_BITS)
+            + Math.clamp(ageMillis, 0, 1L << (GENERATION_BITS - 1));
     List<Change> changes = new ArrayList<>();
     kept.cluster().ifPresent(cluster -> changes.add(holding(cluster, true)));
     kept.nodes().stream()
