@@ -10,23 +10,14 @@ import docker.swarmkit.v1.UpdateConfig.UpdateOrder;
 
 /**
  * Checks that a task of a service with {@code --on-disconnect} never starts while another task of
- * the same slot is still running on any node.
+ * the same slot is still running on any node. The guarantee needs a working daemon and engine.
  */
 record AtMostOneTaskInvariant(Simulation world) {
-  private static final String LIMIT = "stop=15s";
-
-  static ServiceSpec withOnDisconnect(ServiceSpec spec) {
-    String name = spec.getAnnotations().getName();
-    if (Integer.parseInt(name.substring(1)) % 2 == 1) {
-      return spec;
-    }
-    ServiceSpec.Builder asked = spec.toBuilder();
-    asked.getAnnotationsBuilder().putLabels(OnDisconnect.LABEL, LIMIT);
-    return asked.build();
-  }
-
   void started(Task task, SimWorkerHost host) {
-    if (!hasOnDisconnect(task) || task.getSlot() == 0) {
+    if (!hasOnDisconnect(task)
+        || task.getSlot() == 0
+        || world.faults().daemonsStalled()
+        || world.has(Feature.ENGINES_FAIL)) {
       return;
     }
     for (SimWorkerHost other : world.hosts()) {

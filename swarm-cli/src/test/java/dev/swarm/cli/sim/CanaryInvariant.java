@@ -9,6 +9,7 @@ import dev.swarm.core.spec.CanaryPolicy;
 import dev.swarm.core.store.Snapshot;
 import docker.swarmkit.v1.UpdateStatus;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Checks that until a promotion each new task has its slot's version and the update stops no old
@@ -20,11 +21,9 @@ final class CanaryInvariant implements InvariantChecker.Invariant {
   static final String UNASKED_PROMOTION = "is promoted without a request";
 
   private final Simulation simulation;
-  private final CanaryWorkload user;
 
-  CanaryInvariant(Simulation simulation, CanaryWorkload user) {
+  CanaryInvariant(Simulation simulation) {
     this.simulation = simulation;
-    this.user = user;
   }
 
   static String image(Service service) {
@@ -55,14 +54,16 @@ final class CanaryInvariant implements InvariantChecker.Invariant {
 
   @Override
   public void check(Snapshot before, Snapshot after) {
-    Service was = before.serviceNamed(CanaryWorkload.NAME).orElse(null);
-    Service is = after.serviceNamed(CanaryWorkload.NAME).orElse(null);
-    if (was == null || is == null || !status(was).hasCanary()) {
-      return;
+    for (Service was : before.services().values()) {
+      if (status(was).hasCanary()) {
+        after.services().find(was.id()).ifPresent(is -> check(before, was, after, is));
+      }
     }
+  }
+
+  private void check(Snapshot before, Service was, Snapshot after, Service is) {
     if (!stableImage(is).equals(stableImage(was))) {
-      if (!user.hasPromoted(stableImage(is))
-          && CanaryPolicy.of(was.spec()).promoteAfter().isEmpty()) {
+      if (!mayPromote(was, is)) {
         simulation.reportViolation(stableImage(is) + " " + UNASKED_PROMOTION);
       }
       return;
@@ -81,10 +82,27 @@ final class CanaryInvariant implements InvariantChecker.Invariant {
     }
     Cause cause = task.attempt().cause();
     if (!task.isRunnable()
+        && !isCanary(was, task)
         && earlier.filter(Task::isRunnable).isPresent()
         && image(task).equals(stableImage(is))
         && (cause instanceof Cause.SpecChanged || cause instanceof Cause.RolledBack)) {
       simulation.reportViolation("task %s %s".formatted(task.id(), OLD_TASK_STOPPED));
     }
+  }
+
+  /** An update without canaries and a stack's rollback need no promotion. */
+  private boolean mayPromote(Service was, Service is) {
+    return Stream.of(was, is)
+            .anyMatch(one -> CanaryPolicy.of(one.spec()).promoteAfter().isPresent())
+        || is.spec().getAnnotations().getLabelsOrDefault(CanaryPolicy.COUNT_LABEL, "0").equals("0")
+        || simulation
+            .commandsSince(simulation.elapsed())
+            .anyMatch(
+                one ->
+                    one.concerns(is.name())
+                        && (one.is("swarm service promote", "swarm stack promote")
+                            || (!is.spec().equals(was.spec())
+                                && (one.is("swarm stack rollback")
+                                    || one.line().has("rollback-on-failure")))));
   }
 }

@@ -4,6 +4,7 @@ import dev.swarm.core.model.Service;
 import dev.swarm.core.store.Snapshot;
 import docker.swarmkit.v1.Task;
 import docker.swarmkit.v1.UpdateConfig.UpdateOrder;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -25,6 +26,10 @@ final class ContainerOverlapInvariant implements InvariantChecker.Invariant {
     this.simulation = simulation;
   }
 
+  void continueAfter(ContainerOverlapInvariant earlier) {
+    startFirst.addAll(earlier.startFirst);
+  }
+
   @Override
   public void check(Snapshot before, Snapshot after) {
     for (Service service : after.services().values()) {
@@ -41,22 +46,17 @@ final class ContainerOverlapInvariant implements InvariantChecker.Invariant {
    * @param stopping the running containers that the engine has been asked to stop
    */
   void starting(Task task, SimWorkerHost host, List<Task> stopping) {
-    String volume = writtenVolume(task);
+
     stopping.stream()
-        .filter(other -> !volume.isEmpty() && volume.equals(writtenVolume(other)))
+        .filter(other -> !Collections.disjoint(written(task), written(other)))
         .forEach(other -> broken(task, host, other, SAME_VOLUME));
     if (!startFirst.contains(task.getServiceId())) {
       host.engine().inSlotOf(task).ifPresent(other -> broken(task, host, other, SAME_SLOT));
     }
   }
 
-  private static String writtenVolume(Task task) {
-    StatefulSpecGenerator.Kind kind = StatefulSpecGenerator.Kind.of(task.getSpec());
-    if (kind == StatefulSpecGenerator.Kind.OWN_VOLUME
-        || kind == StatefulSpecGenerator.Kind.TWO_VOLUMES) {
-      return task.getServiceId() + "." + task.getSlot();
-    }
-    return kind.writes() ? kind.name() : "";
+  private static List<String> written(Task task) {
+    return Mounts.written(task.getSpec()).map(mount -> Mounts.source(mount, task)).toList();
   }
 
   private void broken(Task task, SimWorkerHost host, Task other, String what) {

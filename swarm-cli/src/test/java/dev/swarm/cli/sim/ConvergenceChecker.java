@@ -3,6 +3,7 @@ package dev.swarm.cli.sim;
 import dev.swarm.core.model.Cause;
 import dev.swarm.core.model.Drain;
 import dev.swarm.core.model.Node;
+import dev.swarm.core.model.NodeVolume;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Slot;
@@ -15,7 +16,7 @@ import dev.swarm.core.network.ViewChange;
 import dev.swarm.core.placement.Neighbors;
 import dev.swarm.core.spec.ServiceMode;
 import dev.swarm.core.store.Snapshot;
-import dev.swarm.core.volume.VolumeRule;
+import dev.swarm.core.store.StoredKinds;
 import docker.swarmkit.v1.NodeRole;
 import docker.swarmkit.v1.NodeSpec.Availability;
 import docker.swarmkit.v1.Placement;
@@ -35,10 +36,11 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Checks whether the simulated cluster has converged to its desired state, and describes the first
- * difference. It does not rely on the production code's indexes.
+ * difference. It does not rely on the production code's indexes or volume rules.
  */
 final class ConvergenceChecker {
   private final Simulation simulation;
@@ -142,7 +144,8 @@ final class ConvergenceChecker {
         }
         waits |= waits(now, service, task);
       }
-      if (!wanted.isEmpty() || isFinished(service, slot.getValue())) {
+      if (!service.isCanary(slot.getKey())
+          && (!wanted.isEmpty() || isFinished(service.at(slot.getKey()), slot.getValue()))) {
         met++;
         metSlots.add(slot.getKey());
       }
@@ -193,7 +196,7 @@ final class ConvergenceChecker {
     return task.template().spec().getContainer().getImage();
   }
 
-  private static boolean isPaused(Service service) {
+  static boolean isPaused(Service service) {
     return service
         .updateStatus()
         .filter(
@@ -254,7 +257,7 @@ final class ConvergenceChecker {
     return spec.toBuilder().clearPlacement().build();
   }
 
-  private static boolean waits(Snapshot now, Service service, Task task) {
+  private boolean waits(Snapshot now, Service service, Task task) {
     return task.state() == TaskState.PENDING
         && now.tasksIn(task.serviceId(), task.slot()).stream()
             .noneMatch(stopping -> !stopping.isRunnable() && stopping.occupiesNode())
@@ -265,12 +268,15 @@ final class ConvergenceChecker {
   }
 
   /** Whether the task must take the node if it fits, at the latest when its delay has ended. */
-  private static boolean volumesAllow(Snapshot now, Service service, Task task, Node node) {
-    VolumeRule rule = new VolumeRule(now);
-    return VolumeRule.hold(now, task, node).isEmpty()
-        && rule.homes(task).stream()
-            .filter(home -> !home.node().equals(node.id()))
-            .flatMap(home -> now.nodes().find(home.node()).stream())
+  private boolean volumesAllow(Snapshot now, Service service, Task task, Node node) {
+    // The task's status must name the node that it waits for, and that node must have the volume.
+    return !isIncomplete(now, task, node)
+        && now.nodes().stream()
+            .filter(
+                holder ->
+                    !holder.id().equals(node.id())
+                        && task.status().err().contains(holder.name())
+                        && hasCopy(now, task, holder))
             .filter(
                 holder -> PlacementInvariant.meets(holder, service.spec().getTask().getPlacement()))
             .allMatch(
@@ -278,18 +284,42 @@ final class ConvergenceChecker {
                     holder.isDrained()
                         ? holder.drain().filter(Drain::keepVolumes).isEmpty()
                         : !waitsWithoutLimit(now, service, task, holder)
-                            && !rule.hasOlderCopy(task, node));
+                            && !hasCopy(now, task, node));
+  }
+
+  /** Whether the node's engine, or {@code swarm volume ls}, has one of the task's volumes there. */
+  boolean hasCopy(Snapshot now, Task task, Node node) {
+    return listedCopies(now, task, node).findAny().isPresent()
+        || simulation
+            .host(node.id())
+            .filter(host -> volumes(task, node).anyMatch(host.engine().data()::containsKey))
+            .isPresent();
+  }
+
+  private static boolean isIncomplete(Snapshot now, Task task, Node node) {
+    return listedCopies(now, task, node)
+        .anyMatch(copy -> copy.state() == NodeVolume.State.INCOMPLETE);
+  }
+
+  private static Stream<NodeVolume> listedCopies(Snapshot now, Task task, Node node) {
+    return volumes(task, node)
+        .flatMap(
+            name -> now.table(StoredKinds.VOLUMES).find(NodeVolume.id(name, node.id())).stream());
+  }
+
+  private static Stream<String> volumes(Task task, Node node) {
+    return Mounts.localVolumes(task.template().spec())
+        .map(mount -> Mounts.source(mount, task, node.id()));
   }
 
   private static boolean waitsWithoutLimit(Snapshot now, Service service, Task task, Node holder) {
     Cause cause = task.attempt().cause();
-    return StatefulSpecGenerator.rescheduleDelay(service.spec(), task)
-            .equals(StatefulSpecGenerator.NEVER)
+    return Mounts.rescheduleDelay(service.spec(), task).equals(Mounts.NEVER)
         || cause.equals(new Cause.Drained(holder.id()))
         || cause.equals(new Cause.DrainDeadline(holder.id()))
         || (isPaused(service) && task.status().err().contains("previous task"))
         || task.status().err().contains("bring them together")
-        || VolumeRule.hold(now, task, holder).isPresent();
+        || isIncomplete(now, task, holder);
   }
 
   static boolean hasRoom(Snapshot now, Service service, Task waiting, Node node) {
@@ -333,7 +363,7 @@ final class ConvergenceChecker {
       if (!Objects.equals(wanted, running)) {
         return "%s should run %s, it runs %s".formatted(host, wanted, running);
       }
-      String missing = simulation.networks().isPresent() ? missingNetworks(now, host) : "";
+      String missing = simulation.has(Feature.NETWORKS) ? missingNetworks(now, host) : "";
       if (!missing.isEmpty()) {
         return missing;
       }

@@ -1,26 +1,44 @@
 package dev.swarm.cli.sim;
 
+import dev.swarm.cli.sim.outcome.Operation;
 import dev.swarm.core.control.revision.StackMembers;
+import dev.swarm.core.control.task.TaskViews;
 import dev.swarm.core.deploy.DeployReport;
 import dev.swarm.core.model.Deploy;
 import dev.swarm.core.model.Service;
+import dev.swarm.core.model.TaskState;
 import dev.swarm.core.progress.ServiceConvergence;
+import dev.swarm.core.spec.Durations;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
 import dev.swarm.v1.DeployRequest;
 import dev.swarm.v1.DeployStep;
 import dev.swarm.v1.Deployment;
 import dev.swarm.v1.Deployment.State;
+import dev.swarm.v1.RollBackStackRequest;
+import dev.swarm.v1.RotateDataRequest;
 import dev.swarm.v1.StackService;
+import docker.swarmkit.v1.Annotations;
+import docker.swarmkit.v1.CreateServiceRequest;
+import docker.swarmkit.v1.NetworkAttachmentConfig;
+import docker.swarmkit.v1.RemoveServiceRequest;
+import docker.swarmkit.v1.SecretReference;
 import docker.swarmkit.v1.ServiceSpec;
+import docker.swarmkit.v1.UpdateServiceRequest;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Checks what the deploys of {@link DeployWorkload} do to their stacks' services. */
+/**
+ * Checks what deploys do to their stacks' services, apart from the services that other commands
+ * change meanwhile. The label {@code build} tells which deploy submitted a spec.
+ */
 final class DeployInvariant implements InvariantChecker.Invariant {
   static final String ENDLESS = "a deploy has not ended";
   static final String LEFTOVER = "parts of a deploy are left";
@@ -29,29 +47,50 @@ final class DeployInvariant implements InvariantChecker.Invariant {
   static final String WRONG_ROLLBACK = "was rolled back, but its services differ from those before";
 
   private final Simulation simulation;
-  private final DeployWorkload workload;
+
   private final Set<String> started = new HashSet<>();
 
   /** The specs before each deploy, if no other deploy of its stack began in the same Raft entry. */
   private final Map<String, List<ServiceSpec>> baselines = new HashMap<>();
 
-  DeployInvariant(Simulation simulation, DeployWorkload workload) {
+  DeployInvariant(Simulation simulation) {
     this.simulation = simulation;
-    this.workload = workload;
   }
 
   /** Describes the work that deploys have left unfinished, or returns an empty string. */
   static String missing(Snapshot now) {
     if (now.table(StoredKinds.DEPLOYS).stream()
         .map(Deploy::deployment)
-        .anyMatch(DeployReport::isActive)) {
+        .anyMatch(deploy -> DeployReport.isActive(deploy) && !mayWait(now, deploy))) {
       return ENDLESS;
     }
-    return now.table(StoredKinds.DEPLOY_PARTS).isEmpty() ? "" : LEFTOVER;
+    return now.table(StoredKinds.DEPLOY_PARTS).isEmpty()
+            || now.table(StoredKinds.DEPLOYS).stream()
+                .map(Deploy::deployment)
+                .anyMatch(DeployReport::isActive)
+        ? ""
+        : LEFTOVER;
+  }
+
+  /** A deploy waits for a paused update and, without a timeout, for a task that fits nowhere. */
+  private static boolean mayWait(Snapshot now, Deployment deploy) {
+    return StackMembers.services(now, deploy.getStack()).stream()
+        .anyMatch(
+            service ->
+                ConvergenceChecker.isPaused(service)
+                    || (Durations.toJava(deploy.getTimeout()).isZero()
+                        && TaskViews.of(now, service.id())
+                            .anyMatch(
+                                task -> task.isRunnable() && task.state() == TaskState.PENDING)));
   }
 
   @Override
   public void check(Snapshot before, Snapshot after) {
+    // Removing a stack makes the managers forget its deploys.
+    if (before.table(StoredKinds.DEPLOYS).size() > after.table(StoredKinds.DEPLOYS).size()) {
+      started.clear();
+      baselines.clear();
+    }
     for (Deploy stored : after.table(StoredKinds.DEPLOYS).values()) {
       Deployment old =
           before
@@ -72,66 +111,146 @@ final class DeployInvariant implements InvariantChecker.Invariant {
             .toList();
     begun.forEach(id -> require(started.add(id), "deploy " + id + " was applied twice"));
     if (begun.size() == 1) {
-      baselines.put(deploy.getId(), specs(before, deploy));
+      baselines.put(
+          deploy.getId(),
+          StackMembers.services(before, deploy.getStack()).stream()
+              .map(DeployInvariant::withoutCanaries)
+              .toList());
     }
+    if (deploy.equals(old) && specs(before, deploy).equals(specs(after, deploy))) {
+      return;
+    }
+    Duration began = command(deploy.getId()).map(Operation::began).orElse(Duration.ZERO);
     if (hasRestored(deploy) && (!begun.isEmpty() || !hasRestored(old))) {
+      // A rollback does not restore jobs.
+      Predicate<ServiceSpec> judged = spec -> !spec.hasReplicatedJob() && !isEdited(spec, began);
       List<ServiceSpec> specs = specs(after, deploy);
-      require(
-          specs.equals(baselines.getOrDefault(deploy.getId(), specs)),
-          "deploy " + deploy.getId() + " " + WRONG_ROLLBACK);
+      List<ServiceSpec> found =
+          specs.stream().filter(judged).map(DeployInvariant::withoutIds).toList();
+      List<ServiceSpec> wanted =
+          baselines.getOrDefault(deploy.getId(), specs).stream()
+              .filter(judged)
+              .map(DeployInvariant::withoutIds)
+              .toList();
+      require(found.equals(wanted), "deploy " + deploy.getId() + " " + WRONG_ROLLBACK);
       return;
     }
     Set<String> writers = new HashSet<>(begun);
-    if (begun.isEmpty() && old.getState() == State.RUNNING) {
+    if (old.getState() == State.RUNNING && begun.isEmpty()) {
       writers.add(old.getId());
     }
-    checkWriters(before, after, deploy.getStack(), writers);
+    checkWriters(
+        before,
+        after,
+        deploy.getStack(),
+        writers.stream().flatMap(id -> request(id).stream()).toList());
     if (deploy.getState() == State.SUCCEEDED && !deploy.equals(old)) {
-      require(
-          matches(after, workload.request(deploy.getId())),
-          "deploy " + deploy.getId() + " " + WRONG_RESULT);
+      request(deploy.getId())
+          .ifPresent(
+              request ->
+                  require(
+                      matches(after, request, began),
+                      "deploy " + deploy.getId() + " " + WRONG_RESULT));
     }
   }
 
-  private void checkWriters(Snapshot before, Snapshot after, String stack, Set<String> writers) {
+  private Optional<Operation> command(String deploy) {
+    return simulation
+        .history()
+        .operations()
+        .filter(
+            one ->
+                one.messages(DeployRequest.class)
+                    .anyMatch(request -> request.getId().equals(deploy)))
+        .findFirst();
+  }
+
+  /** Returns a deploy's request. The deploy that awaits a stack's rollback has none. */
+  private Optional<DeployRequest> request(String deploy) {
+    return command(deploy).flatMap(one -> one.messages(DeployRequest.class).findFirst());
+  }
+
+  private boolean isEdited(ServiceSpec spec, Duration since) {
+    return simulation
+        .commandsSince(since)
+        .anyMatch(
+            one ->
+                one.concerns(spec.getAnnotations().getName())
+                    && Stream.of(
+                            CreateServiceRequest.class,
+                            UpdateServiceRequest.class,
+                            RemoveServiceRequest.class,
+                            RollBackStackRequest.class,
+                            RotateDataRequest.class)
+                        .anyMatch(type -> one.messages(type).findAny().isPresent()));
+  }
+
+  private void checkWriters(
+      Snapshot before, Snapshot after, String stack, List<DeployRequest> writers) {
     for (Service service : StackMembers.services(after, stack)) {
-      boolean kept =
-          before
-              .services()
-              .find(service.id())
-              .filter(old -> writer(old).equals(writer(service)))
-              .isPresent();
-      boolean automatic = service.updateStatus().filter(ServiceConvergence::isRollback).isPresent();
+      String build = build(service.spec());
       require(
-          kept || automatic || writers.contains(writer(service)),
+          before
+                  .services()
+                  .find(service.id())
+                  .filter(old -> build(old.spec()).equals(build))
+                  .isPresent()
+              || service.updateStatus().filter(ServiceConvergence::isRollback).isPresent()
+              || writers.stream()
+                  .anyMatch(
+                      request -> build(request.getSpec().getServices(0).getSpec()).equals(build))
+              || isEdited(service.spec(), simulation.elapsed()),
           "service " + service.name() + " " + STALE_WRITE);
     }
     for (Service service : StackMembers.services(before, stack)) {
       require(
           after.services().contains(service.id())
-              || writers.stream().map(workload::request).anyMatch(DeployRequest::getPrune),
+              || writers.stream().anyMatch(DeployRequest::getPrune)
+              || isEdited(service.spec(), simulation.elapsed()),
           "the removal of service " + service.name() + " " + STALE_WRITE);
     }
   }
 
-  private static boolean matches(Snapshot state, DeployRequest request) {
-    List<StackService> wanted = request.getSpec().getServicesList();
-    return (!request.getPrune()
-            || StackMembers.services(state, request.getStack()).size() == wanted.size())
-        && wanted.stream()
+  private boolean matches(Snapshot state, DeployRequest request, Duration began) {
+    List<ServiceSpec> wanted =
+        request.getSpec().getServicesList().stream()
             .map(StackService::getSpec)
-            .allMatch(
-                spec ->
-                    state
-                        .serviceNamed(spec.getAnnotations().getName())
-                        .filter(service -> writer(service).equals(request.getId()))
-                        .filter(service -> settings(service.spec()).equals(settings(spec)))
-                        .isPresent());
+            .filter(spec -> !isEdited(spec, began))
+            .map(DeployInvariant::settings)
+            .toList();
+    List<ServiceSpec> found =
+        StackMembers.services(state, request.getStack()).stream()
+            .map(Service::spec)
+            .filter(spec -> !isEdited(spec, began))
+            .map(DeployInvariant::settings)
+            .toList();
+    return found.containsAll(wanted) && (!request.getPrune() || found.size() == wanted.size());
   }
 
   /** A deploy adds labels, and keeps the stored form of an empty endpoint. */
   private static ServiceSpec settings(ServiceSpec spec) {
-    return spec.toBuilder().clearAnnotations().setEndpoint(spec.getEndpoint()).build();
+    return withoutIds(spec).toBuilder()
+        .setAnnotations(
+            Annotations.newBuilder()
+                .setName(spec.getAnnotations().getName())
+                .putLabels("build", build(spec)))
+        .setEndpoint(spec.getEndpoint())
+        .build();
+  }
+
+  /** The managers choose the IDs of networks, and the versions of secrets. */
+  private static ServiceSpec withoutIds(ServiceSpec spec) {
+    ServiceSpec.Builder plain = spec.toBuilder();
+    plain
+        .getTaskBuilder()
+        .getNetworksBuilderList()
+        .forEach(NetworkAttachmentConfig.Builder::clearTarget);
+    plain
+        .getTaskBuilder()
+        .getContainerBuilder()
+        .getSecretsBuilderList()
+        .forEach(SecretReference.Builder::clearSecretId);
+    return plain.build();
   }
 
   private static boolean hasRestored(Deployment deploy) {
@@ -139,8 +258,8 @@ final class DeployInvariant implements InvariantChecker.Invariant {
         .anyMatch(step -> step.getKind() == DeployStep.Kind.RESTORE);
   }
 
-  private static String writer(Service service) {
-    return service.spec().getAnnotations().getLabelsOrDefault(DeployWorkload.LABEL, "");
+  private static String build(ServiceSpec spec) {
+    return spec.getAnnotations().getLabelsOrDefault("build", "");
   }
 
   private static List<ServiceSpec> specs(Snapshot state, Deployment deploy) {
@@ -151,5 +270,9 @@ final class DeployInvariant implements InvariantChecker.Invariant {
     if (!condition) {
       simulation.reportViolation(violation);
     }
+  }
+
+  private static ServiceSpec withoutCanaries(Service service) {
+    return service.stable().orElse(service).spec();
   }
 }

@@ -47,8 +47,7 @@ final class FailoverBugInjector {
   }
 
   static boolean hasVolume(Snapshot snapshot, Task task) {
-    return StatefulSpecGenerator.Kind.of(task.template().spec()).writes()
-        && fitsElsewhere(snapshot, task);
+    return Mounts.Kind.of(task.template().spec()).writes() && fitsElsewhere(snapshot, task);
   }
 
   static boolean fitsElsewhere(Snapshot snapshot, Task task) {
@@ -114,9 +113,7 @@ final class FailoverBugInjector {
                         ? snapshot
                             .tasks()
                             .find(assign.id())
-                            .filter(
-                                task ->
-                                    StatefulSpecGenerator.Kind.of(task.template().spec()).isLocal())
+                            .filter(task -> Mounts.Kind.of(task.template().spec()).isLocal())
                             .<Command>map(
                                 task -> new Command.Make(change.apply(task, assign), cause))
                             .orElse(command)

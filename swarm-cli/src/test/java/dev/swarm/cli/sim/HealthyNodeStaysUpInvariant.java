@@ -13,7 +13,7 @@ final class HealthyNodeStaysUpInvariant implements InvariantChecker.Invariant {
 
   @Override
   public void check(Snapshot before, Snapshot after) {
-    if (!simulation.workersAreFaultFree() || simulation.hasBegunDrill()) {
+    if (simulation.faults().workersAffected() || simulation.hasBegunDrill()) {
       return;
     }
     for (var id : after.down().keys()) {

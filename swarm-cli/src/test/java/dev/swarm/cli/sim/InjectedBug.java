@@ -112,52 +112,6 @@ enum InjectedBug {
     return violation;
   }
 
-  /**
-   * Returns the seed at which the search for this bug starts. An outdated value only costs time,
-   * and the test prints a better one.
-   */
-  int firstSeed() {
-    return switch (this) {
-      case TIMEOUTS_STAY_WIDE, CANARY_PROMOTES_ITSELF -> 3;
-      case SHUTDOWN_WITHOUT_ROOM -> 6;
-      case HASTY_ROTATION, NO_RESCHEDULE_DELAY -> 7;
-      case DOUBLE_RUN, DRAIN_LOST_IN_ELECTION -> 9;
-      case UNEXPLAINED_MOVE -> 12;
-      case NO_VOLUME_AFFINITY -> 14;
-      case JUDGED_BY_NEW_PERIOD -> 20;
-      case UNCONFIRMED_READ -> 22;
-      case NO_FAILOVER -> 23;
-      case DEAD_MANAGER -> 44;
-      default -> 1;
-    };
-  }
-
-  Simulation newSimulation(long seed) {
-    if (this == DRAIN_LOST_IN_ELECTION || this == DRAIN_UNPACED_AFTER_ELECTION) {
-      return Simulation.withDrains(seed, this);
-    }
-    if (this == NO_LAST_PASS) {
-      return Simulation.withVolumeRequests(seed, this);
-    }
-    if (name().startsWith("CANARY_")) {
-      return Simulation.withCanaries(seed, this);
-    }
-    if (name().startsWith("SCHEDULE_")) {
-      return Simulation.withSchedules(seed, this);
-    }
-    if (name().startsWith("DEPLOY_")) {
-      return Simulation.withDeploys(seed, this);
-    }
-    if (!violation.isEmpty()) {
-      return Simulation.stateful(seed, this);
-    }
-    return needsClients() ? Simulation.withClients(seed, this) : new Simulation(seed, this);
-  }
-
-  private boolean needsClients() {
-    return this == HASTY_SUCCESSOR || this == UNCONFIRMED_READ;
-  }
-
   Rules injectInto(Rules sound) {
     return switch (this) {
       case DOUBLE_RUN ->

@@ -35,16 +35,22 @@ final class InvariantChecker {
   private final List<Invariant> invariants;
   private final ContainerOverlapInvariant overlaps;
   private final VolumeAffinityInvariant volumes;
+  private final ScheduleInvariant schedules;
   private final Map<Integer, Integer> images = new HashMap<>();
-  private final Map<Long, Snapshot> history = new HashMap<>();
-  private Snapshot newest = Snapshot.EMPTY;
+  private final Map<Long, Snapshot> history;
+  private Snapshot newest;
   private int positions;
   private long lastEntryNanos;
 
-  InvariantChecker(Simulation simulation) {
+  InvariantChecker(Simulation simulation, Snapshot first, Map<Long, Snapshot> history) {
+    this.history = history;
+    history.put(first.index(), first);
+    newest = first;
+    lastEntryNanos = simulation.time().nanoTime();
     this.simulation = simulation;
     overlaps = new ContainerOverlapInvariant(simulation);
     volumes = new VolumeAffinityInvariant(simulation);
+    schedules = new ScheduleInvariant(simulation, first);
     invariants =
         new ArrayList<>(
             List.of(
@@ -58,7 +64,21 @@ final class InvariantChecker {
                 overlaps,
                 new DrainInvariant(simulation),
                 new RescheduleInvariant(simulation),
-                volumes));
+                volumes,
+                new CanaryInvariant(simulation),
+                new DeployInvariant(simulation),
+                schedules));
+  }
+
+  /** Returns the checker for a swarm that was restored with this state. */
+  InvariantChecker restartedFrom(Snapshot state) {
+    InvariantChecker next = new InvariantChecker(simulation, state, history);
+    next.overlaps.continueAfter(overlaps);
+    return next;
+  }
+
+  ScheduleInvariant schedules() {
+    return schedules;
   }
 
   ContainerOverlapInvariant overlaps() {
@@ -67,10 +87,6 @@ final class InvariantChecker {
 
   VolumeAffinityInvariant volumes() {
     return volumes;
-  }
-
-  void add(Invariant invariant) {
-    invariants.add(invariant);
   }
 
   void whileChecking(Invariant invariant, Runnable action) {
@@ -111,15 +127,15 @@ final class InvariantChecker {
               () -> "m%d applies %d: %s".formatted(manager, position, text(entry)));
       Snapshot before = newest;
       newest = snapshot;
-      if (simulation.networks().isPresent()) {
+      if (simulation.has(Feature.NETWORKS)) {
         history.put(snapshot.index(), snapshot);
         history.remove(snapshot.index() - HISTORY_MAX);
       }
       invariants.forEach(invariant -> invariant.check(before, snapshot));
       votersAreManagers();
-      simulation.workload().check(snapshot);
+      simulation.acknowledged().check(snapshot);
     } else if (process.leads() && simulation.raft().leads(manager)) {
-      simulation.workload().check(snapshot); // a deposed leader may lag before it notices
+      simulation.acknowledged().check(snapshot); // a deposed leader may lag before it notices
     }
   }
 

@@ -127,7 +127,9 @@ final class LinearizabilityClients {
 
   private static Map<String, VersionedValue> all(Snapshot state) {
     Map<String, VersionedValue> all = new TreeMap<>();
-    state.configs().stream().forEach(config -> all.put(config.name(), seen(config)));
+    state.configs().stream()
+        .filter(config -> config.name().startsWith("config-"))
+        .forEach(config -> all.put(config.name(), seen(config)));
     return all;
   }
 

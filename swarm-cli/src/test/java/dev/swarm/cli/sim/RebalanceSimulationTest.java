@@ -3,8 +3,7 @@ package dev.swarm.cli.sim;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
+import dev.swarm.cli.sim.outcome.ScriptLine;
 import dev.swarm.core.control.service.ServiceControl;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Task;
@@ -22,32 +21,18 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.slf4j.LoggerFactory;
 
 /**
  * Simulates a node that returns after a failure, and a rebalance during which the leader keeps
  * changing. Exactly the planned moves must happen, within the update policy.
  */
+@ExtendWith(QuietLog.class)
 class RebalanceSimulationTest {
   private static final int PER_NODE = 3;
   private static final Duration STEP = Duration.ofMillis(50);
-
-  private static final Logger LOG = (Logger) LoggerFactory.getLogger("dev.swarm");
-  private final Level levelBefore = LOG.getEffectiveLevel();
-
-  @BeforeEach
-  void disableLogging() {
-    LOG.setLevel(Level.OFF);
-  }
-
-  @AfterEach
-  void restoreLogging() {
-    LOG.setLevel(levelBefore);
-  }
 
   static LongStream seeds() {
     return LongStream.rangeClosed(1, Integer.getInteger("sim.seeds", 12));
@@ -56,7 +41,13 @@ class RebalanceSimulationTest {
   @ParameterizedTest
   @MethodSource("seeds")
   void rebalanceMakesExactlyThePlannedMovesDespiteLeaderChanges(long seed) {
-    Simulation simulation = Simulation.withDrains(seed);
+    Simulation simulation =
+        new Simulation(
+                new Setup(
+                    ScriptLine.of(
+                        "cluster --managers=3 --seed=%d --workers=%d"
+                            .formatted(seed, 2 + seed / 3 % 4))))
+            .judgedBy(Set.of());
     simulation.simulate(new Scenario(simulation, seed)::run);
   }
 
@@ -80,9 +71,9 @@ class RebalanceSimulationTest {
 
     void run() {
       SimWorkerHost host = dice.of(simulation.hosts());
-      host.crash();
+      simulation.start("fault power-off --for=60s " + host);
       await("the node is Down", () -> state().down().contains(host.nodeId()));
-      simulation.workload().request(ServiceControl.create(service()));
+      simulation.submit(ServiceControl.create(service()));
       await("all replicas run", () -> running(state()).size() == replicas);
       host.start();
       await(
@@ -101,9 +92,8 @@ class RebalanceSimulationTest {
 
     private void rebalance() {
       if (!automatic) {
-        simulation
-            .workload()
-            .request(Rebalancer.plan(state(), RebalanceRequest.getDefaultInstance(), state().at()));
+        simulation.submit(
+            Rebalancer.plan(state(), RebalanceRequest.getDefaultInstance(), state().at()));
       }
       await("the moves begin", this::isMoving);
       long term = simulation.raft().term();
@@ -130,7 +120,7 @@ class RebalanceSimulationTest {
           .setName("web")
           .putLabels(AutoRebalance.LABEL, automatic ? "10s" : "never");
       spec.getReplicatedBuilder().setReplicas(replicas);
-      spec.getTaskBuilder().getContainerBuilder().setImage("image:1").addCommand("serve");
+      spec.getTaskBuilder().getContainerBuilder().setImage("image:1").addArgs("serve");
       spec.getUpdateBuilder()
           .setParallelism(parallelism)
           .setOrder(startFirst ? UpdateOrder.START_FIRST : UpdateOrder.STOP_FIRST);

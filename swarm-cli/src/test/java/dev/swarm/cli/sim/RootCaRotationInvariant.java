@@ -7,7 +7,7 @@ import docker.swarmkit.v1.RootCA;
 record RootCaRotationInvariant(Simulation world) implements InvariantChecker.Invariant {
   @Override
   public void check(Snapshot before, Snapshot after) {
-    if (!world.faults().rootsRotate() || before.cluster().equals(after.cluster())) {
+    if (before.cluster().equals(after.cluster())) {
       return;
     }
     after.cluster().map(cluster -> cluster.object().getRootCa()).ifPresent(this::check);

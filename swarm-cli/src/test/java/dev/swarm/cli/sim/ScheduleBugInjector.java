@@ -13,6 +13,7 @@ import dev.swarm.core.spec.Durations;
 import dev.swarm.core.spec.Schedule;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.v1.JobRun.State;
+import dev.swarm.v1.ScheduleStatus;
 import docker.swarmkit.v1.JobStatus;
 import java.time.Instant;
 import java.util.List;
@@ -55,7 +56,11 @@ final class ScheduleBugInjector {
             .find(id)
             .filter(
                 job ->
-                    JobRuns.of(job).orElseThrow().getRunsList().reversed().stream()
+                    JobRuns.of(job)
+                        .orElse(ScheduleStatus.getDefaultInstance())
+                        .getRunsList()
+                        .reversed()
+                        .stream()
                         .limit(1)
                         .anyMatch(run -> run.getState() == latest))
         : Optional.empty();

@@ -1,18 +1,20 @@
 package dev.swarm.cli.sim;
 
 import dev.swarm.core.model.Service;
+import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.schedule.JobRuns;
 import dev.swarm.core.spec.Durations;
+import dev.swarm.core.spec.Schedule;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.v1.JobRun;
 import dev.swarm.v1.JobRun.State;
 import dev.swarm.v1.ScheduleStatus;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Set;
@@ -27,27 +29,51 @@ final class ScheduleInvariant implements InvariantChecker.Invariant {
   static final String OVERLAP = "overlaps the earlier task";
 
   private final Simulation simulation;
-  private final Map<String, History> jobs = new HashMap<>();
+  private final Map<ServiceId, History> jobs = new HashMap<>();
+
+  /** The scheduled times by job name, for the jobs that do not run every minute. */
+  private final Map<String, NavigableSet<Instant>> calendars = new HashMap<>();
 
   private static final class History {
-    private final NavigableSet<Instant> times;
+
     private final Map<Long, JobRun> runs = new HashMap<>();
     private final Set<Instant> ran = new HashSet<>();
-
-    History(NavigableSet<Instant> times) {
-      this.times = times;
-    }
   }
 
-  ScheduleInvariant(Simulation simulation, List<ScheduleWorkload.Job> all) {
+  ScheduleInvariant(Simulation simulation, Snapshot first) {
     this.simulation = simulation;
-    all.forEach(job -> jobs.put(job.name(), new History(job.times())));
+    first
+        .services()
+        .values()
+        .forEach(
+            job ->
+                JobRuns.of(job)
+                    .ifPresent(
+                        status ->
+                            status
+                                .getRunsList()
+                                .forEach(run -> history(job).runs.put(run.getNumber(), run))));
+  }
+
+  void expect(String job, NavigableSet<Instant> times) {
+    calendars.put(job, times);
+  }
+
+  private History history(Service job) {
+    return jobs.computeIfAbsent(job.id(), _ -> new History());
+  }
+
+  private static boolean isScheduled(Service service) {
+    return service.spec().getAnnotations().containsLabels(Schedule.LABEL);
   }
 
   @Override
   public void check(Snapshot before, Snapshot after) {
     for (Service job : after.services().values()) {
-      History history = java.util.Objects.requireNonNull(jobs.get(job.name()));
+      if (!isScheduled(job)) {
+        continue;
+      }
+      History history = history(job);
       ScheduleStatus status = JobRuns.of(job).orElseThrow();
       long started = 0;
       for (JobRun run : status.getRunsList()) {
@@ -72,7 +98,14 @@ final class ScheduleInvariant implements InvariantChecker.Invariant {
       if (iteration(job) > iterations) {
         checkOverlap(job, after);
       }
-      long checked = history.times.headSet(Durations.toJava(status.getCheckedUntil()), true).size();
+      if (!calendars.containsKey(job.name())) {
+        continue;
+      }
+      long checked =
+          calendars
+              .get(job.name())
+              .headSet(Durations.toJava(status.getCheckedUntil()), true)
+              .size();
       long recorded =
           history.runs.values().stream()
               .filter(JobRun::hasScheduledAt)
@@ -82,7 +115,10 @@ final class ScheduleInvariant implements InvariantChecker.Invariant {
     }
     for (Task task : after.tasks().values()) {
       Service job = after.services().get(task.serviceId());
-      if (job != null && !before.tasks().contains(task.id())) {
+      if (job != null
+          && isScheduled(job)
+          && !before.holdsStill()
+          && !before.tasks().contains(task.id())) {
         require(
             Stream.concat(before.services().find(job.id()).stream(), Stream.of(job))
                 .anyMatch(state -> JobRuns.active(state).isPresent()),
@@ -94,7 +130,11 @@ final class ScheduleInvariant implements InvariantChecker.Invariant {
 
   private void checkTime(Service job, History history, Instant time, Instant now) {
     require(history.ran.add(time), job, TWICE + " " + time);
-    require(time.equals(history.times.floor(now)), job, "runs for " + time + " at " + now);
+    Instant latest =
+        calendars.containsKey(job.name())
+            ? calendars.get(job.name()).floor(now)
+            : now.truncatedTo(ChronoUnit.MINUTES);
+    require(time.equals(latest), job, "runs for " + time + " at " + now);
     require(!now.isAfter(time.plus(Duration.ofHours(1))), job, "runs after its deadline");
   }
 

@@ -23,7 +23,10 @@ import java.time.ZoneId;
 import java.time.zone.ZoneOffsetTransition;
 import java.util.List;
 import java.util.NavigableSet;
+import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Simulates a year of jobs that run on Sundays, when daylight saving time begins and ends. The
@@ -39,7 +42,7 @@ final class ScheduleWorkload {
           new Job("hangs", "Asia/Kolkata", LocalTime.of(0, 0), "serve", false, "skip"));
 
   /** Long enough for every scheduled time, and for creating and removing the jobs. */
-  static final Duration LENGTH = STEP.multipliedBy(52L * JOBS.size() + 30);
+  private static final Duration LENGTH = STEP.multipliedBy(52L * JOBS.size() + 30);
 
   record Job(
       String name, String zone, LocalTime time, String command, boolean global, String overlap) {
@@ -69,7 +72,7 @@ final class ScheduleWorkload {
       } else {
         spec.getReplicatedJobBuilder().setMaxConcurrent(1).setTotalCompletions(1);
       }
-      spec.getTaskBuilder().getContainerBuilder().setImage("image:0").addCommand(command);
+      spec.getTaskBuilder().getContainerBuilder().setImage("image:0").addArgs(command);
       spec.getTaskBuilder().getRestartBuilder().setCondition(RestartCondition.NONE);
       return spec.build();
     }
@@ -81,23 +84,40 @@ final class ScheduleWorkload {
   private final NavigableSet<Instant> ahead = new TreeSet<>();
   private Duration leaped = Duration.ZERO;
 
-  ScheduleWorkload(Simulation simulation, SimRandom random) {
+  /** Runs the year beside generated faults. */
+  static void simulate(long seed, InjectedBug... bugs) {
+    SimRandom random = SimRandom.of(seed);
+    ScriptGenerator faults =
+        new ScriptGenerator(
+            seed,
+            Stream.of(Feature.values())
+                .filter(one -> one.isFault() && random.percent(50))
+                .collect(Collectors.toSet()));
+    Simulation simulation = new Simulation(faults.setup(), bugs).judgedBy(Set.of());
+    simulation.simulate(
+        () -> {
+          new ScheduleWorkload(simulation, random).begin();
+          while (simulation.elapsed().compareTo(LENGTH) < 0) {
+            simulation.takeTurn(faults);
+          }
+        });
+  }
+
+  private ScheduleWorkload(Simulation simulation, SimRandom random) {
     this.simulation = simulation;
     this.random = random;
-    invariant = new ScheduleInvariant(simulation, JOBS);
-    simulation.invariants().add(invariant);
+    invariant = simulation.invariants().schedules();
+    JOBS.forEach(job -> invariant.expect(job.name(), job.times()));
     JOBS.forEach(job -> ahead.addAll(job.times()));
   }
 
-  void begin() {
+  private void begin() {
     Snapshot state = simulation.invariants().newest();
     List<Job> absent =
         JOBS.stream().filter(job -> state.serviceNamed(job.name()).isEmpty()).toList();
     for (Job job : absent) {
-      simulation
-          .workload()
-          .request(
-              ServiceControl.create(CreateServiceRequest.newBuilder().setSpec(job.spec()).build()));
+      simulation.submit(
+          ServiceControl.create(CreateServiceRequest.newBuilder().setSpec(job.spec()).build()));
     }
     simulation.time().after(STEP, absent.isEmpty() ? this::leap : this::begin);
   }
@@ -113,7 +133,7 @@ final class ScheduleWorkload {
     leaped = leaped.plus(span);
     simulation.managers().forEach(manager -> manager.leap(span));
     // An idle leader would notice the leap only after a minute.
-    simulation.workload().request((_, _) -> Verdict.accept(List.of(), _ -> true));
+    simulation.submit((_, _) -> Verdict.accept(List.of(), _ -> true));
     simulation.time().after(random.millis(0, STEP.toMillis()), this::request);
     simulation.time().after(STEP, this::leap);
   }
@@ -124,7 +144,7 @@ final class ScheduleWorkload {
         .invariants()
         .newest()
         .serviceNamed(name)
-        .ifPresent(job -> simulation.workload().request(random.oneIn(6) ? run(job) : update(job)));
+        .ifPresent(job -> simulation.submit(random.oneIn(6) ? run(job) : update(job)));
   }
 
   private Decision<?> run(Service job) {
@@ -153,11 +173,9 @@ final class ScheduleWorkload {
   private void removeAll() {
     Snapshot state = simulation.invariants().newest();
     for (ServiceId id : state.services().keys().stream().sorted().toList()) {
-      simulation
-          .workload()
-          .request(
-              ServiceControl.remove(
-                  RemoveServiceRequest.newBuilder().setServiceId(id.value()).build()));
+      simulation.submit(
+          ServiceControl.remove(
+              RemoveServiceRequest.newBuilder().setServiceId(id.value()).build()));
     }
     if (!state.services().isEmpty()) {
       simulation.time().after(STEP, this::removeAll);

@@ -2,6 +2,7 @@ package dev.swarm.cli.sim;
 
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.port.AgentLink;
+import dev.swarm.core.port.AgentLink.LogPublication;
 import dev.swarm.core.port.Cancellable;
 import dev.swarm.core.port.StreamReceiver;
 import dev.swarm.manager.dispatcher.Dispatcher;
@@ -9,6 +10,10 @@ import dev.swarm.v1.AppliedRequest;
 import dev.swarm.v1.AppliedResponse;
 import dev.swarm.v1.FollowRequest;
 import dev.swarm.v1.NodeUpdate;
+import dev.swarm.v1.TakeBreakRequest;
+import dev.swarm.v1.TakeBreakResponse;
+import dev.swarm.v1.TellTasksRequest;
+import dev.swarm.v1.TellTasksResponse;
 import docker.swarmkit.v1.AssignmentsMessage;
 import docker.swarmkit.v1.AssignmentsRequest;
 import docker.swarmkit.v1.HeartbeatRequest;
@@ -38,8 +43,8 @@ import java.util.function.Function;
  * A simulated connection between an agent and a manager's dispatcher. Messages arrive in order
  * after a delay, wait during a partition, and are dropped once the connection breaks.
  *
- * <p>In runs with role changes or without worker faults, and in a drill, a follower forwards calls
- * to the leader. Otherwise it rejects them, like a follower that cannot reach the leader.
+ * <p>A follower forwards calls to the leader. With {@link Feature#NO_FORWARDING}, it rejects them,
+ * like a follower that cannot reach the leader.
  */
 final class SimAgentLink implements AgentLink {
   private static final String REFUSED = "UNAVAILABLE: this manager does not lead the cluster now";
@@ -232,8 +237,8 @@ final class SimAgentLink implements AgentLink {
   }
 
   private boolean forwardsCalls() {
-    return simulation.faults().rolesChange()
-        || simulation.workersAreFaultFree()
+    return simulation.has(Feature.ROLE_CHANGES)
+        || !simulation.has(Feature.NO_FORWARDING)
         || simulation.hasBegunDrill();
   }
 
@@ -376,6 +381,16 @@ final class SimAgentLink implements AgentLink {
   public CompletionStage<UpdateTaskStatusResponse> updateTaskStatus(
       UpdateTaskStatusRequest request) {
     return call(process -> process.dispatcher().updateTaskStatus(node, request));
+  }
+
+  @Override
+  public CompletionStage<TellTasksResponse> tellTasks(TellTasksRequest request) {
+    return call(process -> process.dispatcher().tellTasks(node, request));
+  }
+
+  @Override
+  public CompletionStage<TakeBreakResponse> takeBreak(TakeBreakRequest request) {
+    return call(process -> process.dispatcher().takeBreak(node, request));
   }
 
   @Override

@@ -29,7 +29,7 @@ final class SimDisk implements Disk {
   }
 
   private void sync() {
-    if (simulation.faults().slowDisks() && simulation.faultsAreOn() && simRandom.oneIn(8)) {
+    if (simulation.has(Feature.SLOW_DISKS) && simulation.faultsAreOn() && simRandom.oneIn(8)) {
       wait.accept(simRandom.millis(5, 1500));
     }
   }

@@ -1,5 +1,6 @@
 package dev.swarm.cli.sim;
 
+import dev.swarm.cli.sim.outcome.Container;
 import dev.swarm.core.model.Node;
 import dev.swarm.worker.engine.Dependencies;
 import dev.swarm.worker.engine.Engine;
@@ -9,6 +10,7 @@ import dev.swarm.worker.engine.Exit;
 import dev.swarm.worker.engine.LogOptions;
 import dev.swarm.worker.engine.Unit;
 import dev.swarm.worker.network.Places;
+import docker.swarmkit.v1.ContainerSpec;
 import docker.swarmkit.v1.ContainerStatus;
 import docker.swarmkit.v1.EngineDescription;
 import docker.swarmkit.v1.LogMessage;
@@ -35,6 +37,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * A simulated container engine. Its containers survive an agent restart but not a machine crash. It
  * also checks that running containers never exceed the machine's resources.
+ *
+ * <p>A container's argument says what it does: {@code serve}, {@code start-slowly} (healthy after
+ * 30 s), {@code finish}, {@code finish-slowly}, or {@code crash} until the faults end.
  */
 final class SimEngine implements Engine {
   private final Simulation simulation;
@@ -42,10 +47,10 @@ final class SimEngine implements Engine {
   private final SimRandom simRandom;
   private final Resources resources;
   private final boolean namesRuntime;
-  private final TreeMap<String, Container> containers = new TreeMap<>();
+  private final TreeMap<String, Instance> containers = new TreeMap<>();
 
   /** What the tasks have written to each node-local volume. */
-  private final Map<String, Set<String>> volumes = new HashMap<>();
+  private final Map<String, Set<Container.Write>> volumes = new HashMap<>();
 
   private enum Phase {
     MAKING,
@@ -55,7 +60,9 @@ final class SimEngine implements Engine {
     EXITED
   }
 
-  private static final class Container {
+  private final class Instance {
+    private final Duration created = simulation.elapsed();
+    private final CompletableFuture<Unit> healthy = new CompletableFuture<>();
     private final Task task;
     private final List<CompletableFuture<Exit>> waiters = new ArrayList<>();
     private Phase phase = Phase.MAKING;
@@ -63,8 +70,9 @@ final class SimEngine implements Engine {
     private final boolean unheard;
     private int operation;
     private boolean stopping;
+    private Container observed; // once it has started
 
-    private Container(Task task, boolean unheard) {
+    private Instance(Task task, boolean unheard) {
       this.task = task;
       this.unheard = unheard;
     }
@@ -79,8 +87,22 @@ final class SimEngine implements Engine {
           List.of());
     }
 
+    private String program() {
+      return String.join(" ", task.getSpec().getContainer().getArgsList());
+    }
+
     private void exit(int code) {
       if (phase == Phase.RUNNING) {
+        observed.end(
+            switch (code) {
+              case 0 -> Container.End.COMPLETED;
+              case 1 -> Container.End.CRASHED;
+              case 255 -> Container.End.POWER_LOSS;
+              default -> Container.End.STOPPED;
+            },
+            simulation.elapsed());
+        healthy.completeExceptionally(
+            new EngineException("the container exited before it was healthy"));
         exitCode = code;
         phase = Phase.EXITED;
         Exit exit = Exit.of(unit(), "");
@@ -101,7 +123,7 @@ final class SimEngine implements Engine {
             .setNanoCpus((2 + simRandom.below(3)) * 1_000_000_000L)
             .setMemoryBytes((2L + simRandom.below(3)) << 30)
             .build();
-    namesRuntime = simRandom.percent(70);
+    namesRuntime = simRandom.percent(60) || !simulation.has(Feature.ENGINE_NODES);
   }
 
   Resources resources() {
@@ -133,19 +155,34 @@ final class SimEngine implements Engine {
         .findFirst();
   }
 
-  Map<String, Set<String>> written() {
+  Map<String, Set<Container.Write>> data() {
     return volumes;
   }
 
-  private void write(Task task, String event) {
-    if (StatefulSpecGenerator.Kind.of(task.getSpec()).isLocal()) {
-      mounted(task)
-          .forEach(
-              name ->
-                  volumes
-                      .computeIfAbsent(name, _ -> new HashSet<>())
-                      .add(task.getId() + " " + event));
-    }
+  boolean hasData(String volume) {
+    return !volumes.getOrDefault(volume, Set.of()).isEmpty();
+  }
+
+  /** Like Docker Engine, creates the volumes that do not exist. */
+  private void read(Instance container) {
+    mounted(container.task)
+        .forEach(
+            name ->
+                container.observed.read(name, volumes.computeIfAbsent(name, _ -> new HashSet<>())));
+  }
+
+  private void write(Instance container) {
+    Mounts.written(container.task.getSpec())
+        .filter(Mounts::isLocalVolume)
+        .map(mount -> Mounts.source(mount, container.task))
+        .forEach(
+            name ->
+                volumes
+                    .get(name)
+                    .add(
+                        simulation
+                            .history()
+                            .wrote(container.observed, name, simulation.elapsed())));
   }
 
   boolean isInUse(String volume) {
@@ -153,19 +190,26 @@ final class SimEngine implements Engine {
         .anyMatch(one -> one.phase == Phase.RUNNING && mounted(one.task).contains(volume));
   }
 
-  /** Returns the sources of the task's mounts, as an engine resolves them. */
-  static List<String> mounted(Task task) {
-    String slot = task.getSlot() == 0 ? task.getNodeId() : Long.toString(task.getSlot());
-    return task.getSpec().getContainer().getMountsList().stream()
-        .map(mount -> mount.getSource().replace("{{.Task.Slot}}", slot))
-        .toList();
+  private static List<String> mounted(Task task) {
+    return Mounts.localVolumes(task.getSpec()).map(mount -> Mounts.source(mount, task)).toList();
+  }
+
+  /** Whether a container is about to become healthy or to exit. */
+  boolean isBusy() {
+    return containers.values().stream()
+        .anyMatch(
+            one ->
+                one.phase == Phase.RUNNING
+                    && (one.stopping
+                        || !one.healthy.isDone()
+                        || one.program().startsWith("finish")));
   }
 
   void crash() {
-    for (Container container : containers.values()) {
+    for (Instance container : containers.values()) {
       container.operation++;
       container.waiters.clear();
-      container.exit(137);
+      container.exit(255);
     }
     containers.values().removeIf(container -> container.phase == Phase.MAKING);
     containers.values().stream()
@@ -201,7 +245,7 @@ final class SimEngine implements Engine {
       engine.addPlugins(
           PluginDescription.newBuilder().setType(Node.RUNTIME_PLUGIN).setName("container"));
     }
-    if (simulation.networks().isPresent()) {
+    if (simulation.has(Feature.NETWORKS)) {
       engine.addPlugins(
           PluginDescription.newBuilder()
               .setType(Node.NETWORK_PLUGIN)
@@ -217,7 +261,7 @@ final class SimEngine implements Engine {
 
   @Override
   public CompletionStage<Unit> prepare(Task task, Dependencies dependencies) {
-    Container known = containers.get(task.getId());
+    Instance known = containers.get(task.getId());
     if (known != null && known.phase != Phase.MAKING) {
       return CompletableFuture.completedStage(Unit.NONE);
     }
@@ -227,7 +271,7 @@ final class SimEngine implements Engine {
                 simulation.reportViolation(
                     "task %s is made on %s before network %s knows it there"
                         .formatted(task.getId(), host, network)));
-    Container made = new Container(task, simulation.hasBug(InjectedBug.UNHEARD_END));
+    Instance made = new Instance(task, simulation.hasBug(InjectedBug.UNHEARD_END));
     containers.put(task.getId(), made);
     boolean fails = simulation.tasksFail() && simRandom.oneIn(20);
     Duration pull = simRandom.percent(80) ? simRandom.millis(2, 50) : simRandom.millis(50, 4000);
@@ -252,37 +296,55 @@ final class SimEngine implements Engine {
 
   @Override
   public CompletionStage<Unit> start(Task task) {
-    Container container = containers.get(task.getId());
+    Instance container = containers.get(task.getId());
     if (container == null) {
       return CompletableFuture.failedStage(new EngineException("no such container"));
     }
     if (container.phase == Phase.RUNNING || container.phase == Phase.EXITED) {
-      return CompletableFuture.completedStage(container.unit());
+      return container.healthy.thenApply(_ -> container.unit());
     }
     simulation.invariants().overlaps().starting(task, host, stopping());
     container.phase = Phase.STARTING;
     int operation = ++container.operation;
     boolean fails = simulation.tasksFail() && simRandom.oneIn(25);
     return later(
-        simRandom.millis(2, 300),
-        () -> {
-          if (container.operation != operation) {
-            throw new EngineException("the task was stopped");
-          }
-          if (fails) {
-            container.phase = Phase.CREATED;
-            throw new EngineException("starting container failed");
-          }
-          container.phase = Phase.RUNNING;
-          checkCapacity();
-          write(task, "start");
-          if (StatefulSpecGenerator.Kind.of(task.getSpec()).isLocal()) {
-            simulation.invariants().volumes().started(task, host);
-          }
-          simulation.atMostOneTaskInvariant().ifPresent(law -> law.started(task, host));
-          scheduleExit(container);
-          return container.unit();
-        });
+            simRandom.millis(2, 300),
+            () -> {
+              if (container.operation != operation) {
+                throw new EngineException("the task was stopped");
+              }
+              if (fails) {
+                container.phase = Phase.CREATED;
+                throw new EngineException("starting container failed");
+              }
+              container.phase = Phase.RUNNING;
+              checkCapacity();
+              container.observed =
+                  simulation
+                      .history()
+                      .started(task, host.toString(), container.created, simulation.elapsed());
+              simulation.note(container.observed + " starts");
+              read(container);
+              write(container);
+              if (Mounts.Kind.of(task.getSpec()).isLocal()) {
+                simulation.invariants().volumes().started(task, host);
+              }
+              new AtMostOneTaskInvariant(simulation).started(task, host);
+              scheduleExit(container);
+              simulation
+                  .time()
+                  .after(
+                      Duration.ofSeconds(container.program().equals("start-slowly") ? 30 : 0),
+                      () -> becomeHealthy(container));
+              return container.healthy;
+            })
+        .thenCompose(healthy -> healthy);
+  }
+
+  private void becomeHealthy(Instance container) {
+    if (container.healthy.complete(container.unit())) {
+      container.observed.becameHealthy(simulation.elapsed());
+    }
   }
 
   private List<Task> stopping() {
@@ -292,10 +354,15 @@ final class SimEngine implements Engine {
         .toList();
   }
 
-  private void scheduleExit(Container container) {
-    String command = container.task.getSpec().getContainer().getCommandList().toString();
-    if (command.contains("finish")) {
-      simulation.time().after(simRandom.millis(500, 8000), () -> container.exit(0));
+  private void scheduleExit(Instance container) {
+    String command = container.program();
+    if (command.contains("finish")
+        || (container.task.hasJobIteration() && !simulation.faultsAreOn())) {
+      simulation
+          .time()
+          .after(
+              simRandom.millis(500, command.equals("finish-slowly") ? 45_000 : 8000),
+              () -> container.exit(0));
     } else if (command.contains("crash") && simulation.faultsAreOn()) {
       simulation.time().after(simRandom.millis(50, 900), () -> container.exit(1));
     } else if (simulation.tasksFail() && simRandom.percent(40)) {
@@ -316,7 +383,7 @@ final class SimEngine implements Engine {
     long nanoCpus = 0;
     long memoryBytes = 0;
     Set<Integer> ports = new HashSet<>();
-    for (Container container : containers.values()) {
+    for (Instance container : containers.values()) {
       if (container.phase != Phase.RUNNING) {
         continue;
       }
@@ -344,7 +411,7 @@ final class SimEngine implements Engine {
 
   @Override
   public CompletionStage<Exit> await(Task task) {
-    Container container = containers.get(task.getId());
+    Instance container = containers.get(task.getId());
     if (container == null
         || (container.phase != Phase.RUNNING && container.phase != Phase.EXITED)) {
       return CompletableFuture.failedStage(new EngineException("no such program"));
@@ -359,16 +426,18 @@ final class SimEngine implements Engine {
 
   @Override
   public CompletionStage<Unit> stop(Task task) {
-    Container container = containers.get(task.getId());
+    Instance container = containers.get(task.getId());
     if (container == null) {
       return later(simRandom.millis(0, 5), () -> Unit.NONE);
     }
     container.operation++;
     container.stopping = true;
     if (container.phase == Phase.RUNNING) {
-      write(task, "stop");
+      simulation.note(container.observed + " gets a stop signal");
+      container.observed.end(Container.End.STOPPED, simulation.elapsed());
+      write(container);
     }
-    if (simulation.faults().enginesFail() && simulation.faultsAreOn() && simRandom.oneIn(20)) {
+    if (simulation.has(Feature.ENGINES_FAIL) && simulation.faultsAreOn() && simRandom.oneIn(20)) {
       return later(
           simRandom.millis(1, 500),
           () -> {
@@ -388,25 +457,30 @@ final class SimEngine implements Engine {
         });
   }
 
-  private Duration shutdownTime(Container container) {
-    if (simulation.faults().slowShutdowns()
+  private Duration shutdownTime(Instance container) {
+    if (simulation.has(Feature.SLOW_SHUTDOWNS)
         && container.phase == Phase.RUNNING
         && simRandom.oneIn(3)) {
-      return simRandom.oneIn(3) ? StatefulSpecGenerator.STOP_GRACE : simRandom.millis(5000, 20_000);
+      ContainerSpec spec = container.task.getSpec().getContainer();
+      long graceMillis =
+          spec.hasStopGracePeriod() ? spec.getStopGracePeriod().getSeconds() * 1000 : 10_000;
+      return simRandom.oneIn(3)
+          ? Duration.ofMillis(graceMillis)
+          : simRandom.millis(5000, Math.min(graceMillis, 20_000));
     }
     return simRandom.percent(80) ? simRandom.millis(2, 100) : simRandom.millis(100, 5000);
   }
 
   @Override
   public CompletionStage<Void> remove(String taskId) {
-    Container container = containers.get(taskId);
+    Instance container = containers.get(taskId);
     if (container != null) {
       container.operation++;
     }
     return later(
         simRandom.millis(1, 50),
         () -> {
-          Container gone = containers.remove(taskId);
+          Instance gone = containers.remove(taskId);
           if (gone != null) {
             gone.exit(137);
           }

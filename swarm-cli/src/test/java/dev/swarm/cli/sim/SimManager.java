@@ -48,7 +48,7 @@ final class SimManager {
     this.log = log;
     this.simRandom = simRandom;
     ahead =
-        simulation.faults().skewedClocks()
+        simulation.has(Feature.SKEWED_CLOCKS)
             ? simRandom.millis(0, 3000).minusMillis(1500)
             : Duration.ZERO;
     clock =
@@ -204,6 +204,7 @@ final class SimManager {
     private final ControlLoop control;
     private final Dispatcher dispatcher;
     private final SimEventLoop port;
+    private final SimApi api;
     private final List<CommitListener> keepers = new ArrayList<>();
     private Optional<RoleKeeper> roles = Optional.empty();
     private boolean alive = true;
@@ -226,22 +227,19 @@ final class SimManager {
       control.listen(dispatcher);
       control.listen(SimHeartbeatAgePoller.create(this, simulation));
       control.listen(dispatcher.heard());
-      if (simulation.volumeRequests().isPresent()) {
-        control.listen(new SimMoveRunner(simulation, this, loop(), simRandom.split()));
-      }
-      if (simulation.faults().rolesChange()) {
+      control.listen(new SimMoveRunner(simulation, this, loop(), simRandom.split()));
+      if (simulation.has(Feature.ROLE_CHANGES)) {
         RoleKeeper keeper =
             new RoleKeeper(log, control, loop(), log.id(), dispatcher::managersChanged);
         control.listen(keeper);
         keepers.add(keeper);
         roles = Optional.of(keeper);
       }
-      if (simulation.faults().rootsRotate()) {
-        RootKeeper keeper =
-            new RootKeeper(simulation.rotationRequests(control), loop(), simulation.roots());
-        control.listen(keeper);
-        keepers.add(keeper);
-      }
+      RootKeeper roots =
+          new RootKeeper(simulation.rotationRequests(control), loop(), simulation.roots());
+      control.listen(roots);
+      keepers.add(roots);
+      api = new SimApi(simulation, this, log, clock);
       control.listen(
           new CommitListener() {
             @Override
@@ -338,6 +336,10 @@ final class SimManager {
     /** Returns whether this process believes it is the leader, and so accepts requests. */
     boolean leads() {
       return leads;
+    }
+
+    SimApi api() {
+      return api;
     }
 
     ControlLoop control() {

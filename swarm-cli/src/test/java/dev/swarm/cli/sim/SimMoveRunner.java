@@ -1,5 +1,6 @@
 package dev.swarm.cli.sim;
 
+import dev.swarm.cli.sim.outcome.Container;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.VolumeOperation;
 import dev.swarm.core.move.MoveSteps;
@@ -64,7 +65,7 @@ final class SimMoveRunner implements CommitListener {
   private final class Attempt {
     private final VolumeOperation move;
     private final MoveSteps steps;
-    private final Map<String, Set<String>> staged = new HashMap<>();
+    private final Map<String, Set<Container.Write>> staged = new HashMap<>();
 
     Attempt(VolumeOperation move) {
       this.move = move;
@@ -89,25 +90,29 @@ final class SimMoveRunner implements CommitListener {
       for (String name : move.volumes()) {
         if (source == null
             || destination == null
-            || !source.written().containsKey(name)
-            || destination.written().containsKey(name)
+            || !source.data().containsKey(name)
+            || isTaken(destination, name)
             || (last && source.isInUse(name))) {
           end();
           return false;
         }
-        staged.put(name, new HashSet<>(source.written().get(name)));
+        staged.put(name, new HashSet<>(source.data().get(name)));
       }
       return true;
+    }
+
+    private static boolean isTaken(SimEngine destination, String volume) {
+      return destination.hasData(volume) || destination.isInUse(volume);
     }
 
     private void install() {
       SimEngine destination = engine(move.destination());
       if (destination == null
-          || move.volumes().stream().anyMatch(destination.written()::containsKey)) {
+          || move.volumes().stream().anyMatch(name -> isTaken(destination, name))) {
         end();
         return;
       }
-      destination.written().putAll(staged);
+      destination.data().putAll(staged);
       after(200, () -> submit(steps.commit(), _ -> end()));
     }
 

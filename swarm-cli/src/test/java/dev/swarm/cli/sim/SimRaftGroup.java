@@ -1,11 +1,15 @@
 package dev.swarm.cli.sim;
 
+import dev.swarm.core.codec.ImageWriter;
 import dev.swarm.core.control.node.Voters;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.port.ReplicatedLog.NotLeaderException;
 import dev.swarm.core.port.ReplicatedLog.Peer;
+import dev.swarm.core.store.Snapshot;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,6 +34,7 @@ final class SimRaftGroup {
   private final List<SimRaftStorage.Entry> committed = new ArrayList<>();
   private final List<SimReplicatedLog> members = new ArrayList<>();
   private final Set<Integer> voters = new TreeSet<>();
+  private byte[] origin = new byte[0];
   private int leader = -1;
   private int entering = -1;
   private long term;
@@ -46,6 +51,25 @@ final class SimRaftGroup {
     members.add(member);
     voters.add(manager);
     return member;
+  }
+
+  /** Gives all members, which must be stopped, an empty log that follows this state. */
+  void restartFrom(Snapshot state) {
+    ByteArrayOutputStream image = new ByteArrayOutputStream();
+    try {
+      ImageWriter.write(state, image);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    origin = image.toByteArray();
+    committed.clear();
+    term++;
+    members.forEach(SimReplicatedLog::forget);
+  }
+
+  /** Returns the serialized state before the first entry; empty unless the swarm was restored. */
+  byte[] origin() {
+    return origin;
   }
 
   List<Peer> peers() {
@@ -262,7 +286,9 @@ final class SimRaftGroup {
     } else {
       voters.remove(change.manager);
     }
-    if (simulation.faults().unknownOutcomes() && simulation.faultsAreOn() && simRandom.oneIn(5)) {
+    if (simulation.has(Feature.UNKNOWN_OUTCOMES)
+        && simulation.faultsAreOn()
+        && simRandom.oneIn(5)) {
       change.reply.completeExceptionally(new IOException("the log did not answer in time"));
     } else {
       change.reply.complete(null);

@@ -124,7 +124,7 @@ final class SimRaftStorage {
   }
 
   Duration diskLatency() {
-    if (!simulation.faults().slowDisks() || !simulation.faultsAreOn()) {
+    if (!simulation.has(Feature.SLOW_DISKS) || !simulation.faultsAreOn()) {
       return simRandom.millis(0, 4);
     }
     return simRandom.percent(92) ? simRandom.millis(1, 100) : simRandom.millis(100, 3000);

@@ -1,6 +1,9 @@
 package dev.swarm.cli.sim;
 
 import dev.swarm.core.port.ReplicatedLog;
+import dev.swarm.core.port.ReplicatedLog.Leadership;
+import dev.swarm.core.port.ReplicatedLog.NotLeaderException;
+import dev.swarm.core.port.ReplicatedLog.Peer;
 import dev.swarm.core.port.StateMachine;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -95,7 +98,7 @@ final class SimReplicatedLog implements ReplicatedLog {
     current = false;
     int reached = Math.min(applied, copy.size());
     applied = imageAt;
-    if (imageAt > 0) {
+    if (image.length > 0) {
       started.restore(new ByteArrayInputStream(image));
     }
     // The commit index is not stored on disk; only the entries are.
@@ -126,7 +129,7 @@ final class SimReplicatedLog implements ReplicatedLog {
     commitIndex = 0;
     imageAt = 0;
     keptFrom = 0;
-    image = new byte[0];
+    image = raft.origin();
   }
 
   /** Suspends the Raft threads for {@code length}, which delays stepping down. */
@@ -375,7 +378,7 @@ final class SimReplicatedLog implements ReplicatedLog {
       reply.completeExceptionally(new IOException("the log is closed"));
     } else if (!believesToLead) {
       reply.completeExceptionally(new NotLeaderException(raft.leaderId()));
-    } else if (simulation.faults().unknownOutcomes()
+    } else if (simulation.has(Feature.UNKNOWN_OUTCOMES)
         && simulation.faultsAreOn()
         && simRandom.oneIn(unknownOneIn)) {
       fail(reply, simRandom.millis(1, 300));

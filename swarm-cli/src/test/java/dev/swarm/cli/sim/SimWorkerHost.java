@@ -156,7 +156,7 @@ final class SimWorkerHost {
     Worker.Builder builder =
         Worker.builder()
             .nodeId(nodeId::value)
-            .hostname("host-" + index)
+            .hostname(toString())
             .engine(engine)
             .disk(disk)
             .eventLoop(started)
@@ -190,7 +190,7 @@ final class SimWorkerHost {
                         managers.stream().map(peer -> peer.getPeer().getAddr()).toList();
                   }
                 });
-    if (simulation.networks().isPresent()) {
+    if (simulation.has(Feature.NETWORKS)) {
       builder.dataPlane(dataPlane);
     }
     Worker built = builder.build();
@@ -242,8 +242,9 @@ final class SimWorkerHost {
     return retired;
   }
 
-  /** Replaces the failed machine with an empty one that has joined as a new node. */
-  void begin(NodeId joined, RootCA root) {
+  /** Starts the retired machine as a new node that has joined. It keeps at most its volumes. */
+  void begin(NodeId joined, RootCA root, boolean keepsVolumes) {
+    SimEngine old = engine;
     retired = false;
     nodeId = joined;
     signer = root;
@@ -251,7 +252,25 @@ final class SimWorkerHost {
     disk = new SimDisk(simulation, simRandom.split(), this::stall);
     engine = new SimEngine(simulation, this, simRandom.split());
     dataPlane = new SimDataPlane(simulation, this, simRandom.split());
+    if (keepsVolumes) {
+      engine.data().putAll(old.data());
+    }
     start();
+  }
+
+  /** Stops the agent gracefully: it first tells the managers that it will restart. */
+  void stopAgent() {
+    Optional<Worker> stopping = agent;
+    stopping.ifPresent(Worker::takeBreak);
+    simulation
+        .time()
+        .after(
+            Duration.ofMillis(300),
+            () -> {
+              if (agent.equals(stopping)) {
+                killAgent();
+              }
+            });
   }
 
   /** Kills the agent's process; its tasks keep running. */
@@ -285,6 +304,6 @@ final class SimWorkerHost {
 
   @Override
   public String toString() {
-    return "h" + index;
+    return "host-" + index;
   }
 }

@@ -1,22 +1,30 @@
 package dev.swarm.cli.sim;
 
+import dev.swarm.cli.sim.outcome.Operation;
+import dev.swarm.cli.sim.outcome.OutcomeRule;
+import dev.swarm.cli.sim.outcome.RunHistory;
+import dev.swarm.cli.sim.outcome.ScriptLine;
 import dev.swarm.core.loop.Rules;
 import dev.swarm.core.model.NodeId;
+import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Requests;
 import dev.swarm.core.port.IdSource;
 import dev.swarm.core.sim.VirtualTime;
+import dev.swarm.core.store.Snapshot;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One deterministic simulation run of a cluster, driven by a seed. It injects faults for a while,
- * then stops them, and requires the cluster to converge to its desired state within a time limit.
+ * One deterministic run of a cluster. It follows a script or a generator, lets the faults end,
+ * requires the cluster to converge within a time limit, and judges what the user saw.
  */
 final class Simulation {
   static final Duration SETTLE_WITHIN = Duration.ofMinutes(12);
@@ -29,240 +37,105 @@ final class Simulation {
 
   private static final int EVENTS_MAX = 3_000_000;
 
-  private final long seed;
+  /** The rules that the product keeps. {@code -Dsim.rules} selects others. */
+  static final Set<OutcomeRule> ENFORCED = Set.of();
+
+  private final Setup setup;
   private final Set<InjectedBug> bugs;
-  private final Optional<ExceptionInjector> exceptionInjector;
-  private int timesLed;
   private final VirtualTime time = new VirtualTime();
   private final SimulationTrace simulationTrace = new SimulationTrace();
-  private final SimRandom ids;
-  private final EnabledFaults enabledFaults;
+  private final RunHistory history = new RunHistory();
+  private final AcknowledgedWrites acknowledged = new AcknowledgedWrites(this);
   private final FakeCertificateAuthority fakeCertificateAuthority = new FakeCertificateAuthority();
-  private final SimNetwork network;
-  private final SimRaftGroup raft;
   private final List<SimManager> managers = new ArrayList<>();
   private final List<SimWorkerHost> hosts = new ArrayList<>();
-  private final InvariantChecker invariants;
-  private final RandomWorkload randomWorkload;
+  private final SimRandom random;
+  private final SimRandom ids;
+  private final SimNetwork network;
+  private final SimRaftGroup raft;
+  private final SimMembership membership;
   private final FaultInjector faultInjector;
-  private final Duration faultPhaseLength;
-  private final Optional<NetworkSpecGenerator> networks;
-  private final Optional<LinearizabilityClients> clients;
-  private final Optional<SingleFaultScenario> drill;
-  private final Optional<StatefulSpecGenerator> statefulSpecs;
-  private final Optional<DrainWorkload> drains;
-  private final Optional<DeployWorkload> deploys;
-  private final Optional<VolumeWorkload> volumeRequests;
-  private final Optional<CanaryWorkload> canaries;
-  private final Optional<ScheduleWorkload> schedules;
+  private final ScriptRunner user;
+  private final LinearizabilityClients clients;
+  private InvariantChecker invariants;
+  private Optional<ExceptionInjector> exceptionInjector = Optional.empty();
+  private Set<OutcomeRule> rules = ENFORCED;
+  private Duration settledAt = Duration.ZERO;
+  private int timesLed;
+  private int events;
   private long idsDrawn;
   private boolean calm;
   private boolean drillBegun;
   private @Nullable AssertionError failure;
 
-  private enum Kind {
-    USUAL,
-    WITH_CLIENTS,
-    STATEFUL,
-    WITH_DRAINS,
-    WITH_DEPLOYS,
-    WITH_CANARIES,
-    WITH_SCHEDULES,
-    WITH_VOLUME_REQUESTS,
-    LASTING
-  }
-
-  Simulation(long seed, InjectedBug... bugs) {
-    this(seed, set(bugs), Optional.empty(), Kind.USUAL);
-  }
-
-  private static Set<InjectedBug> set(InjectedBug... bugs) {
-    return bugs.length == 0 ? Set.of() : EnumSet.of(bugs[0], bugs);
-  }
-
-  /** Creates a run with concurrent clients whose history is checked for linearizability. */
-  static Simulation withClients(long seed, InjectedBug... bugs) {
-    return new Simulation(seed, set(bugs), Optional.empty(), Kind.WITH_CLIENTS);
-  }
-
-  /**
-   * Creates a run with volumes and reschedule delays, which ends with a {@link
-   * SingleFaultScenario}.
-   */
-  static Simulation stateful(long seed, InjectedBug... bugs) {
-    return new Simulation(seed, set(bugs), Optional.empty(), Kind.STATEFUL);
-  }
-
-  /** Creates a run in which the leader changes during drains, restarts and rebalances. */
-  static Simulation withDrains(long seed, InjectedBug... bugs) {
-    return new Simulation(seed, set(bugs), Optional.empty(), Kind.WITH_DRAINS);
-  }
-
-  /** Creates a run with canary updates, among drains, restarts and rebalances. */
-  static Simulation withCanaries(long seed, InjectedBug... bugs) {
-    return new Simulation(seed, set(bugs), Optional.empty(), Kind.WITH_CANARIES);
-  }
-
-  /** Creates a run with concurrent stack deploys, during which the leader changes. */
-  static Simulation withDeploys(long seed, InjectedBug... bugs) {
-    return new Simulation(seed, set(bugs), Optional.empty(), Kind.WITH_DEPLOYS);
-  }
-
-  /**
-   * Creates a run with volumes and every kind of request that can affect them: jobs, mount changes,
-   * deploys, drains, rebalances, and the volume commands.
-   */
-  static Simulation withVolumeRequests(long seed, InjectedBug... bugs) {
-    return new Simulation(seed, set(bugs), Optional.empty(), Kind.WITH_VOLUME_REQUESTS);
-  }
-
-  /** Creates a run in which the managers' clocks leap through a year of scheduled jobs. */
-  static Simulation withSchedules(long seed, InjectedBug... bugs) {
-    return new Simulation(seed, set(bugs), Optional.empty(), Kind.WITH_SCHEDULES);
-  }
-
-  /** Creates a run for {@link #soak}, with most kinds of fault enabled. */
-  static Simulation forSoak(long seed) {
-    return new Simulation(seed, Set.of(), Optional.empty(), Kind.LASTING);
-  }
-
-  Simulation(long seed, ExceptionInjector exceptionInjector) {
-    this(seed, Set.of(), Optional.of(exceptionInjector), Kind.USUAL);
-  }
-
-  private Simulation(
-      long seed, Set<InjectedBug> bugs, Optional<ExceptionInjector> exceptionInjector, Kind kind) {
-    this.seed = seed;
-    this.bugs = bugs;
-    this.exceptionInjector = exceptionInjector;
-    boolean allRequests = kind == Kind.WITH_VOLUME_REQUESTS;
-    SimRandom simRandom = SimRandom.of(seed);
-    ids = simRandom.split();
-    SimRandom drawing = simRandom.split();
-    enabledFaults =
-        kind == Kind.LASTING || kind == Kind.WITH_SCHEDULES
-            ? EnabledFaults.draw(drawing, 70, false)
-            : EnabledFaults.draw(drawing, kind == Kind.STATEFUL || allRequests);
-    network = new SimNetwork(this, simRandom.split());
-    raft = new SimRaftGroup(this, simRandom.split());
-    invariants = new InvariantChecker(this);
-    int drawn = simRandom.of(List.of(1, 1, 3));
-    int voters =
-        kind == Kind.USUAL || kind == Kind.STATEFUL
-            ? drawn
-            : 3; // a single manager is never replaced as leader
-    for (int i = 0; i < voters; i++) {
-      managers.add(new SimManager(this, i, raft.join(i), simRandom.split()));
+  Simulation(Setup setup, InjectedBug... bugs) {
+    this.setup = setup;
+    this.bugs = Set.of(bugs);
+    random = SimRandom.of(setup.seed());
+    ids = random.split();
+    network = new SimNetwork(this, random.split());
+    raft = new SimRaftGroup(this, random.split());
+    invariants = new InvariantChecker(this, Snapshot.EMPTY, new HashMap<>());
+    membership = new SimMembership(this, random.split());
+    faultInjector = new FaultInjector(this, random.split());
+    clients = new LinearizabilityClients(this, random.split());
+    user = new ScriptRunner(this);
+    for (int i = 0; i < setup.workers(); i++) {
+      hosts.add(new SimWorkerHost(this, i, new NodeId(nextId()), random.split()));
     }
-    int workers =
-        kind == Kind.STATEFUL || kind == Kind.WITH_DRAINS || allRequests
-            ? 2 + simRandom.below(4)
-            : 1 + simRandom.below(5);
-    for (int i = 0; i < workers; i++) {
-      hosts.add(new SimWorkerHost(this, i, new NodeId(nextId()), simRandom.split()));
+    for (int i = 0; i < setup.managers(); i++) {
+      managers.add(new SimManager(this, i, raft.join(i), random.split()));
     }
-    faultPhaseLength = simRandom.millis(20_000, 90_000);
-    randomWorkload = new RandomWorkload(this, simRandom.split());
-    faultInjector = new FaultInjector(this, simRandom.split());
-    SimRandom wishes = simRandom.split();
-    networks =
-        wishes.percent(60) ? Optional.of(new NetworkSpecGenerator(wishes)) : Optional.empty();
-    clients =
-        kind == Kind.WITH_CLIENTS
-            ? Optional.of(new LinearizabilityClients(this, simRandom.split()))
-            : Optional.empty();
-    SingleFaultScenario.Kind[] drills = SingleFaultScenario.Kind.values();
-    drill =
-        kind == Kind.STATEFUL
-            ? Optional.of(
-                new SingleFaultScenario(
-                    this, simRandom.split(), drills[Math.floorMod(seed, drills.length)]))
-            : Optional.empty();
-    statefulSpecs =
-        drill.isPresent() || allRequests || (kind == Kind.WITH_DRAINS && seed % 2 == 0)
-            ? Optional.of(new StatefulSpecGenerator(simRandom.split(), allRequests))
-            : Optional.empty();
-    drains =
-        kind == Kind.WITH_DRAINS || kind == Kind.WITH_CANARIES || (allRequests && seed % 3 != 0)
-            ? Optional.of(new DrainWorkload(this, simRandom.split()))
-            : Optional.empty();
-    deploys =
-        kind == Kind.WITH_DEPLOYS || (allRequests && seed % 2 == 0)
-            ? Optional.of(new DeployWorkload(this, simRandom.split()))
-            : Optional.empty();
-    volumeRequests =
-        allRequests ? Optional.of(new VolumeWorkload(this, simRandom.split())) : Optional.empty();
-    canaries =
-        kind == Kind.WITH_CANARIES
-            ? Optional.of(new CanaryWorkload(this, simRandom.split()))
-            : Optional.empty();
-    canaries.ifPresent(workload -> invariants.add(new CanaryInvariant(this, workload)));
-    deploys.ifPresent(workload -> invariants.add(new DeployInvariant(this, workload)));
-    schedules =
-        kind == Kind.WITH_SCHEDULES
-            ? Optional.of(new ScheduleWorkload(this, simRandom.split()))
-            : Optional.empty();
   }
 
-  /** Whether the cluster has the newest feature level, instead of the first. */
-  boolean hasNewestFeatures() {
-    return schedules.isPresent()
-        || statefulSpecs.isPresent()
-        || drains.isPresent()
-        || deploys.isPresent();
+  Simulation judgedBy(Set<OutcomeRule> others) {
+    rules = others;
+    return this;
   }
 
-  Optional<StatefulSpecGenerator> statefulSpecs() {
-    return statefulSpecs;
+  Simulation with(ExceptionInjector injector) {
+    exceptionInjector = Optional.of(injector);
+    return this;
   }
 
-  Optional<VolumeWorkload> volumeRequests() {
-    return volumeRequests;
+  Setup setup() {
+    return setup;
   }
 
-  Optional<NetworkSpecGenerator> networks() {
-    return networks;
+  boolean has(Feature condition) {
+    return setup.has(condition);
+  }
+
+  Script script() {
+    return user.script();
+  }
+
+  RunHistory history() {
+    return history;
+  }
+
+  AcknowledgedWrites acknowledged() {
+    return acknowledged;
+  }
+
+  SimMembership membership() {
+    return membership;
   }
 
   boolean hasBegunDrill() {
     return drillBegun;
   }
 
-  boolean hasClients() {
-    return clients.isPresent();
-  }
-
-  /**
-   * Returns whether no fault affects the workers or their connection to the leader. Runs with
-   * clients always partition the managers.
-   */
-  boolean workersAreFaultFree() {
-    return !hasClients() && enabledFaults.spareWorkers();
-  }
-
-  /**
-   * Returns the on-disconnect check, if this kind of run uses it and its faults permit the
-   * guarantee.
-   */
-  Optional<AtMostOneTaskInvariant> atMostOneTaskInvariant() {
-    boolean canPromise =
-        !enabledFaults.agentsDie() && !enabledFaults.stalls() && !enabledFaults.enginesFail();
-    // The fence also stops tasks during starvation, a long heartbeat period or a drill's partition.
-    boolean withVolumes =
-        drill.filter(one -> one.kind() == SingleFaultScenario.Kind.POWER_LOSS).isPresent()
-            && !enabledFaults.starvation()
-            && !enabledFaults.periodChanges();
-    return (clients.isPresent() || withVolumes) && canPromise
-        ? Optional.of(new AtMostOneTaskInvariant(this))
-        : Optional.empty();
+  Duration elapsed() {
+    return Duration.ofNanos(time.nanoTime());
   }
 
   VirtualTime time() {
     return time;
   }
 
-  EnabledFaults faults() {
-    return enabledFaults;
+  FaultInjector faults() {
+    return faultInjector;
   }
 
   FakeCertificateAuthority roots() {
@@ -281,10 +154,6 @@ final class Simulation {
     return invariants;
   }
 
-  RandomWorkload workload() {
-    return randomWorkload;
-  }
-
   List<SimWorkerHost> hosts() {
     return hosts;
   }
@@ -297,12 +166,30 @@ final class Simulation {
     return hosts.stream().filter(host -> host.nodeId().equals(id)).findFirst();
   }
 
+  Optional<SimWorkerHost> host(String name) {
+    return hosts.stream().filter(host -> host.toString().equals(name)).findFirst();
+  }
+
   List<SimManager> managers() {
     return managers;
   }
 
   SimManager manager(int index) {
     return managers.get(index);
+  }
+
+  Optional<SimManager> manager(String name) {
+    return managers.stream().filter(manager -> manager.nodeId().value().equals(name)).findFirst();
+  }
+
+  /** Returns one of the managers that believe they lead. */
+  Optional<SimManager.Process> leader() {
+    List<SimManager.Process> leading =
+        managers.stream()
+            .flatMap(manager -> manager.process().stream())
+            .filter(SimManager.Process::leads)
+            .toList();
+    return leading.isEmpty() ? Optional.empty() : Optional.of(random.of(leading));
   }
 
   static String address(int manager) {
@@ -314,7 +201,7 @@ final class Simulation {
   }
 
   List<String> addresses() {
-    return managers.stream().map(manager -> address(manager.index())).toList();
+    return IntStream.range(0, setup.managers()).mapToObj(Simulation::address).toList();
   }
 
   boolean answers(int manager, String address) {
@@ -364,7 +251,7 @@ final class Simulation {
   }
 
   boolean tasksFail() {
-    return enabledFaults.tasksFail() && !calm;
+    return has(Feature.TASKS_FAIL) && !calm;
   }
 
   void note(String text) {
@@ -387,62 +274,115 @@ final class Simulation {
     }
   }
 
+  /** Starts a command or fault without waiting for it. */
+  Operation start(ScriptLine line) {
+    note("$ " + line);
+    Operation operation = history.begin(line, elapsed());
+    new SimClient(this, operation).run();
+    return operation;
+  }
+
+  void start(String line) {
+    start(ScriptLine.of(line));
+  }
+
   /**
-   * Runs the whole simulation.
+   * Submits a request that no command sends to the leader, if there is one, and ignores the
+   * outcome.
+   */
+  void submit(Decision<?> decision) {
+    leader().ifPresent(leader -> leader.control().submit(decision));
+  }
+
+  /**
+   * Returns the commands that may have taken effect since then. One without a reply can do so at
+   * any time.
+   */
+  Stream<Operation> commandsSince(Duration from) {
+    return history
+        .operations()
+        .filter(one -> one.mayHaveEffect() && !one.line().isFault())
+        .filter(
+            one -> one.ended().compareTo(from) >= 0 || one.result() == Operation.Result.UNKNOWN);
+  }
+
+  /** Replaces the state of all managers, as a restore from a backup does. */
+  void restartFrom(Snapshot state) {
+    clients.end();
+    managers.forEach(manager -> manager.crash(false));
+    raft.restartFrom(state);
+    invariants = invariants.restartedFrom(state);
+    acknowledged.forgetServices();
+    managers.forEach(SimManager::start);
+  }
+
+  long simulate(Script script) {
+    return simulate(() -> script.steps().forEach(user::run));
+  }
+
+  long simulate(ScriptGenerator generator) {
+    return simulate(() -> IntStream.range(0, generator.turns()).forEach(_ -> takeTurn(generator)));
+  }
+
+  /**
+   * Runs the whole simulation, with {@code scenario} as its requests and faults.
    *
    * @return the hash of all events
-   * @throws AssertionError with the seed and the latest events, if a check fails
+   * @throws SimulationFailure if a check fails
    */
-  long simulate() {
-    runWithTrace(
-        () -> {
-          begin();
-          clients.ifPresent(LinearizabilityClients::begin);
-          runFaultPhase(schedules.isPresent() ? ScheduleWorkload.LENGTH : faultPhaseLength);
-          clients.ifPresent(LinearizabilityClients::end);
-          exceptionInjector.ifPresent(this::checkContainment);
-          settle();
-          clients.ifPresent(LinearizabilityClients::check);
-          if (drill.isPresent()) {
-            drillBegun = true;
-            drill.get().run();
-            settle();
-          }
-        });
+  long simulate(Runnable scenario) {
+    try {
+      begin();
+      scenario.run();
+      endFaults();
+      exceptionInjector.ifPresent(this::checkContainment);
+      settle();
+      clients.check();
+      rules.stream()
+          .sorted()
+          .flatMap(rule -> rule.violations(history))
+          .findFirst()
+          .ifPresent(
+              violation -> {
+                throw new AssertionError(violation);
+              });
+      if (setup.drill().isPresent()) {
+        drillBegun = true;
+        new SingleFaultScenario(this, random.split(), setup.drill().get()).run();
+        settle();
+      }
+    } catch (AssertionError broken) {
+      throw new SimulationFailure(
+          broken, script(), simulationTrace.last(Integer.getInteger("sim.notes", 60)));
+    }
     return simulationTrace.hash();
   }
 
-  /** Runs {@code scenario} in an idle cluster without random faults, then requires convergence. */
-  void simulate(Runnable scenario) {
-    runWithTrace(
-        () -> {
-          calm = true;
-          begin();
-          settle();
-          drillBegun = true;
-          scenario.run();
-          settle();
-        });
+  void takeTurn(ScriptGenerator generator) {
+    events = 0;
+    generator
+        .next(invariants.newest(), raft.leaderId().isEmpty() ? "manager-0" : raft.leaderId())
+        .forEach(user::run);
   }
 
   /**
-   * Runs one fault phase per duration, and removes all services after each phase.
-   *
-   * @return the collection sizes of managers and agents after each phase
+   * Follows the generator for a while, removes all services, and returns the sizes of the managers'
+   * and agents' collections.
    */
-  List<Map<String, Integer>> soak(List<Duration> times) {
-    List<Map<String, Integer>> held = new ArrayList<>();
-    runWithTrace(
-        () -> {
-          begin();
-          for (Duration spell : times) {
-            runFaultPhase(spell);
-            randomWorkload.removeAll();
-            settle();
-            held.add(collectionSizes());
-          }
-        });
-    return held;
+  Map<String, Integer> soak(ScriptGenerator generator, Duration length) {
+    calm = false;
+    for (Duration until = elapsed().plus(length); elapsed().compareTo(until) < 0; ) {
+      takeTurn(generator);
+    }
+    endFaults();
+    settle();
+    invariants.newest().services().stream()
+        .map(service -> "swarm service rm " + service.name())
+        .sorted()
+        .map(ScriptLine::of)
+        .forEach(user::run);
+    settle();
+    return collectionSizes();
   }
 
   private Map<String, Integer> collectionSizes() {
@@ -464,51 +404,31 @@ final class Simulation {
   }
 
   private void begin() {
-    note("%d managers, %d workers, %s".formatted(managers.size(), hosts.size(), enabledFaults));
+    history.begin(setup.line(), Duration.ZERO).end(Operation.Result.ACCEPTED, Duration.ZERO);
     managers.forEach(SimManager::start);
-    randomWorkload.initCluster();
-    hosts.forEach(host -> time.after(Duration.ofMillis(100 + 10 * host.index()), host::start));
-    if (enabledFaults.rolesChange()) {
+    hosts.forEach(host -> time.after(Duration.ofMillis(100 + 10L * host.index()), host::start));
+    if (has(Feature.ROLE_CHANGES)) {
       managers.forEach(SimManager::followRole);
     }
+    while (invariants.newest().nodes().stream().filter(node -> !node.hostname().isEmpty()).count()
+        < hosts.size()) {
+      membership.init();
+      runFor(Duration.ofMillis(300));
+    }
+    if (has(Feature.CLIENTS)) {
+      clients.begin();
+    }
   }
 
-  private void runFaultPhase(Duration length) {
-    calm = false;
-    schedules.ifPresentOrElse(ScheduleWorkload::begin, randomWorkload::begin);
-    faultInjector.begin();
-    drains.ifPresent(DrainWorkload::begin);
-    deploys.ifPresent(DeployWorkload::begin);
-    canaries.ifPresent(CanaryWorkload::begin);
-    volumeRequests.ifPresent(VolumeWorkload::begin);
-    long until = time.nanoTime() + length.toNanos();
-    while (time.nanoTime() < until) {
-      events = 0;
-      run(Math.min(until, time.nanoTime() + SETTLE_WITHIN.toNanos()));
-    }
-    note("all heals");
+  /** Ends the lasting faults. The others expire by themselves. */
+  private void endFaults() {
+    note("the faults end");
     calm = true;
-    faultInjector.clear();
-    randomWorkload.end();
-  }
-
-  private void runWithTrace(Runnable life) {
-    try {
-      life.run();
-    } catch (AssertionError broken) {
-      throw new AssertionError(
-          "seed %d at %.3f s: %s%n%s"
-              .formatted(
-                  seed,
-                  time.nanoTime() / 1e9,
-                  broken.getMessage(),
-                  simulationTrace.last(notesShown())),
-          broken);
+    clients.end();
+    managers.forEach(manager -> manager.setClock(Duration.ZERO));
+    while (history.operations().anyMatch(one -> one.line().isFault() && !one.hasEnded())) {
+      runFor(Duration.ofSeconds(1));
     }
-  }
-
-  private static int notesShown() {
-    return Integer.getInteger("sim.notes", 60);
   }
 
   private void checkContainment(ExceptionInjector fault) {
@@ -520,8 +440,7 @@ final class Simulation {
       if (time.nanoTime() > deadline) {
         throw new AssertionError("others suffer from %s: %s".formatted(fault, others.missing()));
       }
-      run(time.nanoTime() + Duration.ofSeconds(2).toNanos());
-      hosts.forEach(SimWorkerHost::restartIfManagersUnknown);
+      tidyUp();
     }
     if (timesLed != before) {
       throw new AssertionError("the leader went because of " + fault);
@@ -542,18 +461,35 @@ final class Simulation {
   private void settle() {
     // The log's time runs at half speed while the leader's clock is behind it.
     long deadline =
-        time.nanoTime() + SETTLE_WITHIN.toNanos() * (enabledFaults.clocksJump() ? 2 : 1);
+        time.nanoTime() + SETTLE_WITHIN.toNanos() * (faultInjector.clocksJumped() ? 2 : 1);
     while (time.nanoTime() < deadline) {
-      run(time.nanoTime() + Duration.ofSeconds(2).toNanos());
-      hosts.forEach(SimWorkerHost::restartIfManagersUnknown);
-      if (time.nanoTime() - invariants.lastEntryNanos() > QUIET.toNanos() && missing().isEmpty()) {
+      tidyUp();
+      if (isQuietFor(QUIET) && missing().isEmpty()) {
         invariants.checkFinalState();
+        settledAt = elapsed();
         return;
       }
     }
     String missing = missing();
     throw new AssertionError(
         missing.isEmpty() ? "the loop is not quiet" : "it does not come to rest: " + missing);
+  }
+
+  private void tidyUp() {
+    runFor(Duration.ofSeconds(2));
+    user.closingCommands().forEach(this::start);
+    hosts.forEach(SimWorkerHost::restartIfManagersUnknown);
+    runFor(Duration.ofSeconds(2));
+  }
+
+  /** Whether no Raft entry is this recent, and no container is starting, stopping or finishing. */
+  boolean isQuietFor(Duration length) {
+    return time.nanoTime() - invariants.lastEntryNanos() > length.toNanos()
+        && hosts.stream().noneMatch(host -> host.engine().isBusy());
+  }
+
+  boolean hasSettledSince(Duration since) {
+    return settledAt.compareTo(since) > 0;
   }
 
   private String missing() {
@@ -566,8 +502,6 @@ final class Simulation {
     run(time.nanoTime() + length.toNanos());
   }
 
-  private int events;
-
   private void run(long untilNanos) {
     while (time.step(untilNanos)) {
       simulationTrace.mix(time.nanoTime());
@@ -578,9 +512,5 @@ final class Simulation {
         throw new AssertionError("too many events: something goes round in circles");
       }
     }
-  }
-
-  int events() {
-    return events;
   }
 }

@@ -1,164 +1,93 @@
 package dev.swarm.cli.sim;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
+import dev.swarm.cli.sim.outcome.OutcomeRule;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.LongFunction;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
-import org.slf4j.LoggerFactory;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Runs many seeded cluster simulations in parallel, and lists all that fail. {@code -Dsim.seed=N}
- * runs one seed, {@code -Dsim.notes=N} shows N trace events, {@code -Dsim.seeds=N} sets the number
- * of runs, and {@code -Dsim.first=N} sets the first seed.
+ * Runs generated simulations in parallel, lists all that fail, and shrinks the first. See the
+ * testing page for its options.
  */
+@ExtendWith(QuietLog.class)
 class SimulationTest {
-  /** Outside CI, the build runs a fifth of the simulations. */
-  private static final int ONE_IN = System.getenv("CI") == null ? 5 : 1;
-
-  private static final int SEEDS = 500 / ONE_IN;
-
-  /** The linearizability test uses the number of seeds divided by this. */
-  private static final int WITH_CLIENTS_ONE_IN = 5;
-
-  private static final int STATEFUL_SEEDS = 100 / ONE_IN;
-  private static final int VOLUME_SEEDS = 40 / ONE_IN;
-  private static final int DRAIN_SEEDS = 30 / ONE_IN;
-  private static final int CANARY_SEEDS = 30 / ONE_IN;
-  private static final int DEPLOY_SEEDS = 20 / ONE_IN;
-
-  /** An injected bug must be detected within this many runs. */
-  private static final int SEEDS_PER_BUG = 80;
-
-  private static final Logger LOG = (Logger) LoggerFactory.getLogger("dev.swarm");
-  private static Level levelBefore = Level.WARN;
-
-  @BeforeAll
-  static void silence() {
-    levelBefore = LOG.getEffectiveLevel();
-    LOG.setLevel(Level.OFF);
-  }
-
-  @AfterAll
-  static void speak() {
-    LOG.setLevel(levelBefore);
-  }
+  private static final int SEEDS = Boolean.getBoolean("tests.full") ? 1000 : 150;
 
   @Test
-  void clusterKeepsInvariantsAndConvergesUnderRandomFaults() {
-    runAll(SEEDS, Simulation::new);
-  }
-
-  @Test
-  void concurrentClientRequestsAreLinearizable() {
-    runAll(SEEDS / WITH_CLIENTS_ONE_IN, Simulation::withClients);
-  }
-
-  @Test
-  void statefulServiceInvariantsHoldDuringFailover() {
-    runAll(STATEFUL_SEEDS, Simulation::stateful);
-  }
-
-  @Test
-  void tasksKeepTheirDataUnderEveryKindOfRequest() {
-    runAll(VOLUME_SEEDS, Simulation::withVolumeRequests);
-  }
-
-  @Test
-  void drainsAndMovesSurviveLeaderChanges() {
-    runAll(DRAIN_SEEDS, Simulation::withDrains);
-  }
-
-  @Test
-  void concurrentDeploysSurviveLeaderChangesAndLostClients() {
-    runAll(DEPLOY_SEEDS, Simulation::withDeploys);
-  }
-
-  @Test
-  void canariesKeepTheSplitUntilPromotion() {
-    runAll(CANARY_SEEDS, Simulation::withCanaries);
-  }
-
-  private static void runAll(int seeds, LongFunction<Simulation> worlds) {
-    Long only = Long.getLong("sim.seed");
-    if (only != null) {
-      worlds.apply(only).simulate();
+  @Timeout(value = 4, unit = TimeUnit.HOURS) // for -Dsim.seeds; each run limits its own events
+  void generatedRunsKeepInvariantsAndConverge() throws IOException {
+    Set<OutcomeRule> rules = rules();
+    if (System.getProperty("sim.script") != null) {
+      Script script = Script.of(Files.readString(Path.of(System.getProperty("sim.script"))));
+      new Simulation(script.setup()).judgedBy(rules).simulate(script);
       return;
     }
-    long first = Long.getLong("sim.first", 1);
-    List<AssertionError> failures =
-        LongStream.range(first, first + Integer.getInteger("sim.seeds", seeds))
+    long first = Long.getLong("sim.seed", Long.getLong("sim.first", 1));
+    int count = Long.getLong("sim.seed") == null ? Integer.getInteger("sim.seeds", SEEDS) : 1;
+    List<SimulationFailure> failures =
+        LongStream.range(first, first + count)
             .parallel()
-            .mapToObj(seed -> failureOf(worlds.apply(seed)))
+            .mapToObj(seed -> run(seed, rules))
             .flatMap(Optional::stream)
             .toList();
     if (!failures.isEmpty()) {
-      throw all(failures);
+      SimulationFailure shrunk = failures.getFirst().shrink(rules);
+      throw new AssertionError(
+          "%d runs failed:%n%s%n%nThe first, shrunk: %s"
+              .formatted(
+                  failures.size(),
+                  failures.stream().map(SimulationTest::summary).collect(Collectors.joining("\n")),
+                  shrunk.getMessage()),
+          shrunk.getCause());
     }
   }
 
-  private static Optional<AssertionError> failureOf(Simulation simulation) {
-    try {
-      simulation.simulate();
-      return Optional.empty();
-    } catch (AssertionError failure) {
-      System.out.println(headOf(failure)); // print now, in case the test run is aborted
-      return Optional.of(failure);
-    }
+  private static Set<OutcomeRule> rules() {
+    String names = System.getProperty("sim.rules");
+    return names == null
+        ? Simulation.ENFORCED
+        : Stream.of(names.split(",")).map(OutcomeRule::valueOf).collect(Collectors.toSet());
   }
 
-  private static AssertionError all(List<AssertionError> failures) {
-    String heads =
-        failures.stream().map(SimulationTest::headOf).collect(Collectors.joining("\n", "", "\n"));
-    return new AssertionError(
-        "%d worlds failed:%n%s%n%s"
-            .formatted(failures.size(), heads, failures.getFirst().getMessage()),
-        failures.getFirst());
+  private static Optional<SimulationFailure> run(long seed, Set<OutcomeRule> rules) {
+    ScriptGenerator generator = new ScriptGenerator(seed);
+    Optional<SimulationFailure> failure =
+        SimulationFailure.of(
+            () -> new Simulation(generator.setup()).judgedBy(rules).simulate(generator));
+    failure
+        .map(SimulationTest::summary)
+        .ifPresent(System.out::println); // in case the test is aborted
+    return failure;
   }
 
-  private static String headOf(AssertionError failure) {
-    return String.valueOf(failure.getMessage()).lines().findFirst().orElse("");
-  }
-
-  @Test
-  void caRotationCompletesIfLeaderDiesWhileNodesRenew() {
-    new Simulation(52434).simulate();
+  private static String summary(SimulationFailure failure) {
+    return "seed " + failure.script().setup().seed() + ": " + failure.violation();
   }
 
   @Test
-  void sameSeedProducesSameTrace() {
+  void printedScriptRepeatsItsRunExactly() {
+    Set<Long> hashes = new HashSet<>();
     for (long seed = 1; seed <= 5; seed++) {
-      assertEquals(new Simulation(seed).simulate(), new Simulation(seed).simulate());
+      ScriptGenerator generator = new ScriptGenerator(seed);
+      Simulation generated = new Simulation(generator.setup());
+      long hash = generated.simulate(generator);
+      Script printed = Script.of(generated.script().toString());
+      assertEquals(hash, new Simulation(printed.setup()).simulate(printed), printed::toString);
+      assertTrue(hashes.add(hash), "two seeds have the same trace");
     }
-    assertNotEquals(new Simulation(1).simulate(), new Simulation(2).simulate());
-  }
-
-  @ParameterizedTest
-  @EnumSource(InjectedBug.class)
-  void simulationDetectsInjectedBug(InjectedBug injectedBug) {
-    boolean found = false;
-    for (int tried = 0; tried < SEEDS_PER_BUG && !found; tried++) {
-      long seed = (injectedBug.firstSeed() - 1L + tried) % SEEDS_PER_BUG + 1;
-      try {
-        injectedBug.newSimulation(seed).simulate();
-      } catch (AssertionError caught) {
-        found = headOf(caught).contains(injectedBug.violation());
-      }
-      if (found && tried > 0) {
-        System.out.println(injectedBug + " is found by seed " + seed);
-      }
-    }
-    assertTrue(found, injectedBug + " was not found");
   }
 }

@@ -5,10 +5,8 @@ import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
-import dev.swarm.core.spec.Defaults;
 import dev.swarm.core.spec.OnDisconnect;
 import dev.swarm.core.store.Snapshot;
-import dev.swarm.core.volume.VolumeRule;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -46,13 +44,9 @@ final class SingleFaultScenario {
     this.kind = kind;
   }
 
-  Kind kind() {
-    return kind;
-  }
-
   void run() {
     simulation.note("drill: " + kind);
-    simulation.workload().setHeartbeatPeriod(Defaults.HEARTBEAT_PERIOD);
+    simulation.start("swarm update --dispatcher-heartbeat=5s");
     simulation.runFor(Duration.ofSeconds(25));
     Set<String> stopped = running();
     switch (kind) {
@@ -73,13 +67,17 @@ final class SingleFaultScenario {
   private Set<String> running() {
     Set<String> running = new TreeSet<>();
     simulation.hosts().forEach(host -> running.addAll(host.engine().running()));
+    // These tasks ask to be stopped during a partition.
+    simulation.invariants().newest().tasks().stream()
+        .filter(task -> OnDisconnect.of(task.template().service()).isPresent())
+        .forEach(task -> running.remove(task.id().value()));
     return running;
   }
 
   private void changePeriod() {
-    simulation.workload().setHeartbeatPeriod(Duration.ofSeconds(20));
+    simulation.start("swarm update --dispatcher-heartbeat=20s");
     passWithoutDown(simRandom.millis(2000, 30_000));
-    simulation.workload().setHeartbeatPeriod(Defaults.HEARTBEAT_PERIOD);
+    simulation.start("swarm update --dispatcher-heartbeat=5s");
     if (simRandom.oneIn(2)) {
       passWithoutDown(simRandom.millis(0, 5000));
       simulation.raft().depose();
@@ -159,13 +157,15 @@ final class SingleFaultScenario {
     List<Task> wanted =
         now.tasksIn(task.serviceId(), task.slot()).stream().filter(Task::isRunnable).toList();
     // The log's time runs at half speed while the leader's clock is behind it.
-    Duration waited = simulation.faults().clocksJump() ? down.dividedBy(2) : down;
+    Duration waited = simulation.faults().clocksJumped() ? down.dividedBy(2) : down;
     return wanted.size() == 1
         && service.template().isCurrent(task)
-        && waited.compareTo(StatefulSpecGenerator.rescheduleDelay(service.spec(), task)) >= 0
+        && waited.compareTo(Mounts.rescheduleDelay(service.spec(), task)) >= 0
         && (OnDisconnect.of(task.template().service()).isPresent()
             || now.nodes().stream()
-                .filter(other -> !new VolumeRule(now).hasOlderCopy(task, other))
+                .filter(
+                    other ->
+                        !new ConvergenceChecker(simulation, _ -> false).hasCopy(now, task, other))
                 .anyMatch(other -> VolumeAffinityInvariant.canTake(now, other.id(), task)));
   }
 }

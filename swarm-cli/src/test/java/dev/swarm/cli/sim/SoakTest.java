@@ -3,21 +3,22 @@ package dev.swarm.cli.sim;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.slf4j.LoggerFactory;
 
 /**
  * Tests for memory leaks: after a long simulation with faults, once all services are removed, the
  * collections of managers and agents must not have grown. {@code -Dsim.soak=PT1H} sets the length.
  */
+@ExtendWith(QuietLog.class)
 class SoakTest {
   /** The warm-up time, after which caches are full. */
   private static final Duration WARM_UP = Duration.ofMinutes(4);
@@ -25,25 +26,28 @@ class SoakTest {
   /** The tolerated growth, for transient items such as a timer or a restarting session. */
   private static final int SLACK = 12;
 
-  private static final Logger LOG = (Logger) LoggerFactory.getLogger("dev.swarm");
-  private static Level levelBefore = Level.WARN;
-
-  @BeforeAll
-  static void silence() {
-    levelBefore = LOG.getEffectiveLevel();
-    LOG.setLevel(Level.OFF);
-  }
-
-  @AfterAll
-  static void speak() {
-    LOG.setLevel(levelBefore);
-  }
-
   @ParameterizedTest
   @ValueSource(longs = 2)
   void collectionsDoNotGrowDuringLongSimulation(long seed) {
     Duration length = Duration.parse(System.getProperty("sim.soak", "PT10M"));
-    List<Map<String, Integer>> held = Simulation.forSoak(seed).soak(List.of(WARM_UP, length));
+    // Secrets, volumes and deploys stay after their services, so their number would grow.
+    Set<Feature> features =
+        EnumSet.of(
+            Feature.SERVICES,
+            Feature.NODE_UPDATES,
+            Feature.DRAINS,
+            Feature.TASK_MOVES,
+            Feature.JOBS,
+            Feature.PLACEMENT,
+            Feature.NETWORKS,
+            Feature.ROLE_CHANGES);
+    Stream.of(Feature.values()).filter(Feature::isFault).forEach(features::add);
+    ScriptGenerator generator = new ScriptGenerator(seed, features);
+    Simulation simulation = new Simulation(generator.setup());
+    List<Map<String, Integer>> held = new ArrayList<>();
+    simulation.simulate(
+        () ->
+            Stream.of(WARM_UP, length).forEach(span -> held.add(simulation.soak(generator, span))));
     Map<String, Integer> first = held.getFirst();
     for (String part : List.of("manager.loop", "manager.dispatcher", "core.store", "worker.task")) {
       assertTrue(first.keySet().stream().anyMatch(f -> f.startsWith("dev.swarm." + part)), part);

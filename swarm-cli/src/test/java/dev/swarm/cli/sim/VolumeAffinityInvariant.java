@@ -1,7 +1,9 @@
 package dev.swarm.cli.sim;
 
+import dev.swarm.cli.sim.outcome.Container;
 import dev.swarm.core.control.task.TaskControl;
 import dev.swarm.core.model.Drain;
+import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.NodeVolume;
@@ -55,14 +57,12 @@ final class VolumeAffinityInvariant implements InvariantChecker.Invariant {
   /** A replica, by the service's name, so that it includes a service that is created again. */
   private record Writer(String service, Slot slot, String source) {
     static Stream<Writer> of(Task task) {
-      if (!(task.slot() instanceof Slot.Replica(int number))
-          || !StatefulSpecGenerator.Kind.of(task.template().spec()).isLocal()) {
+      if (!(task.slot() instanceof Slot.Replica)) {
         return Stream.empty();
       }
-      // A job counts from 0, and slot 0 resolves to the node's ID.
-      int slot = task.template().jobIteration().isPresent() ? number - 1 : number;
-      return task.template().spec().getContainer().getMountsList().stream()
-          .map(mount -> mount.getSource().replace("{{.Task.Slot}}", slot == 0 ? NODE : "" + slot))
+      return Mounts.written(task.template().spec())
+          .filter(Mounts::isLocalVolume)
+          .map(mount -> Mounts.source(mount, task, new NodeId(NODE)))
           .map(source -> new Writer(task.template().service().getName(), task.slot(), source));
     }
 
@@ -82,7 +82,9 @@ final class VolumeAffinityInvariant implements InvariantChecker.Invariant {
   }
 
   void started(docker.swarmkit.v1.Task task, SimWorkerHost host) {
-    started.put(new TaskId(task.getId()), host.nodeId());
+    if (simulation.invariants().newest().featureLevel() >= FeatureLevel.VOLUMES) {
+      started.put(new TaskId(task.getId()), host.nodeId());
+    }
   }
 
   /** Notes a request that may give up a copy, choose another one, or dismiss a warning. */
@@ -164,8 +166,8 @@ final class VolumeAffinityInvariant implements InvariantChecker.Invariant {
         (writer, node) -> node.equals(from) && writer.source().equals(name) ? to : node);
   }
 
-  private Set<String> writes(NodeId node, String volume) {
-    return simulation.host(node).map(host -> host.engine().written().get(volume)).orElse(Set.of());
+  private Set<Container.Write> writes(NodeId node, String volume) {
+    return simulation.host(node).map(host -> host.engine().data().get(volume)).orElse(Set.of());
   }
 
   private static boolean hasRun(Task task) {
@@ -238,7 +240,7 @@ final class VolumeAffinityInvariant implements InvariantChecker.Invariant {
 
   private static boolean hasWaited(
       Snapshot state, Service service, Task task, Node node, Instant now) {
-    Duration delay = StatefulSpecGenerator.rescheduleDelay(service.spec(), task);
+    Duration delay = Mounts.rescheduleDelay(service.spec(), task);
     Instant since = node.isDown() ? node.status().since() : task.meta().createdAt();
     return (node.lacksItsEngine() || !canTake(state, node.id(), task))
         && (delay.isZero() || !now.isBefore(since.plus(delay)));

@@ -1,0 +1,112 @@
+package dev.swarm.cli.sim;
+
+import com.google.protobuf.Message;
+import dev.swarm.cli.sim.outcome.Operation;
+import dev.swarm.core.model.Service;
+import dev.swarm.core.model.ServiceId;
+import dev.swarm.core.store.Snapshot;
+import docker.swarmkit.v1.CreateServiceResponse;
+import docker.swarmkit.v1.RemoveServiceRequest;
+import docker.swarmkit.v1.UpdateServiceResponse;
+import io.grpc.MethodDescriptor;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Remembers the acknowledged requests, and checks that no acknowledged change of a service is lost.
+ */
+final class AcknowledgedWrites {
+  private record Write(Operation by, docker.swarmkit.v1.Service service) {}
+
+  private final Simulation simulation;
+  private final Set<String> methods = new HashSet<>();
+  private final Set<Operation> changing = new HashSet<>();
+  private final Map<String, Write> latest = new TreeMap<>();
+  private final Set<String> removed = new TreeSet<>();
+
+  AcknowledgedWrites(Simulation simulation) {
+    this.simulation = simulation;
+  }
+
+  static boolean isRead(String method) {
+    return method.startsWith("Get") || method.startsWith("List");
+  }
+
+  void add(Operation by, MethodDescriptor<?, ?> method, Message request, Message reply) {
+    methods.add(method.getFullMethodName());
+    if (!isRead(method.getBareMethodName())) {
+      changing.add(by);
+    }
+    if (reply instanceof CreateServiceResponse created) {
+      latest.put(created.getService().getId(), new Write(by, created.getService()));
+    } else if (reply instanceof UpdateServiceResponse updated) {
+      latest.put(updated.getService().getId(), new Write(by, updated.getService()));
+    } else if (request instanceof RemoveServiceRequest removal) {
+      removed.add(removal.getServiceId());
+    }
+  }
+
+  /** Returns the full names of the methods that have succeeded. */
+  Set<String> methods() {
+    return methods;
+  }
+
+  boolean hasChanged(Operation operation) {
+    return changing.contains(operation);
+  }
+
+  /** A restore undoes the changes since its backup. */
+  void forgetServices() {
+    latest.clear();
+    removed.clear();
+  }
+
+  void check(Snapshot state) {
+    removed.stream()
+        .filter(id -> state.services().contains(new ServiceId(id)))
+        .forEach(id -> simulation.reportViolation("service " + id + " was removed and is back"));
+    latest
+        .values()
+        .removeIf(
+            write -> !holds(write, state.services().find(new ServiceId(write.service().getId()))));
+  }
+
+  /**
+   * Returns whether the state still shows the write. If it does not, something must explain that.
+   */
+  private boolean holds(Write write, Optional<Service> stored) {
+    if (stored.filter(service -> service.spec().equals(write.service().getSpec())).isPresent()) {
+      return true;
+    }
+    String name = write.service().getSpec().getAnnotations().getName();
+    boolean older =
+        stored
+            .filter(
+                service ->
+                    service.meta().version() < write.service().getMeta().getVersion().getIndex())
+            .isPresent();
+    boolean rolledBack =
+        stored
+            .flatMap(Service::updateStatus)
+            .filter(status -> status.getState().name().startsWith("ROLLBACK"))
+            .isPresent();
+    boolean overwritten =
+        simulation
+            .commandsSince(write.by().began())
+            .anyMatch(
+                other ->
+                    other != write.by()
+                        && other.concerns(name)
+                        && (stored.isPresent()
+                            || other.is("swarm service rm")
+                            || !other.mentions(name)));
+    if (older || !(rolledBack || overwritten)) {
+      simulation.reportViolation("an acknowledged change of service " + name + " is lost");
+    }
+    return false;
+  }
+}

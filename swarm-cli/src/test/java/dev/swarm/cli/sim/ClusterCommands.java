@@ -1,0 +1,101 @@
+package dev.swarm.cli.sim;
+
+import dev.swarm.cli.sim.outcome.Operation.Result;
+import dev.swarm.cli.sim.outcome.ScriptLine;
+import dev.swarm.core.control.cluster.FeatureLevels;
+import dev.swarm.core.health.HealthReport;
+import dev.swarm.core.health.HealthRules;
+import dev.swarm.core.model.Cluster;
+import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.core.spec.Durations;
+import dev.swarm.core.wire.ToWire;
+import dev.swarm.v1.FinishRestoreRequest;
+import dev.swarm.v1.ReadIndexRequest;
+import dev.swarm.v1.RecoveryGrpc;
+import dev.swarm.v1.WhatIfGrpc;
+import dev.swarm.v1.WhatIfRequest;
+import docker.swarmkit.v1.ClusterSpec;
+import docker.swarmkit.v1.ControlGrpc;
+import docker.swarmkit.v1.UpdateClusterRequest;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+
+/** Runs the commands about the swarm as a whole. */
+record ClusterCommands(SimClient client) {
+  CompletionStage<Result> run() {
+    ScriptLine line = client.line();
+    Simulation simulation = client.simulation();
+    return switch (line.name()) {
+      case "swarm update" ->
+          update(
+              spec ->
+                  line.duration("dispatcher-heartbeat")
+                      .map(Durations::toWire)
+                      .ifPresent(spec.getDispatcherBuilder()::setHeartbeatPeriod));
+      case "swarm ca" -> {
+        // With role changes, the managers are nodes, but have no agent to renew a certificate.
+        if (!line.has("rotate")
+            || !simulation.roots().hasUnusedRoot()
+            || simulation.has(Feature.ROLE_CHANGES)) {
+          throw SimClient.refusal("the simulator cannot rotate this root CA");
+        }
+        yield update(
+            spec ->
+                spec.getCaConfigBuilder().setForceRotate(spec.getCaConfig().getForceRotate() + 1));
+      }
+      case "swarm health" ->
+          client
+              .services()
+              .thenApply(
+                  _ -> {
+                    HealthReport report = HealthRules.judge(client.leader().api().health());
+                    simulation.note("health: " + report.problems());
+                    return report.status() == HealthReport.Status.HEALTHY
+                        ? Result.SUCCEEDED
+                        : Result.FAILED;
+                  });
+      case "swarm whatif" -> {
+        WhatIfRequest.Builder request =
+            WhatIfRequest.newBuilder().addAllDrain(line.values("drain"));
+        line.value("scale")
+            .map(scale -> scale.split("="))
+            .ifPresent(scale -> request.putScale(scale[0], Long.parseLong(scale[1])));
+        yield client
+            .call(WhatIfGrpc.getPredictMethod(), request.build())
+            .thenApply(_ -> Result.SUCCEEDED);
+      }
+      case "swarm backup" ->
+          client
+              .call(RecoveryGrpc.getReadIndexMethod(), ReadIndexRequest.getDefaultInstance())
+              .thenCompose(_ -> done(simulation.membership()::backUp));
+      case "swarm restore" ->
+          line.operands().isEmpty()
+              ? client.submit(
+                  RecoveryGrpc.getFinishRestoreMethod(), FinishRestoreRequest.getDefaultInstance())
+              : done(simulation.membership()::restore);
+      case "upgrade" ->
+          done(() -> simulation.submit(FeatureLevels.raise(List.of(FeatureLevel.known()))));
+      default -> throw client.unknownCommand();
+    };
+  }
+
+  private static CompletionStage<Result> done(Runnable action) {
+    action.run();
+    return CompletableFuture.completedStage(Result.ACCEPTED);
+  }
+
+  private CompletionStage<Result> update(Consumer<ClusterSpec.Builder> edit) {
+    Cluster cluster = client.state().cluster().orElseThrow();
+    ClusterSpec.Builder spec = cluster.object().getSpec().toBuilder();
+    edit.accept(spec);
+    return client.submit(
+        ControlGrpc.getUpdateClusterMethod(),
+        UpdateClusterRequest.newBuilder()
+            .setClusterId(cluster.id())
+            .setClusterVersion(ToWire.version(cluster.meta().version()))
+            .setSpec(spec)
+            .build());
+  }
+}

@@ -1,0 +1,85 @@
+package dev.swarm.cli.sim;
+
+import dev.swarm.core.model.Task;
+import dev.swarm.core.store.Snapshot;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/** Generates the {@code fault} lines that {@link FaultInjector} carries out. */
+record FaultGenerator(Choices choose) {
+  String next(Feature kind, Snapshot state, String leader) {
+    SimRandom random = choose.random();
+    String mostlyLeader = random.percent(70) ? leader : choose.manager();
+    return switch (kind) {
+      case BRIEF_OUTAGES ->
+          briefOutages(
+              choose
+                      .among(
+                          state.tasks().stream()
+                              .filter(Task::occupiesNode)
+                              .map(task -> state.nodeName(task.node())))
+                      .orElseGet(choose::host)
+                  + choose.maybe(35, mostlyLeader));
+      case DAEMON_CRASHES -> fault("crash", choose.host(), 50, 15_000);
+      case POWER_LOSSES -> fault("power-off", choose.host(), 1000, 30_000);
+      case PARTITIONS -> partition();
+      case MANAGER_CRASHES -> fault(choose.of("crash", "power-off"), choose.manager(), 200, 12_000);
+      case ELECTIONS -> "fault election managers";
+      case MANAGER_PARTITIONS ->
+          fault(
+              "raft-partition" + choose.maybe(45, choose.of("--inbound", "--outbound")),
+              mostlyLeader,
+              500,
+              12_000);
+      case PAUSES -> fault("pause", choose.of(choose.host(), choose.manager()), 100, 4000);
+      case STARVATION -> "fault starve " + choose.of(choose.host(), choose.manager());
+      case FULL_DISKS -> fault("fill-disk", choose.host(), 500, 10_000);
+      case CLOCK_JUMPS ->
+          "fault set-clock --ahead=" + (random.below(7200) - 3600) + "s " + choose.manager();
+      case REPLACED_MACHINES -> "fault replace " + choose.host();
+      default -> throw new IllegalArgumentException(kind + " has no generator");
+    };
+  }
+
+  private String fault(String kind, String targets, long millisMin, long millisMax) {
+    return "fault " + kind + " --for=" + choose.seconds(millisMin, millisMax) + " " + targets;
+  }
+
+  /** Takes a machine, which may also be a manager, away once or repeatedly. */
+  private String briefOutages(String machine) {
+    String length = choose.seconds(1000, choose.random().oneIn(2) ? 8000 : 25_000);
+    String outage =
+        "fault "
+            + choose.of("partition", "partition", "pause", "crash", "restart")
+            + " --for="
+            + length
+            + " "
+            + machine;
+    return choose.random().oneIn(3)
+        ? outage
+        : outage
+            + "\nsleep "
+            + length
+            + "\nsleep "
+            + choose.seconds(1000, 8000)
+            + (choose.random().oneIn(3) ? "\n" + briefOutages(machine) : "");
+  }
+
+  private String partition() {
+    SimRandom random = choose.random();
+    if (random.oneIn(4)) {
+      return fault("partition", choose.host(), 20_000, 70_000); // outlasts reschedule delays
+    }
+    String hosts =
+        random.oneIn(4)
+            ? IntStream.range(0, choose.setup().workers())
+                .mapToObj(i -> "host-" + i)
+                .collect(Collectors.joining(" "))
+            : choose.host();
+    return fault(
+        "partition" + choose.maybe(33, "--from=" + choose.manager()),
+        hosts,
+        50,
+        random.percent(60) ? 4000 : 20_000);
+  }
+}

@@ -1,0 +1,107 @@
+package dev.swarm.cli.sim;
+
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+
+/** What the generator can put into a run. Each seed enables a random subset. */
+enum Feature {
+  // Requests.
+  SERVICES,
+  STACKS,
+  DOCKER_STACKS,
+  STACK_ROLLBACKS,
+  NODE_UPDATES,
+  DRAINS,
+  TASK_MOVES,
+  MAINTENANCE,
+  VOLUME_COMMANDS,
+  SECRETS,
+  OTHER_OBJECTS,
+  PREDICTIONS,
+  RESTORES,
+  CA_ROTATIONS,
+  HEARTBEAT_CHANGES,
+
+  // What services and stacks use.
+  VOLUMES,
+  JOBS,
+  SCHEDULES,
+  CANARIES,
+  PLACEMENT,
+  ON_DISCONNECT,
+  SLOW_STARTS,
+  BAD_VERSIONS,
+
+  // The cluster.
+  OLD_LEVEL,
+  DRILL,
+  NETWORKS,
+  ENGINE_NODES,
+  ROLE_CHANGES,
+  CLIENTS,
+
+  // Faults that last for the whole run.
+  TASKS_FAIL,
+  ENGINES_FAIL,
+  UNKNOWN_OUTCOMES,
+  SLOW_DISKS,
+  SKEWED_CLOCKS,
+  SLOW_SHUTDOWNS,
+  NO_FORWARDING,
+
+  // Faults at single points in time.
+  BRIEF_OUTAGES,
+  DAEMON_CRASHES,
+  POWER_LOSSES,
+  PARTITIONS,
+  MANAGER_CRASHES,
+  ELECTIONS,
+  MANAGER_PARTITIONS,
+  PAUSES,
+  STARVATION,
+  FULL_DISKS,
+  CLOCK_JUMPS,
+  REPLACED_MACHINES;
+
+  /** The features that are flags of a script's {@code cluster} line. */
+  static final Set<Feature> CONDITIONS =
+      Collections.unmodifiableSet(EnumSet.range(NETWORKS, NO_FORWARDING));
+
+  boolean isFault() {
+    return compareTo(TASKS_FAIL) >= 0;
+  }
+
+  String flag() {
+    return name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+
+  static Set<Feature> draw(long seed) {
+    SimRandom random = SimRandom.of(~seed);
+    int requests = random.of(List.of(30, 50, 80));
+    int faults = random.of(List.of(0, 0, 2, 10, 30, 60));
+    Set<Feature> enabled = EnumSet.of(random.of(List.of(SERVICES, STACKS)));
+    for (Feature feature : values()) {
+      int percent =
+          switch (feature) {
+            case OLD_LEVEL, DRILL, CLIENTS -> 12;
+            case RESTORES,
+                CA_ROTATIONS,
+                HEARTBEAT_CHANGES,
+                ROLE_CHANGES,
+                ON_DISCONNECT,
+                MAINTENANCE ->
+                requests / 3;
+            case VOLUMES, JOBS, SLOW_STARTS -> 65;
+            case BRIEF_OUTAGES -> faults == 0 ? 0 : 100 - faults;
+            default -> feature.isFault() ? faults : requests;
+          };
+      if (random.percent(percent)) {
+        enabled.add(feature);
+      }
+    }
+    return enabled;
+  }
+}

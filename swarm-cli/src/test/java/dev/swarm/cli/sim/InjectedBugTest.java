@@ -1,0 +1,95 @@
+package dev.swarm.cli.sim;
+
+import static dev.swarm.cli.sim.Feature.BAD_VERSIONS;
+import static dev.swarm.cli.sim.Feature.CANARIES;
+import static dev.swarm.cli.sim.Feature.CA_ROTATIONS;
+import static dev.swarm.cli.sim.Feature.CLIENTS;
+import static dev.swarm.cli.sim.Feature.DRAINS;
+import static dev.swarm.cli.sim.Feature.DRILL;
+import static dev.swarm.cli.sim.Feature.ELECTIONS;
+import static dev.swarm.cli.sim.Feature.JOBS;
+import static dev.swarm.cli.sim.Feature.MANAGER_CRASHES;
+import static dev.swarm.cli.sim.Feature.MANAGER_PARTITIONS;
+import static dev.swarm.cli.sim.Feature.NODE_UPDATES;
+import static dev.swarm.cli.sim.Feature.ON_DISCONNECT;
+import static dev.swarm.cli.sim.Feature.PARTITIONS;
+import static dev.swarm.cli.sim.Feature.PLACEMENT;
+import static dev.swarm.cli.sim.Feature.POWER_LOSSES;
+import static dev.swarm.cli.sim.Feature.ROLE_CHANGES;
+import static dev.swarm.cli.sim.Feature.SCHEDULES;
+import static dev.swarm.cli.sim.Feature.SERVICES;
+import static dev.swarm.cli.sim.Feature.SLOW_DISKS;
+import static dev.swarm.cli.sim.Feature.SLOW_SHUTDOWNS;
+import static dev.swarm.cli.sim.Feature.SLOW_STARTS;
+import static dev.swarm.cli.sim.Feature.STACKS;
+import static dev.swarm.cli.sim.Feature.TASKS_FAIL;
+import static dev.swarm.cli.sim.Feature.VOLUMES;
+import static dev.swarm.cli.sim.Feature.VOLUME_COMMANDS;
+
+import java.util.Set;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Tests the simulator's checks: generated runs must expose each deliberate bug. */
+@ExtendWith(QuietLog.class)
+class InjectedBugTest {
+  private static final int SEEDS = 80;
+
+  @ParameterizedTest
+  @EnumSource(InjectedBug.class)
+  void generatedRunsDetectTheBug(InjectedBug bug) {
+    for (int tried = 0; tried < SEEDS; tried++) {
+      long seed = (firstSeed(bug) - 1L + tried) % SEEDS + 1;
+      if (SimulationFailure.of(() -> simulate(seed, bug))
+          .filter(failure -> failure.violation().contains(bug.violation()))
+          .isPresent()) {
+        System.out.println(bug + " is found by seed " + seed);
+        return;
+      }
+    }
+    throw new AssertionError(bug + " was not found");
+  }
+
+  private static void simulate(long seed, InjectedBug bug) {
+    ScriptGenerator generator = new ScriptGenerator(seed, features(bug));
+    new Simulation(generator.setup(), bug).judgedBy(Set.of()).simulate(generator);
+  }
+
+  /** Returns where the search starts. An outdated value only costs time. */
+  private static int firstSeed(InjectedBug bug) {
+    return switch (bug) {
+      default -> 1;
+    };
+  }
+
+  /** Returns the features that the bug needs, which shortens the search. */
+  private static Set<Feature> features(InjectedBug bug) {
+    return switch (bug) {
+      case LOST_WRITE -> Set.of(SERVICES, MANAGER_CRASHES, SLOW_DISKS);
+      case UNCONFIRMED_READ -> Set.of(CLIENTS, MANAGER_PARTITIONS);
+      case DEAD_MANAGER -> Set.of(ROLE_CHANGES);
+      case HASTY_ROTATION -> Set.of(CA_ROTATIONS, POWER_LOSSES);
+      case HASTY_SUCCESSOR -> Set.of(SERVICES, ON_DISCONNECT, PARTITIONS);
+      case EARLY_STOP_REPLY, OVERLAPPING_REPLACEMENT -> Set.of(SERVICES, VOLUMES, SLOW_SHUTDOWNS);
+      case NO_RESCHEDULE_DELAY, SHUTDOWN_WITHOUT_ROOM, HOLD_ENDS_EARLY ->
+          Set.of(SERVICES, VOLUMES, PARTITIONS);
+      case NO_FAILOVER, JUDGED_BY_NEW_PERIOD -> Set.of(SERVICES, DRILL);
+      case NO_VOLUME_AFFINITY, VOLUME_FORGOTTEN, UNEXPLAINED_MOVE ->
+          Set.of(SERVICES, VOLUMES, NODE_UPDATES);
+      case NO_LAST_PASS -> Set.of(SERVICES, VOLUMES, VOLUME_COMMANDS);
+      case DRAIN_LOST_IN_ELECTION, DRAIN_UNPACED_AFTER_ELECTION ->
+          Set.of(SERVICES, DRAINS, ELECTIONS, SLOW_STARTS);
+      case CANARY_SPLIT_IGNORED, CANARY_STOPS_OLD_TASKS, CANARY_PROMOTES_ITSELF ->
+          Set.of(SERVICES, CANARIES, TASKS_FAIL);
+      case SCHEDULE_FORGETS_TIMES, SCHEDULE_OVERLAPS -> Set.of(SERVICES, JOBS, SCHEDULES);
+      case DEPLOY_WITHOUT_TIMER,
+          DEPLOY_KEEPS_PARTS,
+          DEPLOY_IGNORES_SUCCESSOR,
+          DEPLOY_LOSES_UPDATE,
+          DEPLOY_LOSES_ROLLBACK ->
+          Set.of(STACKS, BAD_VERSIONS);
+      default -> Set.of(SERVICES, PLACEMENT, TASKS_FAIL);
+    };
+  }
+}

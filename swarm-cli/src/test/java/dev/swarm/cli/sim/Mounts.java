@@ -1,0 +1,93 @@
+package dev.swarm.cli.sim;
+
+import dev.swarm.cli.sim.outcome.ScriptLine;
+import dev.swarm.core.model.NodeId;
+import dev.swarm.core.model.Slot;
+import dev.swarm.core.model.Task;
+import docker.swarmkit.v1.Mount;
+import docker.swarmkit.v1.ServiceSpec;
+import docker.swarmkit.v1.TaskSpec;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.stream.Stream;
+
+/**
+ * Classifies a task's mounts and computes its reschedule delay, independently of the production
+ * code.
+ */
+final class Mounts {
+  /** The swarm's default delay. It is short, so that a series of waits ends within a run. */
+  static final int SWARM_DELAY_SECONDS = 60;
+
+  static final String DELAY_LABEL = "dev.swarm.reschedule-after";
+  static final Duration NEVER = Duration.ofDays(10_000);
+
+  private Mounts() {}
+
+  /** The storage that a task writes. */
+  enum Kind {
+    NONE(0),
+    SHARED(30),
+    LOCAL(SWARM_DELAY_SECONDS);
+
+    private final Duration delay;
+
+    Kind(int seconds) {
+      delay = Duration.ofSeconds(seconds);
+    }
+
+    static Kind of(TaskSpec spec) {
+      return written(spec)
+          .map(mount -> isLocalVolume(mount) ? LOCAL : SHARED)
+          .max(Comparator.naturalOrder())
+          .orElse(NONE);
+    }
+
+    boolean isLocal() {
+      return this == LOCAL;
+    }
+
+    boolean writes() {
+      return this != NONE;
+    }
+  }
+
+  static boolean isLocalVolume(Mount mount) {
+    return mount.getType() == Mount.Type.VOLUME
+        && !mount.getVolumeOptions().getDriverConfig().containsOptions("type");
+  }
+
+  static Stream<Mount> written(TaskSpec spec) {
+    return spec.getContainer().getMountsList().stream()
+        .filter(mount -> !mount.getReadonly() && !mount.getSource().endsWith(".sock"));
+  }
+
+  static Stream<Mount> localVolumes(TaskSpec spec) {
+    return spec.getContainer().getMountsList().stream().filter(Mounts::isLocalVolume);
+  }
+
+  /** Returns the source of a mount, as an engine resolves it. */
+  static String source(Mount mount, docker.swarmkit.v1.Task task) {
+    return source(mount, task.getSlot(), task.getNodeId());
+  }
+
+  static String source(Mount mount, Task task, NodeId node) {
+    // A job counts its slots from 0.
+    int first = task.template().jobIteration().isPresent() ? 1 : 0;
+    return source(
+        mount, task.slot() instanceof Slot.Replica(int number) ? number - first : 0, node.value());
+  }
+
+  private static String source(Mount mount, long slot, String node) {
+    return mount.getSource().replace("{{.Task.Slot}}", slot == 0 ? node : Long.toString(slot));
+  }
+
+  static Duration rescheduleDelay(ServiceSpec service, Task task) {
+    String label = service.getAnnotations().getLabelsOrDefault(DELAY_LABEL, "");
+    return switch (label) {
+      case "" -> Kind.of(task.template().spec()).delay;
+      case "never" -> NEVER;
+      default -> ScriptLine.seconds(label);
+    };
+  }
+}

@@ -1,0 +1,122 @@
+package dev.swarm.cli.sim;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.swarm.cli.sim.outcome.ScriptLine;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/** Tests that the generator sends every request of the gRPC API, unless this class says why not. */
+@ExtendWith(QuietLog.class)
+class RequestCoverageTest {
+  private static final int SEEDS_MAX = 300;
+  private static final Pattern DECLARATION =
+      Pattern.compile("^\\s*(package|service|rpc) ([\\w.]+)", Pattern.MULTILINE);
+
+  /** Methods whose names start with Get or List only read, and need no entry. */
+  private static final Map<String, String> NOT_GENERATED =
+      Map.of(
+          "Changes nothing",
+          "Watch/Watch SocketReads/Watch Health/Check Logs/SubscribeLogs Images/ResolveImage Recovery/DescribeRestore ManagerCheckup/CheckManager ManagerCheckup/TellFeatureLevel ClusterCheckup/ConfirmRead ClusterCheckup/CommitNothing NodeCA/NodeCertificateStatus",
+          "Sent by nodes, not by users",
+          "Dispatcher NodeUpdates AgentRequests LogBroker Raft Managers NodeCA/IssueNodeCertificate Exec/Attach Volumes/AttachVolume",
+          "Always answered with UNIMPLEMENTED",
+          "Control/CreateExtension Control/RemoveExtension Control/CreateResource Control/UpdateResource Control/RemoveResource Control/CreateVolume Control/UpdateVolume Control/RemoveVolume",
+          "Needs processes, images or standalone containers, which the simulated engine lacks",
+          "Exec/Run Images/PruneImages ResourceAllocator/AttachNetwork ResourceAllocator/DetachNetwork",
+          "Decides only who may connect, and simulated connections have no authentication",
+          "Users/SetUserAccess Users/CreateUser Users/UpdateUser Users/RemoveUser Invitations/CreateInvitation Invitations/RemoveInvitation Recovery/ReadmitNode");
+
+  @Test
+  void everyRequestSucceedsInAGeneratedRunOrHasAReason() throws IOException {
+    Set<String> missing = declaredMethods();
+    NOT_GENERATED.values().stream()
+        .flatMap(names -> Stream.of(names.split(" ")))
+        .forEach(
+            name ->
+                assertTrue(
+                    missing.removeIf(
+                        method -> method.endsWith("." + name) || method.contains("." + name + "/")),
+                    name + " does not exist"));
+    String reference = Files.readString(Path.of("../docs/cli.md"));
+    for (long seed = 1; seed <= SEEDS_MAX && !missing.isEmpty(); seed++) {
+      ScriptGenerator generator = new ScriptGenerator(seed, featuresFor(missing.iterator().next()));
+      Simulation simulation = new Simulation(generator.setup());
+      simulation.simulate(generator);
+      missing.removeAll(simulation.acknowledged().methods());
+      simulation.script().steps().forEach(line -> checkIsRealCommand(line, reference));
+    }
+    assertEquals(Set.of(), missing, "generate these requests, or give the reason in this test");
+  }
+
+  /** Enables the features that make the method likely, which shortens the search. */
+  private static Set<Feature> featuresFor(String method) {
+    return switch (method.replaceAll(".*\\.|/.*", "")) {
+      case "Maintenance" -> Set.of(Feature.MAINTENANCE);
+      case "Volumes" -> Set.of(Feature.STACKS, Feature.VOLUMES, Feature.VOLUME_COMMANDS);
+      case "Updates" -> Set.of(Feature.STACKS, Feature.CANARIES);
+      case "Revisions" ->
+          Set.of(
+              Feature.STACKS,
+              Feature.STACK_ROLLBACKS,
+              Feature.SECRETS,
+              Feature.VOLUMES,
+              Feature.OLD_LEVEL);
+      case "Control" ->
+          Set.of(
+              Feature.DOCKER_STACKS,
+              Feature.VOLUMES,
+              Feature.SECRETS,
+              Feature.OTHER_OBJECTS,
+              Feature.NODE_UPDATES,
+              Feature.HEARTBEAT_CHANGES,
+              Feature.REPLACED_MACHINES);
+      default -> EnumSet.range(Feature.SERVICES, Feature.CANARIES);
+    };
+  }
+
+  private static void checkIsRealCommand(ScriptLine line, String reference) {
+    if (line.name().startsWith("swarm ")) {
+      int start = reference.indexOf("### " + line.name() + "\n");
+      assertTrue(start >= 0, () -> "the CLI lacks " + line.name());
+      String section = reference.substring(start, reference.indexOf("\n#", start));
+      line.flags()
+          .forEach(
+              flag ->
+                  assertTrue(
+                      section.contains(flag.split("=")[0]), () -> line.name() + " lacks " + flag));
+    }
+  }
+
+  private static Set<String> declaredMethods() throws IOException {
+    Set<String> methods = new TreeSet<>();
+    try (Stream<Path> files = Files.walk(Path.of("../proto/src/main/protobuf"))) {
+      for (Path file : files.filter(Files::isRegularFile).toList()) {
+        Map<String, String> latest = new HashMap<>();
+        DECLARATION
+            .matcher(Files.readString(file))
+            .results()
+            .forEach(
+                found -> {
+                  latest.put(found.group(1), found.group(2));
+                  if (found.group(1).equals("rpc") && !AcknowledgedWrites.isRead(found.group(2))) {
+                    methods.add(
+                        latest.get("package") + "." + latest.get("service") + "/" + found.group(2));
+                  }
+                });
+      }
+    }
+    return methods;
+  }
+}

@@ -1,0 +1,150 @@
+package dev.swarm.cli.sim;
+
+import dev.swarm.cli.sim.outcome.ScriptLine;
+import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.core.store.Snapshot;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Generates a run from a seed. It reads the cluster state only to choose commands that apply, so
+ * the recorded script repeats the run without it.
+ */
+final class ScriptGenerator {
+  private final Choices choose;
+  private final ServiceGenerator services;
+  private final StackGenerator stacks;
+  private final OperatorGenerator operator;
+  private final FaultGenerator faults;
+  private final List<Feature> requestKinds = new ArrayList<>();
+  private final List<Feature> faultKinds;
+
+  /** How many commands in 100 run in the background, and so overlap the next. */
+  private final int overlapPercent;
+
+  private final int turns;
+
+  ScriptGenerator(long seed) {
+    this(seed, Feature.draw(seed));
+  }
+
+  ScriptGenerator(long seed, Set<Feature> features) {
+    SimRandom random = SimRandom.of(seed).split().split();
+    choose = new Choices(random, features, drawSetup(seed, random, features));
+    services = new ServiceGenerator(choose);
+    stacks = new StackGenerator(choose);
+    operator = new OperatorGenerator(choose);
+    faults = new FaultGenerator(choose);
+    features.stream()
+        .sorted()
+        .forEach(one -> requestKinds.addAll(Collections.nCopies(weight(one), one)));
+    faultKinds =
+        features.stream()
+            .sorted()
+            .filter(one -> one.isFault() && !Feature.CONDITIONS.contains(one))
+            .toList();
+    overlapPercent = random.of(List.of(0, 60, 100, 100));
+    turns = 8 + random.below(8 + overlapPercent / 5);
+  }
+
+  private static Setup drawSetup(long seed, SimRandom random, Set<Feature> features) {
+    StringBuilder line =
+        new StringBuilder(
+            "cluster --seed=%d --reschedule-after=%ds --managers=%d --workers=%d --task-history-limit=%d"
+                .formatted(
+                    seed,
+                    Mounts.SWARM_DELAY_SECONDS,
+                    features.contains(Feature.CLIENTS) || random.oneIn(2) ? 3 : 1,
+                    random.of(List.of(1, 2, 2, 3, 3, 3, 4, 5)),
+                    random.of(List.of(0, 1, 2, 5))));
+    if (features.contains(Feature.OLD_LEVEL)) {
+      line.append(" --feature-level=")
+          .append(FeatureLevel.FIRST + random.below(FeatureLevel.known() - FeatureLevel.FIRST));
+    }
+    if (features.contains(Feature.DRILL)) {
+      line.append(" --drill=").append(random.of(List.of(SingleFaultScenario.Kind.values())));
+    }
+    Feature.CONDITIONS.stream()
+        .filter(features::contains)
+        .forEach(one -> line.append(" --").append(one.flag()));
+    return new Setup(ScriptLine.of(line.toString()));
+  }
+
+  private static int weight(Feature feature) {
+    return switch (feature) {
+      case SERVICES -> 8;
+      case STACKS -> 5;
+      case DRAINS, VOLUME_COMMANDS, CANARIES, NODE_UPDATES, ROLE_CHANGES, RESTORES -> 2;
+      case SCHEDULES, OLD_LEVEL -> 1;
+      default -> feature.compareTo(Feature.VOLUMES) < 0 ? 1 : 0;
+    };
+  }
+
+  Setup setup() {
+    return choose.setup();
+  }
+
+  /** Returns how often a run calls {@link #next}. */
+  int turns() {
+    return turns;
+  }
+
+  /** Returns the next request or requests, with the faults and the pause that follow. */
+  List<ScriptLine> next(Snapshot state, String leader) {
+    StringBuilder text = new StringBuilder(request(state));
+    if (!text.isEmpty() && text.indexOf("\n") < 0) {
+      text.append(choose.maybe(overlapPercent, "&"));
+    }
+    for (Feature kind : faultKinds) {
+      if (choose.random().percent(faultKinds.size() < 3 ? 35 : 12)) {
+        text.append("\nsleep ")
+            .append(choose.seconds(10, 1500))
+            .append('\n')
+            .append(faults.next(kind, state, leader));
+      }
+    }
+    text.append(
+        overlapPercent == 0 && choose.random().percent(70)
+            ? "\nidle" + choose.maybe(30, "\nswarm health")
+            : "\nsleep "
+                + (choose.random().oneIn(8) ? choose.seconds(0, 50) : choose.seconds(200, 5000)));
+    return Script.of(text.toString()).lines();
+  }
+
+  private String request(Snapshot state) {
+    if (state.services().isEmpty() && !state.holdsStill()) {
+      if (choose.has(Feature.STACKS)) {
+        return stacks.deploy("swarm");
+      } else if (choose.has(Feature.SERVICES)) {
+        return services.create(state);
+      }
+    }
+    for (int tries = 0; tries < 5 && !requestKinds.isEmpty(); tries++) {
+      Optional<String> request = request(choose.random().of(requestKinds), state);
+      if (request.isPresent()) {
+        return request.get();
+      }
+    }
+    return "";
+  }
+
+  private Optional<String> request(Feature kind, Snapshot state) {
+    return switch (kind) {
+      case SERVICES -> services.next(state);
+      case CANARIES -> services.steerUpdate(state);
+      case SCHEDULES -> services.run(state);
+      case STACKS -> Optional.of(stacks.next());
+      case DOCKER_STACKS -> Optional.of(stacks.deploy("docker"));
+      case STACK_ROLLBACKS -> Optional.of(stacks.rollBack());
+      case PREDICTIONS ->
+          (choose.has(Feature.STACKS) && choose.random().oneIn(2)
+                  ? Optional.of(stacks.planAndDeploy())
+                  : operator.predictAndAct(state))
+              .map(pair -> "idle\n" + pair + "\nidle");
+      default -> operator.next(kind, state);
+    };
+  }
+}

@@ -1,0 +1,104 @@
+package dev.swarm.cli.sim;
+
+import dev.swarm.cli.sim.outcome.Operation;
+import dev.swarm.cli.sim.outcome.Operation.Result;
+import dev.swarm.cli.sim.outcome.ScriptLine;
+import dev.swarm.core.control.task.TaskViews;
+import dev.swarm.core.model.Node;
+import dev.swarm.core.model.Service;
+import dev.swarm.core.model.Task;
+import dev.swarm.core.spec.Schedule;
+import dev.swarm.core.store.Snapshot;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+
+/** Plays the user: runs script lines like a shell, and afterwards finishes what they left open. */
+final class ScriptRunner {
+  /** A command that takes longer continues in the background. */
+  private static final Duration PATIENCE = Duration.ofSeconds(40);
+
+  /** The cluster is idle after this time without a Raft entry. */
+  private static final Duration IDLE = Duration.ofSeconds(11);
+
+  private final Simulation simulation;
+  private final List<ScriptLine> lines = new ArrayList<>();
+
+  ScriptRunner(Simulation simulation) {
+    this.simulation = simulation;
+    lines.add(simulation.setup().line());
+  }
+
+  /** Returns the lines that have run so far. */
+  Script script() {
+    return new Script(List.copyOf(lines));
+  }
+
+  void run(ScriptLine line) {
+    lines.add(line);
+    switch (line.name()) {
+      case "sleep" -> simulation.runFor(ScriptLine.seconds(line.target()));
+      case "idle" -> {
+        Operation idle = simulation.history().begin(line, simulation.elapsed());
+        simulation.runFor(Duration.ofSeconds(1));
+        Result result = await(() -> simulation.isQuietFor(IDLE)) ? Result.SUCCEEDED : Result.FAILED;
+        idle.end(result, simulation.elapsed());
+      }
+      default -> {
+        Operation command = simulation.start(line);
+        await(() -> line.isBackground() || command.hasEnded());
+      }
+    }
+  }
+
+  private boolean await(BooleanSupplier condition) {
+    Duration deadline = simulation.elapsed().plus(PATIENCE);
+    while (!condition.getAsBoolean() && simulation.elapsed().compareTo(deadline) < 0) {
+      simulation.runFor(Duration.ofMillis(100));
+    }
+    return condition.getAsBoolean();
+  }
+
+  /**
+   * Returns the commands without which the cluster would wait for its user or never be idle. The
+   * run therefore converges only if a promotion, for example, is still possible.
+   */
+  List<String> closingCommands() {
+    Snapshot state = simulation.invariants().newest();
+    if (state.holdsStill()) {
+      return List.of("swarm restore --finish");
+    }
+    List<String> commands = new ArrayList<>();
+    boolean activate = simulation.setup().seed() % 2 == 1;
+    for (Service service : state.services().values()) {
+      Map<String, String> labels = service.spec().getAnnotations().getLabelsMap();
+      if (labels.containsKey(Schedule.LABEL)
+          && !labels.containsKey("dev.swarm.schedule.suspended")) {
+        commands.add("swarm service update --schedule-suspended " + service.name());
+      }
+      if (service.stable().isPresent()) {
+        commands.add(
+            "swarm service "
+                + (ConvergenceChecker.isPaused(service)
+                        || TaskViews.of(state, service.id()).anyMatch(Task::isUnscheduled)
+                    ? "rollback "
+                    : "promote ")
+                + service.name());
+      }
+    }
+    for (Node node : state.nodes().values()) {
+      Optional<SimWorkerHost> host = simulation.host(node.id());
+      if (host.isPresent() && activate && !node.isActive()) {
+        commands.add("swarm node update --availability=active " + host.get());
+      } else if (host.isEmpty()
+          && simulation.manager(node.id().value()).isEmpty()
+          && simulation.hosts().stream().noneMatch(SimWorkerHost::isRetired)) {
+        commands.add("swarm node rm --force " + node.id().value()); // a restore brought it back
+      }
+    }
+    return commands.stream().sorted().toList();
+  }
+}

@@ -1,0 +1,194 @@
+package dev.swarm.cli.sim;
+
+import dev.swarm.cli.client.command.flag.CommandLineParser;
+import dev.swarm.cli.client.command.spec.ServiceFlags;
+import dev.swarm.cli.client.command.spec.ServiceSpecBuilder;
+import dev.swarm.cli.client.command.spec.ServiceSpecUpdater;
+import dev.swarm.cli.sim.outcome.Operation.Result;
+import dev.swarm.cli.sim.outcome.ScriptLine;
+import dev.swarm.cli.terminal.Flag;
+import dev.swarm.core.control.task.TaskViews;
+import dev.swarm.core.model.ServiceId;
+import dev.swarm.v1.JobsGrpc;
+import dev.swarm.v1.ListMovesRequest;
+import dev.swarm.v1.MovePlan;
+import dev.swarm.v1.RebalanceRequest;
+import dev.swarm.v1.RestartServiceRequest;
+import dev.swarm.v1.RunJobRequest;
+import dev.swarm.v1.ServiceProgressRequest;
+import dev.swarm.v1.TaskMove;
+import dev.swarm.v1.TaskMovesGrpc;
+import dev.swarm.v1.UpdateActionRequest;
+import dev.swarm.v1.UpdatesGrpc;
+import docker.swarmkit.v1.ControlGrpc;
+import docker.swarmkit.v1.CreateServiceRequest;
+import docker.swarmkit.v1.RemoveServiceRequest;
+import docker.swarmkit.v1.RemoveTaskRequest;
+import docker.swarmkit.v1.Service;
+import docker.swarmkit.v1.ServiceSpec;
+import docker.swarmkit.v1.UpdateServiceRequest;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/** Runs the commands about services. The real client's code turns their flags into specs. */
+record ServiceCommands(SimClient client) {
+  private static final List<Flag> CREATE = ServiceFlags.create();
+  private static final List<Flag> UPDATE = ServiceFlags.update();
+
+  CompletionStage<Result> run() {
+    ScriptLine line = client.line();
+    return switch (line.name()) {
+      case "swarm service create" -> create(line);
+      case "swarm rebalance" ->
+          client
+              .services()
+              .thenCompose(
+                  all ->
+                      client.call(
+                          TaskMovesGrpc.getRebalanceMethod(),
+                          RebalanceRequest.newBuilder()
+                              .addAllServiceIds(
+                                  line.operands().stream()
+                                      .map(name -> named(all, name).getId())
+                                      .toList())
+                              .build()))
+              .thenCompose(this::awaitMoves);
+      default -> client.services().thenCompose(all -> run(line, named(all, line.target())));
+    };
+  }
+
+  private CompletionStage<Result> run(ScriptLine line, Service service) {
+    String id = service.getId();
+    UpdateActionRequest action = UpdateActionRequest.newBuilder().setServiceId(id).build();
+    ServiceProgressRequest.Builder progress =
+        ServiceProgressRequest.newBuilder()
+            .setServiceId(id)
+            .setSince(service.getMeta().getVersion().getIndex());
+    return switch (line.name()) {
+      case "swarm service update" ->
+          client
+              .call(
+                  ControlGrpc.getUpdateServiceMethod(),
+                  update(service).setSpec(edited(line, service.getSpec())).build())
+              .thenCompose(_ -> client.awaitService(progress));
+      case "swarm service rollback" ->
+          client
+              .call(
+                  ControlGrpc.getUpdateServiceMethod(),
+                  update(service).setRollback(UpdateServiceRequest.Rollback.PREVIOUS).build())
+              .thenCompose(
+                  _ -> client.awaitService(progress.clearSince().setExpectsRollback(true)));
+      case "swarm service rm" -> remove(service);
+      case "swarm service promote" ->
+          client
+              .call(UpdatesGrpc.getPromoteServiceMethod(), action)
+              .thenCompose(_ -> client.awaitService(progress));
+      case "swarm service pause" -> client.submit(UpdatesGrpc.getPauseUpdateMethod(), action);
+      case "swarm service resume" ->
+          client
+              .call(UpdatesGrpc.getResumeUpdateMethod(), action)
+              .thenCompose(_ -> client.awaitService(progress));
+      case "swarm service run" ->
+          client.submit(
+              JobsGrpc.getRunJobMethod(),
+              RunJobRequest.newBuilder()
+                  .setServiceId(id)
+                  .setRequestId(client.simulation().ids().next())
+                  .build());
+      case "swarm service restart" ->
+          client
+              .call(
+                  TaskMovesGrpc.getRestartServiceMethod(),
+                  RestartServiceRequest.newBuilder()
+                      .setServiceId(id)
+                      .setNodeId(line.value("node").map(client::nodeId).orElse(""))
+                      .build())
+              .thenCompose(this::awaitMoves);
+      case "client task rm" ->
+          client.submit(
+              ControlGrpc.getRemoveTaskMethod(),
+              RemoveTaskRequest.newBuilder()
+                  .setTaskId(
+                      TaskViews.of(client.state(), new ServiceId(id))
+                          .map(task -> task.id().value())
+                          .min(Comparator.naturalOrder())
+                          .orElse("none"))
+                  .build());
+      default -> throw client.unknownCommand();
+    };
+  }
+
+  private static Service named(List<Service> all, String name) {
+    return find(all, name).orElseThrow(() -> SimClient.refusal("no service " + name));
+  }
+
+  static Optional<Service> find(List<Service> all, String name) {
+    return all.stream()
+        .filter(one -> one.getSpec().getAnnotations().getName().equals(name))
+        .findFirst();
+  }
+
+  static UpdateServiceRequest.Builder update(Service service) {
+    return UpdateServiceRequest.newBuilder()
+        .setServiceId(service.getId())
+        .setServiceVersion(service.getMeta().getVersion());
+  }
+
+  CompletionStage<Result> remove(Service service) {
+    return client.submit(
+        ControlGrpc.getRemoveServiceMethod(),
+        RemoveServiceRequest.newBuilder().setServiceId(service.getId()).build());
+  }
+
+  private CompletionStage<Result> create(ScriptLine line) {
+    try {
+      ServiceSpec.Builder spec =
+          ServiceSpecBuilder.of(
+              CommandLineParser.parse(CREATE, true, line.flags()).flags(),
+              line.operands(),
+              Map.of(),
+              client);
+      return client
+          .call(
+              ControlGrpc.getCreateServiceMethod(),
+              CreateServiceRequest.newBuilder().setSpec(spec).build())
+          .thenCompose(
+              reply ->
+                  client.awaitService(
+                      ServiceProgressRequest.newBuilder()
+                          .setServiceId(reply.getService().getId())));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private ServiceSpec edited(ScriptLine line, ServiceSpec old) {
+    try {
+      ServiceSpec.Builder spec = old.toBuilder();
+      ServiceSpecUpdater.apply(
+          CommandLineParser.parse(UPDATE, false, line.flags()).flags(), spec, Map.of(), client);
+      return spec.build();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private CompletionStage<Result> awaitMoves(MovePlan plan) {
+    return SimClient.each(
+        plan.getMovesList().stream().map(TaskMove::getServiceId).distinct().toList(),
+        id ->
+            client.await(
+                TaskMovesGrpc.getListMovesMethod(),
+                ListMovesRequest.newBuilder()
+                    .setServiceId(id)
+                    .setSinceMillis(plan.getStartedAtMillis())
+                    .build(),
+                moves ->
+                    SimClient.progress(moves.getRemaining() == 0, moves.getFailuresCount() > 0)));
+  }
+}

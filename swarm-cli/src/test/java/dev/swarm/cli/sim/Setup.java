@@ -1,0 +1,56 @@
+package dev.swarm.cli.sim;
+
+import dev.swarm.cli.sim.outcome.ScriptLine;
+import dev.swarm.core.model.FeatureLevel;
+import java.util.EnumSet;
+import java.util.Optional;
+import java.util.Set;
+
+/** The cluster of one run, and the conditions that last for the whole run. */
+final class Setup {
+  private final ScriptLine line;
+  private final Set<Feature> conditions = EnumSet.noneOf(Feature.class);
+
+  Setup(ScriptLine line) {
+    this.line = line;
+    Feature.CONDITIONS.stream().filter(one -> line.has(one.flag())).forEach(conditions::add);
+  }
+
+  ScriptLine line() {
+    return line;
+  }
+
+  /** Determines the timing, the IDs and the sizes of the machines. */
+  long seed() {
+    return line.value("seed").map(Long::parseLong).orElse(0L);
+  }
+
+  int managers() {
+    return number("managers", 1);
+  }
+
+  int workers() {
+    return number("workers", 2);
+  }
+
+  int featureLevel() {
+    return number("feature-level", FeatureLevel.known());
+  }
+
+  int taskHistoryLimit() {
+    return number("task-history-limit", 5);
+  }
+
+  /** Returns the scenario that follows once the cluster has converged. */
+  Optional<SingleFaultScenario.Kind> drill() {
+    return line.value("drill").map(SingleFaultScenario.Kind::valueOf);
+  }
+
+  boolean has(Feature condition) {
+    return conditions.contains(condition);
+  }
+
+  private int number(String flag, int otherwise) {
+    return line.value(flag).map(Integer::parseInt).orElse(otherwise);
+  }
+}

@@ -1,0 +1,196 @@
+package dev.swarm.cli.sim;
+
+import dev.swarm.core.health.HealthFacts;
+import dev.swarm.core.health.ManagerHealth;
+import dev.swarm.core.health.NodeHealth;
+import dev.swarm.core.maintenance.MaintenanceFacts;
+import dev.swarm.core.model.NodeId;
+import dev.swarm.core.port.Clock;
+import dev.swarm.core.port.ReplicatedLog;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.manager.api.ControlService;
+import dev.swarm.manager.api.ControlSettings;
+import dev.swarm.manager.api.DeploysService;
+import dev.swarm.manager.api.DrainService;
+import dev.swarm.manager.api.JobsService;
+import dev.swarm.manager.api.RevisionsService;
+import dev.swarm.manager.api.TaskMovesService;
+import dev.swarm.manager.api.UpdatesService;
+import dev.swarm.manager.api.WhatIfService;
+import dev.swarm.manager.backup.RecoveryService;
+import dev.swarm.manager.loop.ControlLoop;
+import dev.swarm.manager.maintenance.MaintenanceService;
+import io.grpc.BindableService;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerMethodDefinition;
+import io.grpc.Status;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.stream.Stream;
+
+/** The gRPC services of one manager process, called without a transport. */
+final class SimApi {
+  private final Simulation simulation;
+  private final SimManager.Process process;
+  private final Clock clock;
+  private final Map<String, ServerMethodDefinition<?, ?>> methods = new HashMap<>();
+
+  SimApi(Simulation simulation, SimManager.Process process, ReplicatedLog log, Clock clock) {
+    this.simulation = simulation;
+    this.process = process;
+    this.clock = clock;
+    ControlLoop control = process.control();
+    Executor direct = Runnable::run;
+    WhatIfService whatIf = new WhatIfService(control, _ -> Optional.empty(), clock, direct);
+    Stream.<BindableService>of(
+            new ControlService(
+                control,
+                new ControlSettings(
+                    _ -> Optional.empty(),
+                    simulation.roots(),
+                    simulation.raft().asVoters(),
+                    control::setAside,
+                    direct)),
+            whatIf,
+            new DeploysService(
+                control,
+                whatIf,
+                (_, _) -> CompletableFuture.completedStage(List.of()),
+                clock,
+                simulation.ids(),
+                direct),
+            new DrainService(control, whatIf, move -> move, clock, direct),
+            new RevisionsService(control, direct),
+            new UpdatesService(control),
+            new JobsService(control, direct),
+            new TaskMovesService(control, clock, direct),
+            new MaintenanceService(control, Facts::new, clock, simulation.ids(), direct),
+            new RecoveryService(control, log, process.dispatcher()::returned, clock),
+            new SimVolumesService(simulation, control))
+        .flatMap(service -> service.bindService().getMethods().stream())
+        .forEach(method -> methods.put(method.getMethodDescriptor().getFullMethodName(), method));
+  }
+
+  /** Sends one request. The call fails with UNAVAILABLE if the process dies first. */
+  @SuppressWarnings("unchecked") // the name determines the types
+  <Q, R> CompletionStage<R> call(MethodDescriptor<Q, R> method, Q request) {
+    Call<Q, R> call = new Call<>(method);
+    var handler =
+        (ServerCallHandler<Q, R>) methods.get(method.getFullMethodName()).getServerCallHandler();
+    process.atDeath(call);
+    process.arrives(
+        () -> {
+          ServerCall.Listener<Q> listener = handler.startCall(call, new Metadata());
+          listener.onMessage(request);
+          listener.onHalfClose();
+        });
+    return call.reply;
+  }
+
+  /** Returns the input of a health report. Certificates, disks and clocks are not simulated. */
+  HealthFacts health() {
+    Snapshot state = process.control().snapshot();
+    ManagerHealth.Trial works = new ManagerHealth.Trial(Duration.ZERO, "");
+    List<ManagerHealth> managers =
+        simulation.managers().stream()
+            .filter(one -> simulation.raft().votes(one.index()))
+            .map(
+                one ->
+                    new ManagerHealth(
+                        one.nodeId().value(),
+                        one.nodeId().value(),
+                        Simulation.address(one.index()),
+                        simulation.raft().leads(one.index()),
+                        one.process()
+                            .map(
+                                _ ->
+                                    new ManagerHealth.Answer(
+                                        works, works, ManagerHealth.Disk.NONE)),
+                        ""))
+            .toList();
+    List<NodeHealth> nodes =
+        NodeHealth.of(state, Map.of()).stream()
+            .filter(node -> simulation.isHost(node.id()))
+            .toList();
+    return HealthFacts.of(clock.now(), state, managers, nodes, process.control().setAside(), true);
+  }
+
+  private final class Facts implements MaintenanceFacts {
+    @Override
+    public NodeId leader() {
+      return new NodeId(simulation.raft().leaderId());
+    }
+
+    @Override
+    public HealthFacts health() {
+      return SimApi.this.health();
+    }
+
+    @Override
+    public Optional<Duration> heartbeatAge(NodeId node) {
+      return process.dispatcher().heard().silence(node);
+    }
+
+    @Override
+    public long appliedIndex(NodeId manager) {
+      return simulation
+          .manager(manager.value())
+          .flatMap(SimManager::process)
+          .map(one -> one.control().snapshot().index())
+          .orElse(0L);
+    }
+  }
+
+  /** Runs when the process dies. */
+  private final class Call<Q, R> extends ServerCall<Q, R> implements Runnable {
+    private final MethodDescriptor<Q, R> method;
+    private final CompletableFuture<R> reply = new CompletableFuture<>();
+
+    Call(MethodDescriptor<Q, R> method) {
+      this.method = method;
+    }
+
+    @Override
+    public void run() {
+      close(Status.UNAVAILABLE, new Metadata());
+    }
+
+    @Override
+    public void sendMessage(R message) {
+      simulation.time().execute(() -> reply.complete(message));
+    }
+
+    @Override
+    public void close(Status status, Metadata trailers) {
+      process.forgetAtDeath(this);
+      if (!status.isOk()) {
+        simulation.time().execute(() -> reply.completeExceptionally(status.asRuntimeException()));
+      }
+    }
+
+    @Override
+    public void request(int count) {}
+
+    @Override
+    public void sendHeaders(Metadata headers) {}
+
+    @Override
+    public boolean isCancelled() {
+      return false;
+    }
+
+    @Override
+    public MethodDescriptor<Q, R> getMethodDescriptor() {
+      return method;
+    }
+  }
+}

@@ -1,0 +1,175 @@
+package dev.swarm.cli.sim;
+
+import dev.swarm.core.allocator.NetworkPlan;
+import dev.swarm.core.control.node.NodeAdmission;
+import dev.swarm.core.control.node.Restoration;
+import dev.swarm.core.model.Cluster;
+import dev.swarm.core.model.Meta;
+import dev.swarm.core.model.Network;
+import dev.swarm.core.model.Node;
+import dev.swarm.core.model.NodeId;
+import dev.swarm.core.plan.Decision;
+import dev.swarm.core.plan.Verdict;
+import dev.swarm.core.store.Change;
+import dev.swarm.core.store.Snapshot;
+import docker.swarmkit.v1.Certificate;
+import docker.swarmkit.v1.IPAMConfig;
+import docker.swarmkit.v1.NetworkSpec;
+import docker.swarmkit.v1.NodeDescription;
+import docker.swarmkit.v1.NodeRole;
+import docker.swarmkit.v1.NodeSpec;
+import docker.swarmkit.v1.NodeSpec.Availability;
+import docker.swarmkit.v1.RootCA;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Initializes, backs up and restores the simulated swarm, and replaces its machines. */
+final class SimMembership {
+  private final Simulation simulation;
+  private final SimRandom random;
+  private Snapshot backup = Snapshot.EMPTY;
+
+  SimMembership(Simulation simulation, SimRandom random) {
+    this.simulation = simulation;
+    this.random = random;
+  }
+
+  private Snapshot state() {
+    return simulation.invariants().newest();
+  }
+
+  /** Creates the swarm with its nodes and networks, unless it exists. */
+  void init() {
+    simulation.submit(
+        (draft, _) ->
+            Verdict.accept(
+                draft.cluster().isPresent() ? List.of() : firstObjects(draft), _ -> true));
+  }
+
+  private List<Change> firstObjects(Snapshot empty) {
+    var cluster =
+        docker.swarmkit.v1.Cluster.newBuilder()
+            .setRootCa(FakeCertificateAuthority.first())
+            .setFeatureLevel(simulation.setup().featureLevel());
+    cluster
+        .getSpecBuilder()
+        .getOrchestrationBuilder()
+        .setTaskHistoryRetentionLimit(simulation.setup().taskHistoryLimit());
+    cluster
+        .getSpecBuilder()
+        .getAnnotationsBuilder()
+        .putLabels(Mounts.DELAY_LABEL, Mounts.SWARM_DELAY_SECONDS + "s");
+    List<Change> changes =
+        new ArrayList<>(
+            List.of(new Change.PutCluster(new Cluster("cluster", Meta.NONE, cluster.build()))));
+    simulation
+        .hosts()
+        .forEach(host -> changes.add(new Change.PutNode(node(host.nodeId(), NodeRole.WORKER))));
+    if (simulation.has(Feature.ROLE_CHANGES)) {
+      simulation
+          .managers()
+          .forEach(
+              manager -> changes.add(new Change.PutNode(node(manager.nodeId(), NodeRole.MANAGER))));
+    }
+    if (simulation.has(Feature.NETWORKS)) {
+      changes.add(network("ingress", NetworkPlan.ingress().toBuilder(), 0, empty));
+      changes.add(network("front", NetworkSpec.newBuilder(), 1, empty));
+      changes.add(network("back", NetworkSpec.newBuilder(), 2, empty));
+    }
+    return changes;
+  }
+
+  /** A manager's node is drained, because simulated managers have no agent. */
+  private static Node node(NodeId id, NodeRole role) {
+    boolean manager = role == NodeRole.MANAGER;
+    return new Node(
+        id,
+        Meta.NONE,
+        NodeSpec.newBuilder()
+            .setMembership(NodeSpec.Membership.ACCEPTED)
+            .setDesiredRole(role)
+            .setAvailability(manager ? Availability.DRAIN : Availability.ACTIVE)
+            .build(),
+        NodeDescription.getDefaultInstance(),
+        Node.Status.NEW,
+        manager
+            ? Certificate.getDefaultInstance()
+            : FakeCertificateAuthority.issued(FakeCertificateAuthority.first()),
+        role);
+  }
+
+  private static Change network(
+      String name, NetworkSpec.Builder spec, int number, Snapshot snapshot) {
+    spec.getAnnotationsBuilder().setName(name);
+    spec.getIpamBuilder()
+        .addConfigs(IPAMConfig.newBuilder().setSubnet("10.%d.0.0/24".formatted(100 + number)));
+    spec.getDriverConfigBuilder()
+        .setName(NetworkPlan.OVERLAY)
+        .putOptions(Network.VXLAN_IDS, Integer.toString(5000 + number));
+    return new Change.PutNetwork(
+        new Network(name, Meta.NONE, NetworkPlan.of(spec.build(), snapshot).object()));
+  }
+
+  /** Removes the host's node, and joins its machine or an empty one as a new node. */
+  void replace(SimWorkerHost host, boolean keepsVolumes) {
+    if (!host.isRetired()) {
+      host.retire();
+      join(host, new NodeId(simulation.ids().next()), keepsVolumes);
+    }
+  }
+
+  private void join(SimWorkerHost host, NodeId id, boolean keepsVolumes) {
+    RootCA root = state().cluster().orElseThrow().object().getRootCa();
+    if (state().nodes().contains(host.nodeId())) {
+      simulation.start("swarm node rm --force " + host);
+    } else if (state().nodes().contains(id)) {
+      simulation.note(id + " joins as " + host);
+      host.begin(id, root, keepsVolumes);
+      return;
+    } else {
+      Decision<NodeId> joins =
+          NodeAdmission.join(
+              id, NodeRole.WORKER, Availability.ACTIVE, FakeCertificateAuthority.issued(root));
+      simulation.submit(
+          (Decision<NodeId>)
+              (draft, context) ->
+                  draft.nodes().contains(id)
+                      ? Verdict.accept(List.of(), _ -> id)
+                      : joins.decide(draft, context));
+    }
+    simulation.time().after(random.millis(100, 3000), () -> join(host, id, keepsVolumes));
+  }
+
+  void backUp() {
+    backup = state();
+  }
+
+  /**
+   * Restarts all managers from the backup, as if the others had already joined the restored one. A
+   * worker that the backup does not know or trust joins again.
+   */
+  void restore() {
+    RootCA root =
+        backup
+            .cluster()
+            .orElseThrow(() -> SimClient.refusal("there is no backup"))
+            .object()
+            .getRootCa();
+    Node restorer = node(new NodeId("restorer"), NodeRole.MANAGER);
+    Snapshot begun = Restoration.begin(backup, restorer, simulation.time().now());
+    List<Change> managers = new ArrayList<>(List.of(new Change.RemoveNode(restorer.id())));
+    simulation
+        .managers()
+        .forEach(
+            manager ->
+                state()
+                    .nodes()
+                    .find(manager.nodeId())
+                    .ifPresent(node -> managers.add(new Change.PutNode(node))));
+    Snapshot restored = begun.apply(begun.index() + 1, begun.at(), managers).snapshot();
+    simulation.restartFrom(restored);
+    simulation.hosts().stream()
+        .filter(host -> !restored.nodes().contains(host.nodeId()) || !host.isTrustedBy(root))
+        .forEach(host -> simulation.start("fault rejoin " + host));
+  }
+}

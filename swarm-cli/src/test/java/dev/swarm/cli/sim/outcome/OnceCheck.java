@@ -1,0 +1,122 @@
+package dev.swarm.cli.sim.outcome;
+
+import dev.swarm.cli.sim.outcome.Container.End;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** A job task that completed does not run again, and a brief outage stops no task needlessly. */
+record OnceCheck(RunHistory history) {
+  /** A command can act on a task that its node has not created yet. */
+  private static final Duration IN_TRANSIT = Duration.ofSeconds(5);
+
+  Stream<String> violations() {
+    return history
+        .containers()
+        .flatMap(first -> replacement(first).flatMap(second -> judge(first, second)).stream());
+  }
+
+  /**
+   * Returns the next container that does the same work and outlives this one, or repeats its job.
+   */
+  private Optional<Container> replacement(Container first) {
+    return history
+        .containers()
+        .dropWhile(one -> one != first)
+        .skip(1)
+        .filter(
+            one ->
+                one.task().getServiceId().equals(first.task().getServiceId())
+                    && history.isSameReplica(first, one))
+        .filter(
+            one ->
+                first.isJob()
+                    ? one.task().getJobIteration().equals(first.task().getJobIteration())
+                    : one.ended().compareTo(first.ended()) > 0)
+        .findFirst()
+        .filter(one -> one.task().getSpec().equals(first.task().getSpec()));
+  }
+
+  private Optional<String> judge(Container first, Container second) {
+    if (first.end() != End.STOPPED && !(first.isJob() && first.end() == End.COMPLETED)) {
+      return Optional.empty();
+    }
+    Duration decided = first.isJob() ? second.started() : first.ended();
+    List<Outage> outages =
+        Outage.of(history, first.host()).stream()
+            .filter(one -> one.overlaps(first.created(), decided))
+            .toList();
+    if (!outages.stream().allMatch(Outage::isBrief) || wasRequested(first, decided, outages)) {
+      return Optional.empty();
+    }
+    if (first.isJob()) {
+      return Optional.of("a job task runs twice: %s and %s".formatted(first, second));
+    }
+    return outages.isEmpty()
+            || history.containers().anyMatch(other -> supersedes(other, first, outages))
+        ? Optional.empty()
+        : Optional.of(
+            "a brief outage stops a task: %s, after %.1f s"
+                .formatted(first, outages.getLast().length().toMillis() / 1e3));
+  }
+
+  /** Whether another task of the replica took over during the outage, or was there first. */
+  private boolean supersedes(Container other, Container stopped, List<Outage> outages) {
+    if (other == stopped || !history.isSameReplica(stopped, other)) {
+      return false;
+    }
+    return other.created().compareTo(stopped.created()) < 0
+        ? other.runsAt(stopped.created())
+            && (other.runsAt(stopped.ended())
+                || other.ended().compareTo(stopped.healthy().plus(IN_TRANSIT)) > 0)
+        : other.healthy().compareTo(stopped.ended()) <= 0
+            && other.healthy().compareTo(outages.getLast().reconnected()) <= 0;
+  }
+
+  /** Whether a command or one of the service's settings asked for the replacement. */
+  private boolean wasRequested(Container first, Duration decided, List<Outage> outages) {
+    // Once the managers can know that a task completed, only a restore or its removal makes them
+    // forget.
+    Duration known =
+        outages.stream()
+            .filter(one -> one.overlaps(first.ended(), first.ended().plus(IN_TRANSIT)))
+            .map(Outage::reconnected)
+            .reduce(first.ended(), (_, last) -> last)
+            .plus(IN_TRANSIT);
+    boolean commanded =
+        history
+            .events(first.created().minus(IN_TRANSIT), decided)
+            .filter(one -> !one.line().isFault() || one.is("fault replace", "fault rejoin"))
+            .filter(one -> !one.is("swarm service create", "swarm service run"))
+            // The command that started a job, or that was over before the outage, explains nothing.
+            .filter(
+                one ->
+                    !(first.isJob()
+                        && !one.specs().isEmpty()
+                        && one.began().compareTo(first.created()) < 0))
+            .filter(
+                one ->
+                    one.result() != Operation.Result.SUCCEEDED
+                        || outages.isEmpty()
+                        || one.ended().compareTo(outages.getFirst().from()) >= 0)
+            .anyMatch(
+                one ->
+                    one.concerns(first)
+                        && (one.is("swarm restore", "client task rm")
+                            || one.began().compareTo(known) <= 0));
+    return commanded
+        || history
+            .specs(first.service(), decided)
+            .map(spec -> spec.getAnnotations().getLabelsMap())
+            .anyMatch(
+                labels ->
+                    labels.containsKey("dev.swarm.on-disconnect")
+                        || labels.containsKey("dev.swarm.with")
+                        || Set.of("0s", "10s")
+                                .contains(labels.getOrDefault("dev.swarm.reschedule-after", ""))
+                            && (first.isJob()
+                                || first.task().getSpec().getContainer().getMountsCount() > 0));
+  }
+}

@@ -1,0 +1,160 @@
+package dev.swarm.cli.sim.outcome;
+
+import com.google.protobuf.Message;
+import dev.swarm.v1.DeployRequest;
+import dev.swarm.v1.RollBackStackResponse;
+import dev.swarm.v1.ServiceOutcome;
+import dev.swarm.v1.StackService;
+import docker.swarmkit.v1.CreateServiceRequest;
+import docker.swarmkit.v1.ServiceSpec;
+import docker.swarmkit.v1.UpdateServiceRequest;
+import docker.swarmkit.v1.UpdateServiceResponse;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** What the user saw of one command or fault: its requests, the replies, and how it ended. */
+public final class Operation {
+  private static final Set<String> READS =
+      Set.of("idle", "swarm health", "swarm whatif", "swarm stack plan", "swarm backup");
+
+  /** Commands that can replace any task without naming its service, volume or node. */
+  private static final Set<String> SWARM_WIDE =
+      Set.of(
+          "swarm restore",
+          "swarm rebalance",
+          "swarm node maintain",
+          "swarm secret rotate",
+          "swarm config rotate");
+
+  public enum Result {
+    /** The command is still running, or its connection was lost. */
+    UNKNOWN,
+    REFUSED,
+    /** The command returned without waiting for its effect. */
+    ACCEPTED,
+    SUCCEEDED,
+    FAILED
+  }
+
+  private final ScriptLine line;
+  private final String name;
+  private final Set<String> mentioned = new HashSet<>();
+  private final Duration began;
+  private final List<Message> messages = new ArrayList<>();
+  private Duration ended = RunHistory.NEVER;
+  private Result result = Result.UNKNOWN;
+
+  Operation(ScriptLine line, Duration began) {
+    this.line = line;
+    this.began = began;
+    name = line.name();
+    mentioned.addAll(line.operands());
+    mentioned.addAll(line.values("name"));
+  }
+
+  public ScriptLine line() {
+    return line;
+  }
+
+  public Duration began() {
+    return began;
+  }
+
+  public Duration ended() {
+    return ended;
+  }
+
+  public Result result() {
+    return result;
+  }
+
+  public boolean hasEnded() {
+    return !ended.equals(RunHistory.NEVER);
+  }
+
+  public boolean is(String... names) {
+    return Arrays.asList(names).contains(name);
+  }
+
+  /** Records a request or a reply. */
+  public void exchanged(Message message) {
+    messages.add(message);
+  }
+
+  public void end(Result outcome, Duration at) {
+    result = outcome;
+    ended = at;
+  }
+
+  public <M extends Message> Stream<M> messages(Class<M> type) {
+    return messages.stream().filter(type::isInstance).map(type::cast);
+  }
+
+  /** Returns the service specs that the user submitted, or was told that a rollback restores. */
+  List<ServiceSpec> specs() {
+    return messages.stream()
+        .flatMap(
+            message ->
+                switch (message) {
+                  case CreateServiceRequest create -> Stream.of(create.getSpec());
+                  case UpdateServiceRequest update when update.hasSpec() ->
+                      Stream.of(update.getSpec());
+                  case UpdateServiceResponse reply when is("swarm service rollback") ->
+                      Stream.of(reply.getService().getSpec());
+                  case DeployRequest deploy when !is("swarm stack plan") ->
+                      deploy.getSpec().getServicesList().stream().map(StackService::getSpec);
+                  case RollBackStackResponse reply ->
+                      reply.getServicesList().stream()
+                          .filter(
+                              one ->
+                                  one.getAction() == ServiceOutcome.Action.UPDATED
+                                      || one.getAction() == ServiceOutcome.Action.CREATED)
+                          .map(one -> one.getService().getSpec());
+                  default -> Stream.<ServiceSpec>empty();
+                })
+        .toList();
+  }
+
+  Stream<String> warnings() {
+    return messages.stream()
+        .flatMap(message -> message.getAllFields().entrySet().stream())
+        .filter(field -> field.getKey().getName().equals("warnings"))
+        .flatMap(field -> ((List<?>) field.getValue()).stream())
+        .map(Object::toString);
+  }
+
+  /** Whether this is a fault, or a command that may have changed the cluster. */
+  public boolean mayHaveEffect() {
+    return result != Result.REFUSED && !READS.contains(name);
+  }
+
+  public boolean mentions(String object) {
+    return mentioned.contains(object);
+  }
+
+  /** Whether the command is about this service, its stack or the whole swarm. */
+  public boolean concerns(String service) {
+    return mentions(service) || mentions(service.split("_")[0]) || SWARM_WIDE.contains(name);
+  }
+
+  boolean concerns(Container container) {
+    return concerns(container.service())
+        || mentions(container.host())
+        // Other volumes move with the named one.
+        || (name.startsWith("swarm volume") && !container.volumes().isEmpty());
+  }
+
+  public boolean overlaps(Duration from, Duration until) {
+    return began.compareTo(until) <= 0 && ended.compareTo(from) >= 0;
+  }
+
+  @Override
+  public String toString() {
+    return "`" + line + "`";
+  }
+}

@@ -1,0 +1,23 @@
+package dev.swarm.cli.sim.outcome;
+
+import java.util.stream.Stream;
+
+/** The promises that a run is judged by. */
+public enum OutcomeRule {
+  DATA,
+  TRUTH,
+  NO_HARM,
+  ONCE;
+
+  /** Describes each way in which the run broke this rule. */
+  public Stream<String> violations(RunHistory history) {
+    Stream<String> found =
+        switch (this) {
+          case DATA -> new DataCheck(history).violations();
+          case TRUTH -> new TruthCheck(history).violations();
+          case NO_HARM -> new NoHarmCheck(history).violations();
+          case ONCE -> new OnceCheck(history).violations();
+        };
+    return found.map(violation -> this + ": " + violation);
+  }
+}

@@ -1,0 +1,96 @@
+package dev.swarm.cli.sim.outcome;
+
+import docker.swarmkit.v1.ServiceSpec;
+import docker.swarmkit.v1.Task;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Everything that the user could observe in one run. Times count from the start of the run. */
+public final class RunHistory {
+  static final Duration NEVER = Duration.ofDays(36_500);
+
+  private final List<Operation> operations = new ArrayList<>();
+  private final List<Container> containers = new ArrayList<>();
+  private final List<Container.Write> writes = new ArrayList<>();
+
+  public Operation begin(ScriptLine line, Duration at) {
+    operations.add(new Operation(line, at));
+    return operations.getLast();
+  }
+
+  public Container started(Task task, String host, Duration created, Duration at) {
+    containers.add(new Container(task, host, created, at));
+    return containers.getLast();
+  }
+
+  public Container.Write wrote(Container by, String volume, Duration at) {
+    writes.add(new Container.Write(by, volume, at));
+    return writes.getLast();
+  }
+
+  public Stream<Operation> operations() {
+    return operations.stream();
+  }
+
+  /** Returns the faults and the commands that may have changed the cluster in this period. */
+  public Stream<Operation> events(Duration from, Duration until) {
+    return operations().filter(one -> one.overlaps(from, until) && one.mayHaveEffect());
+  }
+
+  Stream<Container> containers() {
+    return containers.stream();
+  }
+
+  Stream<Container> containers(String service) {
+    return containers().filter(one -> one.service().equals(service));
+  }
+
+  Stream<Container.Write> writes() {
+    return writes.stream();
+  }
+
+  /** Returns every spec that the user had given a service by that time. */
+  Stream<ServiceSpec> specs(String service, Duration until) {
+    return events(Duration.ZERO, until)
+        .filter(one -> one.concerns(service))
+        .flatMap(one -> one.specs().stream())
+        .filter(spec -> spec.getAnnotations().getName().equals(service));
+  }
+
+  boolean isGlobal(Container container) {
+    return container.task().getSlot() == 0
+        && specs(container.service(), container.started())
+            .anyMatch(spec -> spec.hasGlobal() || spec.hasGlobalJob());
+  }
+
+  /** Whether both are the same replica or, in a global service, are on the same node. */
+  boolean isSameReplica(Container one, Container other) {
+    return one.service().equals(other.service())
+        && one.task().getSlot() == other.task().getSlot()
+        && (one.task().getNodeId().equals(other.task().getNodeId()) || !isGlobal(one));
+  }
+
+  /**
+   * If the command began in an idle cluster and nothing else happened until the cluster was idle
+   * again, returns that time. Everything in between is then the command's effect.
+   */
+  Optional<Duration> aloneUntil(Operation command) {
+    int index = operations.indexOf(command);
+    return firstIdle(operations.subList(0, index).reversed())
+        .flatMap(
+            from ->
+                firstIdle(operations.subList(index + 1, operations.size()))
+                    .filter(until -> command.ended().compareTo(until) <= 0)
+                    .filter(until -> events(from, until.minusNanos(1)).allMatch(command::equals)));
+  }
+
+  private static Optional<Duration> firstIdle(List<Operation> some) {
+    return some.stream()
+        .filter(one -> one.is("idle") && one.result() == Operation.Result.SUCCEEDED)
+        .map(Operation::ended)
+        .findFirst();
+  }
+}

@@ -1,0 +1,186 @@
+package dev.swarm.cli.sim.outcome;
+
+import dev.swarm.cli.sim.outcome.Container.End;
+import dev.swarm.cli.sim.outcome.Operation.Result;
+import dev.swarm.v1.Prediction;
+import dev.swarm.v1.StackPlan;
+import dev.swarm.v1.TaskChange;
+import docker.swarmkit.v1.ListServicesResponse;
+import docker.swarmkit.v1.Service;
+import docker.swarmkit.v1.ServiceSpec;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * A reported success matches what runs, a prediction matches what then happens, and health is green
+ * only if the rules hold.
+ */
+record TruthCheck(RunHistory history) {
+  /** The managers cannot know of a failure that is more recent than this. */
+  private static final Duration NEWS = Duration.ofSeconds(10);
+
+  Stream<String> violations() {
+    return history
+        .operations()
+        .filter(one -> one.result() == Result.SUCCEEDED)
+        .flatMap(
+            one ->
+                switch (one.line().name()) {
+                  case "swarm health" -> health(one);
+                  case "swarm stack plan", "swarm whatif" -> prediction(one);
+                  case "swarm node drain" -> drain(one);
+                  default ->
+                      one.specs().stream()
+                          .flatMap(spec -> shortfall(spec, one).stream())
+                          .map(
+                              what ->
+                                  "a reported success is false: %s succeeded, but %s"
+                                      .formatted(one, what));
+                });
+  }
+
+  /** Compares the containers with a spec, at the time at which the command reported. */
+  private Optional<String> shortfall(ServiceSpec spec, Operation report) {
+    String name = spec.getAnnotations().getName();
+    String image = spec.getTask().getContainer().getImage();
+    Duration at = report.ended();
+    // The client polls, so a later command can overtake a true report.
+    if (spec.getAnnotations().containsLabels("dev.swarm.schedule")
+        || history
+            .events(at.minusSeconds(2), at)
+            .anyMatch(
+                other -> other != report && other.began().compareTo(at.minusSeconds(2)) > 0)) {
+      return Optional.empty();
+    }
+    boolean disturbed = isDisturbed(report);
+    List<Container> serving =
+        history
+            .containers(name)
+            .filter(one -> one.healthy().compareTo(at) <= 0)
+            .filter(
+                one ->
+                    (one.runsAt(at) && !one.isJob())
+                        || one.ended(End.COMPLETED, Duration.ZERO, at)
+                        || (disturbed && one.ended().compareTo(report.began().minus(NEWS)) >= 0)
+                        || one.ended(End.CRASHED, at.minusSeconds(2), at))
+            .toList();
+    long found =
+        serving.stream()
+            .filter(one -> one.image().equals(image))
+            .map(one -> one.task().getSlot())
+            .distinct()
+            .count();
+    long wanted =
+        spec.getReplicated().getReplicas() + spec.getReplicatedJob().getTotalCompletions();
+    if (found < wanted) {
+      return Optional.of("%s has %d of %d replicas of %s".formatted(name, found, wanted, image));
+    }
+    return serving.stream()
+        .filter(one -> !disturbed && !report.is("swarm health") && spec.hasReplicated())
+        .filter(one -> one.runsAt(at.plusSeconds(2)) && !one.image().equals(image))
+        .findFirst()
+        .map(one -> one + " still runs");
+  }
+
+  private boolean isDisturbed(Operation report) {
+    return history
+        .events(report.ended().minus(NEWS), report.ended())
+        .anyMatch(one -> one.line().isFault());
+  }
+
+  private Stream<String> drain(Operation drain) {
+    return history
+        .containers()
+        .filter(
+            one ->
+                drain.mentions(one.host())
+                    && one.runsAt(drain.ended())
+                    && !history.isGlobal(one)
+                    && !isDisturbed(drain))
+        .map(
+            one ->
+                "a drain is reported complete too early: %s still runs after %s"
+                    .formatted(one, drain));
+  }
+
+  private Stream<String> health(Operation health) {
+    Duration at = health.ended();
+    Stream<String> broken =
+        Stream.concat(
+            history
+                .containers()
+                .filter(one -> one.runsAt(at.minus(NEWS)) && one.runsAt(at))
+                .filter(one -> new DataCheck(history).missedBy(one).isPresent())
+                .map(one -> one + " lacks its data"),
+            new NoHarmCheck(history).unpromotedAt(at));
+    Stream<String> missing =
+        history.aloneUntil(health).stream()
+            .flatMap(_ -> health.messages(ListServicesResponse.class))
+            .flatMap(list -> list.getServicesList().stream())
+            .map(Service::getSpec)
+            .filter(ServiceSpec::hasReplicated)
+            .flatMap(spec -> shortfall(spec, health).stream());
+    return Stream.concat(broken, missing).map(what -> "health is green: " + what);
+  }
+
+  /** Judges a prediction if the next command, and nothing else, did what it asked about. */
+  private Stream<String> prediction(Operation asked) {
+    Prediction predicted =
+        Stream.concat(
+                asked.messages(Prediction.class),
+                asked.messages(StackPlan.class).map(StackPlan::getPrediction))
+            .findFirst()
+            .orElseThrow();
+    return history
+        .operations()
+        .dropWhile(one -> one != asked)
+        .skip(1)
+        .limit(1)
+        .filter(done -> carriesOut(done.line(), asked.line()) && !predicted.getIncomplete())
+        .flatMap(
+            done ->
+                history
+                    .aloneUntil(done)
+                    .flatMap(until -> difference(predicted, done, until))
+                    .stream())
+        .map(what -> "a prediction is wrong: after %s, %s".formatted(asked, what));
+  }
+
+  private static boolean carriesOut(ScriptLine done, ScriptLine asked) {
+    return switch (done.name()) {
+      case "swarm stack deploy" ->
+          done.toString().equals(asked.toString().replace("stack plan", "stack deploy"));
+      case "swarm node drain" -> asked.values("drain").equals(done.operands());
+      case "swarm service update" ->
+          done.flags().size() == 1
+              && asked
+                  .values("scale")
+                  .contains(done.target() + "=" + done.value("replicas").orElse(""));
+      default -> false;
+    };
+  }
+
+  private Optional<String> difference(Prediction predicted, Operation done, Duration until) {
+    if (done.result() == Result.REFUSED) {
+      return Optional.of(done + " is refused")
+          .filter(_ -> predicted.getFits() && predicted.getVolumesLeftCount() == 0);
+    }
+    // A prediction assumes that tasks start, and that canaries are promoted.
+    if (done.result() != Result.SUCCEEDED
+        || history.containers().anyMatch(one -> one.ended(End.CRASHED, done.began(), until))) {
+      return Optional.empty();
+    }
+    Set<String> listed =
+        predicted.getChangesList().stream().map(TaskChange::getTaskId).collect(Collectors.toSet());
+    return history
+        .containers()
+        .filter(one -> one.runsAt(done.began()) && !one.isJob() && one.end() != End.COMPLETED)
+        .filter(one -> one.runsAt(until) == listed.contains(one.task().getId()))
+        .findFirst()
+        .map(one -> one + (one.runsAt(until) ? " keeps running" : " stops"));
+  }
+}
