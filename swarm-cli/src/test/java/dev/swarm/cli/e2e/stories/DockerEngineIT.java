@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Duration;
+import dev.swarm.cli.e2e.lab.EngineKind;
 import dev.swarm.cli.e2e.lab.Host;
 import dev.swarm.cli.e2e.lab.NeedsHosts;
 import dev.swarm.cli.e2e.lab.SharedFixture;
@@ -33,6 +34,7 @@ import docker.swarmkit.v1.SecretSpec;
 import docker.swarmkit.v1.Task;
 import docker.swarmkit.v1.TaskSpec;
 import java.net.URI;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -44,6 +46,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Flow;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -52,6 +55,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * Tests the worker's {@link DockerEngine} adapter, which runs tasks, against a real Docker Engine.
+ * {@code -Dengine.kind=STOCK} selects the installed engine instead of the newest.
  */
 @NeedsHosts
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -67,7 +71,7 @@ final class DockerEngineIT {
   @SharedFixture.Initializer
   private void startEngine(TestEnvironment testEnvironment) {
     host = testEnvironment.host("one");
-    host.engine().start();
+    host.engine().of(EngineKind.valueOf(System.getProperty("engine.kind", "NEWER"))).start();
   }
 
   private DockerEngine open() {
@@ -181,6 +185,56 @@ final class DockerEngineIT {
       assertEquals(0, exit.unit().container().getExitCode());
       assertEquals("the task did not finish: Docker Engine stopped", exit.failure());
     }
+  }
+
+  @Test
+  void tasksThatFinishTogetherAllComplete() throws Exception {
+    List<CompletionStage<Exit>> exits = new ArrayList<>();
+    List<String> finish = new ArrayList<>(List.of("kill", "--signal", "USR1"));
+    for (int i = 0; i < 12; i++) {
+      Task task = server("job" + i);
+      exits.add(engine.await(task));
+      finish.add(containerOf(task));
+    }
+
+    host.engine().docker(finish.toArray(String[]::new)).ok();
+
+    for (CompletionStage<Exit> exit : exits) {
+      assertEquals("", get(exit).failure());
+    }
+  }
+
+  @Test
+  void aPausedContainerIsNotUnhealthy() throws Exception {
+    Task.Builder spec =
+        task("t17", "sh", "-c", "trap 'exit 0' USR1; touch /tmp/up; sleep 1000 & wait").toBuilder();
+    spec.getSpecBuilder()
+        .getContainerBuilder()
+        .getHealthcheckBuilder()
+        .addTest("CMD-SHELL")
+        .addTest("test -e /tmp/up")
+        .setInterval(Duration.newBuilder().setNanos(300_000_000));
+    Task task = spec.build();
+    get(engine.prepare(task, AssignmentSet.EMPTY));
+    String container = get(engine.start(task)).container().getContainerId();
+
+    host.engine().docker("pause", container).ok();
+    CompletableFuture<Exit> exit = engine.await(task).toCompletableFuture();
+    assertThrows(TimeoutException.class, () -> exit.get(1, TimeUnit.SECONDS));
+    host.engine().docker("unpause", container).ok();
+
+    host.engine().docker("kill", "--signal", "USR1", container).ok();
+    assertEquals("", get(exit).failure());
+  }
+
+  @Test
+  void anOomKillIsNamedWithTheMemoryLimit() throws Exception {
+    Task.Builder task =
+        task("t18", "sh", "-c", "sleep 1; a=x; while :; do a=$a$a; done").toBuilder();
+    task.getSpecBuilder().getResourcesBuilder().getLimitsBuilder().setMemoryBytes(32 << 20);
+
+    assertEquals(
+        "task: non-zero exit (137): OOM-killed (memory limit 32 MiB)", run(task.build()).failure());
   }
 
   /** Starts a task that exits with 0 on SIGTERM and on SIGUSR1. */

@@ -10,6 +10,9 @@ import dev.swarm.worker.engine.Unit;
 import dev.swarm.worker.secret.SecretEnvironment;
 import docker.swarmkit.v1.ContainerStatus;
 import docker.swarmkit.v1.Task;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.time.format.DateTimeParseException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -22,6 +25,8 @@ import java.util.Optional;
 record InspectedContainer(JsonNode inspected, Optional<Interruption> interruption) {
   private static final int HEALTH_RETRIES_DEFAULT = 3;
   private static final int HEALTH_OUTPUT_BYTES_MAX = 300;
+  private static final int KILLED = 137;
+  private static final long MIB = 1 << 20;
   private static final List<String> LOG_ATTRIBUTES =
       List.of("labels", "labels-regex", "env", "env-regex", "tag");
 
@@ -55,24 +60,43 @@ record InspectedContainer(JsonNode inspected, Optional<Interruption> interruptio
     return inspected.at("/Config/StopSignal").asText().toUpperCase(Locale.ROOT).replace("SIG", "");
   }
 
-  String finishedAt() {
-    return state().path("FinishedAt").asText();
+  Optional<Instant> finishedAt() {
+    return time(state().path("FinishedAt"));
+  }
+
+  /** Parses a time in the engine's format. */
+  static Optional<Instant> time(JsonNode text) {
+    try {
+      return Optional.of(OffsetDateTime.parse(text.asText()).toInstant());
+    } catch (DateTimeParseException e) {
+      return Optional.empty();
+    }
   }
 
   boolean hasHealth() {
     return state().path("Health").isObject();
   }
 
-  /** Whether the health check failed. The engine also calls every exited container unhealthy. */
+  /**
+   * Whether the health check failed. The status alone does not tell: the engine also calls a
+   * container unhealthy once it has exited, and from a pause until the next successful check.
+   */
   boolean isUnhealthy() {
-    int retries = inspected.at("/Config/Healthcheck/Retries").asInt();
-    int failures = state().at("/Health/FailingStreak").asInt();
     return health().equals("unhealthy")
-        && (isRunning() || failures >= (retries > 0 ? retries : HEALTH_RETRIES_DEFAULT));
+        && state().at("/Health/FailingStreak").asInt() >= healthRetries();
+  }
+
+  private int healthRetries() {
+    int retries = inspected.at("/Config/Healthcheck/Retries").asInt();
+    return retries > 0 ? retries : HEALTH_RETRIES_DEFAULT;
   }
 
   /** Returns the error of an unhealthy container, with its last check's output on one line. */
   String healthError(Task task) {
+    return withOomKill(lastCheck(task));
+  }
+
+  private String lastCheck(Task task) {
     JsonNode checks = state().at("/Health/Log");
     if (checks.isEmpty()) {
       return HealthCheckError.PLAIN;
@@ -83,9 +107,21 @@ record InspectedContainer(JsonNode inspected, Optional<Interruption> interruptio
         last.path("ExitCode").asInt(), Excerpt.of(Printable.of(output), HEALTH_OUTPUT_BYTES_MAX));
   }
 
-  /** Returns false while the container's health status is "starting". */
+  /** Returns false until a starting container has passed or failed its health check, if any. */
   boolean isSettled() {
-    return !health().equals("starting");
+    return health().equals("unhealthy")
+        ? isUnhealthy() && !countsFailureInStartPeriod()
+        : !health().equals("starting");
+  }
+
+  /** After a pause, the engine counts even the failures that the start period should excuse. */
+  private boolean countsFailureInStartPeriod() {
+    JsonNode checks = state().at("/Health/Log");
+    JsonNode oldest = checks.path(Math.max(0, checks.size() - healthRetries()));
+    long period = inspected.at("/Config/Healthcheck/StartPeriod").asLong();
+    return time(state().path("StartedAt"))
+        .flatMap(start -> time(oldest.path("Start")).filter(start.plusNanos(period)::isAfter))
+        .isPresent();
   }
 
   private String health() {
@@ -118,9 +154,24 @@ record InspectedContainer(JsonNode inspected, Optional<Interruption> interruptio
   }
 
   Exit exit(Task task) {
+    String error = redact(task, state().path("Error").asText());
     return interruption
         .map(cause -> new Exit(unit(task), cause.error()))
-        .orElseGet(() -> Exit.of(unit(task), redact(task, state().path("Error").asText())));
+        .orElseGet(() -> Exit.of(unit(task), exitedWithZero() ? error : withOomKill(error)));
+  }
+
+  /** The engine reports the OOM kill of any process, also if the whole node ran out of memory. */
+  private String withOomKill(String error) {
+    if (!state().path("OOMKilled").asBoolean()) {
+      return error;
+    }
+    long limit = inspected.at("/HostConfig/Memory").asLong();
+    String size = limit % MIB == 0 ? limit / MIB + " MiB" : limit + " bytes";
+    return (state().path("ExitCode").asInt() == KILLED ? "OOM-killed" : "a process was OOM-killed")
+        + (limit > 0
+            ? " (memory limit " + size + ")"
+            : " (no memory limit; the node ran out of memory)")
+        + (error.isEmpty() ? "" : ": " + error);
   }
 
   /** Removes the task's secret variables from a text that the task's status will store. */

@@ -6,8 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.time.OffsetDateTime;
-import java.time.format.DateTimeParseException;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -21,10 +20,13 @@ import java.util.stream.Stream;
  */
 record InterruptionDetector(EngineApi api) {
   private static final int EVENTS_KEPT = 256;
+  private static final int CLOCK_READS_MAX = 20;
 
-  /** By number, the signals that ask a program to reload, unless one is its stop signal. */
-  private static final Map<String, String> RELOAD_SIGNALS =
-      Map.of("1", "HUP", "10", "USR1", "12", "USR2");
+  /** By number, the signals that do not ask a program to exit, unless one is its stop signal. */
+  private static final Map<String, String> CONTROL_SIGNALS =
+      Map.of(
+          "1", "HUP", "10", "USR1", "12", "USR2", "14", "ALRM", "18", "CONT", "19", "STOP", "20",
+          "TSTP", "28", "WINCH");
 
   private static final String BOOT_TIME = "btime ";
 
@@ -36,44 +38,101 @@ record InterruptionDetector(EngineApi api) {
   }
 
   private Optional<Interruption> find(InspectedContainer container) {
-    if (time(container.finishedAt()).filter(InterruptionDetector::precedesBoot).isPresent()) {
-      return Optional.of(Interruption.HOST_SHUTDOWN);
-    }
-    JsonNode info = api.find("/info").orElseGet(EngineApi.JSON::missingNode);
+    JsonNode info = info();
     // Podman, which has no overlay driver, may keep no events, and its containers outlive it.
     boolean docker =
         info.at("/Plugins/Network")
             .valueStream()
             .anyMatch(driver -> driver.asText().equals("overlay"));
-    return time(info.path("SystemTime").asText())
-        .filter(_ -> docker)
-        .flatMap(this::eventsUntil)
-        .flatMap(events -> judge(container, events, info.path("LiveRestoreEnabled").asBoolean()));
-  }
-
-  private static Optional<Interruption> judge(
-      InspectedContainer container, List<JsonNode> events, boolean liveRestore) {
-    List<JsonNode> own =
-        events.stream()
-            .filter(event -> event.at("/Actor/ID").asText().equals(container.id()))
-            .toList();
-    if (own.stream().anyMatch(event -> isStopSignal(event, container.stopSignal()))) {
+    History history = docker ? history(container, info) : History.UNKNOWN;
+    if (history.of(container).anyMatch(event -> isStopSignal(event, container.stopSignal()))) {
       return Optional.of(Interruption.SIGNAL);
     }
+    if (history.has(container, "die") || history.has(container, "start")) {
+      return Optional.empty();
+    }
+    if (container.finishedAt().filter(InterruptionDetector::precedesBoot).isPresent()) {
+      return Optional.of(Interruption.HOST_SHUTDOWN);
+    }
     // An engine closes its API before it stops its containers, so only its successor reports them.
-    boolean earlierEngine =
-        events.size() < EVENTS_KEPT
-            && own.stream().noneMatch(event -> event.path("Action").asText().equals("die"));
-    return earlierEngine && !liveRestore
+    return history.complete() && !info.path("LiveRestoreEnabled").asBoolean()
         ? Optional.of(Interruption.ENGINE_SHUTDOWN)
         : Optional.empty();
   }
 
+  /**
+   * The events that the engine remembers.
+   *
+   * @param complete whether they provably span from the engine's start until after the exit
+   */
+  private record History(List<JsonNode> events, boolean complete) {
+    static final History UNKNOWN = new History(List.of(), false);
+
+    Stream<JsonNode> of(InspectedContainer container) {
+      return events.stream().filter(event -> event.at("/Actor/ID").asText().equals(container.id()));
+    }
+
+    boolean has(InspectedContainer container, String action) {
+      return of(container).anyMatch(event -> event.path("Action").asText().equals(action));
+    }
+  }
+
+  /**
+   * One listing cannot prove that an event never happened: its end time may precede the event, and
+   * events after that time may have displaced older ones. A second listing that ends after the
+   * first was read, starts with the same event and is not full excludes both.
+   */
+  private History history(InspectedContainer container, JsonNode info) {
+    Optional<List<JsonNode>> listed = timeOf(info).flatMap(this::eventsUntil);
+    History first = new History(listed.orElse(List.of()), false);
+    if (listed.isEmpty() || first.has(container, "die")) {
+      return first;
+    }
+    Instant now = currentTime();
+    boolean clockWentBack = container.finishedAt().filter(now::isBefore).isPresent();
+    return eventsUntil(now)
+        .map(
+            events ->
+                new History(
+                    events,
+                    !clockWentBack
+                        && events.size() < EVENTS_KEPT
+                        && startsWith(events, first.events())))
+        .orElse(first);
+  }
+
+  private static boolean startsWith(List<JsonNode> events, List<JsonNode> earlier) {
+    return Collections.indexOfSubList(events, earlier) == 0;
+  }
+
+  /**
+   * Returns a time that the engine read during this call. Since Engine 25, concurrent requests for
+   * {@code /info} share one answer, so only a changed answer is known to be new.
+   */
+  private Instant currentTime() {
+    Optional<Instant> shared = timeOf(info());
+    for (int reads = 0; reads < CLOCK_READS_MAX; reads++) {
+      Optional<Instant> next = timeOf(info());
+      if (next.isPresent() && !next.equals(shared)) {
+        return next.get();
+      }
+    }
+    throw ApiException.unanswered("cannot read Docker Engine's clock", "the time does not change");
+  }
+
+  private JsonNode info() {
+    return api.find("/info").orElseGet(EngineApi.JSON::missingNode);
+  }
+
+  private static Optional<Instant> timeOf(JsonNode info) {
+    return InspectedContainer.time(info.path("SystemTime"));
+  }
+
   private static boolean isStopSignal(JsonNode event, String stopSignal) {
     String number = event.at("/Actor/Attributes/signal").asText();
-    String reload = RELOAD_SIGNALS.get(number);
+    String control = CONTROL_SIGNALS.get(number);
     return event.path("Action").asText().equals("kill")
-        && (reload == null || stopSignal.equals(reload) || stopSignal.equals(number));
+        && (control == null || stopSignal.equals(control) || stopSignal.equals(number));
   }
 
   /** {@code now} must be the engine's time, or the engine would wait for later events. */
@@ -105,14 +164,6 @@ record InterruptionDetector(EngineApi api) {
                       time.getEpochSecond() < Long.parseLong(line.substring(BOOT_TIME.length())));
     } catch (IOException e) {
       return false;
-    }
-  }
-
-  private static Optional<Instant> time(String text) {
-    try {
-      return Optional.of(OffsetDateTime.parse(text).toInstant());
-    } catch (DateTimeParseException e) {
-      return Optional.empty();
     }
   }
 }

@@ -404,7 +404,7 @@ class DockerEngineTest {
     String inspected =
         """
         {"Id":"c1","Config":{"Env":["KEY=hush"]},"State":{"Status":"created","ExitCode":1,"Running":RUNNING,
-        "Error":"bad hush","Health":{"Status":"unhealthy","Log":[{"Output":"bad hush"}]}}}\
+        "Error":"bad hush","Health":{"Status":"unhealthy","FailingStreak":3,"Log":[{"Output":"bad hush"}]}}}\
         """;
     docker.answer =
         request ->

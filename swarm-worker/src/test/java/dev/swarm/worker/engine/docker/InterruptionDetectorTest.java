@@ -7,18 +7,33 @@ import dev.swarm.core.model.Interruption;
 import dev.swarm.worker.engine.docker.FakeDocker.Reply;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.time.ZoneOffset;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code DockerEngineIT} has the cases that a real engine can show. */
 @EnabledOnOs(OS.LINUX)
 final class InterruptionDetectorTest {
+  private static final Instant NOW = Instant.parse("2999-06-01T00:00:00Z");
+
   @TempDir Path directory;
+  private final ObjectNode info = EngineApi.JSON.createObjectNode();
+  private final AtomicInteger clockReads = new AtomicInteger();
+
+  /** How many requests for /info get the same answer, from before the exit. */
+  private int sharedAnswers;
 
   @ParameterizedTest
   @CsvSource({
@@ -26,6 +41,7 @@ final class InterruptionDetectorTest {
     "2999, overlay, false, 256,",
     "2999, overlay, true, 0,",
     "2999, podman, false, 0,",
+    "3000, overlay, false, 0,",
     "2001, overlay, false, 256, HOST_SHUTDOWN",
     "2001, podman, false, 0, HOST_SHUTDOWN"
   })
@@ -36,23 +52,76 @@ final class InterruptionDetectorTest {
       int otherEvents,
       @Nullable Interruption expected)
       throws IOException {
-    String info =
-        "{\"SystemTime\":\"2999-06-01T00:00:00+02:00\",\"LiveRestoreEnabled\":%b,\"Plugins\":{\"Network\":[\"%s\"]}}"
-            .formatted(liveRestore, driver);
-    String events = "{\"Action\":\"die\",\"Actor\":{\"ID\":\"other\"}}\n".repeat(otherEvents);
+    info.put("LiveRestoreEnabled", liveRestore);
+
+    assertEquals(Optional.ofNullable(expected), explain(year, driver, _ -> others(0, otherEvents)));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 5})
+  void anExitAfterTheTimeOfASharedInfoAnswerIsACompletion(int shared) throws IOException {
+    sharedAnswers = shared;
+    String stale = "until=" + NOW.getEpochSecond();
+
+    assertEquals(
+        Optional.empty(),
+        explain(2999, "overlay", path -> path.contains(stale) ? "" : event("die", "c1", 0)));
+  }
+
+  @Test
+  void aListingThatNewerEventsShortenedDoesNotProveARestart() throws IOException {
+    AtomicInteger oldest = new AtomicInteger();
+
+    assertEquals(Optional.empty(), explain(2999, "overlay", _ -> others(oldest.addAndGet(6), 250)));
+  }
+
+  /** The exit also seems to precede the boot, as after a step of the clock. */
+  @ParameterizedTest
+  @CsvSource({"15, SIGNAL", "2, SIGNAL", "1,", "18,", "19,", "28,"})
+  void aRecordedExitIsAnInterruptionOnlyAfterASignalToStop(
+      int signal, @Nullable Interruption expected) throws IOException {
+    assertEquals(
+        Optional.ofNullable(expected),
+        explain(2001, "overlay", _ -> event("kill", "c1", signal) + event("die", "c1", 0)));
+  }
+
+  private static String others(int first, int count) {
+    return IntStream.range(first, first + count)
+        .mapToObj(i -> event("die", "other" + i, 0))
+        .collect(Collectors.joining());
+  }
+
+  private static String event(String action, String container, int signal) {
+    return "{\"Action\":\"%s\",\"Actor\":{\"ID\":\"%s\",\"Attributes\":{\"signal\":\"%d\"}}}\n"
+        .formatted(action, container, signal);
+  }
+
+  private String nextInfo() {
+    Instant time = NOW.plusSeconds(Math.max(0, clockReads.incrementAndGet() - sharedAnswers));
+    return info.put("SystemTime", time.atOffset(ZoneOffset.ofHours(2)).toString()).toString();
+  }
+
+  private Optional<Interruption> explain(
+      int exitYear, String driver, UnaryOperator<String> eventsByPath) throws IOException {
+    info.putObject("Plugins").putArray("Network").add(driver);
     ObjectNode container = EngineApi.JSON.createObjectNode().put("Id", "c1");
     container
         .putObject("State")
         .put("Status", "exited")
-        .put("FinishedAt", year + "-01-01T00:00:00Z");
+        .put("FinishedAt", exitYear + "-01-01T00:00:00Z");
     try (FakeDocker docker = new FakeDocker(directory);
         EngineApi api = new EngineApi(docker.address())) {
       docker.hasEvents = false;
-      docker.answer = request -> Optional.of(Reply.ok(request.is("GET", "/info") ? info : events));
-
-      assertEquals(
-          Optional.ofNullable(expected),
-          new InterruptionDetector(api).explain(new InspectedContainer(container)).interruption());
+      docker.answer =
+          request ->
+              Optional.of(
+                  Reply.ok(
+                      request.is("GET", "/info")
+                          ? nextInfo()
+                          : eventsByPath.apply(request.target())));
+      return new InterruptionDetector(api)
+          .explain(new InspectedContainer(container))
+          .interruption();
     }
   }
 }
