@@ -2,6 +2,7 @@ package dev.swarm.cli.context;
 
 import dev.swarm.cli.http.ClientTls;
 import dev.swarm.cli.http.Endpoint;
+import dev.swarm.cli.http.InheritedTlsEndpoint;
 import dev.swarm.cli.terminal.Flag;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -10,6 +11,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Selects a client's daemon. The first of these decides:
@@ -140,6 +143,21 @@ public final class EndpointSelector {
       }
       return plain;
     }
+    if (flags.keySet().stream().anyMatch(name -> name.startsWith("tls")) || isDockerHost(tcp)) {
+      return withTls(tcp, verify);
+    }
+    String variables =
+        Stream.of("DOCKER_TLS_VERIFY", "DOCKER_TLS")
+            .filter(name -> !variable(name).isEmpty())
+            .collect(Collectors.joining(" and "));
+    return new InheritedTlsEndpoint(tcp, () -> withTls(tcp, verify), variables);
+  }
+
+  private boolean isDockerHost(Endpoint.Tcp tcp) {
+    return variable("DOCKER_HOST").replaceAll("^tcp://|/$", "").equals(tcp.at().toString());
+  }
+
+  private Endpoint withTls(Endpoint.Tcp tcp, boolean verify) throws IOException {
     Map<String, Path> files = new HashMap<>();
     if (verify) {
       files.put(ClientTls.CA, file("tlscacert", ClientTls.CA));

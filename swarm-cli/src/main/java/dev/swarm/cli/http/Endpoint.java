@@ -17,7 +17,12 @@ import java.time.Duration;
  * cannot store that class, and generating it took longer than a request to the daemon.
  */
 public sealed interface Endpoint
-    permits Endpoint.Unix, Endpoint.Tcp, TlsEndpoint, SshEndpoint, FailoverEndpoint {
+    permits Endpoint.Unix,
+        Endpoint.Tcp,
+        TlsEndpoint,
+        InheritedTlsEndpoint,
+        SshEndpoint,
+        FailoverEndpoint {
   String DEFAULT = "unix:///var/run/swarm.sock";
 
   record Unix(Path path) implements Endpoint {

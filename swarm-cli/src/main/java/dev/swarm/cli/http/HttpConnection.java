@@ -89,6 +89,15 @@ public final class HttpConnection implements Closeable {
     }
   }
 
+  /** Whether a ping succeeds. A server that expects TLS disconnects, or answers with 400. */
+  boolean answersPing(Duration timeout) {
+    try {
+      return exchange("GET", PING.toString(), Map.of(), null, timeout).status() == 200;
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
   /** Whether a GET request gets no server error, and leaves this connection reusable. */
   boolean passes(RequestTarget target, Duration timeout) {
     try {

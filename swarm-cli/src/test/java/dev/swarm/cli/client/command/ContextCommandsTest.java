@@ -1,13 +1,17 @@
 package dev.swarm.cli.client.command;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.sun.net.httpserver.HttpServer;
 import dev.swarm.cli.FakeDaemon;
 import dev.swarm.cli.client.command.CommandRunner.Outcome;
 import dev.swarm.cli.http.TlsTestServer;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -86,6 +90,48 @@ class ContextCommandsTest {
     environment.putAll(Map.of("DOCKER_CERT_PATH", directory.toString(), "DOCKER_TLS_VERIFY", "1"));
     assertEquals("second", reached("-H", url(second)));
     assertEquals("local", reached());
+  }
+
+  @Test
+  void dockersTlsVariablesAreIgnoredOnlyForALoopbackDaemonWithoutTls() throws IOException {
+    HttpServer plain =
+        HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0);
+    plain.createContext(
+        "/",
+        exchange -> {
+          try (exchange) {
+            exchange.sendResponseHeaders(200, 0);
+            exchange.getResponseBody().write("[{\"ID\":\"plain\"}]".getBytes(UTF_8));
+          }
+        });
+    plain.start();
+    try {
+      int port = plain.getAddress().getPort();
+      String host = "tcp://127.0.0.1:" + port;
+      environment.putAll(Map.of("SWARM_HOST", host, "DOCKER_TLS_VERIFY", "1"));
+      assertEquals("plain", reached());
+      assertContains("ca.pem: no such file", reached("--tlsverify"));
+      environment.put("DOCKER_HOST", host);
+      assertContains("ca.pem: no such file", reached());
+
+      run("context", "import", "prod", credential);
+      environment.put("DOCKER_CERT_PATH", home.resolve(".config/swarm/contexts/prod").toString());
+      environment.put("DOCKER_HOST", url(first));
+      assertEquals("plain", reached());
+      assertEquals("plain", reached("-H", "tcp://localhost:" + port));
+      assertEquals("second", reached("-H", url(second)));
+    } finally {
+      plain.stop(0);
+    }
+  }
+
+  /** The CA file is missing, so the client fails before it resolves the name. */
+  @Test
+  void anotherMachineKeepsTlsAndTheErrorNamesTheVariable() throws IOException {
+    environment.putAll(Map.of("DOCKER_HOST", url(first), "DOCKER_TLS_VERIFY", "1"));
+    String error = reached("-H", "tcp://manager.invalid:2375");
+    assertContains("ca.pem: no such file", error);
+    assertContains("has no TLS, unset DOCKER_TLS_VERIFY", error);
   }
 
   @Test
