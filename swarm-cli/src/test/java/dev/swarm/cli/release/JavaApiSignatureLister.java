@@ -62,6 +62,14 @@ final class JavaApiSignatureLister {
     if (type.isSealed()) {
       Arrays.stream(type.getPermittedSubclasses()).forEach(this::reach);
     }
+    if (type.isRecord()) {
+      // A record pattern names every component in order, so even an added one breaks it.
+      add(
+          type,
+          Arrays.stream(type.getRecordComponents())
+              .map(component -> component.getName() + ": " + name(component.getGenericType()))
+              .collect(joining(", ", "has components (", ")")));
+    }
     boolean extensible = isExtensible(type);
     if (extensible) {
       add(type, "is extensible");

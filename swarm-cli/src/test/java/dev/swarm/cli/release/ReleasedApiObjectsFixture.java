@@ -29,11 +29,16 @@ record ReleasedApiObjectsFixture(Map<String, Map<String, JsonNode>> kinds, JsonN
       Pattern.compile(
           "(swarm|nodes)/\\w+/(Version|UpdatedAt|FeatureLevel|Status/State|Status/Message)");
 
-  /** These texts are rendered for each request, and the grace period restarts with the manager. */
+  /**
+   * These texts are rendered for each request. The grace period and the byte counts restart with
+   * the manager.
+   */
   private static final Pattern NOT_STORED =
       Pattern.compile(
           "swarm/adopt/(Advice|HoldEndsAt)|nodes/\\w+/drain/Tasks/\\d+/Message"
-              + "|services/\\w+/moves/Active/\\d+/Status");
+              + "|services/\\w+/moves/Active/\\d+/Status"
+              + "|stacks/\\w+/deploy/(Progress/Message|Services)"
+              + "|swarm/volumes/\\w+/move/(Message|SentBytes|TotalBytes)");
 
   /** A task's reason is rendered from its stored cause. These are the causes' current texts. */
   private static final Map<String, String> REWORDED =

@@ -44,23 +44,31 @@ class ReleasedDataIT {
 
   @TempDir Path directory;
   private final List<LoopbackNode> nodes = new ArrayList<>();
+  private final List<Long> daemonPids = new ArrayList<>();
+  private Map<String, String> clock = Map.of();
   private final ScenarioLog scenarioLog =
       ScenarioLog.of(
           "released-data",
           Path.of(System.getProperty("swarm.e2e.records", "target/e2e")).resolve("released-data"));
 
   static List<Path> swarms() throws IOException {
-    return archives("data-(log|snapshot|autolocked)", 9);
+    return archives("data-(log|snapshot|autolocked)", 12);
   }
 
   /** Release 414014ca had no backups. */
   static Stream<Path> backups() throws IOException {
-    return archives("data-log", 3).stream()
+    return archives("data-log", 4).stream()
         .filter(archive -> !archive.startsWith(PublicInterfaceKind.RELEASES.resolve("414014ca")));
   }
 
   static List<Path> adoptions() throws IOException {
-    return archives("data-adopted", 1);
+    return archives("data-adopted", 2);
+  }
+
+  /** Omits the releases that wrote a feature level below 7. */
+  static Stream<Path> volumeMoves() throws IOException {
+    return archives("data-snapshot", 4).stream()
+        .filter(archive -> !archive.toString().matches(".*/(414014ca|e4b9a3fb|9eaaee2e)/.*"));
   }
 
   private static List<Path> archives(String name, int atLeast) throws IOException {
@@ -77,12 +85,12 @@ class ReleasedDataIT {
 
   @AfterEach
   void stopDaemons() throws IOException {
-    for (LoopbackNode node : nodes) {
-      node.close();
+    nodes.forEach(LoopbackNode::close);
+    for (long pid : daemonPids) {
       // libfaketime leaves these files when its process is killed, and then fails in another
       // user's process with the same PID.
-      Files.deleteIfExists(Path.of("/dev/shm/faketime_shm_" + node.pid()));
-      Files.deleteIfExists(Path.of("/dev/shm/sem.faketime_sem_" + node.pid()));
+      Files.deleteIfExists(Path.of("/dev/shm/faketime_shm_" + pid));
+      Files.deleteIfExists(Path.of("/dev/shm/sem.faketime_sem_" + pid));
     }
   }
 
@@ -103,6 +111,31 @@ class ReleasedDataIT {
       checks.assertTheDrainContinues();
       checks.assertAbortingTheMaintenanceReactivatesTheNode();
     }
+    if (recorded.featureLevel() >= 7) {
+      new FeatureLevel7Checks(manager, directory, clock).assertStoredStateApplies();
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("volumeMoves")
+  void unfinishedWorkCompletesOnceItsWorkersReturn(Path archive) throws Exception {
+    var _ = unpack(archive);
+    setClockAfterRecording(Duration.ofMinutes(40));
+    try (StubEngineWorker source = stubWorker("source");
+        StubEngineWorker target = stubWorker("target")) {
+      daemonPids.add(source.start(clock));
+      daemonPids.add(target.start(clock));
+      FeatureLevel7Checks checks = new FeatureLevel7Checks(openManager(), directory, clock);
+
+      checks.assertTheMoveCompletes();
+      assertEquals("ledger data", target.read("ledger"));
+      checks.assertTheScheduleStartsARun();
+      checks.assertTheHeldUpdatesContinueOnRequest();
+    }
+  }
+
+  private StubEngineWorker stubWorker(String name) {
+    return new StubEngineWorker(directory.resolve(name), scenarioLog.processLog(name));
   }
 
   @ParameterizedTest
@@ -122,6 +155,9 @@ class ReleasedDataIT {
       FeatureLevel6Checks checks = new FeatureLevel6Checks(manager);
       checks.assertStoredStateApplies();
       checks.assertAbortingTheMaintenanceReactivatesTheNode();
+    }
+    if (recorded.featureLevel() >= 7) {
+      new FeatureLevel7Checks(manager, directory, clock).assertStoredStateApplies();
     }
   }
 
@@ -223,12 +259,16 @@ class ReleasedDataIT {
         .toString(StandardCharsets.ISO_8859_1);
   }
 
-  private LoopbackNode start(String name, int port) throws IOException {
-    Duration age =
-        Duration.between(Instant.parse(read("recorded-at")), Instant.now()).minusMinutes(1);
-    Map<String, String> clock = Faketime.environment("FAKETIME", "%+d".formatted(-age.toSeconds()));
+  private void setClockAfterRecording(Duration later) throws IOException {
+    Duration offset =
+        Duration.between(Instant.now(), Instant.parse(read("recorded-at")).plus(later));
+    clock = Faketime.environment("FAKETIME", "%+d".formatted(offset.toSeconds()));
+  }
+
+  private LoopbackNode start(String name, int port) {
     LoopbackNode node = new LoopbackNode(name, directory, scenarioLog, port, clock);
     nodes.add(node);
+    daemonPids.add(node.pid());
     return node;
   }
 
@@ -236,6 +276,7 @@ class ReleasedDataIT {
     scenarioLog.step(archive.toString());
     ExternalCommands.run(List.of("tar", "-C", directory.toString(), "-xpzf", archive.toString()))
         .ok();
+    setClockAfterRecording(Duration.ofMinutes(1));
     return ReleasedApiObjectsFixture.read(directory.resolve("objects"));
   }
 

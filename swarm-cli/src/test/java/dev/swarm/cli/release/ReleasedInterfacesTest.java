@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * <p>{@code -Drelease.record=NAME} records the current interfaces as release NAME. The files of an
  * existing release are never rewritten.
  */
-@SuppressWarnings("SameNameButDifferent") // the samples are three versions of one API
+@SuppressWarnings("SameNameButDifferent") // the samples are versions of one API
 class ReleasedInterfacesTest {
   @BeforeAll
   static void recordIfAsked() throws Exception {
@@ -89,9 +89,17 @@ class ReleasedInterfacesTest {
     assertEquals(
         List.of(
             "removed: Api$Mode static SLOW: Api$Mode",
+            "removed: Api$Options has components (size: int)",
             "removed: Api$Options new(int)",
             "needs a default implementation: Api requires stop(): void"),
         breaks(signatures(Released.class), signatures(Broken.class)));
+  }
+
+  @Test
+  void aNewRecordComponentIsReportedAsBreakingEvenIfTheReleasedConstructorRemains() {
+    assertEquals(
+        List.of("removed: Api has components (size: int)"),
+        breaks(signatures(Released.Options.class), signatures(GrownOptions.class)));
   }
 
   private static Set<String> signatures(Class<?> version) {
@@ -116,9 +124,9 @@ class ReleasedInterfacesTest {
 
     default void stop() {}
 
-    record Options(int size, boolean strict) {
-      public Options(int size) {
-        this(size, false);
+    record Options(int size) {
+      public Options() {
+        this(1);
       }
     }
 
@@ -126,6 +134,12 @@ class ReleasedInterfacesTest {
       FAST,
       SLOW,
       PAUSED
+    }
+  }
+
+  public record GrownOptions(int size, boolean strict) {
+    public GrownOptions(int size) {
+      this(size, false);
     }
   }
 

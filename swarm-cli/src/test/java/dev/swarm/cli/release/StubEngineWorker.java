@@ -1,0 +1,54 @@
+package dev.swarm.cli.release;
+
+import dev.swarm.cli.e2e.lab.DaemonProcess;
+import dev.swarm.cli.e2e.lab.Poller;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/** A recorded worker whose container engine is {@code src/test/releases/stub-engine}. */
+final class StubEngineWorker implements AutoCloseable {
+  private final List<Process> processes = new ArrayList<>();
+  private final Path data;
+  private final Path log;
+
+  /** Takes the worker's data directory, which is named after the worker. */
+  StubEngineWorker(Path data, Path log) {
+    this.data = data;
+    this.log = log;
+  }
+
+  /** Starts the engine and the daemon, and returns the daemon's process ID. */
+  long start(Map<String, String> environment) throws IOException {
+    String socket = data + "-engine.sock";
+    String stub = PublicInterfaceKind.RELEASES.resolve("stub-engine").toString();
+    launch(List.of(stub, socket, data + "-volumes"), Map.of());
+    Poller.await(
+        "the stub engine listens", ReleasedDataIT.LIMIT, () -> Files.exists(Path.of(socket)));
+    List<String> daemon = new ArrayList<>(List.of(DaemonProcess.program().toString(), "daemon"));
+    daemon.addAll(List.of("--data-dir=" + data, "--hostname=" + data.getFileName()));
+    daemon.addAll(List.of("--host=unix://" + data + ".sock", "--engine=unix://" + socket));
+    daemon.addAll(List.of("--engine-plugins=none", "--no-task-socket", "--no-gossip"));
+    launch(daemon, environment);
+    return processes.getLast().pid();
+  }
+
+  private void launch(List<String> command, Map<String, String> environment) throws IOException {
+    ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
+    builder.environment().putAll(environment);
+    processes.add(builder.redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile())).start());
+  }
+
+  /** Returns the content of the file that {@code record-data} wrote to a volume. */
+  String read(String volume) throws IOException {
+    return Files.readString(Path.of(data + "-volumes", volume, "_data/file"));
+  }
+
+  @Override
+  public void close() {
+    processes.reversed().forEach(process -> process.destroyForcibly().onExit().join());
+  }
+}
