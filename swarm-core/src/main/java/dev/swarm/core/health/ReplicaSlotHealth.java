@@ -1,5 +1,6 @@
 package dev.swarm.core.health;
 
+import dev.swarm.core.store.SlotAttempts;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.RestartDelay;
 import dev.swarm.core.model.Service;
@@ -113,7 +114,7 @@ final class ReplicaSlotHealth {
     if (current.isPresent() || tasks.isEmpty()) {
       return false;
     }
-    Task last = tasks.getLast();
+    Task last = SlotAttempts.withoutAbandoned(tasks).getLast();
     return hasFailed(last) && last.desired() != TaskState.REMOVE;
   }
 

@@ -66,7 +66,13 @@ public final class FeatureLevel {
   /** The level from which a follower forwards exec output in messages over 32 KiB. */
   public static final int LARGE_EXEC_OUTPUT = 7;
 
-  private static final int KNOWN = VOLUMES;
+  /** The format version in which a task stays runnable while a stand-in starts on another node. */
+public static final int REVERSIBLE_FAILOVER = 8;
+
+/** The format version that adds the retried tasks of a scheduled job's run. */
+public static final int RUN_RETRIES = 8;
+
+private static final int KNOWN = REVERSIBLE_FAILOVER;
 
   private FeatureLevel() {}
 

@@ -50,9 +50,8 @@ public record NetworkEndpoint(
     return given.orElseGet(() -> MacAddress.of(address));
   }
 
-  NetworkEndpoint silent() {
-    return new NetworkEndpoint(
-        task, address, given, node, service, names, aliases, draining, false);
+  NetworkEndpoint withHealth(boolean passes) {
+return new NetworkEndpoint(task, address, given, node, service, names, aliases, draining, passes);
   }
 
   /**

@@ -56,7 +56,7 @@ public record NetworkState(
       endpoints
           .find(task)
           .filter(NetworkEndpoint::serves)
-          .ifPresent(endpoint -> silent.put(task, Optional.of(endpoint.silent())));
+          .ifPresent(endpoint -> silent.put(task, Optional.of(endpoint.withHealth(false))));
     }
     return silent.isEmpty()
         ? this

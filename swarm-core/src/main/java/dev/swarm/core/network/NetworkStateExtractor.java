@@ -76,8 +76,7 @@ final class NetworkStateExtractor {
   }
 
   /**
-   * Whether the node's tasks keep their overlay endpoints. Only Down nodes lose them; a node in an
-   * unknown state may still be running.
+   * Whether the node's tasks get new connections. A node in an unknown state may still be running.
    */
   private static boolean isThere(Node node) {
     return !node.isDown();
@@ -105,7 +104,7 @@ final class NetworkStateExtractor {
 
   /**
    * Returns a task's endpoint. Empty if the task is unassigned, has no address on the network, or
-   * is on a Down or removed node.
+   * is on a removed node. On a Down node, a task that should still run keeps an unhealthy endpoint, so that its connections survive a brief outage.
    */
   static Optional<NetworkEndpoint> endpoint(Snapshot snapshot, String network, TaskId id) {
     Optional<Task> holder =
@@ -118,7 +117,7 @@ final class NetworkStateExtractor {
                     snapshot
                         .nodes()
                         .find(task.node())
-                        .filter(NetworkStateExtractor::isThere)
+                        .filter(node -> isThere(node) || task.isRunnable())
                         .isPresent());
     return holder.flatMap(
         task ->
@@ -128,16 +127,17 @@ final class NetworkStateExtractor {
 
   private static NetworkEndpoint endpoint(
       Snapshot snapshot, String network, Task task, Ipv4 address) {
-    return new NetworkEndpoint(
+    Node node = snapshot.nodes().find(task.node()).orElseThrow();
+return new NetworkEndpoint(
         task.id(),
         address,
         task.node(),
         task.serviceId(),
-        names(task, snapshot.nodes().find(task.node()).orElseThrow()),
+        names(task, node),
         aliases(snapshot, network, task),
         !task.isRunnable(),
         // An agent reports RUNNING only after the container's health check, if any, has passed.
-        task.state() == TaskState.RUNNING);
+        task.state() == TaskState.RUNNING && isThere(node));
   }
 
   private static List<String> names(Task task, Node node) {

@@ -19,7 +19,7 @@ import java.util.TreeMap;
  * NetworkEndpoint#tombstone tombstones}), so that the kernel resets TCP connections to those
  * addresses.
  *
- * <p>The endpoint of a running task also disappears while its node is Down, and may return after a
+ * <p>The endpoint of a running task also disappears if its node stays Down, and may return after a
  * partition. A missing task therefore counts as ended only if it was shutting down, has been
  * replaced, was on a node that the managers have removed, or stays missing for two consecutive
  * periodic checks ({@link #age}). A tombstone lasts until its address is used again or newer
@@ -163,7 +163,7 @@ public final class Tombstones {
       missing.values().forEach(endpoint -> services.add(endpoint.service()));
       Set<Slot> filled = new HashSet<>();
       input.endpoints().stream()
-          .filter(endpoint -> !endpoint.draining() && services.contains(endpoint.service()))
+          .filter(endpoint -> endpoint.serves() && services.contains(endpoint.service()))
           .forEach(endpoint -> Slot.of(endpoint).ifPresent(filled::add));
       missing.values().stream()
           .filter(old -> old.draining() || Slot.of(old).filter(filled::contains).isPresent())

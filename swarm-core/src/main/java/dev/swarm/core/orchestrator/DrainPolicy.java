@@ -1,5 +1,8 @@
 package dev.swarm.core.orchestrator;
 
+import dev.swarm.core.spec.RescheduleDelay;
+import java.util.Collections;
+import java.util.List;
 import dev.swarm.core.model.Cause;
 import dev.swarm.core.model.Drain;
 import dev.swarm.core.model.Move;
@@ -75,7 +78,7 @@ public final class DrainPolicy {
       Snapshot snapshot, Task task, Service service, Node node, Instant now) {
     Optional<Drain> drain =
         node.drain().filter(found -> mayWait(snapshot, task, service, node, found));
-    if (drain.isEmpty()) {
+    if (drain.isEmpty() || (node.isDown() && !now.isBefore(waitsUntil(node)))) {
       return new TaskReplacementVerdict.Evicted(new Cause.Drained(node.id()));
     }
     if (drain.get().isOverdue(now)) {
@@ -88,12 +91,21 @@ public final class DrainPolicy {
         : new TaskReplacementVerdict.Held(drain.get().deadline());
   }
 
-  private static boolean mayWait(
+  /**
+ * Returns when a drain stops waiting for its Down node. Draining a node that is already Down is a request not to wait.
+ */
+static Instant waitsUntil(Node down) {
+Instant since = down.status().since();
+return of(down).filter(drain -> drain.startedAt().isBefore(since))
+.map(drain -> Collections.min(List.of(drain.deadline(), since.plus(RescheduleDelay.BRIEF_OUTAGE)))).orElse(Instant.MIN);
+}
+
+private static boolean mayWait(
       Snapshot snapshot, Task task, Service service, Node node, Drain drain) {
     if (service.isJob()) {
-      return drain.paced() && !node.isDown() && isRunningJob(task);
+      return drain.paced() && isRunningJob(task);
     }
-    if (node.isDown() || task.state() != TaskState.RUNNING) {
+    if (task.state() != TaskState.RUNNING) {
       return false;
     }
     if (task.slot() instanceof Slot.OnNode) {

@@ -30,7 +30,7 @@ public final class NodeWaits {
     DELAY,
     /** The service has {@code --reschedule-after never}. */
     NEVER,
-    /** The delay has ended, but a replacement fits on no other node. */
+    /** The delay has ended, but a replacement fits on no other node, or has failed there. */
     NO_OTHER_NODE
   }
 
@@ -71,7 +71,7 @@ public final class NodeWaits {
 
   private static Optional<Wait> of(Snapshot snapshot, Task task, Instant now) {
     Service service = snapshot.services().get(task.serviceId());
-    if (service == null) {
+    if (service == null || hasStandIn(snapshot, service, task)) {
       return Optional.empty();
     }
     return switch (TaskReplacementVerdict.of(snapshot, task, service, now)) {
@@ -89,7 +89,12 @@ public final class NodeWaits {
     };
   }
 
-  private static Wait one(Snapshot snapshot, Service service, Task task, Kind kind, Instant until) {
+  private static boolean hasStandIn(Snapshot snapshot, Service service, Task task) {
+Task newest = snapshot.tasksIn(service.id(), task.slot()).getLast();
+return !newest.id().equals(task.id()) && newest.isRunnable() && newest.occupiesNode();
+}
+
+private static Wait one(Snapshot snapshot, Service service, Task task, Kind kind, Instant until) {
     String nodeName = snapshot.nodeName(task.node());
     return new Wait(service.id(), service.name(), task.node(), nodeName, 1, kind, until);
   }

@@ -87,11 +87,12 @@ final class ReplacementStartPolicy {
 
   /**
    * Returns when a replacement may start if its predecessor's node failed during the shutdown. The
-   * predecessor may still write to shared storage.
+   * predecessor may still write to shared storage, or do work that must not be done twice.
    */
   private static Instant afterNodeLoss(
       Snapshot snapshot, Service service, Task stopping, Instant downSince) {
-    if (VolumeRule.storage(snapshot, stopping) != Storage.SHARED
+    boolean exclusive = VolumeRule.storage(snapshot, stopping) == Storage.SHARED || RescheduleDelay.runsOnce(service.mode(), stopping.template().policy());
+if (!exclusive
         || !stopping.meta().updatedAt().isBefore(downSince)) {
       return Instant.MIN;
     }

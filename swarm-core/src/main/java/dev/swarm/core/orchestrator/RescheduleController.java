@@ -61,7 +61,7 @@ public final class RescheduleController implements Controller<RescheduleKey> {
       }
     }
     for (Changed<Task> changed : delta.tasks()) {
-      if (now.down().contains(changed.latest().node())) {
+      if (!changed.latest().isRunnable() || now.down().contains(changed.latest().node())) {
         ifAffected.accept(changed.latest().serviceId());
       }
     }

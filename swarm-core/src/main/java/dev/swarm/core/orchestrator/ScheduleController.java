@@ -60,7 +60,8 @@ public final class ScheduleController implements Controller<ScheduleKey> {
         wake.accept(new ScheduleKey(changed.latest().id()));
       }
     }
-    Consumer<ServiceId> ifScheduled =
+    if (delta.massReceded()) { all(now).forEach(wake); }
+Consumer<ServiceId> ifScheduled =
         id -> {
           if (now.services().find(id).flatMap(JobRuns::of).isPresent()) {
             wake.accept(new ScheduleKey(id));
@@ -71,7 +72,7 @@ public final class ScheduleController implements Controller<ScheduleKey> {
         ifScheduled.accept(changed.latest().serviceId());
       }
     }
-    // No run waits for a task on a Down node, or for a node that a global job no longer selects.
+    // A run stops waiting for a Down node, and for a node that a global job no longer selects.
     for (Delta.Changed<Node> changed : delta.nodes()) {
       if (Delta.concernsTasks(changed)) {
         Stream.concat(
@@ -112,10 +113,11 @@ public final class ScheduleController implements Controller<ScheduleKey> {
     schedule.filter(it -> !it.suspended()).ifPresent(runs::handleDue);
     if (runs.active().filter(run -> run.getState() == State.RUNNING).isEmpty()) {
       tasks.stop(plan);
-      if (runs.active().isPresent() && plan.isEmpty() && tasks.haveStopped()) {
-        runs.start();
-      }
-    }
+      if (runs.active().isPresent() && plan.isEmpty()) {
+Instant stopped = tasks.stoppedAt();
+if (stopped.isAfter(now)) { plan.wakeAt(stopped); } else { runs.start(); }
+}
+} else { tasks.abandonDownNodes(now, plan); }
     if (runs.hasChanges()) {
       // The change comes first, so that stopped tasks are not replaced if the rest does not fit.
       List<Command> commands = new ArrayList<>(plan.build().commands());

@@ -1,5 +1,6 @@
 package dev.swarm.core.orchestrator;
 
+import dev.swarm.core.store.SlotAttempts;
 import dev.swarm.core.model.Cause;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
@@ -146,7 +147,7 @@ public final class ServiceReconciler {
       if (tasks.runnable().contains(slot)) {
         filled--;
       } else if (!SlotReconciler.isFinished(snapshot, service, slot)
-          || Canaries.wasInterrupted(snapshot.tasksIn(service.id(), slot).getLast())) {
+          || Canaries.wasInterrupted(SlotAttempts.withoutAbandoned(snapshot.tasksIn(service.id(), slot)).getLast())) {
         create(service, slot, plan);
       }
     }

@@ -1,5 +1,7 @@
 package dev.swarm.core.orchestrator;
 
+import dev.swarm.core.store.SlotAttempts;
+import dev.swarm.core.model.TaskState;
 import dev.swarm.core.constraint.Constraint;
 import dev.swarm.core.model.Cluster;
 import dev.swarm.core.model.Node;
@@ -85,7 +87,7 @@ public final class SlotController implements Controller<SlotKey> {
       now.down().keys().stream().sorted().forEach(down -> runnableOn(now, down, wake));
     }
     for (Changed<Service> changed : delta.services()) {
-      if (changed.after().isEmpty() || movesTasks(changed) || changesSplit(changed)) {
+      if (changed.after().isEmpty() || movesTasks(changed) || changesSplit(changed) || outdatesStandIns(now, changed)) {
         slots(now, changed.latest().id()).forEach(wake);
       } else if (releasesHistory(changed)) {
         overLimit(now, changed.latest().id(), wake);
@@ -121,6 +123,9 @@ public final class SlotController implements Controller<SlotKey> {
       return now.onDownNodes().contains(task.serviceId());
     }
     if (onlyReportedProgress(changed)) {
+if (task.state() == TaskState.RUNNING && (SlotAttempts.isStandIn(task) || now.onDownNodes().contains(task.serviceId()))) {
+return true; // it may take over from a task on a Down node
+}
       // Progress can make an older task dispensable, which matters only above the history limit.
       return historyLimit >= 0
           && now.slot(task.serviceId(), task.slot()).tasks().size() > Math.max(1, historyLimit);
@@ -200,7 +205,12 @@ public final class SlotController implements Controller<SlotKey> {
     }
   }
 
-  /** Whether slots now follow another version, because a canary update began or ended. */
+  private static boolean outdatesStandIns(Snapshot now, Changed<Service> changed) {
+Service after = changed.latest();
+return now.onDownNodes().contains(after.id()) && changed.before().filter(old -> old.specVersion() != after.specVersion()).isPresent();
+}
+
+/** Whether slots now follow another version, because a canary update began or ended. */
   private static boolean changesSplit(Changed<Service> changed) {
     return changed.before().flatMap(Service::stable).isPresent()
         != changed.after().flatMap(Service::stable).isPresent();

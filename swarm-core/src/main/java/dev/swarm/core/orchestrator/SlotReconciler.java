@@ -1,5 +1,6 @@
 package dev.swarm.core.orchestrator;
 
+import dev.swarm.core.store.SlotAttempts;
 import dev.swarm.core.model.Attempt;
 import dev.swarm.core.model.Cause;
 import dev.swarm.core.model.Cluster;
@@ -108,14 +109,22 @@ public final class SlotReconciler {
         runnable.add(task);
       }
     }
-    List<Task> staying = new ArrayList<>();
+    if (runnable.size() > 1) {
+new Failover(snapshot, service, now, plan).resolve(runnable);
+if (!plan.isEmpty()) { return; // the shutdown queues this slot again
+}
+}
+List<Task> staying = new ArrayList<>();
     Optional<Task> ended = Optional.empty();
     Optional<Task> left = Optional.empty();
     Cause because = Cause.Plain.NONE;
     for (Task task : runnable) {
-      switch (fitness(service, task, runnable)) {
-        case TaskReplacementVerdict.Stays _, TaskReplacementVerdict.StrandedOnDownNode _ ->
-            staying.add(task);
+      switch (TaskReplacementVerdict.of(snapshot, task, service, now)) {
+        case TaskReplacementVerdict.Stays _ -> staying.add(task);
+case TaskReplacementVerdict.StrandedOnDownNode _ -> {
+staying.add(task);
+snapshot.nodes().find(task.node()).map(DrainPolicy::waitsUntil).filter(now::isBefore).ifPresent(plan::wakeAt);
+}
         case TaskReplacementVerdict.Held(Instant until) -> {
           staying.add(task);
           plan.wakeAt(until);
@@ -154,22 +163,7 @@ public final class SlotReconciler {
     }
   }
 
-  /**
-   * Decides whether a task stays on its node. A task on a Down node is evicted, instead of awaiting
-   * a replacement, if one of {@code runnable} is already on a live node, or if it is a scheduled
-   * global job's task, which would keep all later runs from starting.
-   */
-  private TaskReplacementVerdict fitness(Service service, Task task, List<Task> runnable) {
-    TaskReplacementVerdict taskReplacementVerdict =
-        TaskReplacementVerdict.of(snapshot, task, service, now);
-    return taskReplacementVerdict instanceof TaskReplacementVerdict.StrandedOnDownNode(Cause why)
-            && ((slot instanceof Slot.OnNode && JobRuns.of(service).isPresent())
-                || runnable.stream()
-                    .anyMatch(
-                        other -> other.occupiesNode() && !snapshot.down().contains(other.node())))
-        ? new TaskReplacementVerdict.Evicted(why)
-        : taskReplacementVerdict;
-  }
+
 
   /**
    * Handles a task of an earlier job run: keeps it as history if it ended, and otherwise removes
@@ -219,8 +213,7 @@ public final class SlotReconciler {
       return;
     }
     RestartPolicy policy = service.template().policy().restart();
-    boolean completed = ended.state() == TaskState.COMPLETE;
-    if (!policy.shouldRestart(completed, restarts(service), ended.endedAt())) {
+    if (!shouldRestart(snapshot, service, ended)) {
       return;
     }
     int failures = RestartDelay.failuresAfter(ended, now);
@@ -258,9 +251,11 @@ public final class SlotReconciler {
         false);
   }
 
-  private List<Instant> restarts(Service service) {
-    return snapshot.slot(serviceId, slot).restartsOf(service.template().specVersion());
-  }
+/** Whether the restart policy allows another task after {@code ended}. */
+static boolean shouldRestart(Snapshot snapshot, Service service, Task ended) {
+List<Instant> restarts = snapshot.slot(service.id(), ended.slot()).restartsOf(service.template().specVersion());
+return service.template().policy().restart().shouldRestart(ended.state() == TaskState.COMPLETE, restarts, ended.endedAt());
+}
 
   /**
    * Starts replacement tasks that wait in READY, once the restart delay is over and the old tasks
@@ -354,7 +349,8 @@ public final class SlotReconciler {
    * Returns the task whose exit decides whether a replica is restarted: the newest task if it has
    * the current spec or, after a rollback, the old task that outlived the update.
    */
-  private static Optional<Task> decidingTask(Service service, List<Task> tasks) {
+  private static Optional<Task> decidingTask(Service service, List<Task> all) {
+List<Task> tasks = SlotAttempts.withoutAbandoned(all);
     for (Task task : tasks.reversed()) {
       boolean newest = task == tasks.getLast();
       if (service.template().isCurrent(task)
@@ -382,15 +378,6 @@ public final class SlotReconciler {
           case COMPLETE, FAILED, REJECTED -> last.desired() != TaskState.REMOVE;
           default -> false;
         };
-    SlotTasks slotTasks = snapshot.slot(service.id(), slot);
-    return byItself
-        && !service
-            .template()
-            .policy()
-            .restart()
-            .shouldRestart(
-                last.state() == TaskState.COMPLETE,
-                slotTasks.restartsOf(service.template().specVersion()),
-                last.endedAt());
+    return byItself && !shouldRestart(snapshot, service, last);
   }
 }

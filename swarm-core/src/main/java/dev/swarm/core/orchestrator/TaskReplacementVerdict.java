@@ -1,5 +1,7 @@
 package dev.swarm.core.orchestrator;
 
+import java.util.Collections;
+import java.util.List;
 import dev.swarm.core.model.Cause;
 import dev.swarm.core.model.HealthCheckError;
 import dev.swarm.core.model.Node;
@@ -31,7 +33,7 @@ sealed interface TaskReplacementVerdict {
 
   /**
    * The task's node is Down and the reschedule delay has passed. The task is not shut down until a
-   * replacement is assigned to another node.
+   * replacement runs on another node; see {@link Failover}.
    */
   record StrandedOnDownNode(Cause why) implements TaskReplacementVerdict {}
 
@@ -68,7 +70,11 @@ sealed interface TaskReplacementVerdict {
       return new Evicted(Cause.Plain.VOLUME_CHANGED);
     }
     if (node.isDrained() && !DrainPolicy.exempts(service)) {
-      return DrainPolicy.verdict(snapshot, task, service, node, now);
+      TaskReplacementVerdict drained = DrainPolicy.verdict(snapshot, task, service, node, now);
+if (!node.isDown() || drained instanceof Evicted) { return drained; }
+TaskReplacementVerdict down = down(snapshot, task, service, node, now);
+Instant limit = DrainPolicy.waitsUntil(node);
+return down instanceof Held(Instant until) && until.isAfter(limit) ? new Held(limit) : down;
     }
     TaskPolicy current = service.at(task.slot()).template().policy();
     if (!Filters.select(node, current)) {
@@ -86,7 +92,13 @@ sealed interface TaskReplacementVerdict {
       Snapshot snapshot, Task task, Service service, Node node, Instant now) {
     Instant since = node.status().since();
     Instant until = MassFailure.heldUntil(snapshot, node);
-    if (task.slot() instanceof Slot.Replica) { // a global task is never rescheduled elsewhere
+    Optional<OnDisconnect> fence = OnDisconnect.of(task.template().service());
+if (fence.isPresent() && task.occupiesNode()) {
+// The task may still run until then, and no replacement could start.
+until = Collections.max(List.of(until, since.plus(fence.get().stopAfter())));
+}
+// Nothing waits for a global service's task, which is never rescheduled elsewhere.
+if (task.slot() instanceof Slot.Replica || service.isJob()) {
       Instant delayed = VolumeRule.delay(snapshot, service, task).endsAt(since);
       until = delayed.isAfter(until) ? delayed : until;
     }
@@ -98,8 +110,7 @@ sealed interface TaskReplacementVerdict {
         MassFailure.includes(snapshot, node)
             ? new Cause.MassFailure(node.id(), since)
             : new Cause.NodeDown(node.id(), since);
-    boolean fenced = OnDisconnect.of(task.template().service()).isPresent();
-    return fenced || !task.occupiesNode() ? new Evicted(why) : new StrandedOnDownNode(why);
+    return fence.isPresent() || !task.occupiesNode() ? new Evicted(why) : new StrandedOnDownNode(why);
   }
 
   static Cause end(Task task) {

@@ -1,5 +1,6 @@
 package dev.swarm.core.progress;
 
+import dev.swarm.core.store.SlotAttempts;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
@@ -27,14 +28,14 @@ record ReplicaHistory(
    * @param since the service's version before the awaited change
    */
   static ReplicaHistory of(ServiceObservation seen, List<Task> tasks, long since) {
+List<Task> attempts = SlotAttempts.withoutAbandoned(tasks);
     Task task =
-        tasks.stream()
-            .filter(each -> !each.state().isTerminal())
+        attempts.stream().filter(each -> !each.state().isTerminal())
             .min(
                 Comparator.comparing(seen::isStranded)
                     .thenComparing(Task::desired)
                     .thenComparing(Task::state))
-            .orElseGet(tasks::getLast);
+            .orElseGet(attempts::getLast);
     boolean ended = isFinal(seen.service(), task);
     List<Task> failed =
         ended || task.state() == TaskState.RUNNING || task.state() == TaskState.COMPLETE

@@ -23,7 +23,7 @@ public final class SecretVariables {
   public static final PluginDescription PLUGIN =
       PluginDescription.newBuilder().setType("Secret").setName("env").build();
 
-  private static final String PROCESS = "process";
+  static final String PROCESS = "process";
   private static final Pattern TARGET = Pattern.compile(PREFIX + "[A-Za-z_][A-Za-z0-9_]{0,254}");
 
   private SecretVariables() {}

@@ -13,7 +13,7 @@ import dev.swarm.core.model.TaskId;
  * @param outdated slots with a runnable task that has an old spec
  * @param unscheduled tasks that wait for a node
  * @param numbers the slot numbers in use
- * @param completed the number of runnable tasks that have completed
+ * @param completed the number of slots with a runnable task that has completed
  * @param running the number of runnable tasks that were last reported running
  * @param leaving per node, the number of assigned tasks that an update will replace
  * @param update the progress of the current rolling update

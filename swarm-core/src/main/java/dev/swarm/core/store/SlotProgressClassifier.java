@@ -152,7 +152,10 @@ final class SlotProgressClassifier {
    * not help a task that waits for its volume's node.
    */
   private boolean canTakeOver(Task replacement, Task serving) {
-    // A held task was created under stop-first, and starts only after the old task has stopped.
+    if (SlotAttempts.isStandIn(replacement)) {
+return false; // the failover decides which task stays
+}
+// A held task was created under stop-first, and starts only after the old task has stopped.
     if (policy.startFirst() && replacement.desired() == TaskState.RUNNING) {
       return replacement.state() == TaskState.RUNNING
           || StoppingTasks.mustMakeRoom(serving, replacement);

@@ -261,7 +261,8 @@ final class TaskIndex {
         waiting.remove(service);
       }
     }
-    index.completed += count(after, TaskState.COMPLETE) - count(before, TaskState.COMPLETE);
+    int completed = count(after, TaskState.COMPLETE) - count(before, TaskState.COMPLETE);
+if (completed != 0 && !hasOtherCompleted(index.slot(either.slot()), either)) { index.completed += completed; }
     index.running += count(after, TaskState.RUNNING) - count(before, TaskState.RUNNING);
     Service current = services.get(service);
     if (current != null) {
@@ -292,7 +293,12 @@ final class TaskIndex {
     return task != null && task.isRunnable() && task.state() == state ? 1 : 0;
   }
 
-  private boolean anyRunnable(SlotTasks slot) {
+  /** A task and its stand-in can both complete, and are one completion. */
+private boolean hasOtherCompleted(SlotTasks slot, Task task) {
+return slot.tasks().stream().anyMatch(id -> !id.equals(task.id()) && count(tasks.get(id), TaskState.COMPLETE) > 0);
+}
+
+private boolean anyRunnable(SlotTasks slot) {
     for (TaskId id : slot.tasks()) {
       Task task = tasks.get(id);
       if (task != null && task.isRunnable()) {

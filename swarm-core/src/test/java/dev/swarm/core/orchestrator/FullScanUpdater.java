@@ -1,5 +1,6 @@
 package dev.swarm.core.orchestrator;
 
+import dev.swarm.core.store.SlotAttempts;
 import dev.swarm.core.model.Cause;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Service;
@@ -170,6 +171,6 @@ final class FullScanUpdater {
     boolean ready =
         startsFirst ? made.state() == TaskState.RUNNING : !made.state().isBefore(TaskState.READY);
     boolean stuck = made.state() == TaskState.PENDING && !made.status().err().isEmpty();
-    return ready || (stuck && !startsFirst);
+    return !SlotAttempts.isStandIn(made) && (ready || (stuck && !startsFirst));
   }
 }

@@ -1,5 +1,6 @@
 package dev.swarm.worker.network;
 
+import dev.swarm.core.network.SuspectedTasks;
 import dev.swarm.core.model.TaskId;
 import dev.swarm.core.network.NetworkChange;
 import dev.swarm.core.network.NetworkEndpoint;
@@ -41,7 +42,11 @@ public final class NetworkFollower {
   /** The interval at which a task that waits for its networks reports the reason. */
   static final Duration SILENT_FOR = Duration.ofSeconds(2);
 
-  private final DataPlane plane;
+  /** How long a task on a Down node keeps its endpoint; see {@link SuspectedTasks}. */
+static final Duration SUSPECTED_FOR = Duration.ofSeconds(30);
+
+private final DataPlane plane;
+private final SuspectedTasks suspects;
   private final EventLoop loop;
   private final Optional<GossipMerger> overheard;
   private final Optional<DeadPeerMonitor> peers;
@@ -51,6 +56,7 @@ public final class NetworkFollower {
   private final Set<TaskId> ended = new HashSet<>();
   private UpdateReader reader = new UpdateReader();
   private boolean fresh = true;
+private boolean closed;
   private NetworkView told;
   private NetworkView applied;
   private long asked;
@@ -76,6 +82,7 @@ public final class NetworkFollower {
     this.explain = explain;
     NetworkView saved = plane.wanted();
     told = Tombstones.removedFrom(saved);
+suspects = new SuspectedTasks(told);
     peers =
         plane
             .probe()
@@ -108,6 +115,7 @@ public final class NetworkFollower {
   }
 
   public void close() {
+closed = true;
     overheard.ifPresent(GossipMerger::close);
     peers.ifPresent(DeadPeerMonitor::close);
   }
@@ -180,8 +188,9 @@ public final class NetworkFollower {
   }
 
   private void follow(NetworkView view) {
-    NetworkView known =
-        withoutEnded(overheard.map(gossip -> gossip.merge(view, plane.wanted())).orElse(view));
+    suspects.update(view).ifPresent(this::giveUpLater);
+NetworkView usable = suspects.adjusted();
+NetworkView known = withoutEnded(overheard.map(gossip -> gossip.merge(usable, plane.wanted())).orElse(usable));
     NetworkView wanted = peers.map(monitor -> monitor.adjust(known)).orElse(known);
     long mine = ++asked;
     var _ =
@@ -195,7 +204,11 @@ public final class NetworkFollower {
                 });
   }
 
-  /** Excludes local tasks that have ended, without waiting for the managers to learn of it. */
+  private void giveUpLater(Runnable giveUp) {
+loop.schedule(SUSPECTED_FOR, () -> { if (!closed) { giveUp.run(); follow(told); } });
+}
+
+/** Excludes local tasks that have ended, without waiting for the managers to learn of it. */
   private NetworkView withoutEnded(NetworkView view) {
     if (ended.isEmpty()) {
       return view;

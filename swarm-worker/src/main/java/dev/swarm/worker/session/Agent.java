@@ -491,8 +491,9 @@ public final class Agent {
       if (silent) {
         silentSince.put(address, clock.nanoTime());
       }
-      // After a timeout, which already took long enough, try another manager without delay.
-      if (proven || (silent && managers.hasOtherThan(silentSince.keySet()))) {
+      // A timeout already took long enough. Only a large cluster's managers need a further delay.
+boolean fewNodes = lastPeriod.compareTo(SessionTimeouts.FEW_NODES_PERIOD_MAX) <= 0;
+if (proven || (silent && (fewNodes || managers.hasOtherThan(silentSince.keySet())))) {
         pauses.reset();
       }
       if (proven && !silent) {

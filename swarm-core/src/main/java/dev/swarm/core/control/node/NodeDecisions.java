@@ -1,5 +1,6 @@
 package dev.swarm.core.control.node;
 
+import dev.swarm.core.orchestrator.Failover;
 import dev.swarm.core.control.cluster.RootRotations;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Node;
@@ -109,8 +110,12 @@ public final class NodeDecisions {
               && node.status().addr().equals(addr)
               && node.description().equals(description)
               && node.certificate().equals(ready.certificate());
-      return Verdict.accept(
-          same ? List.of() : List.of(new Change.PutNode(ready)),
+      List<Change> changes = new ArrayList<>(same ? List.of() : List.of(new Change.PutNode(ready)));
+String bootId = node.description().getBootId();
+if (node.isDown() && !draft.holdsStill() && !bootId.isEmpty() && !bootId.equals(description.getBootId())) {
+changes.addAll(Failover.afterReboot(draft, id));
+}
+return Verdict.accept(changes,
           snapshot -> Objects.requireNonNullElse(snapshot.nodes().get(id), ready));
     };
   }
