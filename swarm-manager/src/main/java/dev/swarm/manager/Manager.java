@@ -44,9 +44,7 @@ import dev.swarm.manager.ca.TokenGuesses;
 import dev.swarm.manager.dispatcher.AgentRequestsService;
 import dev.swarm.manager.dispatcher.Dispatcher;
 import dev.swarm.manager.dispatcher.DispatcherService;
-import dev.swarm.manager.dispatcher.HostProbe;
 import dev.swarm.manager.dispatcher.NodeUpdatesService;
-import dev.swarm.manager.dispatcher.SilencesAsked;
 import dev.swarm.manager.edge.DirectCalls;
 import dev.swarm.manager.edge.Edge;
 import dev.swarm.manager.edge.NodeAddresses;
@@ -216,23 +214,14 @@ public final class Manager implements AutoCloseable {
     control = new ControlLoop(measured.log(log.log()), controlEvents, clock, ids, Controllers.ALL);
     control.runTurnsBy(measured.turns());
     dispatcher =
-        new Dispatcher(
-            control,
-            dispatchEvents,
-            clock,
-            ids,
-            voters::weighted,
-            HostProbe::ping,
-            blocking,
-            this::caughtUp);
+        new Dispatcher(control, dispatchEvents, clock, ids, voters::weighted, this::caughtUp);
+
     broker = new LogBroker(logEvents, clock, ids, control::snapshot);
     control.listen(dispatcher);
     if (measured.isOn()) {
       control.listen(new Failovers(measures, clock, dispatcher.heard()::silence));
     }
     control.listen(dispatcher.heard());
-    control.listen(
-        new SilencesAsked(memberEvents, this::fetchHeartbeatAges, dispatcher::leaderSaid));
     control.listen(broker);
     execs = new ExecBroker(logEvents, ids, control, dispatcher.requests());
     control.listen(execs);
@@ -628,22 +617,6 @@ public final class Manager implements AutoCloseable {
           .getKnown();
     } finally {
       channel.shutdownNow();
-    }
-  }
-
-  /**
-   * Fetches each node's time since its last heartbeat from the leader. Older leaders do not report
-   * it.
-   */
-  private CompletionStage<Map<NodeId, Duration>> fetchHeartbeatAges() {
-    if (leader.leader().isEmpty()) {
-      return CompletableFuture.failedFuture(
-          new IOException("cannot query the leader: no other manager is known to be the leader"));
-    }
-    try {
-      return CompletableFuture.supplyAsync(this::requestHeartbeatAges, blocking);
-    } catch (RejectedExecutionException e) {
-      return CompletableFuture.failedFuture(closedException());
     }
   }
 

@@ -14,6 +14,8 @@ public final class JobJsonMappings {
           .field("EndedAt", "ended_at")
           .field("Times", "times")
           .field("Message", "message")
+          .field("Attempts", "attempts")
+          .field("Retried", "retried")
           .build();
 
   public static final ProtobufJsonMapping RUNS =

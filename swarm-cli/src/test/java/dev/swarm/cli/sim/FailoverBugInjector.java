@@ -12,10 +12,6 @@ import dev.swarm.core.plan.Plan;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.volume.Volumes;
-import dev.swarm.manager.dispatcher.Dispatcher;
-import java.lang.reflect.Constructor;
-import java.lang.reflect.Field;
-import java.time.Duration;
 import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
@@ -123,32 +119,5 @@ final class FailoverBugInjector {
                         : command)
             .toList();
     return new Plan(commands, plan.wakeAt(), plan.more());
-  }
-
-  /** Discards the dispatcher's evidence of delays, or keeps it from aging. Both need reflection. */
-  static void tamperWithTimeouts(Simulation simulation, Dispatcher dispatcher) {
-    if (!simulation.hasBug(InjectedBug.FIXED_TIMEOUTS)
-        && !simulation.hasBug(InjectedBug.TIMEOUTS_STAY_WIDE)) {
-      return;
-    }
-    try {
-      Object detector = field(dispatcher, "failureDetector").get(dispatcher);
-      Field timeouts = field(detector, "timeouts");
-      if (simulation.hasBug(InjectedBug.FIXED_TIMEOUTS)) {
-        Constructor<?> constructor = timeouts.getType().getDeclaredConstructor();
-        constructor.setAccessible(true);
-        timeouts.set(detector, constructor.newInstance());
-      } else {
-        field(timeouts.get(detector), "now").set(timeouts.get(detector), Duration.ZERO);
-      }
-    } catch (ReflectiveOperationException e) {
-      throw new IllegalStateException("the dispatcher's timeouts cannot be changed", e);
-    }
-  }
-
-  private static Field field(Object owner, String name) throws NoSuchFieldException {
-    Field field = owner.getClass().getDeclaredField(name);
-    field.setAccessible(true);
-    return field;
   }
 }

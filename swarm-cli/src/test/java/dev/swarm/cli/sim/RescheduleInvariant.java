@@ -7,8 +7,10 @@ import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
+import dev.swarm.core.model.TaskState;
 import dev.swarm.core.spec.OnDisconnect;
 import dev.swarm.core.spec.Schedule;
+import dev.swarm.core.store.SlotAttempts;
 import dev.swarm.core.store.Snapshot;
 import java.time.Duration;
 import java.time.Instant;
@@ -90,6 +92,22 @@ final class RescheduleInvariant implements InvariantChecker.Invariant {
     if (!fenced && !replaced && !givesUp) {
       broken(task, waited, NO_REPLACEMENT);
     }
+    if (!fenced
+        && before.featureLevel() >= FeatureLevel.REVERSIBLE_FAILOVER
+        && onlyAStandInStarts(after, task)) {
+      broken(task, waited, "before its stand-in runs");
+    }
+  }
+
+  private static boolean onlyAStandInStarts(Snapshot after, Task task) {
+    List<Task> others =
+        after.tasksIn(task.serviceId(), task.slot()).stream().filter(Task::isRunnable).toList();
+    return task.state() == TaskState.RUNNING
+        && after.down().contains(task.node())
+        && others.size() == 1
+        && SlotAttempts.isStandIn(others.getFirst())
+        && !others.getFirst().isHeld()
+        && others.getFirst().state().isBefore(TaskState.RUNNING);
   }
 
   private static boolean isLive(Snapshot before, Task task) {

@@ -330,7 +330,6 @@ final class SimAgentLink implements AgentLink {
     CompletionStage<HeartbeatResponse> reply =
         call(
             process -> {
-              FailoverBugInjector.tamperWithTimeouts(simulation, process.dispatcher());
               return process.dispatcher().heartbeat(node, request);
             });
     return simulation.hasBug(InjectedBug.JUDGED_BY_NEW_PERIOD)

@@ -214,17 +214,9 @@ final class SimManager {
       port = loop();
       control = new ControlLoop(log, loop(), clock, simulation.ids(), simulation.plan(sound));
       dispatcher =
-          new Dispatcher(
-              control,
-              loop(),
-              clock,
-              simulation.ids(),
-              this::peers,
-              (addr, timeout) -> simulation.answers(index, addr),
-              task -> simulation.time().after(simRandom.millis(1, 800), task),
-              this::caughtUp);
+          new Dispatcher(control, loop(), clock, simulation.ids(), this::peers, this::caughtUp);
+
       control.listen(dispatcher);
-      control.listen(SimHeartbeatAgePoller.create(this, simulation));
       control.listen(dispatcher.heard());
       if (simulation.volumeRequests().isPresent()) {
         control.listen(new SimMoveRunner(simulation, this, loop(), simRandom.split()));

@@ -4,6 +4,7 @@ import dev.swarm.core.model.Node;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
+import dev.swarm.core.model.TaskId;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.spec.Defaults;
 import dev.swarm.core.spec.OnDisconnect;
@@ -23,9 +24,6 @@ final class SingleFaultScenario {
   static final String INTERRUPTED = "were stopped by a harmless fault";
   static final String LATE_DOWN = "is not marked Down in time";
   static final String LATE_REPLACEMENT = "is not replaced in time";
-
-  /** Extended heartbeat timeouts are back to normal after this time. */
-  private static final Duration RECOVERY = Duration.ofMinutes(3);
 
   private static final Duration POLL = Duration.ofMillis(500);
 
@@ -57,7 +55,10 @@ final class SingleFaultScenario {
     Set<String> stopped = running();
     switch (kind) {
       case PERIOD_CHANGE -> changePeriod();
-      case STARVATION -> starve();
+      case STARVATION -> {
+        stopped.removeIf(this::mayMoveImmediately);
+        starve();
+      }
       case MASS_PARTITION -> partitionMany();
       case POWER_LOSS -> {
         losePower();
@@ -89,7 +90,16 @@ final class SingleFaultScenario {
 
   private void starve() {
     CpuStarvationInjector.begin(simulation, simRandom, simRandom.of(simulation.hosts())::stall);
-    passWithoutDown(CpuStarvationInjector.LENGTH_MAX);
+    simulation.runFor(CpuStarvationInjector.LENGTH_MAX);
+  }
+
+  /** {@link RescheduleInvariant} checks that such a task stops only after its stand-in runs. */
+  private boolean mayMoveImmediately(String id) {
+    Snapshot now = simulation.invariants().newest();
+    Task task = now.tasks().find(new TaskId(id)).orElseThrow();
+    Service service = now.services().find(task.serviceId()).orElseThrow();
+    return task.slot() instanceof Slot.Replica
+        && StatefulSpecGenerator.rescheduleDelay(service.spec(), task).toSeconds() < 5;
   }
 
   private void passWithoutDown(Duration length) {
@@ -113,7 +123,7 @@ final class SingleFaultScenario {
     if (count > simulation.hosts().size()) {
       return;
     }
-    simulation.runFor(RECOVERY);
+
     for (SimWorkerHost host : simulation.hosts().subList(0, count)) {
       Duration length = simRandom.millis(12_000, 20_000);
       simulation
@@ -123,15 +133,13 @@ final class SingleFaultScenario {
     simulation.runFor(Duration.ofSeconds(45));
   }
 
-  /**
-   * Starves a node, lets its timeout recover, then powers it off for longer than any finite delay.
-   */
+  /** Starves a node, then powers it off for longer than any finite delay. */
   private void losePower() {
     SimWorkerHost host = simRandom.of(simulation.hosts());
     CpuStarvationInjector.begin(simulation, simRandom, host::stall);
-    simulation.runFor(CpuStarvationInjector.LENGTH_MAX.plus(RECOVERY));
+    simulation.runFor(CpuStarvationInjector.LENGTH_MAX);
     host.crash();
-    simulation.runFor(Duration.ofMillis(host.engine().isNative() ? 3200 : 4600));
+    simulation.runFor(Duration.ofMillis(host.engine().isNative() ? 3500 : 4600));
     Node node = simulation.invariants().newest().nodes().find(host.nodeId()).orElseThrow();
     if (!node.isDown()) {
       throw new AssertionError("node %s %s".formatted(node.id(), LATE_DOWN));
@@ -161,6 +169,11 @@ final class SingleFaultScenario {
     // The log's time runs at half speed while the leader's clock is behind it.
     Duration waited = simulation.faults().clocksJump() ? down.dividedBy(2) : down;
     return wanted.size() == 1
+        && waited.compareTo(
+                OnDisconnect.of(task.template().service())
+                    .map(OnDisconnect::stopAfter)
+                    .orElse(Duration.ZERO))
+            >= 0
         && service.template().isCurrent(task)
         && waited.compareTo(StatefulSpecGenerator.rescheduleDelay(service.spec(), task)) >= 0
         && (OnDisconnect.of(task.template().service()).isPresent()

@@ -5,6 +5,7 @@ import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
+import dev.swarm.core.store.SlotAttempts;
 import dev.swarm.core.store.Snapshot;
 import docker.swarmkit.v1.UpdateConfig.UpdateOrder;
 import java.util.HashMap;
@@ -13,7 +14,7 @@ import java.util.Optional;
 
 /**
  * Checks that each slot has at most one task with desired state Running, or two if the service uses
- * start-first updates.
+ * start-first updates. One stand-in for a task on a Down node may run as well.
  */
 final class TasksPerSlotInvariant implements InvariantChecker.Invariant {
   private final Simulation simulation;
@@ -29,7 +30,9 @@ final class TasksPerSlotInvariant implements InvariantChecker.Invariant {
   public void check(Snapshot before, Snapshot after) {
     Map<ServiceSlot, Integer> counts = new HashMap<>();
     for (Task task : after.tasks().values()) {
-      if (task.desired() == TaskState.RUNNING && !task.state().isTerminal()) {
+      if (task.desired() == TaskState.RUNNING
+          && !task.state().isTerminal()
+          && !isStandingIn(after, task)) {
         counts.merge(new ServiceSlot(task.serviceId(), task.slot()), 1, Integer::sum);
       }
     }
@@ -60,5 +63,10 @@ final class TasksPerSlotInvariant implements InvariantChecker.Invariant {
                 spec.getUpdate().getOrder() == UpdateOrder.START_FIRST
                     || spec.getRollback().getOrder() == UpdateOrder.START_FIRST)
         .isPresent();
+  }
+
+  private static boolean isStandingIn(Snapshot snapshot, Task task) {
+    return SlotAttempts.isStandIn(task)
+        && snapshot.tasksIn(task.serviceId(), task.slot()).getLast().id().equals(task.id());
   }
 }

@@ -1,12 +1,12 @@
 package dev.swarm.core.health;
 
-import dev.swarm.core.store.SlotAttempts;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.RestartDelay;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
+import dev.swarm.core.store.SlotAttempts;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoppingTasks;
 import java.time.Duration;

@@ -9,7 +9,8 @@ import java.util.function.Function;
 
 /**
  * The reason for a controller's action, such as creating or shutting down a task. It is stored
- * compactly with the task and is mostly for display. Failover, and the return of a drained task to its local volume, depend on it.
+ * compactly with the task and is mostly for display. Failover, and the return of a drained task to
+ * its local volume, depend on it.
  */
 @PublicApi
 public sealed interface Cause {
@@ -59,7 +60,7 @@ public sealed interface Cause {
     RESTARTED("restart requested"),
     MOVE_CANCELLED("the move or restart was cancelled"),
     VOLUME_CHANGED("its volume is being moved or replaced"),
-NODE_RETURNED("not needed: the original task's node returned");
+    NODE_RETURNED("not needed: the original task's node returned");
 
     private final String words;
 

@@ -67,12 +67,12 @@ public final class FeatureLevel {
   public static final int LARGE_EXEC_OUTPUT = 7;
 
   /** The format version in which a task stays runnable while a stand-in starts on another node. */
-public static final int REVERSIBLE_FAILOVER = 8;
+  public static final int REVERSIBLE_FAILOVER = 8;
 
-/** The format version that adds the retried tasks of a scheduled job's run. */
-public static final int RUN_RETRIES = 8;
+  /** The format version that adds the retried tasks of a scheduled job's run. */
+  public static final int RUN_RETRIES = 8;
 
-private static final int KNOWN = REVERSIBLE_FAILOVER;
+  private static final int KNOWN = REVERSIBLE_FAILOVER;
 
   private FeatureLevel() {}
 

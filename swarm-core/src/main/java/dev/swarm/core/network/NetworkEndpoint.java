@@ -51,7 +51,8 @@ public record NetworkEndpoint(
   }
 
   NetworkEndpoint withHealth(boolean passes) {
-return new NetworkEndpoint(task, address, given, node, service, names, aliases, draining, passes);
+    return new NetworkEndpoint(
+        task, address, given, node, service, names, aliases, draining, passes);
   }
 
   /**

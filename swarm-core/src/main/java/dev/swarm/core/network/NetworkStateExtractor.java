@@ -104,7 +104,8 @@ final class NetworkStateExtractor {
 
   /**
    * Returns a task's endpoint. Empty if the task is unassigned, has no address on the network, or
-   * is on a removed node. On a Down node, a task that should still run keeps an unhealthy endpoint, so that its connections survive a brief outage.
+   * is on a removed node. On a Down node, a task that should still run keeps an unhealthy endpoint,
+   * so that its connections survive a brief outage.
    */
   static Optional<NetworkEndpoint> endpoint(Snapshot snapshot, String network, TaskId id) {
     Optional<Task> holder =
@@ -128,7 +129,7 @@ final class NetworkStateExtractor {
   private static NetworkEndpoint endpoint(
       Snapshot snapshot, String network, Task task, Ipv4 address) {
     Node node = snapshot.nodes().find(task.node()).orElseThrow();
-return new NetworkEndpoint(
+    return new NetworkEndpoint(
         task.id(),
         address,
         task.node(),

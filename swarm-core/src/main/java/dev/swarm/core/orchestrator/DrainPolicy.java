@@ -1,8 +1,5 @@
 package dev.swarm.core.orchestrator;
 
-import dev.swarm.core.spec.RescheduleDelay;
-import java.util.Collections;
-import java.util.List;
 import dev.swarm.core.model.Cause;
 import dev.swarm.core.model.Drain;
 import dev.swarm.core.model.Move;
@@ -13,12 +10,15 @@ import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
+import dev.swarm.core.spec.RescheduleDelay;
 import dev.swarm.core.store.Delta.Changed;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.VolumeNames;
 import dev.swarm.core.volume.Volumes;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -92,15 +92,21 @@ public final class DrainPolicy {
   }
 
   /**
- * Returns when a drain stops waiting for its Down node. Draining a node that is already Down is a request not to wait.
- */
-static Instant waitsUntil(Node down) {
-Instant since = down.status().since();
-return of(down).filter(drain -> drain.startedAt().isBefore(since))
-.map(drain -> Collections.min(List.of(drain.deadline(), since.plus(RescheduleDelay.BRIEF_OUTAGE)))).orElse(Instant.MIN);
-}
+   * Returns when a drain stops waiting for its Down node. Draining a node that is already Down is a
+   * request not to wait.
+   */
+  static Instant waitsUntil(Node down) {
+    Instant since = down.status().since();
+    return of(down)
+        .filter(drain -> drain.startedAt().isBefore(since))
+        .map(
+            drain ->
+                Collections.min(
+                    List.of(drain.deadline(), since.plus(RescheduleDelay.BRIEF_OUTAGE))))
+        .orElse(Instant.MIN);
+  }
 
-private static boolean mayWait(
+  private static boolean mayWait(
       Snapshot snapshot, Task task, Service service, Node node, Drain drain) {
     if (service.isJob()) {
       return drain.paced() && isRunningJob(task);

@@ -1,134 +1,155 @@
 package dev.swarm.core.orchestrator;
 
-import dev.swarm.core.store.SlotAttempts;
-import dev.swarm.core.model.Node;
-import dev.swarm.core.model.TaskState;
-import dev.swarm.core.spec.Storage;
-import java.util.ArrayList;
 import dev.swarm.core.model.Cause;
-import java.time.Duration;
-import dev.swarm.core.plan.Plan;
-import java.util.List;
-import dev.swarm.core.model.Service;
-import dev.swarm.core.plan.Command;
-import dev.swarm.core.model.NodeId;
-import dev.swarm.core.model.Task;
 import dev.swarm.core.model.FeatureLevel;
-import java.time.Instant;
-import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.model.Node;
+import dev.swarm.core.model.NodeId;
+import dev.swarm.core.model.Service;
+import dev.swarm.core.model.Task;
+import dev.swarm.core.model.TaskState;
+import dev.swarm.core.plan.Command;
+import dev.swarm.core.plan.Plan;
+import dev.swarm.core.spec.Storage;
 import dev.swarm.core.store.Change;
+import dev.swarm.core.store.SlotAttempts;
+import dev.swarm.core.store.Snapshot;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
- * Decides which of a replica's tasks stays during and after an outage of a node. {@link Rescheduler}
- * starts a <em>stand-in</em> beside the original task. The stand-in stays if it runs before the node
- * returns, and the original stays otherwise. A task's cause marks it as a stand-in, so a new leader
- * needs no other state.
+ * Decides which of a replica's tasks stays during and after an outage of a node. {@link
+ * Rescheduler} starts a <em>stand-in</em> beside the original task. The stand-in stays if it runs
+ * before the node returns, and the original stays otherwise. A task's cause marks it as a stand-in,
+ * so a new leader needs no other state.
  */
 public final class Failover {
-/** The time for a node that has returned to report the result of a job's task. */
-static final Duration RESULT_WITHIN = Duration.ofSeconds(5);
+  /** The time for a node that has returned to report the result of a job's task. */
+  static final Duration RESULT_WITHIN = Duration.ofSeconds(5);
 
-private final Snapshot snapshot;
-private final Service service;
-private final Instant now;
-private final Plan.Builder plan;
+  private final Snapshot snapshot;
+  private final Service service;
+  private final Instant now;
+  private final Plan.Builder plan;
 
-Failover(Snapshot snapshot, Service service, Instant now, Plan.Builder plan) {
-this.snapshot = snapshot; this.service = service; this.now = now; this.plan = plan;
-}
+  Failover(Snapshot snapshot, Service service, Instant now, Plan.Builder plan) {
+    this.snapshot = snapshot;
+    this.service = service;
+    this.now = now;
+    this.plan = plan;
+  }
 
-/** An older leader would let both tasks run permanently after the node's return. */
-static boolean isReversible(Snapshot snapshot) {
-return snapshot.featureLevel() >= FeatureLevel.REVERSIBLE_FAILOVER;
-}
+  /** An older leader would let both tasks run permanently after the node's return. */
+  static boolean isReversible(Snapshot snapshot) {
+    return snapshot.featureLevel() >= FeatureLevel.REVERSIBLE_FAILOVER;
+  }
 
-/**
- * Returns the changes that keep the stand-ins for a node that has rebooted, and so lost its tasks.
- * A job's task is exempt, because it may have completed before the reboot.
- */
-public static List<Change> afterReboot(Snapshot snapshot, NodeId node) {
-List<Change> changes = new ArrayList<>();
-for (Task task : snapshot.tasksOnInOrder(node).toList()) {
-Task newest = snapshot.tasksIn(task.serviceId(), task.slot()).getLast();
-if (task.desired() == TaskState.RUNNING && SlotAttempts.isStandIn(newest) && !snapshot.down().contains(newest.node())) {
-changes.add(Change.AdvanceTask.desire(task.id(), TaskState.SHUTDOWN, newest.attempt().cause()));
-}
-}
-return changes;
-}
+  /**
+   * Returns the changes that keep the stand-ins for a node that has rebooted, and so lost its
+   * tasks. A job's task is exempt, because it may have completed before the reboot.
+   */
+  public static List<Change> afterReboot(Snapshot snapshot, NodeId node) {
+    List<Change> changes = new ArrayList<>();
+    for (Task task : snapshot.tasksOnInOrder(node).toList()) {
+      Task newest = snapshot.tasksIn(task.serviceId(), task.slot()).getLast();
+      if (task.desired() == TaskState.RUNNING
+          && SlotAttempts.isStandIn(newest)
+          && !snapshot.down().contains(newest.node())) {
+        changes.add(
+            Change.AdvanceTask.desire(task.id(), TaskState.SHUTDOWN, newest.attempt().cause()));
+      }
+    }
+    return changes;
+  }
 
-/**
- * Plans the shutdown of a task that another task of its slot makes unnecessary.
- *
- * @param runnable the slot's runnable tasks, oldest first
- */
-void resolve(List<Task> runnable) {
-for (int i = 1; i < runnable.size() && plan.isEmpty(); i++) {
-resolve(runnable.get(i - 1), runnable.get(i));
-}
-}
+  /**
+   * Plans the shutdown of a task that another task of its slot makes unnecessary.
+   *
+   * @param runnable the slot's runnable tasks, oldest first
+   */
+  void resolve(List<Task> runnable) {
+    for (int i = 1; i < runnable.size() && plan.isEmpty(); i++) {
+      resolve(runnable.get(i - 1), runnable.get(i));
+    }
+  }
 
-private void resolve(Task original, Task next) {
-TaskReplacementVerdict verdict = verdict(original);
-boolean standIn = SlotAttempts.isStandIn(next);
-if (standIn && isCompletedJob(original)) {
-stop(next, Cause.Plain.NODE_RETURNED);
-} else if (standIn && hasTakenOver(next)) {
-if (!awaitsResult(original, next)) { stop(original, next.attempt().cause()); }
-} else if (verdict instanceof TaskReplacementVerdict.StrandedOnDownNode(Cause why)) {
-whileDown(original, next, why);
-} else if (!isReachable(original)) {
-return;
-} else if (standIn && verdict instanceof TaskReplacementVerdict.Stays && !next.state().isTerminal()) {
-stop(next, Cause.Plain.NODE_RETURNED);
-} else if (verdict(next) instanceof TaskReplacementVerdict.StrandedOnDownNode(Cause why)) {
-stop(next, why);
-}
-}
+  private void resolve(Task original, Task next) {
+    TaskReplacementVerdict verdict = verdict(original);
+    boolean standIn = SlotAttempts.isStandIn(next);
+    if (standIn && isCompletedJob(original)) {
+      stop(next, Cause.Plain.NODE_RETURNED);
+    } else if (standIn && hasTakenOver(next)) {
+      if (!awaitsResult(original, next)) {
+        stop(original, next.attempt().cause());
+      }
+    } else if (verdict instanceof TaskReplacementVerdict.StrandedOnDownNode(Cause why)) {
+      whileDown(original, next, why);
+    } else if (!isReachable(original)) {
+      return;
+    } else if (standIn
+        && verdict instanceof TaskReplacementVerdict.Stays
+        && !next.state().isTerminal()) {
+      stop(next, Cause.Plain.NODE_RETURNED);
+    } else if (verdict(next) instanceof TaskReplacementVerdict.StrandedOnDownNode(Cause why)) {
+      stop(next, why);
+    }
+  }
 
-/** {@code next} may also be the replacement that an update or a move created before the outage. */
-private void whileDown(Task original, Task next, Cause why) {
-if (!isReachable(next)) { return; }
-// A held task starts only after the original is marked for shutdown.
-if (next.state() == TaskState.RUNNING || next.isHeld() || !isReversible(snapshot)) {
-stop(original, why);
-} else if (!service.template().isCurrent(next)) {
-// The update skips this slot, and the outdated task may never become healthy.
-stop(next, Cause.Plain.SUPERSEDED);
-}
-}
+  /**
+   * {@code next} may also be the replacement that an update or a move created before the outage.
+   */
+  private void whileDown(Task original, Task next, Cause why) {
+    if (!isReachable(next)) {
+      return;
+    }
+    // A held task starts only after the original is marked for shutdown.
+    if (next.state() == TaskState.RUNNING || next.isHeld() || !isReversible(snapshot)) {
+      stop(original, why);
+    } else if (!service.template().isCurrent(next)) {
+      // The update skips this slot, and the outdated task may never become healthy.
+      stop(next, Cause.Plain.SUPERSEDED);
+    }
+  }
 
-private boolean hasTakenOver(Task standIn) {
-return isCompletedJob(standIn) || ownsVolume(standIn) || (standIn.state() == TaskState.RUNNING && isReachable(standIn));
-}
+  private boolean hasTakenOver(Task standIn) {
+    return isCompletedJob(standIn)
+        || ownsVolume(standIn)
+        || (standIn.state() == TaskState.RUNNING && isReachable(standIn));
+  }
 
-/** Once a task has run, its node has the replica's current data. */
-private static boolean ownsVolume(Task task) {
-return (task.attempt().hasRun() || task.state() == TaskState.COMPLETE) && Storage.of(task.template().spec()) == Storage.LOCAL;
-}
+  /** Once a task has run, its node has the replica's current data. */
+  private static boolean ownsVolume(Task task) {
+    return (task.attempt().hasRun() || task.state() == TaskState.COMPLETE)
+        && Storage.of(task.template().spec()) == Storage.LOCAL;
+  }
 
-/** Whether a job's original task may have completed during the outage, before its stand-in. */
-private boolean awaitsResult(Task original, Task standIn) {
-Node node = snapshot.nodes().get(original.node());
-if (!service.isJob() || node == null || isCompletedJob(standIn) || ownsVolume(standIn)) { return false; }
-Instant until = node.isDown() ? Instant.MAX : node.status().since().plus(RESULT_WITHIN);
-if (now.isBefore(until)) { plan.wakeAt(until); }
-return now.isBefore(until);
-}
+  /** Whether a job's original task may have completed during the outage, before its stand-in. */
+  private boolean awaitsResult(Task original, Task standIn) {
+    Node node = snapshot.nodes().get(original.node());
+    if (!service.isJob() || node == null || isCompletedJob(standIn) || ownsVolume(standIn)) {
+      return false;
+    }
+    Instant until = node.isDown() ? Instant.MAX : node.status().since().plus(RESULT_WITHIN);
+    if (now.isBefore(until)) {
+      plan.wakeAt(until);
+    }
+    return now.isBefore(until);
+  }
 
-private static boolean isCompletedJob(Task task) {
-return task.desired() == TaskState.COMPLETE && task.state() == TaskState.COMPLETE;
-}
+  private static boolean isCompletedJob(Task task) {
+    return task.desired() == TaskState.COMPLETE && task.state() == TaskState.COMPLETE;
+  }
 
-private boolean isReachable(Task task) {
-return task.occupiesNode() && !snapshot.down().contains(task.node());
-}
+  private boolean isReachable(Task task) {
+    return task.occupiesNode() && !snapshot.down().contains(task.node());
+  }
 
-private TaskReplacementVerdict verdict(Task task) {
-return TaskReplacementVerdict.of(snapshot, task, service, now);
-}
+  private TaskReplacementVerdict verdict(Task task) {
+    return TaskReplacementVerdict.of(snapshot, task, service, now);
+  }
 
-private void stop(Task task, Cause cause) {
-plan.add(Command.callOff(task.id(), TaskState.SHUTDOWN, cause));
-}
+  private void stop(Task task, Cause cause) {
+    plan.add(Command.callOff(task.id(), TaskState.SHUTDOWN, cause));
+  }
 }

@@ -90,11 +90,11 @@ public final class NodeWaits {
   }
 
   private static boolean hasStandIn(Snapshot snapshot, Service service, Task task) {
-Task newest = snapshot.tasksIn(service.id(), task.slot()).getLast();
-return !newest.id().equals(task.id()) && newest.isRunnable() && newest.occupiesNode();
-}
+    Task newest = snapshot.tasksIn(service.id(), task.slot()).getLast();
+    return !newest.id().equals(task.id()) && newest.isRunnable() && newest.occupiesNode();
+  }
 
-private static Wait one(Snapshot snapshot, Service service, Task task, Kind kind, Instant until) {
+  private static Wait one(Snapshot snapshot, Service service, Task task, Kind kind, Instant until) {
     String nodeName = snapshot.nodeName(task.node());
     return new Wait(service.id(), service.name(), task.node(), nodeName, 1, kind, until);
   }

@@ -91,9 +91,10 @@ final class ReplacementStartPolicy {
    */
   private static Instant afterNodeLoss(
       Snapshot snapshot, Service service, Task stopping, Instant downSince) {
-    boolean exclusive = VolumeRule.storage(snapshot, stopping) == Storage.SHARED || RescheduleDelay.runsOnce(service.mode(), stopping.template().policy());
-if (!exclusive
-        || !stopping.meta().updatedAt().isBefore(downSince)) {
+    boolean exclusive =
+        VolumeRule.storage(snapshot, stopping) == Storage.SHARED
+            || RescheduleDelay.runsOnce(service.mode(), stopping.template().policy());
+    if (!exclusive || !stopping.meta().updatedAt().isBefore(downSince)) {
       return Instant.MIN;
     }
     Instant limit = downSince.plus(RescheduleDelay.SHARED_STORAGE);

@@ -1,12 +1,10 @@
 package dev.swarm.core.orchestrator;
 
-import dev.swarm.core.store.SlotAttempts;
 import dev.swarm.core.model.Attempt;
-import dev.swarm.core.model.RestartDelay;
-import dev.swarm.core.store.UpdateRules;
 import dev.swarm.core.model.Cause;
 import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.NodeId;
+import dev.swarm.core.model.RestartDelay;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Slot;
@@ -19,8 +17,10 @@ import dev.swarm.core.plan.Plan;
 import dev.swarm.core.schedule.JobRuns;
 import dev.swarm.core.scheduler.Scheduler;
 import dev.swarm.core.store.Change;
+import dev.swarm.core.store.SlotAttempts;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.Table;
+import dev.swarm.core.store.UpdateRules;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -30,7 +30,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Creates and assigns a stand-in for each of a service's replicas on Down nodes, after their reschedule delay and if another node has capacity. {@link Failover} decides which task stays.
+ * Creates and assigns a stand-in for each of a service's replicas on Down nodes, after their
+ * reschedule delay and if another node has capacity. {@link Failover} decides which task stays.
  */
 final class Rescheduler {
   /** Limits the slots per plan; each replacement takes up to four commands. */
@@ -118,18 +119,26 @@ final class Rescheduler {
       shutdowns.forEach(plan::add);
       return Optional.empty();
     }
-    Command.Create create = SlotReconciler.replacement(snapshot, version, task, NodeId.NONE, shutdowns.getLast().cause(), now);
-if (Failover.isReversible(snapshot)) {
-Optional<Task> ended = endedStandIn( version, task);
-if (ended.isPresent()) {
-if (!isRetryDue(version, ended.get(), shutdowns)) { return Optional.empty(); }
-Attempt retry = Attempt.after(true, RestartDelay.failuresAfter(ended.get(), now), create.cause());
-create = new Command.Create(service.id(), slot, NodeId.NONE, create.desired(), retry, false);
-}
-Task original = UpdateRules.serving(runnable);
-// A held task has not started, so it has nothing to keep.
-if (!original.isHeld()) { shutdowns.remove(runnable.indexOf(original)); }
-}
+    Command.Create create =
+        SlotReconciler.replacement(
+            snapshot, version, task, NodeId.NONE, shutdowns.getLast().cause(), now);
+    if (Failover.isReversible(snapshot)) {
+      Optional<Task> ended = endedStandIn(version, task);
+      if (ended.isPresent()) {
+        if (!isRetryDue(version, ended.get(), shutdowns)) {
+          return Optional.empty();
+        }
+        Attempt retry =
+            Attempt.after(true, RestartDelay.failuresAfter(ended.get(), now), create.cause());
+        create =
+            new Command.Create(service.id(), slot, NodeId.NONE, create.desired(), retry, false);
+      }
+      Task original = UpdateRules.serving(runnable);
+      // A held task has not started, so it has nothing to keep.
+      if (!original.isHeld()) {
+        shutdowns.remove(runnable.indexOf(original));
+      }
+    }
     moves.put(task.id(), new Move(shutdowns, create));
     return Optional.of(
         new Task(
@@ -143,25 +152,31 @@ if (!original.isHeld()) { shutdowns.remove(runnable.indexOf(original)); }
   }
 
   /** Returns the last replacement of {@code task}, if it has exited during the node's outage. */
-private Optional<Task> endedStandIn( Service version, Task task) {
-Instant down = snapshot.nodes().find(task.node()).orElseThrow().status().since();
-return Optional.of(snapshot.tasksIn(task.serviceId(), task.slot()).getLast())
-.filter(SlotAttempts::exited).filter(version.template()::isCurrent).filter(last -> !last.endedAt().isBefore(down));
-}
+  private Optional<Task> endedStandIn(Service version, Task task) {
+    Instant down = snapshot.nodes().find(task.node()).orElseThrow().status().since();
+    return Optional.of(snapshot.tasksIn(task.serviceId(), task.slot()).getLast())
+        .filter(SlotAttempts::exited)
+        .filter(version.template()::isCurrent)
+        .filter(last -> !last.endedAt().isBefore(down));
+  }
 
-/** Applies the restart policy to a stand-in that has exited. */
-private boolean isRetryDue(Service version, Task ended, List<Command> shutdowns) {
-if (!SlotReconciler.shouldRestart(snapshot, version, ended)) {
-// A job's run must end. A service's original is its only chance to run again.
-if (version.isJob() || ended.state() == TaskState.COMPLETE) { shutdowns.forEach(plan::add); }
-return false;
-}
-Instant due = RestartDelay.againAt(ended, now);
-if (due.isAfter(now)) { plan.wakeAt(due); }
-return !due.isAfter(now);
-}
+  /** Applies the restart policy to a stand-in that has exited. */
+  private boolean isRetryDue(Service version, Task ended, List<Command> shutdowns) {
+    if (!SlotReconciler.shouldRestart(snapshot, version, ended)) {
+      // A job's run must end. A service's original is its only chance to run again.
+      if (version.isJob() || ended.state() == TaskState.COMPLETE) {
+        shutdowns.forEach(plan::add);
+      }
+      return false;
+    }
+    Instant due = RestartDelay.againAt(ended, now);
+    if (due.isAfter(now)) {
+      plan.wakeAt(due);
+    }
+    return !due.isAfter(now);
+  }
 
-/**
+  /**
    * Adds a node assignment or node update from the scheduler's dry run to the plan. Ignores
    * scheduling errors.
    */

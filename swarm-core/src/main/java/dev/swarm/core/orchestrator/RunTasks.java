@@ -1,24 +1,24 @@
 package dev.swarm.core.orchestrator;
 
-import dev.swarm.core.store.SlotAttempts;
-import dev.swarm.core.spec.RescheduleDelay;
-import java.util.Collections;
-import java.util.ArrayList;
-import dev.swarm.core.model.NodeId;
-import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Cause;
+import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Service;
+import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.plan.Command;
 import dev.swarm.core.plan.Plan;
 import dev.swarm.core.schedule.JobRuns;
 import dev.swarm.core.schedule.RunEditor;
+import dev.swarm.core.spec.RescheduleDelay;
 import dev.swarm.core.spec.ServiceMode;
 import dev.swarm.core.store.ServiceTasks;
+import dev.swarm.core.store.SlotAttempts;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.v1.JobRun.State;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -85,38 +85,46 @@ record RunTasks(Snapshot snapshot, Service job) {
     }
   }
 
-/**
- * Lets a global job's run end without the tasks on Down nodes, once their reschedule delay has
- * passed and all other tasks have finished. Until then, a late result counts.
- */
-void abandonDownNodes(Instant now, Plan.Builder plan) {
-List<Command> shutdowns = new ArrayList<>();
-for (NodeId node : snapshot.down().keys().stream().sorted().toList()) {
-for (Task task : snapshot.tasksIn(job.id(), new Slot.OnNode(node))) {
-if (!task.isRunnable()) { continue; }
-TaskReplacementVerdict verdict = TaskReplacementVerdict.of(snapshot, task, job, now);
-if (verdict instanceof TaskReplacementVerdict.Held(Instant until)) { plan.wakeAt(until); }
-else if (verdict instanceof TaskReplacementVerdict.StrandedOnDownNode(Cause why)) {
-shutdowns.add(Command.callOff(task.id(), TaskState.SHUTDOWN, why));
-}
-}
-}
-ServiceTasks index = snapshot.tasksOf(job.id());
-if (shutdowns.size() == index.runnable().size() - index.completed()) { shutdowns.forEach(plan::add); }
-}
+  /**
+   * Lets a global job's run end without the tasks on Down nodes, once their reschedule delay has
+   * passed and all other tasks have finished. Until then, a late result counts.
+   */
+  void abandonDownNodes(Instant now, Plan.Builder plan) {
+    List<Command> shutdowns = new ArrayList<>();
+    for (NodeId node : snapshot.down().keys().stream().sorted().toList()) {
+      for (Task task : snapshot.tasksIn(job.id(), new Slot.OnNode(node))) {
+        if (!task.isRunnable()) {
+          continue;
+        }
+        TaskReplacementVerdict verdict = TaskReplacementVerdict.of(snapshot, task, job, now);
+        if (verdict instanceof TaskReplacementVerdict.Held(Instant until)) {
+          plan.wakeAt(until);
+        } else if (verdict instanceof TaskReplacementVerdict.StrandedOnDownNode(Cause why)) {
+          shutdowns.add(Command.callOff(task.id(), TaskState.SHUTDOWN, why));
+        }
+      }
+    }
+    ServiceTasks index = snapshot.tasksOf(job.id());
+    if (shutdowns.size() == index.runnable().size() - index.completed()) {
+      shutdowns.forEach(plan::add);
+    }
+  }
 
-/** Returns from when a new run would overlap no task, except on nodes that stay Down. */
-Instant stoppedAt() {
-return slots().flatMap(List::stream).filter(Task::occupiesNode)
-.flatMap(task -> snapshot.nodes().find(task.node()).stream())
-.map(node -> node.isDown() ? givenUpAt(node.status().since()) : Instant.MAX)
-.max(Instant::compareTo).orElse(Instant.MIN);
-}
+  /** Returns from when a new run would overlap no task, except on nodes that stay Down. */
+  Instant stoppedAt() {
+    return slots()
+        .flatMap(List::stream)
+        .filter(Task::occupiesNode)
+        .flatMap(task -> snapshot.nodes().find(task.node()).stream())
+        .map(node -> node.isDown() ? givenUpAt(node.status().since()) : Instant.MAX)
+        .max(Instant::compareTo)
+        .orElse(Instant.MIN);
+  }
 
-private Instant givenUpAt(Instant down) {
-Instant configured = RescheduleDelay.ofSingleRun(job.spec().getAnnotations()).endsAt(down);
-return Collections.min(List.of(configured, down.plus(RescheduleDelay.BRIEF_OUTAGE)));
-}
+  private Instant givenUpAt(Instant down) {
+    Instant configured = RescheduleDelay.ofSingleRun(job.spec().getAnnotations()).endsAt(down);
+    return Collections.min(List.of(configured, down.plus(RescheduleDelay.BRIEF_OUTAGE)));
+  }
 
   private Stream<List<Task>> slots() {
     return snapshot.tasksOf(job.id()).slots().keys().stream()

@@ -60,8 +60,10 @@ public final class ScheduleController implements Controller<ScheduleKey> {
         wake.accept(new ScheduleKey(changed.latest().id()));
       }
     }
-    if (delta.massReceded()) { all(now).forEach(wake); }
-Consumer<ServiceId> ifScheduled =
+    if (delta.massReceded()) {
+      all(now).forEach(wake);
+    }
+    Consumer<ServiceId> ifScheduled =
         id -> {
           if (now.services().find(id).flatMap(JobRuns::of).isPresent()) {
             wake.accept(new ScheduleKey(id));
@@ -114,10 +116,16 @@ Consumer<ServiceId> ifScheduled =
     if (runs.active().filter(run -> run.getState() == State.RUNNING).isEmpty()) {
       tasks.stop(plan);
       if (runs.active().isPresent() && plan.isEmpty()) {
-Instant stopped = tasks.stoppedAt();
-if (stopped.isAfter(now)) { plan.wakeAt(stopped); } else { runs.start(); }
-}
-} else { tasks.abandonDownNodes(now, plan); }
+        Instant stopped = tasks.stoppedAt();
+        if (stopped.isAfter(now)) {
+          plan.wakeAt(stopped);
+        } else {
+          runs.start();
+        }
+      }
+    } else {
+      tasks.abandonDownNodes(now, plan);
+    }
     if (runs.hasChanges()) {
       // The change comes first, so that stopped tasks are not replaced if the rest does not fit.
       List<Command> commands = new ArrayList<>(plan.build().commands());

@@ -1,6 +1,5 @@
 package dev.swarm.core.orchestrator;
 
-import dev.swarm.core.store.SlotAttempts;
 import dev.swarm.core.model.Cause;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
@@ -15,6 +14,7 @@ import dev.swarm.core.plan.Plan;
 import dev.swarm.core.schedule.JobRuns;
 import dev.swarm.core.spec.ServiceMode;
 import dev.swarm.core.store.ServiceTasks;
+import dev.swarm.core.store.SlotAttempts;
 import dev.swarm.core.store.Snapshot;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -147,7 +147,8 @@ public final class ServiceReconciler {
       if (tasks.runnable().contains(slot)) {
         filled--;
       } else if (!SlotReconciler.isFinished(snapshot, service, slot)
-          || Canaries.wasInterrupted(SlotAttempts.withoutAbandoned(snapshot.tasksIn(service.id(), slot)).getLast())) {
+          || Canaries.wasInterrupted(
+              SlotAttempts.withoutAbandoned(snapshot.tasksIn(service.id(), slot)).getLast())) {
         create(service, slot, plan);
       }
     }

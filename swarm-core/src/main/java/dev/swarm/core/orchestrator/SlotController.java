@@ -1,7 +1,5 @@
 package dev.swarm.core.orchestrator;
 
-import dev.swarm.core.store.SlotAttempts;
-import dev.swarm.core.model.TaskState;
 import dev.swarm.core.constraint.Constraint;
 import dev.swarm.core.model.Cluster;
 import dev.swarm.core.model.Node;
@@ -11,6 +9,7 @@ import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskId;
+import dev.swarm.core.model.TaskState;
 import dev.swarm.core.model.VolumeWriter;
 import dev.swarm.core.orchestrator.ServiceController.ServiceKey;
 import dev.swarm.core.orchestrator.SlotController.SlotKey;
@@ -21,6 +20,7 @@ import dev.swarm.core.plan.Plan;
 import dev.swarm.core.spec.RescheduleDelay;
 import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Delta.Changed;
+import dev.swarm.core.store.SlotAttempts;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
 import dev.swarm.core.volume.VolumeRule;
@@ -87,7 +87,10 @@ public final class SlotController implements Controller<SlotKey> {
       now.down().keys().stream().sorted().forEach(down -> runnableOn(now, down, wake));
     }
     for (Changed<Service> changed : delta.services()) {
-      if (changed.after().isEmpty() || movesTasks(changed) || changesSplit(changed) || outdatesStandIns(now, changed)) {
+      if (changed.after().isEmpty()
+          || movesTasks(changed)
+          || changesSplit(changed)
+          || outdatesStandIns(now, changed)) {
         slots(now, changed.latest().id()).forEach(wake);
       } else if (releasesHistory(changed)) {
         overLimit(now, changed.latest().id(), wake);
@@ -123,9 +126,10 @@ public final class SlotController implements Controller<SlotKey> {
       return now.onDownNodes().contains(task.serviceId());
     }
     if (onlyReportedProgress(changed)) {
-if (task.state() == TaskState.RUNNING && (SlotAttempts.isStandIn(task) || now.onDownNodes().contains(task.serviceId()))) {
-return true; // it may take over from a task on a Down node
-}
+      if (task.state() == TaskState.RUNNING
+          && (SlotAttempts.isStandIn(task) || now.onDownNodes().contains(task.serviceId()))) {
+        return true; // it may take over from a task on a Down node
+      }
       // Progress can make an older task dispensable, which matters only above the history limit.
       return historyLimit >= 0
           && now.slot(task.serviceId(), task.slot()).tasks().size() > Math.max(1, historyLimit);
@@ -206,11 +210,12 @@ return true; // it may take over from a task on a Down node
   }
 
   private static boolean outdatesStandIns(Snapshot now, Changed<Service> changed) {
-Service after = changed.latest();
-return now.onDownNodes().contains(after.id()) && changed.before().filter(old -> old.specVersion() != after.specVersion()).isPresent();
-}
+    Service after = changed.latest();
+    return now.onDownNodes().contains(after.id())
+        && changed.before().filter(old -> old.specVersion() != after.specVersion()).isPresent();
+  }
 
-/** Whether slots now follow another version, because a canary update began or ended. */
+  /** Whether slots now follow another version, because a canary update began or ended. */
   private static boolean changesSplit(Changed<Service> changed) {
     return changed.before().flatMap(Service::stable).isPresent()
         != changed.after().flatMap(Service::stable).isPresent();

@@ -1,6 +1,5 @@
 package dev.swarm.core.orchestrator;
 
-import dev.swarm.core.store.SlotAttempts;
 import dev.swarm.core.model.Attempt;
 import dev.swarm.core.model.Cause;
 import dev.swarm.core.model.Cluster;
@@ -19,7 +18,7 @@ import dev.swarm.core.plan.Plan;
 import dev.swarm.core.schedule.JobRuns;
 import dev.swarm.core.spec.Defaults;
 import dev.swarm.core.spec.RestartPolicy;
-import dev.swarm.core.store.SlotTasks;
+import dev.swarm.core.store.SlotAttempts;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoppingTasks;
 import dev.swarm.core.store.UpdateRules;
@@ -110,21 +109,27 @@ public final class SlotReconciler {
       }
     }
     if (runnable.size() > 1) {
-new Failover(snapshot, service, now, plan).resolve(runnable);
-if (!plan.isEmpty()) { return; // the shutdown queues this slot again
-}
-}
-List<Task> staying = new ArrayList<>();
+      new Failover(snapshot, service, now, plan).resolve(runnable);
+      if (!plan.isEmpty()) {
+        return; // the shutdown queues this slot again
+      }
+    }
+    List<Task> staying = new ArrayList<>();
     Optional<Task> ended = Optional.empty();
     Optional<Task> left = Optional.empty();
     Cause because = Cause.Plain.NONE;
     for (Task task : runnable) {
       switch (TaskReplacementVerdict.of(snapshot, task, service, now)) {
         case TaskReplacementVerdict.Stays _ -> staying.add(task);
-case TaskReplacementVerdict.StrandedOnDownNode _ -> {
-staying.add(task);
-snapshot.nodes().find(task.node()).map(DrainPolicy::waitsUntil).filter(now::isBefore).ifPresent(plan::wakeAt);
-}
+        case TaskReplacementVerdict.StrandedOnDownNode _ -> {
+          staying.add(task);
+          snapshot
+              .nodes()
+              .find(task.node())
+              .map(DrainPolicy::waitsUntil)
+              .filter(now::isBefore)
+              .ifPresent(plan::wakeAt);
+        }
         case TaskReplacementVerdict.Held(Instant until) -> {
           staying.add(task);
           plan.wakeAt(until);
@@ -162,8 +167,6 @@ snapshot.nodes().find(task.node()).map(DrainPolicy::waitsUntil).filter(now::isBe
       case Slot.OnNode onNode -> superviseNode(service, onNode.node(), tasks, ended);
     }
   }
-
-
 
   /**
    * Handles a task of an earlier job run: keeps it as history if it ended, and otherwise removes
@@ -251,11 +254,16 @@ snapshot.nodes().find(task.node()).map(DrainPolicy::waitsUntil).filter(now::isBe
         false);
   }
 
-/** Whether the restart policy allows another task after {@code ended}. */
-static boolean shouldRestart(Snapshot snapshot, Service service, Task ended) {
-List<Instant> restarts = snapshot.slot(service.id(), ended.slot()).restartsOf(service.template().specVersion());
-return service.template().policy().restart().shouldRestart(ended.state() == TaskState.COMPLETE, restarts, ended.endedAt());
-}
+  /** Whether the restart policy allows another task after {@code ended}. */
+  static boolean shouldRestart(Snapshot snapshot, Service service, Task ended) {
+    List<Instant> restarts =
+        snapshot.slot(service.id(), ended.slot()).restartsOf(service.template().specVersion());
+    return service
+        .template()
+        .policy()
+        .restart()
+        .shouldRestart(ended.state() == TaskState.COMPLETE, restarts, ended.endedAt());
+  }
 
   /**
    * Starts replacement tasks that wait in READY, once the restart delay is over and the old tasks
@@ -350,7 +358,7 @@ return service.template().policy().restart().shouldRestart(ended.state() == Task
    * the current spec or, after a rollback, the old task that outlived the update.
    */
   private static Optional<Task> decidingTask(Service service, List<Task> all) {
-List<Task> tasks = SlotAttempts.withoutAbandoned(all);
+    List<Task> tasks = SlotAttempts.withoutAbandoned(all);
     for (Task task : tasks.reversed()) {
       boolean newest = task == tasks.getLast();
       if (service.template().isCurrent(task)

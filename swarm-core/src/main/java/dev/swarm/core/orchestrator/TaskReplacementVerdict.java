@@ -1,7 +1,5 @@
 package dev.swarm.core.orchestrator;
 
-import java.util.Collections;
-import java.util.List;
 import dev.swarm.core.model.Cause;
 import dev.swarm.core.model.HealthCheckError;
 import dev.swarm.core.model.Node;
@@ -16,6 +14,8 @@ import dev.swarm.core.spec.TaskPolicy;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.volume.VolumeRule;
 import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 
 /** The verdict on whether a task may stay on its node, must wait, or must be replaced. */
@@ -71,10 +71,12 @@ sealed interface TaskReplacementVerdict {
     }
     if (node.isDrained() && !DrainPolicy.exempts(service)) {
       TaskReplacementVerdict drained = DrainPolicy.verdict(snapshot, task, service, node, now);
-if (!node.isDown() || drained instanceof Evicted) { return drained; }
-TaskReplacementVerdict down = down(snapshot, task, service, node, now);
-Instant limit = DrainPolicy.waitsUntil(node);
-return down instanceof Held(Instant until) && until.isAfter(limit) ? new Held(limit) : down;
+      if (!node.isDown() || drained instanceof Evicted) {
+        return drained;
+      }
+      TaskReplacementVerdict down = down(snapshot, task, service, node, now);
+      Instant limit = DrainPolicy.waitsUntil(node);
+      return down instanceof Held(Instant until) && until.isAfter(limit) ? new Held(limit) : down;
     }
     TaskPolicy current = service.at(task.slot()).template().policy();
     if (!Filters.select(node, current)) {
@@ -93,12 +95,12 @@ return down instanceof Held(Instant until) && until.isAfter(limit) ? new Held(li
     Instant since = node.status().since();
     Instant until = MassFailure.heldUntil(snapshot, node);
     Optional<OnDisconnect> fence = OnDisconnect.of(task.template().service());
-if (fence.isPresent() && task.occupiesNode()) {
-// The task may still run until then, and no replacement could start.
-until = Collections.max(List.of(until, since.plus(fence.get().stopAfter())));
-}
-// Nothing waits for a global service's task, which is never rescheduled elsewhere.
-if (task.slot() instanceof Slot.Replica || service.isJob()) {
+    if (fence.isPresent() && task.occupiesNode()) {
+      // The task may still run until then, and no replacement could start.
+      until = Collections.max(List.of(until, since.plus(fence.get().stopAfter())));
+    }
+    // Nothing waits for a global service's task, which is never rescheduled elsewhere.
+    if (task.slot() instanceof Slot.Replica || service.isJob()) {
       Instant delayed = VolumeRule.delay(snapshot, service, task).endsAt(since);
       until = delayed.isAfter(until) ? delayed : until;
     }
@@ -110,7 +112,9 @@ if (task.slot() instanceof Slot.Replica || service.isJob()) {
         MassFailure.includes(snapshot, node)
             ? new Cause.MassFailure(node.id(), since)
             : new Cause.NodeDown(node.id(), since);
-    return fence.isPresent() || !task.occupiesNode() ? new Evicted(why) : new StrandedOnDownNode(why);
+    return fence.isPresent() || !task.occupiesNode()
+        ? new Evicted(why)
+        : new StrandedOnDownNode(why);
   }
 
   static Cause end(Task task) {

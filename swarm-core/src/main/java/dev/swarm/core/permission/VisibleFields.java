@@ -53,7 +53,7 @@ final class VisibleFields {
           Canary: phase slots stable_spec_version;
           JobStatus: job_iteration last_execution;
           ListRunsResponse: runs next_at suspended;
-          JobRun: number state scheduled_at started_at ended_at times message;
+          JobRun: number state scheduled_at started_at ended_at times message attempts retried;
           Endpoint: spec ports virtual_ips; Endpoint.VirtualIP: network_id addr;
           EndpointSpec: mode ports;
           PortConfig: name protocol target_port published_port publish_mode host_ip;

@@ -1,10 +1,10 @@
 package dev.swarm.core.progress;
 
-import dev.swarm.core.store.SlotAttempts;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.spec.RestartPolicy;
+import dev.swarm.core.store.SlotAttempts;
 import dev.swarm.core.wire.ToWire;
 import dev.swarm.v1.ServiceProgress;
 import java.util.Comparator;
@@ -28,9 +28,10 @@ record ReplicaHistory(
    * @param since the service's version before the awaited change
    */
   static ReplicaHistory of(ServiceObservation seen, List<Task> tasks, long since) {
-List<Task> attempts = SlotAttempts.withoutAbandoned(tasks);
+    List<Task> attempts = SlotAttempts.withoutAbandoned(tasks);
     Task task =
-        attempts.stream().filter(each -> !each.state().isTerminal())
+        attempts.stream()
+            .filter(each -> !each.state().isTerminal())
             .min(
                 Comparator.comparing(seen::isStranded)
                     .thenComparing(Task::desired)

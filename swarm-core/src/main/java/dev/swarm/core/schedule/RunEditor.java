@@ -1,5 +1,6 @@
 package dev.swarm.core.schedule;
 
+import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.spec.Schedule;
@@ -146,6 +147,9 @@ public final class RunEditor {
 
   /** Ends the active run, if there is one. */
   public void end(State state, String message) {
+    if (snapshot.featureLevel() >= FeatureLevel.RUN_RETRIES) {
+      editActive(run -> run.mergeFrom(RunAttempts.addTo(run.build(), snapshot, service)));
+    }
     editActive(run -> run.setState(state).setMessage(message).setEndedAt(Durations.toWire(now)));
   }
 

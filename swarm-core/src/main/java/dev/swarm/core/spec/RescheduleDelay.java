@@ -34,9 +34,9 @@ public record RescheduleDelay(Optional<Duration> limit) {
   public static final Duration SHARED_STORAGE = Duration.ofSeconds(30);
 
   /** The default delay for a task that {@linkplain #runsOnce must not be started twice}. */
-public static final Duration BRIEF_OUTAGE = Duration.ofSeconds(30);
+  public static final Duration BRIEF_OUTAGE = Duration.ofSeconds(30);
 
-private static final Duration MAX = Duration.ofDays(365);
+  private static final Duration MAX = Duration.ofDays(365);
   private static final String PART = "(\\d{1,9}(?:\\.\\d{1,9})?)(ms|s|m|h)";
   private static final Pattern ONE_PART = Pattern.compile(PART);
   private static final Pattern DURATION = Pattern.compile("0|(?:" + PART + "){1,4}");
@@ -57,16 +57,18 @@ private static final Duration MAX = Duration.ofDays(365);
   }
 
   /** Returns the delay for a task without storage that {@linkplain #runsOnce runs once}. */
-public static RescheduleDelay ofSingleRun(Annotations service) {
-return configured(service).orElseGet(() -> after(BRIEF_OUTAGE));
-}
+  public static RescheduleDelay ofSingleRun(Annotations service) {
+    return configured(service).orElseGet(() -> after(BRIEF_OUTAGE));
+  }
 
-/** Whether a second copy of a task would repeat work: it is a job's, or an embedded engine's. */
-public static boolean runsOnce(ServiceMode mode, TaskPolicy task) {
-return mode.isJob() || !(task.runtime().equals(TaskPolicy.CONTAINER) || task.runtime().equals(SecretVariables.PROCESS));
-}
+  /** Whether a second copy of a task would repeat work: it is a job's, or an embedded engine's. */
+  public static boolean runsOnce(ServiceMode mode, TaskPolicy task) {
+    return mode.isJob()
+        || !(task.runtime().equals(TaskPolicy.CONTAINER)
+            || task.runtime().equals(SecretVariables.PROCESS));
+  }
 
-public static boolean isValid(Annotations service) {
+  public static boolean isValid(Annotations service) {
     return !service.containsLabels(LABEL) || configured(service).isPresent();
   }
 

@@ -66,7 +66,10 @@ final class SlotProgressClassifier {
     Task serving = old.isEmpty() || unreachable ? null : UpdateRules.serving(old);
     List<TaskId> surplus = serving == null ? List.of() : idsExcept(old, serving);
     TaskId replaced =
-        serving != null && replacement != null && canTakeOver(replacement, serving)
+        serving != null
+                && replacement != null
+                && !standsIn(ids, replacement, serving)
+                && canTakeOver(replacement, serving)
             ? serving.id()
             : TaskId.NONE;
     TaskId failed = failure == null ? TaskId.NONE : failure.id();
@@ -115,6 +118,11 @@ final class SlotProgressClassifier {
         stage, surplus, replaced, failed, List.of(), unreachable, delayedUntil, monitoredUntil);
   }
 
+  /** The failover, not the update, decides between a task and its stand-in. */
+  private static boolean standsIn(List<TaskId> ids, Task task, Task original) {
+    return SlotAttempts.isStandIn(task) && ids.indexOf(task.id()) > ids.indexOf(original.id());
+  }
+
   private static SlotProgress shared(Stage stage) {
     return switch (stage) {
       case IDLE -> SlotProgress.IDLE;
@@ -152,10 +160,7 @@ final class SlotProgressClassifier {
    * not help a task that waits for its volume's node.
    */
   private boolean canTakeOver(Task replacement, Task serving) {
-    if (SlotAttempts.isStandIn(replacement)) {
-return false; // the failover decides which task stays
-}
-// A held task was created under stop-first, and starts only after the old task has stopped.
+    // A held task was created under stop-first, and starts only after the old task has stopped.
     if (policy.startFirst() && replacement.desired() == TaskState.RUNNING) {
       return replacement.state() == TaskState.RUNNING
           || StoppingTasks.mustMakeRoom(serving, replacement);

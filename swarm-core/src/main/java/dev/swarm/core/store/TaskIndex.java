@@ -262,7 +262,9 @@ final class TaskIndex {
       }
     }
     int completed = count(after, TaskState.COMPLETE) - count(before, TaskState.COMPLETE);
-if (completed != 0 && !hasOtherCompleted(index.slot(either.slot()), either)) { index.completed += completed; }
+    if (completed != 0 && !hasOtherCompleted(index.slot(either.slot()), either)) {
+      index.completed += completed;
+    }
     index.running += count(after, TaskState.RUNNING) - count(before, TaskState.RUNNING);
     Service current = services.get(service);
     if (current != null) {
@@ -294,11 +296,12 @@ if (completed != 0 && !hasOtherCompleted(index.slot(either.slot()), either)) { i
   }
 
   /** A task and its stand-in can both complete, and are one completion. */
-private boolean hasOtherCompleted(SlotTasks slot, Task task) {
-return slot.tasks().stream().anyMatch(id -> !id.equals(task.id()) && count(tasks.get(id), TaskState.COMPLETE) > 0);
-}
+  private boolean hasOtherCompleted(SlotTasks slot, Task task) {
+    return slot.tasks().stream()
+        .anyMatch(id -> !id.equals(task.id()) && count(tasks.get(id), TaskState.COMPLETE) > 0);
+  }
 
-private boolean anyRunnable(SlotTasks slot) {
+  private boolean anyRunnable(SlotTasks slot) {
     for (TaskId id : slot.tasks()) {
       Task task = tasks.get(id);
       if (task != null && task.isRunnable()) {

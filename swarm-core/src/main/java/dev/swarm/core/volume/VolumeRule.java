@@ -159,9 +159,11 @@ public final class VolumeRule {
   /** Returns how long an assigned task waits for its Down node. */
   public static RescheduleDelay delay(Snapshot snapshot, Service service, Task task) {
     // A global task's data cannot be left behind.
-Storage storage = task.slot() instanceof Slot.Replica ? storage(snapshot, task) : Storage.NONE;
-return storage == Storage.NONE && RescheduleDelay.runsOnce(service.mode(), task.template().policy())
-? RescheduleDelay.ofSingleRun(service.spec().getAnnotations()) : delay(snapshot, service, storage);
+    Storage storage = task.slot() instanceof Slot.Replica ? storage(snapshot, task) : Storage.NONE;
+    return storage == Storage.NONE
+            && RescheduleDelay.runsOnce(service.mode(), task.template().policy())
+        ? RescheduleDelay.ofSingleRun(service.spec().getAnnotations())
+        : delay(snapshot, service, storage);
   }
 
   /** Classifies an assigned task's mounts by its spec and by what its node reports. */

@@ -1,6 +1,5 @@
 package dev.swarm.core.orchestrator;
 
-import dev.swarm.core.store.SlotAttempts;
 import dev.swarm.core.model.Cause;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Service;
@@ -12,6 +11,7 @@ import dev.swarm.core.plan.Command;
 import dev.swarm.core.plan.Plan;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.spec.UpdatePolicy;
+import dev.swarm.core.store.SlotAttempts;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.UpdateRules;
 import docker.swarmkit.v1.UpdateConfig.FailureAction;
@@ -157,7 +157,9 @@ final class FullScanUpdater {
         plan.add(Command.callOff(task.id(), TaskState.SHUTDOWN, Cause.Plain.SUPERSEDED));
       }
     }
-    if (made.filter(this::canTakeOver).isPresent()) {
+    if (made.filter(task -> !SlotAttempts.isStandIn(task) || task.id().compareTo(serving.id()) < 0)
+        .filter(this::canTakeOver)
+        .isPresent()) {
       Cause cause =
           UpdateRules.isRollback(service)
               ? new Cause.RolledBack(service.specVersion())
@@ -171,6 +173,6 @@ final class FullScanUpdater {
     boolean ready =
         startsFirst ? made.state() == TaskState.RUNNING : !made.state().isBefore(TaskState.READY);
     boolean stuck = made.state() == TaskState.PENDING && !made.status().err().isEmpty();
-    return !SlotAttempts.isStandIn(made) && (ready || (stuck && !startsFirst));
+    return ready || (stuck && !startsFirst);
   }
 }

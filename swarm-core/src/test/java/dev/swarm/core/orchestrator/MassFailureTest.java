@@ -50,6 +50,7 @@ class MassFailureTest {
   }
 
   private Set<NodeId> nodesInUse() {
+    clusterFixture.runStandIns();
     return clusterFixture.liveTasks(web).stream().map(Task::node).collect(Collectors.toSet());
   }
 

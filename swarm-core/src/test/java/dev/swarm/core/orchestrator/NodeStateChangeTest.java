@@ -39,6 +39,7 @@ class NodeStateChangeTest {
   }
 
   private Set<NodeId> nodesOf(ServiceId id) {
+    clusterFixture.runStandIns();
     return clusterFixture.liveTasks(id).stream().map(Task::node).collect(Collectors.toSet());
   }
 
@@ -75,7 +76,7 @@ class NodeStateChangeTest {
     NodeId c = clusterFixture.node("c");
     ServiceId id = running(ServiceSpecFixtures.replicated("web", 3));
     clusterFixture.state(a, Node.State.DOWN);
-    clusterFixture.settle();
+    clusterFixture.runStandIns();
     assertEquals(3, clusterFixture.liveTasks(id).size());
     assertEquals(Set.of(b, c), nodesOf(id));
     Task lost =

@@ -28,6 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * has stopped.
  */
 class OnDisconnectTest {
+  private static final Duration LIMIT = Duration.ofSeconds(30);
   private static final Duration ENDED = Duration.ofSeconds(30 + 10).plus(OnDisconnect.MARGIN);
 
   private final ClusterFixture clusterFixture = new ClusterFixture();
@@ -51,10 +52,10 @@ class OnDisconnectTest {
     ServiceId id = atMostOneService();
     Task lost = clusterFixture.only(clusterFixture.liveTasks(id));
     clusterFixture.state(lost.node(), Node.State.DOWN);
-    clusterFixture.settle();
+    clusterFixture.advanceTime(LIMIT);
     Task next = clusterFixture.only(clusterFixture.liveTasks(id));
     assertEquals(TaskState.READY, next.desired());
-    clusterFixture.advanceTime(ENDED.minusMillis(1));
+    clusterFixture.advanceTime(ENDED.minus(LIMIT).minusMillis(1));
     clusterFixture.failOver();
     clusterFixture.settle();
     assertEquals(TaskState.READY, clusterFixture.task(next.id()).desired());
@@ -70,9 +71,8 @@ class OnDisconnectTest {
                 ServiceSpecFixtures.replicated("alone", 1), OnDisconnect.LABEL, "stop=24h"));
     Task lost = clusterFixture.only(clusterFixture.liveTasks(id));
     clusterFixture.state(lost.node(), Node.State.DOWN);
-    clusterFixture.settle();
-    Task next = clusterFixture.only(clusterFixture.liveTasks(id));
     clusterFixture.advanceTime(NodeReconciler.ORPHANED_AFTER);
+    Task next = clusterFixture.only(clusterFixture.liveTasks(id));
     assertEquals(TaskState.READY, clusterFixture.task(next.id()).desired());
     clusterFixture.advanceTime(Duration.ofSeconds(10).plus(OnDisconnect.MARGIN));
     assertEquals(TaskState.RUNNING, clusterFixture.task(next.id()).desired());
@@ -102,7 +102,7 @@ class OnDisconnectTest {
     NodeId other = new NodeId(lost.node().value().equals("a") ? "b" : "a");
     clusterFixture.availability(other, Availability.DRAIN);
     clusterFixture.state(lost.node(), Node.State.DOWN);
-    clusterFixture.settle();
+    clusterFixture.advanceTime(LIMIT);
     clusterFixture.update(id, ServiceSpecFixtures.image(clusterFixture.service(id).spec(), "new"));
     clusterFixture.settle();
     assertEquals(TaskState.READY, clusterFixture.only(clusterFixture.liveTasks(id)).desired());

@@ -8,6 +8,7 @@ import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
+import dev.swarm.core.spec.RescheduleDelay;
 import dev.swarm.core.stage.ClusterFixture;
 import dev.swarm.core.stage.ServiceSpecFixtures;
 import docker.swarmkit.v1.NodeSpec.Availability;
@@ -158,7 +159,11 @@ class ReplicatedAndGlobalJobTest {
     clusterFixture.run();
     clusterFixture.node("two");
     clusterFixture.state(one, Node.State.DOWN);
+    clusterFixture.advanceTime(RescheduleDelay.BRIEF_OUTAGE);
     clusterFixture.run();
-    assertEquals("two", clusterFixture.only(in(job, TaskState.RUNNING)).node().value());
+    clusterFixture.report(clusterFixture.tasks(job).getLast().id(), TaskState.COMPLETE);
+    clusterFixture.settle();
+    assertEquals("two", clusterFixture.only(in(job, TaskState.COMPLETE)).node().value());
+    assertEquals(List.of(), clusterFixture.liveTasks(job));
   }
 }

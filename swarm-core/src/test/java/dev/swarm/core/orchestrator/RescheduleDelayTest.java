@@ -59,6 +59,7 @@ class RescheduleDelayTest {
   }
 
   private Task assertReplaced(Task task) {
+    clusterFixture.runStandIns();
     Task next = clusterFixture.only(clusterFixture.liveTasks(task.serviceId()));
     assertTrue(next.isDispatched());
     assertNotEquals(task.node(), next.node());

@@ -64,7 +64,7 @@ class TaskReplacementReasonTest {
     clusterFixture.node("c");
     Instant since = clusterFixture.now();
     clusterFixture.state(a, Node.State.DOWN);
-    clusterFixture.settle();
+    clusterFixture.run();
     replaced(id, old, new Cause.NodeDown(a, since));
   }
 
@@ -83,6 +83,7 @@ class TaskReplacementReasonTest {
         clusterFixture.only(clusterFixture.liveTasks(id)).id(),
         "it is waited whether they come back");
     clusterFixture.advanceTime(MassFailure.GRACE.plusSeconds(1));
+    clusterFixture.run();
     replaced(id, old, new Cause.MassFailure(a, since));
   }
 

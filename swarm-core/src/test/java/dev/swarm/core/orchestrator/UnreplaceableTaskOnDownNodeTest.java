@@ -55,6 +55,8 @@ class UnreplaceableTaskOnDownNodeTest {
     clusterFixture.advanceTime(NodeReconciler.ORPHANED_AFTER);
     clusterFixture.label(new NodeId("b"), "zone", "x");
     clusterFixture.settle();
+    clusterFixture.report(clusterFixture.tasks().getLast().id(), TaskState.RUNNING);
+    clusterFixture.settle();
     assertEquals(
         new NodeId("b"), clusterFixture.only(clusterFixture.liveTasks(task.serviceId())).node());
     assertEquals(TaskState.ORPHANED, clusterFixture.task(task.id()).state());
@@ -80,6 +82,7 @@ class UnreplaceableTaskOnDownNodeTest {
   @Test
   void taskSetToStopOnDisconnectIsShutDownEvenIfNoOtherNodeFits() {
     Task task = stranded(ServiceSpecFixtures.label(PINNED, OnDisconnect.LABEL, "stop=30s"));
+    clusterFixture.advanceTime(Duration.ofSeconds(30));
     assertEquals(TaskState.SHUTDOWN, clusterFixture.task(task.id()).desired());
   }
 

@@ -34,6 +34,7 @@ import dev.swarm.core.plan.Plan;
 import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.progress.ServiceConvergence;
 import dev.swarm.core.spec.Durations;
+import dev.swarm.core.spec.RescheduleDelay;
 import dev.swarm.core.spec.Schedule;
 import dev.swarm.core.stage.ClusterFixture;
 import dev.swarm.core.store.Snapshot;
@@ -201,7 +202,7 @@ class ScheduledJobsTest {
   }
 
   @Test
-  void replacementWaitsUntilTheOldTaskHasStoppedOrItsNodeIsDown() {
+  void replacementWaitsUntilTheOldTaskHasStoppedOrItsNodeStaysDown() {
     create(label(HOURLY, Schedule.OVERLAP_LABEL, "replace"));
     pass(HOUR);
     cluster.advanceTime(HOUR);
@@ -211,7 +212,37 @@ class ScheduledJobsTest {
     cluster.advanceTime(HOUR);
     cluster.state(node, Node.State.DOWN);
     cluster.settle();
+    assertRuns(REPLACED, REPLACED, PENDING);
+    cluster.advanceTime(RescheduleDelay.BRIEF_OUTAGE);
     assertRuns(REPLACED, REPLACED, RUNNING);
+  }
+
+  @Test
+  void runRecordsTheAttemptOnADownNode() {
+    create(HOURLY);
+    pass(HOUR);
+    cluster.node("n2");
+    cluster.state(node, Node.State.DOWN);
+    pass(RescheduleDelay.BRIEF_OUTAGE);
+    cluster.report(cluster.tasks(id).getLast().id(), TaskState.COMPLETE);
+    cluster.settle();
+    assertRuns(SUCCEEDED);
+    assertEquals(2, runs().getFirst().getAttempts());
+    assertTrue(runs().getFirst().getRetried(0).contains("on node n1: node down"));
+  }
+
+  @Test
+  void globalRunCountsALateResultWhileOtherTasksRun() {
+    cluster.node("n2");
+    create(label(globalJob("job"), Schedule.LABEL, "@hourly"));
+    pass(HOUR);
+    cluster.state(node, Node.State.DOWN);
+    pass(Duration.ofMinutes(5));
+    cluster.state(node, Node.State.READY);
+    cluster.settle();
+    end(TaskState.COMPLETE);
+    assertRuns(SUCCEEDED);
+    assertEquals(2, runs().getFirst().getAttempts());
   }
 
   @Test

@@ -155,6 +155,7 @@ class VolumeAffinityTest {
     ServiceId id = start(DB);
     clusterFixture.state(home, Node.State.DOWN);
     clusterFixture.advanceTime(RescheduleDelay.LOCAL_VOLUME);
+    clusterFixture.run();
     String reason = clusterFixture.apiTask(current(id).id()).getReason();
     assertTrue(reason.endsWith("; volume pgdata stayed behind on node home"), reason);
   }

@@ -33,6 +33,7 @@ import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.port.IdSource;
 import dev.swarm.core.store.Change;
+import dev.swarm.core.store.SlotAttempts;
 import dev.swarm.core.store.Snapshot;
 import docker.swarmkit.v1.Certificate;
 import docker.swarmkit.v1.ClusterSpec;
@@ -308,6 +309,16 @@ public final class ClusterFixture {
         default -> throw new AssertionError(task + " is wanted " + task.desired());
       }
     }
+  }
+
+  /** Reports the assigned stand-ins running, so that they take over. Down nodes report nothing. */
+  public void runStandIns() {
+    settle();
+    tasks().stream()
+        .filter(task -> SlotAttempts.isStandIn(task) && task.occupiesNode() && !task.isHeld())
+        .filter(task -> !snapshot.down().contains(task.node()))
+        .forEach(task -> report(task.id(), TaskState.RUNNING));
+    settle();
   }
 
   public void run() {

@@ -89,8 +89,6 @@ public class NetworkBenchmark {
           time,
           () -> "session" + sessions++,
           NetworkBenchmark::managers,
-          (addr, timeout) -> true,
-          time::execute,
           () -> CompletableFuture.completedFuture(null));
   private int next;
   private long told;

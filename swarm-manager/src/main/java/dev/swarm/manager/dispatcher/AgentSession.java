@@ -1,10 +1,12 @@
 package dev.swarm.manager.dispatcher;
 
 import dev.swarm.core.control.node.Returned;
+import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.port.StreamReceiver;
 import dev.swarm.v1.AgentAnswer;
 import docker.swarmkit.v1.AssignmentsMessage;
+import docker.swarmkit.v1.NodeDescription;
 import docker.swarmkit.v1.SessionMessage;
 import java.time.Duration;
 import java.util.HashMap;
@@ -22,7 +24,6 @@ import org.jspecify.annotations.Nullable;
 final class AgentSession {
   private static final AtomicLongFieldUpdater<AgentSession> BEATS =
       AtomicLongFieldUpdater.newUpdater(AgentSession.class, "beats");
-  private static final long LATE_NANOS = AdaptiveTimeouts.LATE_HEARTBEAT.toNanos();
 
   final NodeId node;
   final String id;
@@ -44,7 +45,7 @@ final class AgentSession {
   private volatile HeartbeatTiming plan;
   private long beatsSeen;
   private long heartbeatAgeNanos;
-  private boolean overdue;
+
   private volatile boolean open = true;
   private @Nullable SentAssignmentsTracker assigned;
   private @Nullable StreamReceiver<AssignmentsMessage> assignments;
@@ -69,16 +70,8 @@ final class AgentSession {
   /** The unanswered requests by ID; null until the first request. */
   private @Nullable Map<Long, CompletableFuture<AgentAnswer>> requests;
 
-  /**
-   * Whether the node's host has answered a ping since the last heartbeat (Docker Engine nodes
-   * only).
-   */
-  private volatile boolean hostAnswers;
-
   /** Whether the forwarding manager was unreachable since the last heartbeat. */
   private volatile boolean relayLost;
-
-  private boolean suspect;
 
   AgentSession(
       NodeId node,
@@ -105,7 +98,6 @@ final class AgentSession {
     // The count comes first: a check that sees a shorter period must also see this heartbeat.
     BEATS.incrementAndGet(this);
     plan = given;
-    hostAnswers = false;
     relayLost = false;
   }
 
@@ -126,9 +118,13 @@ final class AgentSession {
     return beatsSeen;
   }
 
-  /** Returns whether a heartbeat was late at the last timeout check. */
-  boolean isOverdue() {
-    return overdue;
+  Duration timeout() {
+    return isNative ? plan.timeout() : plan.dockerEngineTimeout();
+  }
+
+  static boolean isNative(NodeDescription node) {
+    return node.getEngine().getPluginsList().stream()
+        .anyMatch(plugin -> plugin.getType().equals(Node.RUNTIME_PLUGIN));
   }
 
   /**
@@ -147,7 +143,6 @@ final class AgentSession {
   private long setHeartbeatAge(long beatsNow, long nanos) {
     beatsSeen = beatsNow;
     heartbeatAgeNanos = nanos;
-    overdue = nanos - LATE_NANOS > plan.periodNanos();
     return nanos;
   }
 
@@ -160,30 +155,12 @@ final class AgentSession {
     return open;
   }
 
-  /**
-   * Records whether the node's heartbeats are late enough to probe its host. Returns true only when
-   * that changes from false to true.
-   */
-  boolean suspected(boolean now) {
-    boolean fresh = now && !suspect;
-    suspect = now;
-    return fresh;
-  }
-
   void markRelayLost() {
     relayLost = true;
   }
 
   boolean isRelayLost() {
     return relayLost;
-  }
-
-  void hostAnswered() {
-    hostAnswers = true;
-  }
-
-  boolean hostAnswers() {
-    return hostAnswers;
   }
 
   @Nullable SentAssignmentsTracker assigned() {

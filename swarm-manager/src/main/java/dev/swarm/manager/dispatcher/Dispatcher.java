@@ -4,7 +4,6 @@ import dev.swarm.core.control.cluster.HeartbeatPeriods;
 import dev.swarm.core.control.node.NodeDecisions;
 import dev.swarm.core.control.node.Returned;
 import dev.swarm.core.maintenance.MaintenanceRecord;
-import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskId;
@@ -16,6 +15,7 @@ import dev.swarm.core.port.Cancellable;
 import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.EventLoop;
 import dev.swarm.core.port.IdSource;
+import dev.swarm.core.port.ReplicatedLog.Leadership;
 import dev.swarm.core.port.StreamReceiver;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.store.Delta;
@@ -53,8 +53,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -87,6 +87,9 @@ public final class Dispatcher implements CommitListener {
    */
   static final Duration KNOWN_STATUS_DELAY = Duration.ofMillis(1500);
 
+  /** A heartbeat is late if it arrives this long after it was due. */
+  private static final Duration LATE_HEARTBEAT = Duration.ofMillis(700);
+
   private static final int STATUSES_MAX = 10_000;
   private static final String NOT_LEADING = "this manager is not the leader";
   private static final String SESSION_INVALID = "session invalid";
@@ -115,7 +118,6 @@ public final class Dispatcher implements CommitListener {
    * Creates a dispatcher.
    *
    * @param managers the manager addresses to send to agents; never empty on the leader
-   * @param probes runs the blocking pings of nodes' hosts
    * @param ears signals when all received heartbeats are processed
    */
   public Dispatcher(
@@ -124,8 +126,6 @@ public final class Dispatcher implements CommitListener {
       Clock clock,
       IdSource ids,
       Supplier<List<WeightedPeer>> managers,
-      HostProbe probe,
-      Executor probes,
       ReceiveBacklog ears) {
     this.control = control;
     this.events = events;
@@ -140,8 +140,7 @@ public final class Dispatcher implements CommitListener {
     engineRestarts = new DockerEngineRestarts(events);
     assignmentQueue = new AssignmentQueue(events, this::sendAssignments);
     nativeUpdates = new NodeUpdateSender(events, pacer::request);
-    failureDetector =
-        new NodeFailureDetector(control, events, clock, sessions, () -> plan, probe, probes, ears);
+    failureDetector = new NodeFailureDetector(control, events, clock, sessions, () -> plan, ears);
   }
 
   /**
@@ -158,6 +157,11 @@ public final class Dispatcher implements CommitListener {
   }
 
   // ---- Raft log events ----
+
+  @Override
+  public void leadership(Leadership now) {
+    events.execute(() -> failureDetector.leadership(now));
+  }
 
   @Override
   public void leading(boolean leads) {
@@ -321,7 +325,7 @@ public final class Dispatcher implements CommitListener {
   }
 
   private boolean isLive(AgentSession session) {
-    Duration due = session.plan().period().plus(AdaptiveTimeouts.LATE_HEARTBEAT);
+    Duration due = session.plan().period().plus(LATE_HEARTBEAT);
     return !session.streamClosed
         && session.beats() > 0
         && heard.silence(session.node).filter(age -> age.compareTo(due) <= 0).isPresent();
@@ -338,9 +342,7 @@ public final class Dispatcher implements CommitListener {
       receiver.closed(NOT_LEADING);
       return;
     }
-    boolean isOurAgent =
-        request.getDescription().getEngine().getPluginsList().stream()
-            .anyMatch(plugin -> plugin.getType().equals(Node.RUNTIME_PLUGIN));
+    boolean isOurAgent = AgentSession.isNative(request.getDescription());
     AgentSession session =
         new AgentSession(node, ids.next(), addr, relay, isOurAgent, plan, receiver);
     sessions.open(session);
@@ -555,19 +557,17 @@ public final class Dispatcher implements CommitListener {
   }
 
   /**
-   * Returns the time since each node's last heartbeat, so that a follower can continue the timeouts
-   * if it is elected. Omits Docker Engine nodes; empty on a follower. Thread-safe.
+   * Returns the time since each node's last heartbeat, so that a follower of an older release can
+   * continue the timeouts if it is elected. Omits Docker Engine nodes; empty on a follower.
+   * Thread-safe.
    */
   public CompletionStage<Map<NodeId, Duration>> silences() {
-    return CompletableFuture.supplyAsync(failureDetector::silences, events::execute);
-  }
-
-  /**
-   * Stores the leader's report of each node's time since its last heartbeat, for use if this
-   * manager is elected. Thread-safe.
-   */
-  public void leaderSaid(Map<NodeId, Duration> silences) {
-    events.execute(() -> failureDetector.storeLeaderReport(silences));
+    return CompletableFuture.supplyAsync(
+        () ->
+            sessions.all().stream()
+                .filter(session -> session.isNative && !session.isRelayLost())
+                .collect(Collectors.toMap(session -> session.node, AgentSession::heartbeatAge)),
+        events::execute);
   }
 
   private void refuse(NodeId node, TaskId task, String why) {

@@ -18,7 +18,7 @@ record HeartbeatTiming(Duration period, Duration timeout, Duration dockerEngineT
   private static final Duration PERIOD_MIN = Duration.ofMillis(300);
   private static final Duration PARTITION_DELAY = Duration.ofMillis(2300);
   private static final Duration PARTITION_DELAY_DOCKER_ENGINE = Duration.ofMillis(3400);
-  private static final Duration SLACK = Duration.ofMillis(100);
+  private static final Duration SLACK = Duration.ofMillis(400);
 
   /** The minimum time between two groups of heartbeats; see {@link #alignedPeriod}. */
   static final Duration TICK_MIN = Duration.ofMillis(100);
@@ -42,9 +42,6 @@ record HeartbeatTiming(Duration period, Duration timeout, Duration dockerEngineT
    * Longer periods are not aligned, because {@code swarm daemon} clamps the period to this value.
    */
   private static final Duration ALIGNED_PERIOD_MAX = Duration.ofMinutes(5);
-
-  /** The timeout multiplier for a Docker Engine node whose host still answers probes. */
-  static final int REACHABLE_HOST_FACTOR = 2;
 
   /**
    * Returns how long a new leader waits for agents to register. Includes the heartbeat period if
@@ -101,6 +98,6 @@ record HeartbeatTiming(Duration period, Duration timeout, Duration dockerEngineT
     return new HeartbeatTiming(
         period,
         period.plus(lostBeat).plus(PARTITION_DELAY).plus(SLACK),
-        period.plus(lostBeat).plus(PARTITION_DELAY_DOCKER_ENGINE).plus(SLACK.multipliedBy(4)));
+        period.plus(lostBeat).plus(PARTITION_DELAY_DOCKER_ENGINE).plus(SLACK));
   }
 }

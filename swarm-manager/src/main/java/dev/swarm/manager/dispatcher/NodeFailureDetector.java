@@ -8,7 +8,7 @@ import dev.swarm.core.orchestrator.MassFailure;
 import dev.swarm.core.port.Cancellable;
 import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.EventLoop;
-import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.port.ReplicatedLog.Leadership;
 import dev.swarm.manager.loop.ControlLoop;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,8 +17,9 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
-import java.util.concurrent.Executor;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -48,28 +49,40 @@ final class NodeFailureDetector {
   private static final Duration HANDED_ON_WITHIN = Duration.ofMillis(20);
 
   private static final Duration DOWN_RETRY = Duration.ofMillis(500);
-  private static final Duration PROBE_TIMEOUT = Duration.ofMillis(800);
+
+  /**
+   * A node that runs the Swarm daemon finds a new leader within this time of losing its session.
+   */
+  static final Duration RECONNECT_WITHIN = Duration.ofSeconds(2);
+
+  /** The previous leader was unresponsive for at least this long before the election. */
+  static final Duration ELECTION_TIMEOUT = Duration.ofMillis(500);
+
+  /** How long a daemon that stopped gracefully may take to restart. */
+  static final Duration RESTART_WITHIN = Duration.ofSeconds(60);
 
   private final ControlLoop control;
   private final EventLoop events;
   private final Clock clock;
   private final AgentSessions sessions;
   private final Supplier<HeartbeatTiming> plan;
-  private final HostProbe probe;
-  private final Executor probes;
+
   private final ReceiveBacklog backlog;
   private final PauseDetector pauses;
   private final Set<NodeId> confirming = new HashSet<>();
   private final Set<NodeId> registering = new HashSet<>();
-  private final PendingRegistrations pendingRegistrations = new PendingRegistrations();
-  private final DisconnectedNodeTracker disconnected;
-  private AdaptiveTimeouts timeouts = new AdaptiveTimeouts();
+  private PendingRegistrations pending = new PendingRegistrations();
 
-  /** How long after this leader's election a node may still use the previous heartbeat period. */
-  private Duration formerPeriod = Duration.ZERO;
+  /** The last other manager that was known to lead, and when it no longer was. */
+  private NodeId previousLeader = NodeId.NONE;
 
-  private boolean overloaded;
+  private OptionalLong leaderLostNanos = OptionalLong.empty();
+
+  /** The previous leader, until it registers. */
+  private NodeId dueFirst = NodeId.NONE;
+
   private boolean held;
+  private boolean restoring;
   private boolean watching;
   private volatile boolean massReturn;
   private @Nullable Cancellable ticks;
@@ -78,7 +91,6 @@ final class NodeFailureDetector {
    * Creates a detector.
    *
    * @param plan supplies the heartbeat timeouts
-   * @param probes runs blocking host probes
    * @param backlog signals when all received heartbeats are processed
    */
   NodeFailureDetector(
@@ -87,18 +99,15 @@ final class NodeFailureDetector {
       Clock clock,
       AgentSessions sessions,
       Supplier<HeartbeatTiming> plan,
-      HostProbe probe,
-      Executor probes,
       ReceiveBacklog backlog) {
     this.control = control;
     this.events = events;
     this.clock = clock;
     this.sessions = sessions;
     this.plan = plan;
-    this.probe = probe;
-    this.probes = probes;
+
     this.backlog = backlog;
-    disconnected = new DisconnectedNodeTracker(events, probe, probes);
+
     pauses =
         new PauseDetector(HeartbeatTimeoutChecker.CHECK_INTERVAL, clock.nanoTime(), clock.now());
   }
@@ -121,18 +130,55 @@ final class NodeFailureDetector {
       control.submit(NodeDecisions.unknown(some));
     }
     watching = true;
-    timeouts = new AdaptiveTimeouts();
-    formerPeriod =
-        control
-            .snapshot()
-            .cluster()
-            .map(cluster -> HeartbeatPeriods.remaining(cluster.object(), clock.now()))
-            .orElse(Duration.ZERO);
-    pendingRegistrations.begin(clock.nanoTime());
-    disconnected.clear();
-    control.snapshot().nodes().stream().filter(Node::isOnBreak).forEach(this::nodeDisconnected);
+    expectRegistrations();
     ignoreElapsedTime(); // no checks ran while this manager was a follower
     tick();
+  }
+
+  void leadership(Leadership now) {
+    if (!now.self() && !now.leaderId().isEmpty()) {
+      previousLeader = new NodeId(now.leaderId());
+      leaderLostNanos = OptionalLong.empty();
+    } else if (leaderLostNanos.isEmpty()) {
+      leaderLostNanos = OptionalLong.of(clock.nanoTime());
+    }
+  }
+
+  private void expectRegistrations() {
+    pending = new PendingRegistrations();
+    HeartbeatTiming timing = plan.get();
+    Duration former = formerPeriod();
+    Duration soon = timing.timeout().plus(RECONNECT_WITHIN);
+    // After a longer time without a leader, agents have backed off or are trying failed managers.
+    boolean prompt =
+        !previousLeader.isNone()
+            && former.isZero()
+            && soon.compareTo(REGISTER_WITHIN) <= 0
+            && clock.nanoTime() - leaderLostNanos.orElseGet(clock::nanoTime) < soon.toNanos();
+    for (Node node : control.snapshot().nodes().values()) {
+      if (node.isOnBreak()) {
+        nodeDisconnected(node);
+      } else if (!node.isDown() && hasRegisteredBefore(node)) {
+        Duration shorter =
+            node.id().equals(previousLeader) ? timing.timeout().minus(ELECTION_TIMEOUT) : soon;
+        pending.expect(
+            node.id(),
+            prompt && AgentSession.isNative(node.description())
+                ? shorter
+                : timing.registerWithin().plus(former));
+      }
+    }
+    dueFirst = prompt ? previousLeader : NodeId.NONE;
+    previousLeader = NodeId.NONE;
+  }
+
+  /** Returns for how long a node may still use an earlier heartbeat period. */
+  private Duration formerPeriod() {
+    return control
+        .snapshot()
+        .cluster()
+        .map(cluster -> HeartbeatPeriods.remaining(cluster.object(), clock.now()))
+        .orElse(Duration.ZERO);
   }
 
   /** Counts the time since the last check neither toward timeouts nor as a pause. */
@@ -152,37 +198,25 @@ final class NodeFailureDetector {
               + " resetting the heartbeat timeout of every node",
           elapsedTime.pause().toMillis());
     }
-    adaptTimeouts(elapsedTime);
+    // During a restore no node is marked Down, as that would reschedule tasks.
     if (control.snapshot().holdsStill()) {
       massReturn = false;
-      pendingRegistrations
-          .restart(); // During a restore no node is marked Down, as that would reschedule tasks.
+      restoring = true;
       return;
     }
-    confirmTimeouts(
-        HeartbeatTimeoutChecker.findTimedOut(
-            sessions.all(), timeouts::extension, elapsedTime, control::hears, this::probe));
-    if (elapsedTime.paused() && !pendingRegistrations.isOver()) {
-      pendingRegistrations.restart();
+    if (restoring) {
+      restoring = false;
+      expectRegistrations(); // the end of a restore closes sessions
     }
-    pendingRegistrations.advance(elapsedTime.counted());
-    pendingRegistrations.countSessions(sessions.all().size());
-    massReturn = pendingRegistrations.isMassReturnUnderWay(PendingRegistrations.RECONNECT_WITHIN);
-    Duration extension = awaitedExtension();
-    confirmMissing(
-        pendingRegistrations.takeTimedOut(plan.get().timeout().plus(extension)),
-        "the node became unreachable together with the previous leader");
-    confirmMissing(
-        disconnected.takeExpired(elapsedTime.counted()),
-        "the node's daemon stopped and did not restart in time");
-    if (pendingRegistrations.ends(plan.get().registerWithin().plus(extension))) {
-      List<NodeId> missing =
-          control.snapshot().nodes().stream()
-              .filter(NodeFailureDetector::hasRegisteredBefore)
-              .map(Node::id)
-              .sorted()
-              .toList();
-      declareMissing(missing, "the node did not register with the new leader in time");
+    confirmTimeouts(
+        HeartbeatTimeoutChecker.findTimedOut(sessions.all(), elapsedTime, control::hears));
+    if (elapsedTime.paused()) {
+      pending.restart(plan.get().registerWithin());
+    }
+    List<NodeId> late = pending.advance(elapsedTime.counted(), sessions.all().size());
+    massReturn = pending.isMassReturnUnderWay();
+    if (!late.isEmpty()) {
+      afterBacklogDrained(() -> declareMissing(late));
     }
   }
 
@@ -191,53 +225,24 @@ final class NodeFailureDetector {
     return massReturn;
   }
 
-  private void adaptTimeouts(PauseDetector.ElapsedTime elapsedTime) {
-    timeouts.checked(elapsedTime);
-    for (AgentSession session : sessions.all()) {
-      // After a pause of this manager, a late heartbeat says nothing about the node.
-      if (!elapsedTime.paused() && session.beats() != session.beatsSeen()) {
-        noteIfLate(session);
+  private void declareMissing(List<NodeId> nodes) {
+    Map<String, List<NodeId>> missing = new TreeMap<>();
+    for (NodeId id : nodes) {
+      Node node = control.snapshot().nodes().get(id);
+      if (!watching || node == null || node.isDown() || sessions.contains(id) || pending.has(id)) {
+        continue;
+      }
+      if (registering.contains(id)) {
+        pending.expect(id, RECONNECT_WITHIN); // the registration may still fail
+      } else {
+        String why =
+            node.isOnBreak()
+                ? "the node's daemon stopped and did not restart in time"
+                : "the node did not register with the new leader in time";
+        missing.computeIfAbsent(why, _ -> new ArrayList<>()).add(id);
       }
     }
-    boolean now = !timeouts.extension().isZero();
-    if (now && !overloaded) {
-      LOG.warn(
-          "this manager or its network is overloaded: node heartbeat timeouts are extended so that"
-              + " healthy nodes are not marked Down");
-    } else if (overloaded && !now) {
-      LOG.info(
-          "this manager is no longer overloaded: node heartbeat timeouts are no longer extended");
-    }
-    overloaded = now;
-  }
-
-  private void noteIfLate(AgentSession session) {
-    if (session.isOverdue()) {
-      timeouts.late(session.node, sessions.all().size());
-    }
-  }
-
-  /**
-   * Waits for this manager to process the messages that it has already received, then marks Down
-   * the nodes in {@code silent} that still have not registered.
-   */
-  private void confirmMissing(List<NodeId> silent, String why) {
-    if (!silent.isEmpty()) {
-      afterBacklogDrained(() -> declareMissing(silent, why));
-    }
-  }
-
-  private void declareMissing(List<NodeId> nodes, String why) {
-    Snapshot now = control.snapshot();
-    List<NodeId> missing =
-        nodes.stream()
-            .filter(
-                id -> !sessions.contains(id) && !registering.contains(id) && !disconnected.has(id))
-            .filter(id -> now.nodes().find(id).filter(node -> !node.isDown()).isPresent())
-            .toList();
-    if (watching && !missing.isEmpty()) {
-      declareDown(missing, why);
-    }
+    missing.forEach((why, some) -> declareDown(some, why));
   }
 
   /**
@@ -245,10 +250,7 @@ final class NodeFailureDetector {
    * meanwhile.
    */
   void registers(NodeId node) {
-    AgentSession former = sessions.get(node);
-    if (registering.add(node) && former != null) {
-      noteIfLate(former);
-    }
+    registering.add(node);
   }
 
   /**
@@ -258,42 +260,17 @@ final class NodeFailureDetector {
   void registered(NodeId node) {
     registering.remove(node);
     if (sessions.contains(node)) {
-      pendingRegistrations.registered(node);
-      disconnected.end(node);
-      if (timeouts.registered(node)) {
-        LOG.info(
-            "node {} reconnected soon after being marked Down: the node's heartbeat timeout is"
-                + " temporarily extended by {} ms",
-            node,
-            timeouts.extension(node).toMillis());
+      pending.registered(node);
+      if (node.equals(dueFirst)) {
+        dueFirst = NodeId.NONE;
       }
     }
   }
 
   /** Starts the grace period in which a Disconnected node keeps its tasks without heartbeats. */
   void nodeDisconnected(Node node) {
-    disconnected.begin(node, Duration.between(node.status().since(), clock.now()));
-  }
-
-  /** Stores the leader's report of each node's time since its last heartbeat. */
-  void storeLeaderReport(Map<NodeId, Duration> silences) {
-    pendingRegistrations.storeLeaderReport(silences, clock.nanoTime());
-  }
-
-  /**
-   * Returns the time since each node's last heartbeat, so that the next leader can continue the
-   * timeouts. Empty if the heartbeat timeout plus 2 s exceeds the 12 s that a new leader gives
-   * nodes to register.
-   */
-  Map<NodeId, Duration> silences() {
-    Duration patience = plan.get().timeout().plus(PendingRegistrations.RECONNECT_WITHIN);
-    if (!watching || patience.compareTo(REGISTER_WITHIN) > 0) {
-      return Map.of();
-    }
-    Map<NodeId, Duration> silences = pendingRegistrations.silences(awaitedExtension());
-    silences.putAll(
-        HeartbeatTimeoutChecker.agesForNextLeader(sessions.all(), plan.get(), timeouts::extension));
-    return silences;
+    Duration passed = Duration.between(node.status().since(), clock.now());
+    pending.expect(node.id(), passed.isNegative() ? RESTART_WITHIN : RESTART_WITHIN.minus(passed));
   }
 
   /**
@@ -350,10 +327,10 @@ final class NodeFailureDetector {
   private void declareDown(List<NodeId> nodes, String why) {
     for (NodeId id : nodes) {
       LOG.warn("node {} is down: {}", id, why);
-      timeouts.down(id);
       sessions.drop(id, "node must disconnect");
     }
-    Map<NodeId, Duration> suspects = suspects();
+    // The previous leader is due first, while the agents that used it are still reconnecting.
+    Map<NodeId, Duration> suspects = nodes.equals(List.of(dueFirst)) ? new HashMap<>() : suspects();
     List<List<NodeId>> lots = NodeDecisions.lots(control.snapshot(), nodes);
     lots.stream()
         .skip(1)
@@ -364,30 +341,24 @@ final class NodeFailureDetector {
 
   /** The nodes that may be about to fail, each with the time left until it is marked Down. */
   private Map<NodeId, Duration> suspects() {
-    Map<NodeId, Duration> suspects =
-        new HashMap<>(HeartbeatTimeoutChecker.suspects(sessions.all(), timeouts::extension));
-    if (!pendingRegistrations.isOver()) {
-      Duration timeout = plan.get().timeout().plus(awaitedExtension());
-      Duration registerWithin = plan.get().registerWithin().plus(awaitedExtension());
-      control.snapshot().nodes().stream()
-          .filter(node -> node.status().state() == Node.State.UNKNOWN && hasRegisteredBefore(node))
-          .map(Node::id)
-          .filter(id -> !sessions.contains(id))
-          .forEach(id -> suspects.put(id, pendingRegistrations.left(id, timeout, registerWithin)));
-    }
+    Map<NodeId, Duration> suspects = pending.left();
+    suspects
+        .keySet()
+        .removeIf(
+            id ->
+                sessions.contains(id)
+                    || control
+                        .snapshot()
+                        .nodes()
+                        .find(id)
+                        .filter(node -> !node.isOnBreak())
+                        .isEmpty());
+    suspects.putAll(HeartbeatTimeoutChecker.suspects(sessions.all()));
     return suspects;
   }
 
   private static boolean hasRegisteredBefore(Node node) {
     return !node.description().getHostname().isEmpty();
-  }
-
-  /**
-   * Returns the extra time that nodes get to register with this new leader. It allows for leader
-   * overload and for nodes that still use an earlier heartbeat period.
-   */
-  private Duration awaitedExtension() {
-    return timeouts.extension().plus(formerPeriod);
   }
 
   private void recordDown(List<NodeId> nodes, String why, Map<NodeId, Duration> suspects) {
@@ -422,16 +393,5 @@ final class NodeFailureDetector {
           MassFailure.heldUntil(control.snapshot()));
     }
     held = now;
-  }
-
-  private void probe(AgentSession session) {
-    LOG.info(
-        "no heartbeat from node {}: checking whether the node's host is reachable", session.node);
-    probes.execute(
-        () -> {
-          if (probe.answers(session.addr, PROBE_TIMEOUT)) {
-            session.hostAnswered();
-          }
-        });
   }
 }

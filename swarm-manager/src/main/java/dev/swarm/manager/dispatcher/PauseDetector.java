@@ -13,9 +13,6 @@ final class PauseDetector {
   /** A check that is more than this late indicates a pause. */
   static final Duration LATE = Duration.ofMillis(500);
 
-  /** A check that is this late indicates an overloaded manager. */
-  static final Duration DELAYED = Duration.ofMillis(200);
-
   private final Duration every;
   private long lastNanos;
   private Instant lastTime;
@@ -25,9 +22,8 @@ final class PauseDetector {
    *
    * @param counted the part that counts toward heartbeat timeouts
    * @param pause how long this process was paused; zero for a short pause or none
-   * @param delayed whether the check was late enough to indicate overload
    */
-  record ElapsedTime(Duration counted, Duration pause, boolean delayed) {
+  record ElapsedTime(Duration counted, Duration pause) {
     boolean paused() {
       return !pause.isZero();
     }
@@ -48,7 +44,6 @@ final class PauseDetector {
     Duration passed = ofDay.minus(steady).compareTo(LATE) > 0 ? ofDay : steady;
     Duration late = passed.minus(every);
     Duration counted = steady.compareTo(every.multipliedBy(2)) > 0 ? every.multipliedBy(2) : steady;
-    return new ElapsedTime(
-        counted, late.compareTo(LATE) > 0 ? late : Duration.ZERO, late.compareTo(DELAYED) > 0);
+    return new ElapsedTime(counted, late.compareTo(LATE) > 0 ? late : Duration.ZERO);
   }
 }

@@ -65,10 +65,9 @@ final class DispatcherFixture {
           time,
           () -> "session" + drawn.incrementAndGet(),
           DispatcherTest::managers,
-          (addr, wait) -> false,
-          time::execute,
           () -> CAUGHT_UP);
 
+  private final Map<Long, NetworkStates> networkStates = new HashMap<>();
   private final Map<Long, Snapshot> history = new HashMap<>();
 
   DispatcherFixture() {
@@ -97,7 +96,9 @@ final class DispatcherFixture {
 
   NetworkView view(NodeId node, long index) {
     Snapshot at = requireNonNull(index == 0 ? Snapshot.EMPTY : history.get(index));
-    return NetworkStates.of(at).view(node, NetworkStates.partsOf(at, node));
+    return networkStates
+        .computeIfAbsent(index, _ -> NetworkStates.of(at))
+        .view(node, NetworkStates.partsOf(at, node));
   }
 
   void network(String id, NetworkSpec spec) {

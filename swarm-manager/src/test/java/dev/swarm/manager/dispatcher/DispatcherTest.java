@@ -26,6 +26,7 @@ import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.port.Cancellable;
+import dev.swarm.core.port.ReplicatedLog.Leadership;
 import dev.swarm.core.port.ReplicatedLog.Peer;
 import dev.swarm.core.port.StreamReceiver;
 import dev.swarm.core.sim.VirtualTime;
@@ -61,7 +62,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -80,21 +80,13 @@ class DispatcherTest {
 
   private final VirtualTime time = new VirtualTime();
   private CompletionStage<Void> caughtUp = CompletableFuture.completedFuture(null);
-  private boolean hostsAnswer;
+
   private final AtomicInteger drawn = new AtomicInteger();
   private final MemoryLog log = new MemoryLog(new Peer("m", "m:2377"), time::execute);
   private final ControlLoop control =
       new ControlLoop(log, time, time, this::id, new Controllers(List.of()));
   private final Dispatcher dispatcher =
-      new Dispatcher(
-          control,
-          time,
-          time,
-          this::id,
-          DispatcherTest::managers,
-          (addr, wait) -> hostsAnswer,
-          time::execute,
-          () -> caughtUp);
+      new Dispatcher(control, time, time, this::id, DispatcherTest::managers, () -> caughtUp);
 
   DispatcherTest() {
     control.listen(dispatcher);
@@ -409,6 +401,7 @@ class DispatcherTest {
   @Test
   void nodesGetTheFullTimeToRegisterAgainAfterNewLeaderWasPaused() {
     commit(List.of(hostname(OTHER)));
+    succeed(SOON);
     time.pass(NodeFailureDetector.REGISTER_WITHIN.minusSeconds(2));
     assertFalse(isDown(OTHER));
     time.pause(Duration.ofMinutes(1));
@@ -418,42 +411,39 @@ class DispatcherTest {
     assertTrue(isDown(OTHER));
   }
 
-  /**
-   * Makes this manager the leader, {@code without} after the previous leader reported these
-   * heartbeat ages.
-   */
-  private void succeed(Map<NodeId, Duration> silences, Duration without) {
+  /** Makes this manager the leader, {@code without} after it lost the leader {@link #OTHER}. */
+  private void succeed(Duration without) {
+    dispatcher.leadership(new Leadership(OTHER.value(), 1, false));
     dispatcher.leading(false);
-    dispatcher.leaderSaid(silences);
+    dispatcher.leadership(new Leadership("", 1, false));
     time.pass(without);
+    dispatcher.leadership(new Leadership("m", 2, true));
     dispatcher.leading(true);
     time.pass(SOON);
   }
 
   @Test
-  void heartbeatTimeoutOfANodeKeepsCountingAcrossALeaderChange() {
-    commit(List.of(hostname(NODE)));
-    commit(List.of(hostname(OTHER)));
-    Duration beat = Duration.ofMillis(300);
-    succeed(Map.of(NODE, beat, OTHER, beat), Duration.ofSeconds(3));
-    Duration patience =
-        HeartbeatTiming.of(2, Duration.ZERO)
-            .timeout()
-            .plus(PendingRegistrations.RECONNECT_WITHIN)
-            .minus(beat);
-    time.pass(patience.minusMillis(500));
-    assertFalse(isDown(NODE));
-    NodeDescription.Builder ours = NodeDescription.newBuilder();
-    ours.getEngineBuilder().addPluginsBuilder().setType(Node.RUNTIME_PLUGIN).setName("process");
-    register(OTHER, SessionRequest.newBuilder().setDescription(ours).build());
-    time.pass(Duration.ofSeconds(1));
-    assertTrue(isDown(NODE));
-    assertFalse(isDown(OTHER), "it came");
-    assertEquals(Set.of(OTHER), result(dispatcher.silences()).keySet(), "for the next leader");
+  void newLeaderMarksItsPredecessorDownFirstAndThenAWorkerThatFailedWithIt() {
+    createCluster();
+    registerNative(NODE);
+    registerNative(OTHER);
+    succeed(SOON);
+    assertDownAfter(OTHER, Duration.ofMillis(2500));
+    assertTrue(holdUntil(OTHER).isBefore(time.now()));
+    assertDownAfter(NODE, Duration.ofSeconds(2));
+  }
+
+  @Test
+  void followerOfAnOlderReleaseGetsTheHeartbeatAgesOfSwarmDaemons() {
+    registerNative(NODE);
+    register(OTHER);
+    assertEquals(Set.of(NODE), result(dispatcher.silences()).keySet());
   }
 
   @Test
   void replyToDuplicateTaskStatusIsDelayedOnlyWhileManyNodesReconnect() {
+    commit(List.of(hostname(OTHER)));
+    succeed(SOON);
     String session = register(NODE).messages.getFirst().getSessionId();
     UpdateTaskStatusRequest.Builder running =
         UpdateTaskStatusRequest.newBuilder().setSessionId(session);
@@ -490,9 +480,9 @@ class DispatcherTest {
   }
 
   @Test
-  void staleHeartbeatAgesFromPreviousLeaderAreIgnored() {
-    commit(List.of(hostname(NODE)));
-    succeed(Map.of(NODE, TIMEOUT), PendingRegistrations.REPORT_MAX_AGE.plusSeconds(1));
+  void nodesGetTheFullTimeToRegisterAfterALongTimeWithoutLeader() {
+    registerNative(NODE);
+    succeed(Duration.ofSeconds(9));
     time.pass(NodeFailureDetector.REGISTER_WITHIN.minusSeconds(1));
     assertFalse(isDown(NODE));
     time.pass(Duration.ofSeconds(2));
@@ -501,8 +491,8 @@ class DispatcherTest {
 
   @Test
   void newLeaderGivesNodesFullRegistrationTimeAfterProcessPause() {
-    commit(List.of(hostname(NODE)));
-    succeed(Map.of(NODE, Duration.ofSeconds(1)), SOON);
+    registerNative(NODE);
+    succeed(SOON);
     time.pause(Duration.ofSeconds(2));
     time.pass(NodeFailureDetector.REGISTER_WITHIN.minusSeconds(1));
     assertFalse(isDown(NODE));
@@ -538,7 +528,7 @@ class DispatcherTest {
     registerNative(NODE);
     String other = registerNative(OTHER);
     sendHeartbeats(OTHER, other, Duration.ofMillis(1500));
-    time.pass(Duration.ofMillis(1500));
+    time.pass(Duration.ofMillis(1800));
     assertTrue(isDown(NODE));
     assertFalse(isDown(OTHER));
     time.pass(Duration.between(time.now(), holdUntil(NODE)));
@@ -549,7 +539,7 @@ class DispatcherTest {
   void singleNodeFailureDoesNotDelayRescheduling() {
     createCluster();
     registerNative(NODE);
-    sendHeartbeats(OTHER, registerNative(OTHER), Duration.ofSeconds(3));
+    sendHeartbeats(OTHER, registerNative(OTHER), NATIVE_TIMEOUT.plusMillis(300));
     assertTrue(isDown(NODE));
     assertTrue(holdUntil(NODE).isBefore(time.now()));
   }
@@ -616,7 +606,7 @@ class DispatcherTest {
     result(beat(NODE, registerNative(NODE)));
     setPeriod(Duration.ofSeconds(2));
     setPeriod(Defaults.HEARTBEAT_PERIOD);
-    succeed(result(dispatcher.silences()), SOON);
+    succeed(SOON);
     assertDownAfter(NODE, LONG_PERIOD.plus(NodeFailureDetector.REGISTER_WITHIN));
   }
 
@@ -625,37 +615,24 @@ class DispatcherTest {
     setPeriod(LONG_PERIOD);
     setPeriod(Defaults.HEARTBEAT_PERIOD);
     sendHeartbeats(NODE, registerNative(NODE), LONG_PERIOD);
-    succeed(Map.of(), SOON);
-    assertDownAfter(NODE, NodeFailureDetector.REGISTER_WITHIN);
+    succeed(SOON);
+    assertDownAfter(NODE, NATIVE_TIMEOUT.plus(NodeFailureDetector.RECONNECT_WITHIN));
   }
 
   @Test
   void longHeartbeatPeriodExtendsNewLeadersRegistrationDeadline() {
     setPeriod(Duration.ofSeconds(4));
     registerNative(NODE);
-    succeed(Map.of(), SOON);
+    succeed(SOON);
     assertDownAfter(NODE, NodeFailureDetector.REGISTER_WITHIN.plusSeconds(4));
   }
 
   @Test
-  void aNodeThatFlappedGetsALongerTimeoutUntilItHasBeenStable() {
-    registerNative(NODE);
-    assertDownAfter(NODE, NATIVE_TIMEOUT);
-    registerNative(NODE);
-    registerNative(OTHER);
-    assertDownAfter(OTHER, NATIVE_TIMEOUT);
-    assertDownAfter(NODE, AdaptiveTimeouts.STEP.multipliedBy(2).minusMillis(500));
-
-    sendHeartbeats(NODE, registerNative(NODE), Duration.ofMinutes(3));
-    assertDownAfter(NODE, NATIVE_TIMEOUT.minusMillis(200));
-  }
-
-  @Test
-  void nodeReturningAfterLongOutageKeepsNormalHeartbeatTimeout() {
-    registerNative(NODE);
-    time.pass(AdaptiveTimeouts.FLAP_WINDOW.plusSeconds(10));
-    registerNative(NODE);
-    assertDownAfter(NODE, NATIVE_TIMEOUT);
+  void repeatedOutagesDoNotSlowFailureDetection() {
+    for (int i = 0; i < 3; i++) {
+      registerNative(NODE);
+      assertDownAfter(NODE, NATIVE_TIMEOUT);
+    }
   }
 
   private void sendLateHeartbeat(String session) {
@@ -668,51 +645,6 @@ class DispatcherTest {
   void oneLateHeartbeatDoesNotSlowFailureDetection() {
     sendLateHeartbeat(registerNative(NODE));
     assertDownAfter(NODE, NATIVE_TIMEOUT);
-  }
-
-  @Test
-  void repeatedLateHeartbeatsExtendTheTimeoutUpToALimit() {
-    String session = registerNative(NODE);
-    for (int i = 0; i < 10; i++) {
-      sendLateHeartbeat(session);
-    }
-    assertDownAfter(NODE, NATIVE_TIMEOUT.plus(AdaptiveTimeouts.STEP.multipliedBy(3)));
-  }
-
-  @Test
-  void lateHeartbeatsFromManyNodesExtendEveryNodesTimeout() {
-    String session = registerNative(NODE);
-    String other = registerNative(OTHER);
-    time.pass(Duration.ofSeconds(2));
-    result(beat(NODE, session));
-    result(beat(OTHER, other));
-    assertDownAfter(NODE, NATIVE_TIMEOUT.plus(AdaptiveTimeouts.STEP));
-  }
-
-  /** Delays several checks, each by less than a pause. */
-  private void overloadManager(String session) {
-    for (int i = 0; i < 6; i++) {
-      time.pause(Duration.ofMillis(450));
-      result(beat(NODE, session));
-      time.pass(HeartbeatTimeoutChecker.CHECK_INTERVAL);
-    }
-  }
-
-  @Test
-  void anOverloadedManagerExtendsTimeouts() {
-    overloadManager(registerNative(NODE));
-    time.pass(NATIVE_TIMEOUT.plus(AdaptiveTimeouts.STEP.multipliedBy(2)));
-    assertTrue(isReady(NODE));
-    time.pass(AdaptiveTimeouts.STEP.plusMillis(500));
-    assertTrue(isDown(NODE));
-  }
-
-  @Test
-  void timeoutsReturnToNormalAfterAnOverload() {
-    String session = registerNative(NODE);
-    overloadManager(session);
-    sendHeartbeats(NODE, session, AdaptiveTimeouts.MANAGER_RECOVERY.multipliedBy(3));
-    assertDownAfter(NODE, NATIVE_TIMEOUT.minusMillis(200));
   }
 
   private void takeBreak(NodeId node) {
@@ -729,9 +661,9 @@ class DispatcherTest {
 
   @Test
   void disconnectedNodeIsMarkedDownAfterOneMinute() {
-    hostsAnswer = true;
+
     takeBreak(NODE);
-    time.pass(DisconnectedNodeTracker.LENGTH_MAX.minusSeconds(1));
+    time.pass(NodeFailureDetector.RESTART_WITHIN.minusSeconds(1));
     assertTrue(isOnBreak(NODE));
     time.pass(Duration.ofSeconds(2));
     assertTrue(isDown(NODE));
@@ -739,7 +671,7 @@ class DispatcherTest {
 
   @Test
   void disconnectedNodeIsReadyAfterRegisteringAgain() {
-    hostsAnswer = true;
+
     takeBreak(NODE);
     time.pass(Duration.ofSeconds(30));
     String session = sessionId(register(NODE));
@@ -752,22 +684,12 @@ class DispatcherTest {
   }
 
   @Test
-  void disconnectedNodeWithUnreachableHostIsMarkedDownEarly() {
-    takeBreak(NODE);
-    time.pass(
-        DisconnectedNodeTracker.PROBE_EVERY
-            .multipliedBy(DisconnectedNodeTracker.UNANSWERED_MAX)
-            .plusSeconds(1));
-    assertTrue(isDown(NODE));
-  }
-
-  @Test
   void disconnectGracePeriodContinuesUnderNewLeader() {
-    hostsAnswer = true;
+
     commit(List.of(hostname(NODE)));
     takeBreak(NODE);
     time.pass(Duration.ofSeconds(20));
-    succeed(Map.of(NODE, Duration.ofMillis(300)), SOON);
+    succeed(SOON);
     time.pass(Duration.ofSeconds(39));
     assertTrue(isOnBreak(NODE));
     time.pass(Duration.ofSeconds(2));

@@ -8,9 +8,7 @@ import dev.swarm.core.port.StreamReceiver;
 import docker.swarmkit.v1.SessionMessage;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
@@ -31,12 +29,11 @@ class HeartbeatTimeoutCheckerTest {
 
   private long nowMillis = 1000;
   private long suspendedMillis;
-  private Duration extension = Duration.ZERO;
+
   private boolean relayIsHeard = true;
   private PauseDetector pauses = pauses();
   private final AgentSession ours = session(true);
   private final AgentSession stock = session(false);
-  private final List<AgentSession> suspects = new ArrayList<>();
 
   private long nanos() {
     return Duration.ofMillis(nowMillis).toNanos();
@@ -69,11 +66,7 @@ class HeartbeatTimeoutCheckerTest {
   private boolean downAfter(AgentSession session, long millis) {
     nowMillis += millis;
     return !HeartbeatTimeoutChecker.findTimedOut(
-            List.of(session),
-            _ -> extension,
-            pauses.measure(nanos(), time()),
-            _ -> relayIsHeard,
-            suspects::add)
+            List.of(session), pauses.measure(nanos(), time()), _ -> relayIsHeard)
         .isEmpty();
   }
 
@@ -115,32 +108,6 @@ class HeartbeatTimeoutCheckerTest {
   }
 
   @Example
-  void nextLeaderGetsNoHeartbeatAgeOfNodeConnectedViaUnresponsiveManager() {
-    relayIsHeard = false;
-    for (long silent = 0; silent < 2 * TIMEOUT_MILLIS; silent += LOOK_MILLIS) {
-      assertEquals(false, downAfter(ours, LOOK_MILLIS));
-    }
-    assertEquals(
-        Map.of(),
-        HeartbeatTimeoutChecker.agesForNextLeader(List.of(ours, stock), PLAN, _ -> extension));
-
-    heard(ours);
-    assertEquals(
-        Map.of(NODE, Duration.ZERO),
-        HeartbeatTimeoutChecker.agesForNextLeader(List.of(ours, stock), PLAN, _ -> extension));
-  }
-
-  @Example
-  void timeoutExtensionDelaysMarkingNodeDownAndCarriesOverToNextLeader() {
-    extension = Duration.ofSeconds(5);
-    assertEquals(TIMEOUT_MILLIS + 5000 + LOOK_MILLIS, lives(ours));
-    assertEquals(
-        Map.of(NODE, Duration.ofMillis(TIMEOUT_MILLIS + LOOK_MILLIS)),
-        HeartbeatTimeoutChecker.agesForNextLeader(List.of(ours), PLAN, _ -> extension));
-    assertEquals(STOCK_MILLIS + 5000 + LOOK_MILLIS, lives(stock));
-  }
-
-  @Example
   void eachHeartbeatResetsTimeout() {
     for (int i = 0; i < 10; i++) {
       for (long silent = 0; silent < TIMEOUT_MILLIS; silent += LOOK_MILLIS) {
@@ -148,7 +115,6 @@ class HeartbeatTimeoutCheckerTest {
       }
       ours.recordHeartbeat(PLAN);
     }
-    assertTrue(suspects.isEmpty(), "only stock engines become suspect");
   }
 
   @Example
@@ -233,33 +199,5 @@ class HeartbeatTimeoutCheckerTest {
       this.gapMillis = gapMillis;
       this.beats = beats;
     }
-  }
-
-  @Example
-  void dockerEngineNodeIsSuspectedOncePerOutageAfterHalfTheHeartbeatTimeout() {
-    for (int silences = 1; silences <= 3; silences++) {
-      heard(stock);
-      assertEquals(false, downAfter(stock, LOOK_MILLIS));
-      for (long silent = LOOK_MILLIS; silent < STOCK_MILLIS; silent += LOOK_MILLIS) {
-        int before = silent > STOCK_MILLIS / 2 ? silences : silences - 1;
-        assertEquals(before, suspects.size(), () -> "after " + (nowMillis - 1000));
-        assertEquals(false, downAfter(stock, LOOK_MILLIS));
-      }
-      assertEquals(silences, suspects.size());
-    }
-  }
-
-  @Example
-  void heartbeatTimeoutOfDockerEngineNodeDoublesIfItsHostIsReachable() {
-    stock.hostAnswered();
-    assertEquals(2 * STOCK_MILLIS + LOOK_MILLIS, lives(stock));
-    heard(stock);
-    assertEquals(STOCK_MILLIS + LOOK_MILLIS, lives(stock), "an answer counts for one silence");
-  }
-
-  @Example
-  void heartbeatTimeoutOfSwarmDaemonNodeIsNotExtendedIfItsHostIsReachable() {
-    ours.hostAnswered();
-    assertEquals(TIMEOUT_MILLIS + LOOK_MILLIS, lives(ours));
   }
 }

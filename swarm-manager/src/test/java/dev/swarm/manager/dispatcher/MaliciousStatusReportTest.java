@@ -62,8 +62,6 @@ class MaliciousStatusReportTest {
           time,
           () -> "id" + drawn.incrementAndGet(),
           DispatcherTest::managers,
-          (addr, wait) -> true,
-          time::execute,
           ReceiveBacklog.instant());
   private final List<String> sessions = new ArrayList<>();
 

@@ -140,7 +140,7 @@ class NodeUpdatesTest {
   }
 
   @Test
-  void endpointsAreRemovedForDownNodeButKeptForUnknownNode() {
+  void endpointOnDownNodeStopsServingAndIsRemovedWithTheTask() {
     ServiceId web = runningWeb();
     Task task = world.tasks(web).getFirst();
     FakeNodeUpdateReceiver its = task.node().equals(a.node) ? a : b;
@@ -163,6 +163,9 @@ class NodeUpdatesTest {
                     "",
                     node.status().addr(),
                     node.status().since()))));
+    assertTrue(
+        other.endpoints("back").stream().anyMatch(e -> e.task().equals(task.id()) && !e.serves()));
+    world.commit(Change.AdvanceTask.desire(task.id(), TaskState.SHUTDOWN));
     assertTrue(other.endpoints("back").stream().noneMatch(e -> e.task().equals(task.id())));
   }
 

@@ -68,14 +68,8 @@ final class ExecFixture {
     manager.getPeerBuilder().setNodeId("m").setAddr("m:2377");
     dispatcher =
         new Dispatcher(
-            control,
-            time,
-            time,
-            this::nextId,
-            () -> List.of(manager.build()),
-            (_, _) -> false,
-            time::execute,
-            () -> CAUGHT_UP);
+            control, time, time, this::nextId, () -> List.of(manager.build()), () -> CAUGHT_UP);
+
     broker = new ExecBroker(time, this::nextId, control, dispatcher.requests());
     control.listen(dispatcher);
     control.listen(broker);

@@ -468,6 +468,10 @@ public final class Membership implements AutoCloseable {
 
   /** Notifies the managers of a graceful stop, so that they do not reschedule the node's tasks. */
   void announceRestart() {
+    if (HostShutdown.isUnderWay()) {
+      LOG.info("the host is shutting down: the managers will mark this node Down");
+      return;
+    }
     try {
       Waits.await(
           worker.takeBreak(),

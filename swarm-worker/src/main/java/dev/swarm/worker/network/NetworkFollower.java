@@ -1,12 +1,12 @@
 package dev.swarm.worker.network;
 
-import dev.swarm.core.network.SuspectedTasks;
 import dev.swarm.core.model.TaskId;
 import dev.swarm.core.network.NetworkChange;
 import dev.swarm.core.network.NetworkEndpoint;
 import dev.swarm.core.network.NetworkNode;
 import dev.swarm.core.network.NetworkState;
 import dev.swarm.core.network.NetworkView;
+import dev.swarm.core.network.SuspectedTasks;
 import dev.swarm.core.network.Tombstones;
 import dev.swarm.core.network.UpdateReader;
 import dev.swarm.core.network.ViewChange;
@@ -43,10 +43,10 @@ public final class NetworkFollower {
   static final Duration SILENT_FOR = Duration.ofSeconds(2);
 
   /** How long a task on a Down node keeps its endpoint; see {@link SuspectedTasks}. */
-static final Duration SUSPECTED_FOR = Duration.ofSeconds(30);
+  static final Duration SUSPECTED_FOR = Duration.ofSeconds(30);
 
-private final DataPlane plane;
-private final SuspectedTasks suspects;
+  private final DataPlane plane;
+  private final SuspectedTasks suspects;
   private final EventLoop loop;
   private final Optional<GossipMerger> overheard;
   private final Optional<DeadPeerMonitor> peers;
@@ -56,7 +56,7 @@ private final SuspectedTasks suspects;
   private final Set<TaskId> ended = new HashSet<>();
   private UpdateReader reader = new UpdateReader();
   private boolean fresh = true;
-private boolean closed;
+  private boolean closed;
   private NetworkView told;
   private NetworkView applied;
   private long asked;
@@ -82,7 +82,7 @@ private boolean closed;
     this.explain = explain;
     NetworkView saved = plane.wanted();
     told = Tombstones.removedFrom(saved);
-suspects = new SuspectedTasks(told);
+    suspects = new SuspectedTasks(told);
     peers =
         plane
             .probe()
@@ -115,7 +115,7 @@ suspects = new SuspectedTasks(told);
   }
 
   public void close() {
-closed = true;
+    closed = true;
     overheard.ifPresent(GossipMerger::close);
     peers.ifPresent(DeadPeerMonitor::close);
   }
@@ -189,8 +189,9 @@ closed = true;
 
   private void follow(NetworkView view) {
     suspects.update(view).ifPresent(this::giveUpLater);
-NetworkView usable = suspects.adjusted();
-NetworkView known = withoutEnded(overheard.map(gossip -> gossip.merge(usable, plane.wanted())).orElse(usable));
+    NetworkView usable = suspects.adjusted();
+    NetworkView known =
+        withoutEnded(overheard.map(gossip -> gossip.merge(usable, plane.wanted())).orElse(usable));
     NetworkView wanted = peers.map(monitor -> monitor.adjust(known)).orElse(known);
     long mine = ++asked;
     var _ =
@@ -205,10 +206,17 @@ NetworkView known = withoutEnded(overheard.map(gossip -> gossip.merge(usable, pl
   }
 
   private void giveUpLater(Runnable giveUp) {
-loop.schedule(SUSPECTED_FOR, () -> { if (!closed) { giveUp.run(); follow(told); } });
-}
+    loop.schedule(
+        SUSPECTED_FOR,
+        () -> {
+          if (!closed) {
+            giveUp.run();
+            follow(told);
+          }
+        });
+  }
 
-/** Excludes local tasks that have ended, without waiting for the managers to learn of it. */
+  /** Excludes local tasks that have ended, without waiting for the managers to learn of it. */
   private NetworkView withoutEnded(NetworkView view) {
     if (ended.isEmpty()) {
       return view;

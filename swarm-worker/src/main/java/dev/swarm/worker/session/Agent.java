@@ -492,8 +492,8 @@ public final class Agent {
         silentSince.put(address, clock.nanoTime());
       }
       // A timeout already took long enough. Only a large cluster's managers need a further delay.
-boolean fewNodes = lastPeriod.compareTo(SessionTimeouts.FEW_NODES_PERIOD_MAX) <= 0;
-if (proven || (silent && (fewNodes || managers.hasOtherThan(silentSince.keySet())))) {
+      boolean fewNodes = lastPeriod.compareTo(SessionTimeouts.FEW_NODES_PERIOD_MAX) <= 0;
+      if (proven || (silent && (fewNodes || managers.hasOtherThan(silentSince.keySet())))) {
         pauses.reset();
       }
       if (proven && !silent) {

@@ -1,6 +1,7 @@
 package dev.swarm.worker.network;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.core.model.NodeId;
@@ -265,5 +266,51 @@ class DeadPeerMonitorTest {
     removed.add("b");
     managersReport(LOCAL);
     assertEquals(Set.of(), tombstones());
+  }
+
+  private static NetworkEndpoint unhealthy(NetworkEndpoint task) {
+    return new NetworkEndpoint(
+        task.task(),
+        task.address(),
+        task.node(),
+        task.service(),
+        task.names(),
+        List.of(),
+        false,
+        false);
+  }
+
+  private NetworkEndpoint appliedRemote() {
+    return plane
+        .wanted
+        .networks()
+        .values()
+        .iterator()
+        .next()
+        .endpoints()
+        .find(REMOTE.task())
+        .orElseThrow();
+  }
+
+  @Test
+  void taskOnDownNodeKeepsItsConnectionsWhileAStandInStarts() {
+    managersReport(LOCAL, REMOTE);
+    managersReport(LOCAL, unhealthy(REMOTE), unhealthy(task("web.2.next", "a", 7)));
+    time.pass(Duration.ofSeconds(25));
+    assertEquals(unhealthy(REMOTE), appliedRemote());
+    managersReport(LOCAL, REMOTE);
+    time.pass(Duration.ofMinutes(5));
+    assertEquals(REMOTE, appliedRemote());
+  }
+
+  @Test
+  void lastTaskOfAServiceGetsTrafficUntilItsNodeStaysDown() {
+    managersReport(unhealthy(REMOTE));
+    assertFalse(appliedRemote().serves(), "a starting task gets no traffic");
+    managersReport(REMOTE);
+    managersReport(unhealthy(REMOTE));
+    assertTrue(appliedRemote().serves());
+    time.pass(Duration.ofMinutes(5));
+    assertTrue(appliedRemote().isTombstone());
   }
 }

@@ -24,7 +24,8 @@ public final class JobRunFormatter {
   /** Formats one row per run, after a row for the next time or the suspension. */
   public static String render(ListRunsResponse list, String format) {
     Map<String, String> heads = new LinkedHashMap<>();
-    for (String field : List.of("Run", "Scheduled", "Started", "State", "Duration", "Message")) {
+    for (String field :
+        List.of("Run", "Scheduled", "Started", "State", "Duration", "Attempts", "Message")) {
       heads.put(field, field.toUpperCase(Locale.ROOT));
     }
     List<JsonNode> rows = new ArrayList<>();
@@ -57,8 +58,18 @@ public final class JobRunFormatter {
             state,
             "Duration",
             run.hasEndedAt() ? duration(run) : "",
+            "Attempts",
+            run.getAttempts() == 0 ? "" : Integer.toString(run.getAttempts()),
             "Message",
-            Printable.of(run.getMessage())));
+            Printable.of(message(run))));
+  }
+
+  private static String message(JobRun run) {
+    if (run.getRetriedCount() == 0) {
+      return run.getMessage();
+    }
+    String attempts = run.getAttempts() + " attempts; " + String.join("; ", run.getRetriedList());
+    return run.getMessage().isEmpty() ? attempts : run.getMessage() + "; " + attempts;
   }
 
   private static String duration(JobRun run) {

@@ -8,6 +8,9 @@ import dev.swarm.cli.e2e.lab.NeedsHosts;
 import dev.swarm.cli.e2e.lab.Poller;
 import dev.swarm.cli.e2e.lab.SwarmDriver;
 import dev.swarm.cli.e2e.lab.TestEnvironment;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -22,8 +25,12 @@ import org.junit.jupiter.api.TestInfo;
 final class FailureDetectionIT {
   private static final Duration BRIEF_PARTITION = Duration.ofSeconds(2);
 
-  /** At 2 s, the Swarm daemon's next heartbeat sometimes misses the 2.7 s timeout. */
-  private static final Duration BRIEF_PARTITION_OF_DAEMON = Duration.ofMillis(1500);
+  /** Prints the answers on one connection, and exits if that connection breaks. */
+  private static final String ECHO_CLIENT =
+      """
+      until exec 3<>/dev/tcp/$0/8080; do sleep 0.2; done
+      while echo ping >&3 && read -r line <&3; do echo "$line"; sleep 0.2; done
+      """;
 
   private TestEnvironment testEnvironment;
   private Host manager;
@@ -60,12 +67,67 @@ final class FailureDetectionIT {
       List<String> before = swarm.placement("idle");
       List<String> containers = worker.engine().tasks();
       worker.partition();
-      Poller.pause(worker == nativeWorker ? BRIEF_PARTITION_OF_DAEMON : BRIEF_PARTITION);
+      Poller.pause(BRIEF_PARTITION);
       worker.heal();
       // Longer than any heartbeat gap that such a partition causes.
       assertNothingMoves(before, Duration.ofSeconds(10));
       assertEquals(containers, worker.engine().tasks());
     }
+  }
+
+  @Test
+  void outageKeepsSlowlyStartingTaskItsConnectionAndAJob() throws IOException {
+    swarm.scale("idle", 0);
+    for (Host worker : List.of(nativeWorker, dockerWorker)) {
+      testEnvironment.journal().step("outage of " + worker);
+      List.of(manager, nativeWorker, dockerWorker)
+          .forEach(node -> swarm.availability(node, node == worker ? "active" : "pause"));
+      startEchoAndJob(worker);
+      List<String> containers = worker.engine().tasks();
+      swarm.availability(manager, "active");
+      Path answers = manager.log("answers-of-" + worker);
+      Process client =
+          manager.start(List.of("bash", "-c", ECHO_CLIENT, manager.address()), Map.of(), answers);
+      Poller.await(
+          "the task answers", SwarmDriver.LIMIT, () -> Files.readString(answers).contains("ping"));
+
+      worker.partition();
+      SwarmDriver.awaitContainers(Map.of(manager, 1));
+      assertEquals("0/1", swarm.replicas("echo"));
+      int answered = Files.readAllLines(answers).size();
+      worker.heal();
+
+      swarm.awaitReplicas("echo", 1);
+      Poller.await(
+          "the connection resumes",
+          SwarmDriver.LIMIT,
+          () -> Files.readAllLines(answers).size() > answered + 5);
+      SwarmDriver.awaitContainers(Map.of(manager, 0));
+      assertEquals(containers, worker.engine().tasks());
+      assertEquals(1, manager.swarm("service", "ps", "-q", "job").ok().lines().count());
+      client.destroy();
+      manager.swarm("service", "rm", "echo", "job").ok();
+    }
+  }
+
+  /** Only the first task of the echo service becomes healthy. */
+  private void startEchoAndJob(Host worker) {
+    SwarmDriver.awaitContainers(Map.of(worker, 0));
+    String create = "service create -d --stop-grace-period 1s ";
+    manager
+        .swarm(
+            (create
+                    + "--name echo -p 8080:80 --health-cmd cat</ready --health-interval 1s"
+                    + " --health-retries 999 busybox nc -ll -p 80 -e cat")
+                .split(" "))
+        .ok();
+    SwarmDriver.awaitContainers(Map.of(worker, 1));
+    worker.docker("exec", worker.docker("ps", "-q").line(), "touch", "/ready").ok();
+    manager
+        .swarm((create + "--name job --mode replicated-job busybox sleep 100000").split(" "))
+        .ok();
+    SwarmDriver.awaitContainers(Map.of(worker, 2));
+    swarm.awaitReplicas("echo", 1);
   }
 
   @Test
@@ -83,7 +145,7 @@ final class FailureDetectionIT {
 
   @Test
   void powerLossAndLongPartitionMoveTasks() {
-    // Comes before the long partition, after which the node's timeout is extended.
+
     testEnvironment.journal().step("the native worker loses power");
     losePower(nativeWorker, Duration.ofSeconds(12));
     nativeWorker.powerOn();

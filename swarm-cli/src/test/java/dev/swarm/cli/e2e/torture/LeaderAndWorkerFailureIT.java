@@ -8,6 +8,7 @@ import dev.swarm.cli.e2e.lab.Poller;
 import dev.swarm.cli.e2e.lab.TestEnvironment;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.Test;
  * if its daemon merely restarts or it loses only the manager that it is connected to.
  */
 @NeedsHosts
+@Tag("full")
 final class LeaderAndWorkerFailureIT {
   /** Rescheduling takes under 8 s, but the machine may be busy. */
   private static final Duration RESCHEDULING_LIMIT = Duration.ofSeconds(24);

@@ -1,11 +1,11 @@
 package dev.swarm.core.control.node;
 
-import dev.swarm.core.orchestrator.Failover;
 import dev.swarm.core.control.cluster.RootRotations;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.network.IpAddress;
+import dev.swarm.core.orchestrator.Failover;
 import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Verdict;
@@ -111,12 +111,15 @@ public final class NodeDecisions {
               && node.description().equals(description)
               && node.certificate().equals(ready.certificate());
       List<Change> changes = new ArrayList<>(same ? List.of() : List.of(new Change.PutNode(ready)));
-String bootId = node.description().getBootId();
-if (node.isDown() && !draft.holdsStill() && !bootId.isEmpty() && !bootId.equals(description.getBootId())) {
-changes.addAll(Failover.afterReboot(draft, id));
-}
-return Verdict.accept(changes,
-          snapshot -> Objects.requireNonNullElse(snapshot.nodes().get(id), ready));
+      String bootId = node.description().getBootId();
+      if (node.isDown()
+          && !draft.holdsStill()
+          && !bootId.isEmpty()
+          && !bootId.equals(description.getBootId())) {
+        changes.addAll(Failover.afterReboot(draft, id));
+      }
+      return Verdict.accept(
+          changes, snapshot -> Objects.requireNonNullElse(snapshot.nodes().get(id), ready));
     };
   }
 

@@ -8,6 +8,7 @@ import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.schedule.JobRuns;
+import dev.swarm.core.schedule.RunAttempts;
 import dev.swarm.core.schedule.RunEditor;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.spec.Schedule;
@@ -114,7 +115,10 @@ public final class JobControl {
     }
     ListRunsResponse.Builder list =
         ListRunsResponse.newBuilder()
-            .addAllRuns(status.get().getRunsList().reversed())
+            .addAllRuns(
+                status.get().getRunsList().reversed().stream()
+                    .map(run -> RunAttempts.addTo(run, snapshot, job))
+                    .toList())
             .setSuspended(Schedule.of(job.spec()).filter(Schedule::suspended).isPresent());
     JobRuns.next(job).map(Durations::toWire).ifPresent(list::setNextAt);
     return Verdict.accept(List.of(), _ -> list.build());

@@ -199,7 +199,8 @@ public final class ServiceFlags {
                 "duration",
                 "How long to wait for a Down node to return before its tasks are rescheduled"
                     + " (\"10m\", \"never\", \"default\") (default with a local volume: the swarm's"
-                    + " setting or 5m; 30s with other writable storage; else 0s)"),
+                    + " setting or 5m; 30s with other writable storage, and for jobs and embedded"
+                    + " tasks; else 0s)"),
             value("reserve-cpu", "cpus", "CPUs to reserve for a task (\"0.5\")"),
             value("reserve-memory", "bytes", "Memory to reserve for a task (\"256m\")"),
             value(
