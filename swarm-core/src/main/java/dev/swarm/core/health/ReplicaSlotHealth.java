@@ -6,6 +6,7 @@ import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
+import dev.swarm.core.store.SlotAttempts;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoppingTasks;
 import java.time.Duration;
@@ -113,7 +114,7 @@ final class ReplicaSlotHealth {
     if (current.isPresent() || tasks.isEmpty()) {
       return false;
     }
-    Task last = tasks.getLast();
+    Task last = SlotAttempts.withoutAbandoned(tasks).getLast();
     return hasFailed(last) && last.desired() != TaskState.REMOVE;
   }
 

@@ -50,9 +50,9 @@ public record NetworkEndpoint(
     return given.orElseGet(() -> MacAddress.of(address));
   }
 
-  NetworkEndpoint silent() {
+  NetworkEndpoint withHealth(boolean passes) {
     return new NetworkEndpoint(
-        task, address, given, node, service, names, aliases, draining, false);
+        task, address, given, node, service, names, aliases, draining, passes);
   }
 
   /**

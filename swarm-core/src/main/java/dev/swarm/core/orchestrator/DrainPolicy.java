@@ -10,12 +10,15 @@ import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
+import dev.swarm.core.spec.RescheduleDelay;
 import dev.swarm.core.store.Delta.Changed;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.VolumeNames;
 import dev.swarm.core.volume.Volumes;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -75,7 +78,7 @@ public final class DrainPolicy {
       Snapshot snapshot, Task task, Service service, Node node, Instant now) {
     Optional<Drain> drain =
         node.drain().filter(found -> mayWait(snapshot, task, service, node, found));
-    if (drain.isEmpty()) {
+    if (drain.isEmpty() || (node.isDown() && !now.isBefore(waitsUntil(node)))) {
       return new TaskReplacementVerdict.Evicted(new Cause.Drained(node.id()));
     }
     if (drain.get().isOverdue(now)) {
@@ -88,12 +91,27 @@ public final class DrainPolicy {
         : new TaskReplacementVerdict.Held(drain.get().deadline());
   }
 
+  /**
+   * Returns when a drain stops waiting for its Down node. Draining a node that is already Down is a
+   * request not to wait.
+   */
+  static Instant waitsUntil(Node down) {
+    Instant since = down.status().since();
+    return of(down)
+        .filter(drain -> drain.startedAt().isBefore(since))
+        .map(
+            drain ->
+                Collections.min(
+                    List.of(drain.deadline(), since.plus(RescheduleDelay.BRIEF_OUTAGE))))
+        .orElse(Instant.MIN);
+  }
+
   private static boolean mayWait(
       Snapshot snapshot, Task task, Service service, Node node, Drain drain) {
     if (service.isJob()) {
-      return drain.paced() && !node.isDown() && isRunningJob(task);
+      return drain.paced() && isRunningJob(task);
     }
-    if (node.isDown() || task.state() != TaskState.RUNNING) {
+    if (task.state() != TaskState.RUNNING) {
       return false;
     }
     if (task.slot() instanceof Slot.OnNode) {

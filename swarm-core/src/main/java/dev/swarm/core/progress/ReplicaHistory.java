@@ -4,6 +4,7 @@ import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.spec.RestartPolicy;
+import dev.swarm.core.store.SlotAttempts;
 import dev.swarm.core.wire.ToWire;
 import dev.swarm.v1.ServiceProgress;
 import java.util.Comparator;
@@ -27,14 +28,15 @@ record ReplicaHistory(
    * @param since the service's version before the awaited change
    */
   static ReplicaHistory of(ServiceObservation seen, List<Task> tasks, long since) {
+    List<Task> attempts = SlotAttempts.withoutAbandoned(tasks);
     Task task =
-        tasks.stream()
+        attempts.stream()
             .filter(each -> !each.state().isTerminal())
             .min(
                 Comparator.comparing(seen::isStranded)
                     .thenComparing(Task::desired)
                     .thenComparing(Task::state))
-            .orElseGet(tasks::getLast);
+            .orElseGet(attempts::getLast);
     boolean ended = isFinal(seen.service(), task);
     List<Task> failed =
         ended || task.state() == TaskState.RUNNING || task.state() == TaskState.COMPLETE

@@ -66,7 +66,10 @@ final class SlotProgressClassifier {
     Task serving = old.isEmpty() || unreachable ? null : UpdateRules.serving(old);
     List<TaskId> surplus = serving == null ? List.of() : idsExcept(old, serving);
     TaskId replaced =
-        serving != null && replacement != null && canTakeOver(replacement, serving)
+        serving != null
+                && replacement != null
+                && !standsIn(ids, replacement, serving)
+                && canTakeOver(replacement, serving)
             ? serving.id()
             : TaskId.NONE;
     TaskId failed = failure == null ? TaskId.NONE : failure.id();
@@ -113,6 +116,11 @@ final class SlotProgressClassifier {
     }
     return new SlotProgress(
         stage, surplus, replaced, failed, List.of(), unreachable, delayedUntil, monitoredUntil);
+  }
+
+  /** The failover, not the update, decides between a task and its stand-in. */
+  private static boolean standsIn(List<TaskId> ids, Task task, Task original) {
+    return SlotAttempts.isStandIn(task) && ids.indexOf(task.id()) > ids.indexOf(original.id());
   }
 
   private static SlotProgress shared(Stage stage) {

@@ -6,6 +6,7 @@ import dev.swarm.core.network.NetworkEndpoint;
 import dev.swarm.core.network.NetworkNode;
 import dev.swarm.core.network.NetworkState;
 import dev.swarm.core.network.NetworkView;
+import dev.swarm.core.network.SuspectedTasks;
 import dev.swarm.core.network.Tombstones;
 import dev.swarm.core.network.UpdateReader;
 import dev.swarm.core.network.ViewChange;
@@ -41,7 +42,11 @@ public final class NetworkFollower {
   /** The interval at which a task that waits for its networks reports the reason. */
   static final Duration SILENT_FOR = Duration.ofSeconds(2);
 
+  /** How long a task on a Down node keeps its endpoint; see {@link SuspectedTasks}. */
+  static final Duration SUSPECTED_FOR = Duration.ofSeconds(30);
+
   private final DataPlane plane;
+  private final SuspectedTasks suspects;
   private final EventLoop loop;
   private final Optional<GossipMerger> overheard;
   private final Optional<DeadPeerMonitor> peers;
@@ -51,6 +56,7 @@ public final class NetworkFollower {
   private final Set<TaskId> ended = new HashSet<>();
   private UpdateReader reader = new UpdateReader();
   private boolean fresh = true;
+  private boolean closed;
   private NetworkView told;
   private NetworkView applied;
   private long asked;
@@ -76,6 +82,7 @@ public final class NetworkFollower {
     this.explain = explain;
     NetworkView saved = plane.wanted();
     told = Tombstones.removedFrom(saved);
+    suspects = new SuspectedTasks(told);
     peers =
         plane
             .probe()
@@ -108,6 +115,7 @@ public final class NetworkFollower {
   }
 
   public void close() {
+    closed = true;
     overheard.ifPresent(GossipMerger::close);
     peers.ifPresent(DeadPeerMonitor::close);
   }
@@ -180,8 +188,10 @@ public final class NetworkFollower {
   }
 
   private void follow(NetworkView view) {
+    suspects.update(view).ifPresent(this::giveUpLater);
+    NetworkView usable = suspects.adjusted();
     NetworkView known =
-        withoutEnded(overheard.map(gossip -> gossip.merge(view, plane.wanted())).orElse(view));
+        withoutEnded(overheard.map(gossip -> gossip.merge(usable, plane.wanted())).orElse(usable));
     NetworkView wanted = peers.map(monitor -> monitor.adjust(known)).orElse(known);
     long mine = ++asked;
     var _ =
@@ -193,6 +203,17 @@ public final class NetworkFollower {
                     loop.execute(() -> inPlace(mine, view));
                   }
                 });
+  }
+
+  private void giveUpLater(Runnable giveUp) {
+    loop.schedule(
+        SUSPECTED_FOR,
+        () -> {
+          if (!closed) {
+            giveUp.run();
+            follow(told);
+          }
+        });
   }
 
   /** Excludes local tasks that have ended, without waiting for the managers to learn of it. */

@@ -5,6 +5,7 @@ import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.network.IpAddress;
+import dev.swarm.core.orchestrator.Failover;
 import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Verdict;
@@ -109,9 +110,16 @@ public final class NodeDecisions {
               && node.status().addr().equals(addr)
               && node.description().equals(description)
               && node.certificate().equals(ready.certificate());
+      List<Change> changes = new ArrayList<>(same ? List.of() : List.of(new Change.PutNode(ready)));
+      String bootId = node.description().getBootId();
+      if (node.isDown()
+          && !draft.holdsStill()
+          && !bootId.isEmpty()
+          && !bootId.equals(description.getBootId())) {
+        changes.addAll(Failover.afterReboot(draft, id));
+      }
       return Verdict.accept(
-          same ? List.of() : List.of(new Change.PutNode(ready)),
-          snapshot -> Objects.requireNonNullElse(snapshot.nodes().get(id), ready));
+          changes, snapshot -> Objects.requireNonNullElse(snapshot.nodes().get(id), ready));
     };
   }
 
