@@ -8,6 +8,7 @@ import dev.swarm.worker.secret.FileMount;
 import docker.swarmkit.v1.ContainerSpec;
 import docker.swarmkit.v1.Task;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.StreamSupport;
 
@@ -46,25 +47,34 @@ final class TaskContainerClient {
   }
 
   /**
-   * Connects a container to all its networks but the first. Older engines accept only one network
-   * at creation.
+   * Connects a container to the networks that it lacks. Older engines accept only one network at
+   * creation. That network is connected again if it needs an option with the container's ID.
    */
   void connect(Task task, String containerId, List<ContainerNetwork> places) {
-    List<ContainerNetwork> further =
-        TaskDnsConfigurer.ingressLast(task, places).stream()
-            .skip(1)
-            .filter(place -> !place.isHost())
-            .toList();
-    if (further.isEmpty()) {
+    List<ContainerNetwork> sorted = TaskDnsConfigurer.ingressLast(task, places);
+    Map<String, ObjectNode> options = dns.hostsFileOptions(task, containerId, sorted);
+    if (sorted.size() <= 1 && options.isEmpty()) {
       return;
     }
-    InspectedContainer inspectedContainer = inspect(containerId);
-    for (ContainerNetwork place : further) {
-      if (!inspectedContainer.isOn(place.network())) {
-        ObjectNode body = EngineApi.JSON.createObjectNode().put("Container", containerId);
-        body.set("EndpointConfig", dns.endpoint(task, containerId, place));
-        api.post("/networks/" + EngineApi.escape(place.network()) + "/connect", body);
+    InspectedContainer container = inspect(containerId);
+    for (ContainerNetwork place : sorted) {
+      ObjectNode option = options.get(place.network());
+      if (place.isHost() || (option == null && place.equals(sorted.getFirst()))) {
+        continue;
       }
+      String network = "/networks/" + EngineApi.escape(place.network());
+      ObjectNode body = EngineApi.JSON.createObjectNode().put("Container", containerId);
+      if (container.isOn(place.network())) {
+        if (option == null || !container.isNew()) {
+          continue;
+        }
+        api.post(network + "/disconnect", body);
+      }
+      ObjectNode endpoint = place.endpoint();
+      if (option != null) {
+        endpoint.withObject("/DriverOpts").setAll(option);
+      }
+      api.post(network + "/connect", body.set("EndpointConfig", endpoint));
     }
   }
 

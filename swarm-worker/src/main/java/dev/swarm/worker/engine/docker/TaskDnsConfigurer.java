@@ -1,5 +1,6 @@
 package dev.swarm.worker.engine.docker;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.core.network.Ipv4;
 import dev.swarm.worker.network.Places;
@@ -7,7 +8,9 @@ import dev.swarm.worker.network.names.DnsDefaults;
 import dev.swarm.worker.network.names.HostsFile;
 import docker.swarmkit.v1.Task;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -54,18 +57,31 @@ final class TaskDnsConfigurer {
   }
 
   /**
-   * Returns the endpoint settings for connecting a container to {@code network}. For ingress, they
-   * include the path of the container's hosts file, so that the network plugin can keep the ingress
-   * address out of that file.
+   * Returns, by network name, the driver option that has the network plugin correct the container's
+   * hosts file. Networks that need no correction are absent.
+   *
+   * @param networks sorted by {@link #ingressLast}
    */
-  ObjectNode endpoint(Task task, String containerId, ContainerNetwork network) {
-    ObjectNode endpoint = network.endpoint();
-    if (isIngress(task, network)) {
-      endpoint
-          .withObject("/DriverOpts")
-          .put(HostsFile.OPTION, HostsFile.path(engineRoot(), containerId));
+  Map<String, ObjectNode> hostsFileOptions(
+      Task task, String containerId, List<ContainerNetwork> networks) {
+    List<ContainerNetwork> overlays =
+        networks.stream().filter(network -> !network.address().isEmpty()).toList();
+    if (overlays.isEmpty()) {
+      return Map.of();
     }
-    return endpoint;
+    // Not cached: the engine may have been restarted with another version or data root.
+    JsonNode info = api.get("/info");
+    String path = HostsFile.path(info.path("DockerRootDir").asText(), containerId);
+    Map<String, ObjectNode> options = new HashMap<>();
+    for (ContainerNetwork network : overlays) {
+      ObjectNode option = EngineApi.JSON.createObjectNode();
+      if (isIngress(task, network) && !network.equals(networks.getFirst())) {
+        options.put(network.network(), option.put(HostsFile.OPTION, path));
+      } else if (HostsFile.hasMappedAddresses(info.path("ServerVersion").asText())) {
+        options.put(network.network(), option.put(HostsFile.UNMAP_OPTION, path));
+      }
+    }
+    return options;
   }
 
   private static boolean isIngress(Task task, ContainerNetwork network) {
@@ -73,10 +89,5 @@ final class TaskDnsConfigurer {
         .filter(attachment -> attachment.getNetwork().getSpec().getIngress())
         .map(attachment -> Places.address(attachment).map(Ipv4::toString))
         .anyMatch(Optional.of(network.address())::equals);
-  }
-
-  /** Not cached: the engine may have been restarted with another data root. */
-  private String engineRoot() {
-    return api.get("/info").path("DockerRootDir").asText();
   }
 }

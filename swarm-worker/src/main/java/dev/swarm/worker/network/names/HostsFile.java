@@ -10,20 +10,23 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Removes the ingress address from a container's /etc/hosts, as Docker's swarm mode does.
- * Otherwise, programs that resolve their own host name could announce that address to their peers.
- * The engine cannot omit it, because it does not know which network is the ingress network.
+ * Corrects a container's own addresses in its /etc/hosts, so that they are as in Docker's swarm
+ * mode. Call during a network plugin request, when Docker Engine is not writing the file. A path
+ * that is not a container's hosts file is ignored, and a failure is only logged.
  */
 public final class HostsFile {
   /** The driver option that names the hosts file from which to omit an endpoint's address. */
   public static final String OPTION = "dev.swarm.omit-from-hosts";
+
+  /**
+   * The driver option that names the hosts file in which to {@link #unmap} an endpoint's address.
+   */
+  public static final String UNMAP_OPTION = "dev.swarm.unmap-in-hosts";
 
   private static final Logger LOG = LoggerFactory.getLogger(HostsFile.class);
   private static final int BYTES_MAX = 1 << 20;
@@ -35,13 +38,26 @@ public final class HostsFile {
     return engineRoot + "/containers/" + containerId + "/hosts";
   }
 
+  /** Whether an engine writes a plugin's addresses as {@code ::ffff:10.0.1.5}: 28.0 to 29.0 do. */
+  public static boolean hasMappedAddresses(String engineVersion) {
+    return engineVersion.startsWith("28.") || engineVersion.startsWith("29.0.");
+  }
+
+  /** Rewrites an IPv4-mapped address as plain IPv4, which programs such as ping need. */
+  public static void unmap(String path, Ipv4 address) {
+    replace(path, "::ffff:" + Pattern.quote(address + "\t"), address + "\t");
+  }
+
   /**
-   * Removes {@code address} from a container's hosts file. Call during a network plugin request,
-   * when Docker Engine is not writing the file. A failure is only logged.
-   *
-   * @param path ignored unless it is a container's hosts file
+   * Removes the ingress address. Otherwise, programs that resolve their own host name could
+   * announce that address to their peers. The engine does not know which network is the ingress
+   * network.
    */
   public static void omit(String path, Ipv4 address) {
+    replace(path, "(::ffff:)?" + Pattern.quote(address + "\t") + ".*\n?", "");
+  }
+
+  private static void replace(String path, String lineStart, String replacement) {
     if (!PATH.matcher(path).matches()) {
       return;
     }
@@ -50,14 +66,13 @@ public final class HostsFile {
       if (Files.size(file) > BYTES_MAX) {
         return; // The container has filled its file.
       }
-      List<String> lines = new ArrayList<>(Files.readAllLines(file, StandardCharsets.ISO_8859_1));
-      // Engines 28.0 to 29.0 write an IPv4-mapped address.
-      if (lines.removeIf(
-          line -> line.startsWith(address + "\t") || line.startsWith("::ffff:" + address + "\t"))) {
-        overwrite(file, String.join("\n", lines) + "\n");
+      String text = Files.readString(file, StandardCharsets.ISO_8859_1);
+      String corrected = text.replaceAll("(?md)^" + lineStart, replacement);
+      if (!corrected.equals(text)) {
+        overwrite(file, corrected);
       }
     } catch (IOException e) {
-      LOG.warn("cannot remove the ingress address {} from {}: {}", address, path, Reason.of(e));
+      LOG.warn("cannot correct the container's addresses in {}: {}", path, Reason.of(e));
     }
   }
 

@@ -11,7 +11,9 @@ import dev.swarm.core.network.PublishedPort;
 import dev.swarm.worker.network.KernelException;
 import dev.swarm.worker.network.names.HostsFile;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 
 /**
@@ -24,6 +26,9 @@ final class NetworkDriver {
   private final NetworkPluginRecordStore<EngineEndpoint> endpoints;
   private final PluginDataPlaneAdapter pluginDataPlaneAdapter;
   private final ContainerInterfaceNamer naming = new ContainerInterfaceNamer();
+
+  /** Hosts files by endpoint ID. Not stored, because they matter only while a container starts. */
+  private final Map<String, String> hostsToUnmap = new ConcurrentHashMap<>();
 
   NetworkDriver(
       AwaitedStartupDependency<NetworkPluginRecordStore<EngineNetwork>> networks,
@@ -83,6 +88,7 @@ final class NetworkDriver {
         .filter(
             before -> !before.withSandbox(endpoint.sandbox()).withUnderlayMtu(0).equals(endpoint))
         .ifPresent(this::unplug);
+    hostsToUnmap.put(id, PluginRequest.text(call.fields().path("Options"), HostsFile.UNMAP_OPTION));
     ObjectNode answer = JsonNodeFactory.instance.objectNode();
     ObjectNode device = answer.putObject("Interface");
     // The engine rejects a reply that repeats a value from its request.
@@ -93,16 +99,20 @@ final class NetworkDriver {
   }
 
   /**
-   * Renames the container's interface and removes its ingress address from /etc/hosts. Docker
-   * Engine calls this just before the container starts.
+   * Renames the container's interface and corrects its address in /etc/hosts. Docker Engine calls
+   * this just before the container starts.
    */
   void endpointInspected(PluginRequest call) {
-    Optional<EngineEndpoint> endpoint = endpoints.get(call.text("EndpointID"));
+    String id = call.text("EndpointID");
+    Optional<EngineEndpoint> endpoint = endpoints.get(id);
     endpoint.ifPresent(naming::joined);
     endpoint.ifPresent(known -> HostsFile.omit(known.sandbox().hostsFile(), known.address()));
+    endpoint.ifPresent(
+        known -> HostsFile.unmap(hostsToUnmap.getOrDefault(id, ""), known.address()));
   }
 
   void deleteEndpoint(PluginRequest call) {
+    hostsToUnmap.remove(call.id("EndpointID"));
     endpoints.remove(call.id("EndpointID")).ifPresent(this::unplug);
   }
 

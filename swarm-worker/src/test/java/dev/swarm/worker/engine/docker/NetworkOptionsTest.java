@@ -13,6 +13,7 @@ import dev.swarm.core.network.Ipv4;
 import dev.swarm.worker.engine.EngineException;
 import dev.swarm.worker.engine.docker.FakeDocker.Reply;
 import dev.swarm.worker.engine.docker.FakeDocker.Request;
+import dev.swarm.worker.network.names.HostsFile;
 import docker.swarmkit.v1.NetworkAttachment;
 import docker.swarmkit.v1.PortConfig;
 import docker.swarmkit.v1.Task;
@@ -24,6 +25,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class NetworkOptionsTest {
   private static final String CONFIG_ONLY =
@@ -60,6 +63,13 @@ class NetworkOptionsTest {
     }
     if (request.is("GET", "/networks")) {
       return request.target().contains("filters") ? "[]" : CONFIG_ONLY;
+    }
+    if (request.is("GET", "/containers/c1/json")) {
+      JsonNode first = posted("/containers/create").getLast().at("/HostConfig/NetworkMode");
+      return """
+          {"State": {"Status": "created"}, "NetworkSettings": {"Networks": {%s: {}}}}
+          """
+          .formatted(first);
     }
     return "{\"Id\":\"c1\"}";
   }
@@ -105,6 +115,21 @@ class NetworkOptionsTest {
     return connected.isEmpty()
         ? posted("/containers/create").getLast().at("/NetworkingConfig/EndpointsConfig/" + network)
         : connected.getLast().path("EndpointConfig");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"27.5.1, false", "28.5.2, true", "29.0.4, true", "29.1.0, false"})
+  void firstNetworkIsReconnectedOnlyIfTheEngineWritesMappedAddresses(
+      String engine, boolean mapped) {
+    version = engine;
+    attach("ingress", "overlay");
+    create();
+
+    assertEquals(mapped ? 1 : 0, posted("/networks/ingress/disconnect").size());
+    JsonNode endpoint = endpoint("ingress");
+    assertEquals(mapped, endpoint.path("DriverOpts").has(HostsFile.UNMAP_OPTION));
+    assertFalse(endpoint.path("DriverOpts").has(HostsFile.OPTION));
+    assertEquals("10.0.0.5", endpoint.at("/IPAMConfig/IPv4Address").asText());
   }
 
   @Test

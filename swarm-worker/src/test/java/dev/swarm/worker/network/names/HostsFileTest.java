@@ -29,6 +29,16 @@ class HostsFileTest {
   }
 
   @Test
+  void unmapRewritesOnlyTheEndpointsAddress() throws IOException {
+    Path file = Path.of(HostsFile.path(root.toString(), "a".repeat(64)));
+    FakeProcFilesystem.write(file, "::ffff:10.0.0.50\tdb\n::ffff:10.0.0.5\tweb\n");
+
+    HostsFile.unmap(file.toString(), INGRESS);
+
+    assertEquals("::ffff:10.0.0.50\tdb\n10.0.0.5\tweb\n", Files.readString(file));
+  }
+
+  @Test
   void fileThatIsNotAContainersHostsFileIsNotChanged() throws IOException {
     Path file = Files.writeString(root.resolve("hosts"), "10.0.0.5\tweb\n");
 
