@@ -1,3 +1,4 @@
+import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -80,7 +81,7 @@ final class Jars {
     Path slim = jar.resolveSibling(jar.getFileName() + ".slim");
     try (JarFile from = new JarFile(jar.toFile(), false)) {
       List<JarEntry> entries = Collections.list(from.entries());
-      try (OutputStream file = Files.newOutputStream(slim);
+      try (OutputStream file = new BufferedOutputStream(Files.newOutputStream(slim));
           ZipOutputStream to = new ZipOutputStream(file)) {
         to.setLevel(Deflater.BEST_COMPRESSION);
         for (JarEntry entry : entries) {
