@@ -33,8 +33,13 @@
     <skipTests>false</skipTests>
     <!-- Whether -Dtest=NAME recompiles a whole module after a change, or only the changed files. -->
     <recompile.module>true</recompile.module>
-    <!-- Many unit tests wait for elections and timeouts, so three JVMs share the test classes. -->
-    <test.forks>3</test.forks>
+    <!-- Many unit tests wait for elections and timeouts, so several JVMs share the test classes.
+         A module whose tests wait more or less sets its own number. FreePorts supports four. -->
+    <module.test.forks>3</module.test.forks>
+    <test.forks>${module.test.forks}</test.forks>
+    <!-- The profile "full" overrides these. -->
+    <unit.timeout.seconds>1200</unit.timeout.seconds>
+    <unit.full>false</unit.full>
     <!-- Only NullAway runs, on the main source, except in the profile "release", which CI uses. -->
     <lint.checks>-XepDisableAllChecks</lint.checks>
     <lint.excluded>.*/(jmh_generated|src/test/java)/.*</lint.excluded>
@@ -427,6 +432,7 @@
               <arguments>
                 <argument>-XX:TieredStopAtLevel=1</argument>
                 <argument>-XX:+UseParallelGC</argument>
+                <argument>-Xms1g</argument>
                 <argument>--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</argument>
                 <argument>--add-exports=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</argument>
                 <argument>--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</argument>
@@ -596,9 +602,12 @@
                  initial sizes avoid full collections, which can outlast an election timeout.
                  FreePorts reads test.fork. -->
             <argLine>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xms1g -Xmx2g -XX:MetaspaceSize=256m -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Dtest.fork=${surefire.forkNumber}</argLine>
+            <systemPropertyVariables>
+              <tests.full>${unit.full}</tests.full>
+            </systemPropertyVariables>
             <trimStackTrace>true</trimStackTrace>
             <!-- A test that hangs fails with the stacks of all threads; a JVM that hangs is ended. -->
-            <forkedProcessTimeoutInSeconds>1200</forkedProcessTimeoutInSeconds>
+            <forkedProcessTimeoutInSeconds>${unit.timeout.seconds}</forkedProcessTimeoutInSeconds>
             <properties>
               <configurationParameters>
                 junit.jupiter.execution.timeout.default = 5 m
@@ -744,6 +753,14 @@
         <maven.compiler.useIncrementalCompilation>${recompile.module}</maven.compiler.useIncrementalCompilation>
         <test.forks>1</test.forks>
         <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
+      </properties>
+    </profile>
+    <profile>
+      <!-- -Pfull: more seeds. The profile of the same name in swarm-cli adds end-to-end tests. -->
+      <id>full</id>
+      <properties>
+        <unit.full>true</unit.full>
+        <unit.timeout.seconds>3600</unit.timeout.seconds>
       </properties>
     </profile>
     <profile>

@@ -25,6 +25,10 @@
     <packages.phase>package</packages.phase>
     <!-- UpgradeIT, RestoreIT and ReleasedDataIT are the slowest without root, so they start early. -->
     <test.fixed.order>reversealphabetical</test.fixed.order>
+    <e2e.forks>3</e2e.forks>
+    <!-- The profiles "full" and "named-e2e-tests" override these. -->
+    <e2e.full>false</e2e.full>
+    <e2e.excluded.tag>full</e2e.excluded.tag>
   </properties>
 
   <dependencies>
@@ -240,6 +244,23 @@
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>build-helper-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- 'mvn verify' with the default suite builds no packages, because no test uses them. -->
+            <id>skip-untested-packages</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>regex-property</goal>
+            </goals>
+            <configuration>
+              <name>packages.skipped</name>
+              <value>${session.goals} full=${e2e.full} skipTests=${skipTests}</value>
+              <regex>\[(clean, )?verify\] full=false skipTests=false</regex>
+              <replacement>true</replacement>
+              <failIfNoMatch>false</failIfNoMatch>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -317,6 +338,8 @@
             <configuration>
               <executable>java</executable>
               <arguments>
+                <argument>-XX:TieredStopAtLevel=1</argument>
+                <argument>-XX:+UseParallelGC</argument>
                 <argument>${project.basedir}/src/dist/Assemble.java</argument>
                 <argument>${project.basedir}/src/dist</argument>
                 <argument>${project.build.directory}/swarm</argument>
@@ -337,6 +360,8 @@
               <skip>${skipTests}</skip>
               <executable>java</executable>
               <arguments>
+                <argument>-XX:TieredStopAtLevel=1</argument>
+                <argument>-XX:+UseParallelGC</argument>
                 <argument>${project.basedir}/../.ci/TestReport.java</argument>
                 <argument>${project.basedir}/..</argument>
                 <argument>${project.build.directory}</argument>
@@ -349,6 +374,9 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-assembly-plugin</artifactId>
+        <configuration>
+          <skipAssembly>${packages.skipped}</skipAssembly>
+        </configuration>
         <executions>
           <execution>
             <id>archive</id>
@@ -396,6 +424,7 @@
               <goal>jdeb</goal>
             </goals>
             <configuration>
+              <skip>${packages.skipped}</skip>
               <deb>${project.build.directory}/swarm_${project.version}_${package.architecture}.deb</deb>
               <controlDir>${project.basedir}/src/dist/deb/control</controlDir>
               <attach>false</attach>
@@ -496,7 +525,7 @@
           <runOrder>${test.class.order}</runOrder>
           <redirectTestOutputToFile>true</redirectTestOutputToFile>
           <skipITs>${skipTests}</skipITs>
-          <forkedProcessTimeoutInSeconds>3600</forkedProcessTimeoutInSeconds>
+          <forkedProcessTimeoutInSeconds>7200</forkedProcessTimeoutInSeconds>
           <trimStackTrace>true</trimStackTrace>
           <properties>
             <!-- A test that hangs fails with a thread dump. Only classes that opt in run in parallel. -->
@@ -512,6 +541,7 @@
             </configurationParameters>
           </properties>
           <systemPropertyVariables>
+            <tests.full>${e2e.full}</tests.full>
             <swarm.e2e.home>${project.build.directory}/swarm</swarm.e2e.home>
             <swarm.e2e.records>${project.build.directory}/e2e</swarm.e2e.records>
           </systemPropertyVariables>
@@ -524,8 +554,8 @@
               <goal>verify</goal>
             </goals>
             <configuration>
-              <forkCount>3</forkCount>
-              <excludedGroups>alone</excludedGroups>
+              <forkCount>${e2e.forks}</forkCount>
+              <excludedGroups>alone,${e2e.excluded.tag}</excludedGroups>
             </configuration>
           </execution>
           <execution>
@@ -537,6 +567,7 @@
             </goals>
             <configuration>
               <groups>alone</groups>
+              <excludedGroups>${e2e.excluded.tag}</excludedGroups>
               <reportsDirectory>${project.build.directory}/failsafe-reports-alone</reportsDirectory>
               <summaryFile>${project.build.directory}/failsafe-reports-alone/failsafe-summary.xml</summaryFile>
             </configuration>
@@ -547,6 +578,27 @@
   </build>
 
   <profiles>
+    <profile>
+      <!-- -Pfull: also runs the end-to-end tests marked @FullSuiteOnly. -->
+      <id>full</id>
+      <properties>
+        <e2e.full>true</e2e.full>
+        <e2e.excluded.tag>nothing</e2e.excluded.tag>
+      </properties>
+    </profile>
+    <profile>
+      <!-- -Dit.test=NAME: runs that test as the full suite does. -->
+      <id>named-e2e-tests</id>
+      <activation>
+        <property>
+          <name>it.test</name>
+        </property>
+      </activation>
+      <properties>
+        <e2e.full>true</e2e.full>
+        <e2e.excluded.tag>nothing</e2e.excluded.tag>
+      </properties>
+    </profile>
     <profile>
       <id>quick</id>
       <activation>

@@ -14,6 +14,7 @@
 
   <properties>
     <module.name>swarm.core</module.name>
+    <module.test.forks>2</module.test.forks>
   </properties>
 
   <dependencies>

@@ -14,6 +14,7 @@
 
   <properties>
     <module.name>swarm.worker</module.name>
+    <module.test.forks>4</module.test.forks>
   </properties>
 
   <dependencies>

@@ -3,6 +3,7 @@ package dev.swarm.core.gossip;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.swarm.testing.TestSuite;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -10,8 +11,9 @@ import java.util.function.Predicate;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Checks in simulation that gossip converges and leaks no state, despite lost, duplicated and
@@ -33,9 +35,9 @@ class GossipClusterTest {
   /** The limit on Lamport clock growth per hour. The clocks have 64 bits and count only events. */
   private static final int TICKED_AN_HOUR = 1_000_000;
 
-  private static final int LARGE_CLUSTER = System.getenv("CI") == null ? 40 : 100;
+  private static final int LARGE_CLUSTER = TestSuite.FULL ? 100 : 40;
   private static final int SLACK = 2;
-  private static final int SEEDS = 5;
+  private static final int SEEDS = TestSuite.FULL ? 5 : 2;
   private static final int SEEDS_A_BUG = 40;
 
   @Test
@@ -112,8 +114,12 @@ class GossipClusterTest {
     System.out.println(injectedBug + " was found by " + failure);
   }
 
+  static List<Arguments> timeLimits() {
+    return List.of(Arguments.of(10, 400, 30_000), Arguments.of(LARGE_CLUSTER, 1_000, 60_000));
+  }
+
   @ParameterizedTest
-  @CsvSource({"10, 400, 30000", "100, 1000, 60000"})
+  @MethodSource("timeLimits")
   void updatesAndDeparturesSpreadWithinTimeLimits(int hosts, long median, long killed) {
     GossipSimulation sim = cluster(hosts);
     List<Long> took = new ArrayList<>();

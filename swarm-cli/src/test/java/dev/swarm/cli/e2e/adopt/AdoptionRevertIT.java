@@ -15,6 +15,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import dev.swarm.cli.e2e.lab.CommandResult;
 import dev.swarm.cli.e2e.lab.EngineKind;
+import dev.swarm.cli.e2e.lab.FullSuiteOnly;
 import dev.swarm.cli.e2e.lab.Host;
 import dev.swarm.cli.e2e.lab.NeedsHosts;
 import dev.swarm.cli.e2e.lab.Poller;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.Test;
 
 /** Adopts a manager in place, with a crash in the middle, and then returns the swarm to Docker. */
 @NeedsHosts
+@FullSuiteOnly
 final class AdoptionRevertIT {
   private static final String SERVER = "hostname >/www/index.html; exec httpd -f -p 80 -h /www";
 

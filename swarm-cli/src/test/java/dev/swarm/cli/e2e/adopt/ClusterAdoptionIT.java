@@ -14,7 +14,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.cli.e2e.lab.CommandResult;
 import dev.swarm.cli.e2e.lab.DaemonProcess;
+import dev.swarm.cli.e2e.lab.EngineKind;
 import dev.swarm.cli.e2e.lab.ExternalCommands;
+import dev.swarm.cli.e2e.lab.FullSuiteOnly;
 import dev.swarm.cli.e2e.lab.Host;
 import dev.swarm.cli.e2e.lab.NeedsHosts;
 import dev.swarm.cli.e2e.lab.NeedsRealPrograms;
@@ -37,6 +39,7 @@ import org.junit.jupiter.api.Test;
 /** Adopts an autolocked swarm of three managers and a worker with {@code swarm adopt --cluster}. */
 @NeedsHosts
 @NeedsRealPrograms
+@FullSuiteOnly
 final class ClusterAdoptionIT {
   private static final Duration RUN_LIMIT = Duration.ofMinutes(6);
   private static final String CLIENT = "client";
@@ -48,10 +51,10 @@ final class ClusterAdoptionIT {
 
   private final TestEnvironment lab = TestEnvironment.open("adopt-cluster");
   private final DeferredAssertions soft = new DeferredAssertions(lab.journal());
-  private final Host node1 = ManagedHosts.add(lab, "node1");
-  private final Host node2 = ManagedHosts.add(lab, "node2");
-  private final Host node3 = ManagedHosts.add(lab, "node3");
-  private final Host worker = ManagedHosts.add(lab, "node4");
+  private final Host node1 = ManagedHosts.add(lab, "node1", EngineKind.NEWER);
+  private final Host node2 = ManagedHosts.add(lab, "node2", EngineKind.NEWER);
+  private final Host node3 = ManagedHosts.add(lab, "node3", EngineKind.STOCK);
+  private final Host worker = ManagedHosts.add(lab, "node4", EngineKind.NEWER);
   private final List<Host> managers = List.of(node1, node2, node3);
   private final SwarmInspector docker = SwarmInspector.ofDockerManager(node1);
   private final SwarmInspector swarm = SwarmInspector.ofSwarmDaemon(node1);

@@ -46,8 +46,8 @@ final class ManagedHosts {
   private ManagedHosts() {}
 
   /** Adds a host whose engine is not started yet. */
-  static Host add(TestEnvironment lab, String name) {
-    Host host = DockerHosts.add(lab, name, EngineKind.STOCK);
+  static Host add(TestEnvironment lab, String name, EngineKind kind) {
+    Host host = DockerHosts.add(lab, name, kind);
     String engine =
         host.engine().command().stream().map(ShellWords::quote).collect(Collectors.joining(" "));
     Path systemctl = host.disk().resolve("systemctl");

@@ -22,6 +22,7 @@ import dev.swarm.cli.e2e.lab.CommandResult;
 import dev.swarm.cli.e2e.lab.DaemonProcess;
 import dev.swarm.cli.e2e.lab.EngineKind;
 import dev.swarm.cli.e2e.lab.ExternalCommands;
+import dev.swarm.cli.e2e.lab.FullSuiteOnly;
 import dev.swarm.cli.e2e.lab.Host;
 import dev.swarm.cli.e2e.lab.NeedsHosts;
 import dev.swarm.cli.e2e.lab.NeedsRealPrograms;
@@ -41,6 +42,7 @@ import org.junit.jupiter.api.Test;
  */
 @NeedsHosts
 @NeedsRealPrograms
+@FullSuiteOnly
 final class SpareMachineAdoptionIT {
   private static final String WRONG_KEY = "SWMKEY-1-" + "A".repeat(43);
   private static final String STACK_LABEL = "com.docker.stack.namespace=shop";

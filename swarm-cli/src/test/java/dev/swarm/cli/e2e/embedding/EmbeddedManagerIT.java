@@ -3,6 +3,7 @@ package dev.swarm.cli.e2e.embedding;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.swarm.cli.e2e.lab.CommandResult;
+import dev.swarm.cli.e2e.lab.FullSuiteOnly;
 import dev.swarm.cli.e2e.lab.Host;
 import dev.swarm.cli.e2e.lab.NeedsHosts;
 import dev.swarm.cli.e2e.lab.Poller;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /** Docker Engine joins an embedded manager, and their containers share an overlay network. */
 @NeedsHosts
+@FullSuiteOnly
 final class EmbeddedManagerIT {
   private static final Duration LIMIT = Duration.ofMinutes(3);
 

@@ -6,13 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.swarm.cli.e2e.lab.ExternalCommands;
+import dev.swarm.cli.e2e.lab.FullSuiteOnly;
 import dev.swarm.cli.e2e.lab.Poller;
 import dev.swarm.node.SwarmNode;
 import dev.swarm.node.client.SwarmClient;
 import dev.swarm.testing.FreePorts;
+import dev.swarm.testing.TestSuite;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -35,15 +36,13 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Execution(ExecutionMode.CONCURRENT)
 final class ExampleProjectIT {
   private static final Duration LIMIT = Duration.ofMinutes(3);
-  private static final boolean PACKAGES =
-      Boolean.parseBoolean(System.getenv("CI")) || Boolean.getBoolean("example.packages");
 
   @TempDir static Path build;
   private static ExampleProject project;
 
   @BeforeAll
   static void buildProject() throws IOException {
-    project = ExampleProject.build(build, PACKAGES);
+    project = ExampleProject.build(build, TestSuite.FULL);
   }
 
   @Test
@@ -63,16 +62,16 @@ final class ExampleProjectIT {
   }
 
   @Test
+  @FullSuiteOnly
   void twoNodesRunFromAShadedJar(@TempDir Path data) throws IOException {
-    assumePackages();
     String address = address();
     Path jar = project.built("cluster", "cluster-1-shaded.jar");
     assertWorkerIsDrained(JavaCommand.jar(jar, "" + data, address), data, address);
   }
 
   @Test
+  @FullSuiteOnly
   void springBootJarRunsAJobAndStops(@TempDir Path directory) throws Exception {
-    assumePackages();
     int port = FreePorts.port();
     Path log = directory.resolve("boot.log");
     List<String> command =
@@ -104,8 +103,8 @@ final class ExampleProjectIT {
   }
 
   @Test
+  @FullSuiteOnly
   void nettyOfSpringBootFailsTheStartAndCreatesNothing(@TempDir Path directory) throws IOException {
-    assumePackages();
     Path data = directory.resolve("data");
     List<String> command = project.command("boot-bom-first", "TwoNodes", "" + data, address());
 
@@ -114,10 +113,6 @@ final class ExampleProjectIT {
     assertTrue(error.contains("SwarmException: cannot start the node: Netty"), error);
     assertTrue(error.contains("io.netty:netty-bom:"), error);
     assertFalse(Files.exists(data));
-  }
-
-  private static void assumePackages() {
-    assumeTrue(PACKAGES, "the shaded and Spring Boot examples need -Dexample.packages or CI=true");
   }
 
   private static String address() {

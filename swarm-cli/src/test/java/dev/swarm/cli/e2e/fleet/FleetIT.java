@@ -3,6 +3,7 @@ package dev.swarm.cli.e2e.fleet;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.swarm.cli.e2e.lab.FullSuiteOnly;
 import dev.swarm.cli.e2e.lab.NeedsHosts;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.Test;
  */
 @NeedsHosts
 @Tag("alone") // the load of another test could delay heartbeats until nodes are marked Down
+@FullSuiteOnly
 final class FleetIT {
   private static final int AGENTS = 4;
   private static final int TASKS = 12;

@@ -1,6 +1,5 @@
 package dev.swarm.cli.e2e.fleet;
 
-import dev.swarm.cli.e2e.lab.EngineKind;
 import dev.swarm.cli.e2e.lab.Host;
 import dev.swarm.cli.http.Endpoint;
 
@@ -34,7 +33,7 @@ enum ManagerKind {
   DOCKER {
     @Override
     void launch(Host host, String javaOptions) {
-      host.engine().of(EngineKind.NEWER).launch();
+      host.engine().launch();
     }
 
     @Override

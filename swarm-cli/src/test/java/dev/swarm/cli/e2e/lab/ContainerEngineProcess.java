@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Controls the container engine (Docker or Podman) on one host, preloaded with a busybox image. */
 public final class ContainerEngineProcess {
-  /** The distribution's docker CLI, which has the same version as its engine. */
+  /** The installed docker CLI, which has the version of {@link EngineKind#STOCK}. */
   public static final String CLIENT =
       Files.isExecutable(Path.of("/usr/bin/docker")) ? "/usr/bin/docker" : "docker";
 
@@ -29,7 +29,7 @@ public final class ContainerEngineProcess {
 
   private final Host host;
   private final List<String> options = new ArrayList<>();
-  private EngineKind kind = EngineKind.STOCK;
+  private EngineKind kind = EngineKind.NEWER;
   private @Nullable Process process;
 
   ContainerEngineProcess(Host host) {
@@ -40,7 +40,7 @@ public final class ContainerEngineProcess {
     return "unix://" + host.disk().resolve("docker.sock");
   }
 
-  /** Selects the kind of engine for later starts. */
+  /** Selects the kind of engine for later starts. The default is the newest Docker Engine. */
   public ContainerEngineProcess of(EngineKind next) {
     kind = next;
     return this;

@@ -6,13 +6,14 @@ import java.util.List;
 
 /** The container engines that a test host can run. */
 public enum EngineKind {
-  /** The Docker Engine that is installed on the test machine. */
+  /** The Docker Engine that is installed on the test machine: 20.10 on Debian 12. */
   STOCK {
     @Override
     List<String> command(Host host) {
       return dockerd(host);
     }
   },
+  /** The newest Docker Engine that Debian offers. */
   NEWER {
     @Override
     List<String> command(Host host) {

@@ -34,10 +34,14 @@ enum EngineRootFilesystem {
   /**
    * A script that runs a command in the root filesystem, sharing the host's /proc, /sys, /dev, /run
    * and /tmp. It uses pivot_root, because a process that enters a container would escape a chroot.
+   * If containers have outlived their engine, the new engine joins their shims' mount namespace,
+   * because live restore needs the earlier mounts.
    */
   private static final String ENTER =
       """
       root=$1; scratch=$2; shift 2
+      shim=$(pgrep -o containerd-shim) && [ /proc/$shim/root -ef "$root" ] &&
+        exec nsenter -t $shim --mount -- "$@"
       mount --bind "$root" "$root" && cd "$root" || exit 1
       for dir in proc sys dev run tmp; do mount --rbind /$dir $dir || exit 1; done
       for dir in $scratch; do mount -t tmpfs tmpfs $dir || exit 1; done
@@ -67,7 +71,7 @@ enum EngineRootFilesystem {
     Path root = roots.resolve(name());
     try {
       Files.createDirectories(roots);
-      // Two JVMs run end-to-end tests concurrently.
+      // Several JVMs run end-to-end tests concurrently.
       try (FileChannel file = FileChannel.open(roots.resolve(name() + ".lock"), CREATE, WRITE);
           FileLock _ = file.lock()) {
         if (!Files.isDirectory(root)) {

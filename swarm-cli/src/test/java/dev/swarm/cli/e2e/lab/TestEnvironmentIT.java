@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the simulated hosts that the other end-to-end tests rely on, using only Docker Engine. */
 @NeedsHosts
+@FullSuiteOnly
 final class TestEnvironmentIT {
   private static final Duration LIMIT = Duration.ofSeconds(30);
 

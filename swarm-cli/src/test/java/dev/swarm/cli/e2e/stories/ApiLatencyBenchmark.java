@@ -3,7 +3,6 @@ package dev.swarm.cli.e2e.stories;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.swarm.cli.e2e.lab.EngineKind;
 import dev.swarm.cli.e2e.lab.ExternalCommands;
 import dev.swarm.cli.e2e.lab.Host;
 import dev.swarm.cli.e2e.lab.LatencyRecorder;
@@ -106,7 +105,7 @@ final class ApiLatencyBenchmark {
       this.measuredServer = measuredServer;
       first = hosts.getFirst();
       second = hosts.getLast();
-      hosts.forEach(host -> host.engine().of(EngineKind.NEWER).start());
+      hosts.forEach(host -> host.engine().start());
     }
 
     private ApiClient client(Host host) {

@@ -3,6 +3,7 @@ package dev.swarm.cli.e2e.stories;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.swarm.cli.e2e.lab.Concurrently;
+import dev.swarm.cli.e2e.lab.FullSuiteOnly;
 import dev.swarm.cli.e2e.lab.Host;
 import dev.swarm.cli.e2e.lab.NeedsKernel;
 import dev.swarm.cli.e2e.lab.Poller;
@@ -51,6 +52,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  */
 @NeedsKernel
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@FullSuiteOnly
 final class BackendChangeKernelIT {
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final List<String> NETWORKS = List.of("ingressnet001", "backnetwork01");

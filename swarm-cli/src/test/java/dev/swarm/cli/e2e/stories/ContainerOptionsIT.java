@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.cli.e2e.lab.CommandResult;
 import dev.swarm.cli.e2e.lab.EngineKind;
+import dev.swarm.cli.e2e.lab.FullSuiteOnly;
 import dev.swarm.cli.e2e.lab.Host;
 import dev.swarm.cli.e2e.lab.NeedsHosts;
 import dev.swarm.cli.e2e.lab.Poller;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests container options on two versions of Docker Engine, and on a Docker Engine worker. */
 @NeedsHosts
+@FullSuiteOnly
 final class ContainerOptionsIT {
   private static final String STACK =
       """
@@ -50,8 +52,7 @@ final class ContainerOptionsIT {
       Host older = lab.host("manager0");
       Host newer = lab.host("worker0");
       Host stock = lab.host("stock0");
-      newer.engine().of(EngineKind.NEWER);
-      stock.engine().of(EngineKind.NEWER);
+      older.engine().of(EngineKind.STOCK);
       older.daemon().with("SWARM_ALLOW_PRIVILEGE", "devices privileged");
       newer.daemon().with("SWARM_ALLOW_PRIVILEGE", "devices privileged");
       SwarmDriver swarm = SwarmDriver.init(older);

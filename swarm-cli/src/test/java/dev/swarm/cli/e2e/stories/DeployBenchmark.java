@@ -2,7 +2,6 @@ package dev.swarm.cli.e2e.stories;
 
 import dev.swarm.cli.e2e.lab.CommandResult;
 import dev.swarm.cli.e2e.lab.DaemonProcess;
-import dev.swarm.cli.e2e.lab.EngineKind;
 import dev.swarm.cli.e2e.lab.ExternalCommands;
 import dev.swarm.cli.e2e.lab.Host;
 import dev.swarm.cli.e2e.lab.LatencyRecorder;
@@ -100,7 +99,7 @@ final class DeployBenchmark {
 
   private static List<Host> hosts(TestEnvironment lab, String name, int count, int registryMillis) {
     List<Host> hosts = IntStream.range(0, count).mapToObj(i -> lab.host(name + i)).toList();
-    hosts.forEach(host -> host.engine().of(EngineKind.NEWER).start());
+    hosts.forEach(host -> host.engine().start());
     Path log = hosts.getFirst().log("registry");
     var _ =
         hosts

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.cli.e2e.lab.CommandResult;
 import dev.swarm.cli.e2e.lab.ExternalCommands;
+import dev.swarm.cli.e2e.lab.FullSuiteOnly;
 import dev.swarm.cli.e2e.lab.Host;
 import dev.swarm.cli.e2e.lab.NeedsHosts;
 import dev.swarm.cli.e2e.lab.Poller;
@@ -79,6 +80,7 @@ final class DifferentialIT {
   }
 
   @Test
+  @FullSuiteOnly
   void singleNodeOutputMatchesDockerExceptForListedDifferences() throws IOException {
     try (TestEnvironment testEnvironment = TestEnvironment.open("differential")) {
       Host stock = testEnvironment.host("stock");

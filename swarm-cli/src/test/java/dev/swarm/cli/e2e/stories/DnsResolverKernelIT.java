@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.cli.e2e.lab.Concurrently;
+import dev.swarm.cli.e2e.lab.FullSuiteOnly;
 import dev.swarm.cli.e2e.lab.NeedsKernel;
 import dev.swarm.cli.e2e.lab.Poller;
 import dev.swarm.cli.e2e.lab.SharedFixture;
@@ -47,6 +48,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  */
 @NeedsKernel
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@FullSuiteOnly
 final class DnsResolverKernelIT {
   private static final Duration LIMIT = Duration.ofSeconds(30);
   private static final String BACK = "backnetwork01";

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.cli.e2e.lab.CliTable;
+import dev.swarm.cli.e2e.lab.EngineKind;
+import dev.swarm.cli.e2e.lab.FullSuiteOnly;
 import dev.swarm.cli.e2e.lab.Host;
 import dev.swarm.cli.e2e.lab.NeedsHosts;
 import dev.swarm.cli.e2e.lab.Poller;
@@ -190,6 +192,7 @@ final class DockerEngineWorkerIT {
 
   @Test
   @Execution(ExecutionMode.CONCURRENT)
+  @FullSuiteOnly
   void dockerWorkerRenewsShortLivedCertificateTwice() {
     // Engines renew at whole minutes after the start of validity, here once, 40 s after issue.
     renewals("stock-worker-renewal", "SWARM_TEST_CERTIFICATE_VALIDITY", "PT2M,PT20S");
@@ -197,6 +200,7 @@ final class DockerEngineWorkerIT {
 
   @Test
   @Execution(ExecutionMode.CONCURRENT)
+  @FullSuiteOnly
   void dockerWorkerRenewsCertificateWhenManagerRequestsRotation() {
     renewals("stock-worker-rotation", "SWARM_TEST_CERTIFICATE_ROTATION", "PT20S");
   }
@@ -209,6 +213,7 @@ final class DockerEngineWorkerIT {
     try (TestEnvironment testEnvironment = TestEnvironment.open(story)) {
       Host manager = testEnvironment.host("manager0");
       Host stock = testEnvironment.host("stock0");
+      stock.engine().of(EngineKind.STOCK); // AutolockAndCaRotationIT renews on the newest Engine
       Host ours = testEnvironment.host("worker0");
       manager.daemon().with(variable, value);
       SwarmDriver swarm = SwarmDriver.init(manager);

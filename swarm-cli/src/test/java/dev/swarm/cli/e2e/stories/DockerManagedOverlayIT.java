@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.cli.e2e.lab.CommandResult;
 import dev.swarm.cli.e2e.lab.EngineKind;
+import dev.swarm.cli.e2e.lab.FullSuiteOnly;
 import dev.swarm.cli.e2e.lab.Host;
 import dev.swarm.cli.e2e.lab.NeedsHosts;
 import dev.swarm.cli.e2e.lab.Poller;
@@ -22,6 +23,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 @NeedsHosts
+@FullSuiteOnly
 final class DockerManagedOverlayIT {
   private static final String NETWORK = "shared";
   private static final int PORT = 8080;
@@ -34,7 +36,7 @@ final class DockerManagedOverlayIT {
     try (TestEnvironment testEnvironment = TestEnvironment.open("stock-network")) {
       Host manager = testEnvironment.host("stock0");
       Host newer = testEnvironment.host("stock1");
-      newer.engine().of(EngineKind.NEWER);
+      manager.engine().of(EngineKind.STOCK);
       Host first = testEnvironment.host("ours0");
       Host second = testEnvironment.host("ours1");
       List<Host> all = List.of(manager, newer, first, second);

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import dev.swarm.cli.e2e.lab.CommandResult;
+import dev.swarm.cli.e2e.lab.FullSuiteOnly;
 import dev.swarm.cli.e2e.lab.NeedsVirtualMachine;
 import dev.swarm.cli.e2e.lab.Poller;
 import dev.swarm.cli.e2e.lab.ScenarioLog;
@@ -48,6 +49,7 @@ import org.junit.jupiter.api.TestInstance;
  */
 @NeedsVirtualMachine
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@FullSuiteOnly
 final class EncryptedOverlayIT {
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final String NAME = "encrypted-overlay";

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.swarm.cli.e2e.lab.CommandResult;
 import dev.swarm.cli.e2e.lab.DaemonProcess;
 import dev.swarm.cli.e2e.lab.EngineKind;
+import dev.swarm.cli.e2e.lab.FullSuiteOnly;
 import dev.swarm.cli.e2e.lab.Host;
 import dev.swarm.cli.e2e.lab.NeedsHosts;
 import dev.swarm.cli.e2e.lab.Poller;
@@ -67,7 +68,7 @@ final class ExecIT {
     manager = environment.host("manager0");
     worker = environment.host("worker0");
     docker = environment.host("stock0");
-    worker.engine().of(EngineKind.NEWER);
+    manager.engine().of(EngineKind.STOCK);
     swarm = SwarmSetup.start(manager, worker);
     swarm.joinDockerEngine(docker);
     String create =
@@ -134,6 +135,7 @@ final class ExecIT {
   }
 
   @Test
+  @FullSuiteOnly
   void largeStreamArrivesIntactWithBoundedMemoryDespiteAStalledReader() throws Exception {
     long managerBefore = resetPeakMemory(manager);
     long workerBefore = resetPeakMemory(worker);
@@ -167,6 +169,7 @@ final class ExecIT {
   }
 
   @Test
+  @FullSuiteOnly
   void outputOfACommandThatExitsWhileTheReaderStallsIsComplete() throws Exception {
     // dd fills every buffer, reports how many blocks it wrote, and is killed.
     String fill =

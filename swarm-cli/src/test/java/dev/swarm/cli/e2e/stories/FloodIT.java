@@ -3,6 +3,7 @@ package dev.swarm.cli.e2e.stories;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.swarm.cli.e2e.lab.FullSuiteOnly;
 import dev.swarm.cli.e2e.lab.Host;
 import dev.swarm.cli.e2e.lab.NeedsHosts;
 import dev.swarm.cli.e2e.lab.Poller;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.Test;
  * the leader in several ways.
  */
 @NeedsHosts
+@FullSuiteOnly
 final class FloodIT {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final List<String> KINDS =

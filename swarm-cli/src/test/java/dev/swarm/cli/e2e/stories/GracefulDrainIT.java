@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.cli.e2e.lab.EngineKind;
+import dev.swarm.cli.e2e.lab.FullSuiteOnly;
 import dev.swarm.cli.e2e.lab.Host;
 import dev.swarm.cli.e2e.lab.HttpLoadController;
 import dev.swarm.cli.e2e.lab.NeedsHosts;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.Test;
  * no requests, because it needs IPVS, which not every kernel has.
  */
 @NeedsHosts
+@FullSuiteOnly
 final class GracefulDrainIT {
   private static final int PORT = 7300;
 
@@ -56,8 +58,8 @@ final class GracefulDrainIT {
     createService();
     manager.swarm("node", "drain", manager.name()).assertRejected("web.1 would stay pending");
     swarm.join(worker);
+    older.engine().of(EngineKind.STOCK);
     swarm.joinDockerEngine(older);
-    newer.engine().of(EngineKind.NEWER);
     swarm.joinDockerEngine(newer);
     List.of(older, newer).forEach(node -> swarm.availability(node, "pause"));
     nativeNodes.forEach(this::awaitRoutingMesh);

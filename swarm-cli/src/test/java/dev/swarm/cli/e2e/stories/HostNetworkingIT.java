@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.cli.e2e.lab.CommandResult;
 import dev.swarm.cli.e2e.lab.Concurrently;
-import dev.swarm.cli.e2e.lab.EngineKind;
 import dev.swarm.cli.e2e.lab.ExternalCommands;
+import dev.swarm.cli.e2e.lab.FullSuiteOnly;
 import dev.swarm.cli.e2e.lab.Host;
 import dev.swarm.cli.e2e.lab.NeedsHosts;
 import dev.swarm.cli.e2e.lab.Poller;
@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Test;
 
 /** Overlay networks on hosts with IPv6 addresses, NAT, another MTU or a broken nftables. */
 @NeedsHosts
+@FullSuiteOnly
 final class HostNetworkingIT {
   private static final int PORT = 8080;
   private static final int ECHO_PORT = 81;
@@ -68,7 +69,7 @@ final class HostNetworkingIT {
     assertTrue(filter.contains(ipv6(manager)), filter);
 
     // Older versions of Docker Engine have no VXLAN over IPv6.
-    third.engine().of(EngineKind.NEWER).start();
+    third.engine().start();
     String endpoint = "[" + ipv6(manager) + "]:2377";
     third.docker("swarm", "join", "--token", swarm.workerToken(), endpoint).ok();
     swarm.awaitReplicas("web", 3);

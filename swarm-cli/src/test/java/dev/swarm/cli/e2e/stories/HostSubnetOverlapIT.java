@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.swarm.cli.e2e.lab.BusyboxImage;
 import dev.swarm.cli.e2e.lab.CommandResult;
 import dev.swarm.cli.e2e.lab.DaemonProcess;
+import dev.swarm.cli.e2e.lab.FullSuiteOnly;
 import dev.swarm.cli.e2e.lab.Host;
 import dev.swarm.cli.e2e.lab.NeedsHosts;
 import dev.swarm.cli.e2e.lab.Poller;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.Test;
  * only manager fails. Also tests hosts whose addresses and names change.
  */
 @NeedsHosts
+@FullSuiteOnly
 final class HostSubnetOverlapIT {
   private static final int PORT = 8080;
 

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.e2e.lab.DaemonProcess;
 import dev.swarm.cli.e2e.lab.EngineKind;
+import dev.swarm.cli.e2e.lab.FullSuiteOnly;
 import dev.swarm.cli.e2e.lab.Host;
 import dev.swarm.cli.e2e.lab.HttpLoadController;
 import dev.swarm.cli.e2e.lab.NeedsHosts;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.Test;
  * checks {@code swarm stats} on both engine versions, and {@code swarm stack logs}.
  */
 @NeedsHosts
+@FullSuiteOnly
 final class HostUpgradeIT {
   private static final Duration LIMIT = SwarmDriver.LIMIT;
 
@@ -58,6 +60,7 @@ final class HostUpgradeIT {
       Host worker = lab.host("worker1");
       List<Host> hosts = List.of(engineWorker, worker, manager);
       for (Host host : hosts) {
+        host.engine().of(EngineKind.STOCK);
         boot(host, hosts);
       }
       SwarmDriver swarm = SwarmDriver.init(manager);

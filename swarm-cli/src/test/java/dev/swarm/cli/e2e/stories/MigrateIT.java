@@ -3,6 +3,7 @@ package dev.swarm.cli.e2e.stories;
 import static dev.swarm.cli.e2e.lab.SwarmDriver.LIMIT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.swarm.cli.e2e.lab.FullSuiteOnly;
 import dev.swarm.cli.e2e.lab.Host;
 import dev.swarm.cli.e2e.lab.NeedsHosts;
 import dev.swarm.cli.e2e.lab.Poller;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the migration from Docker's swarm mode to Swarm that docs/migration.md describes. */
 @NeedsHosts
+@FullSuiteOnly
 final class MigrateIT {
   private static final String STACK =
       """

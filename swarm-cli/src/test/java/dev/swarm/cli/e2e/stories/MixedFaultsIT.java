@@ -10,6 +10,7 @@ import static dev.swarm.cli.e2e.stories.SharedOverlayFixture.resolvedAddressCoun
 
 import dev.swarm.cli.e2e.lab.BusyboxImage;
 import dev.swarm.cli.e2e.lab.EngineKind;
+import dev.swarm.cli.e2e.lab.FullSuiteOnly;
 import dev.swarm.cli.e2e.lab.Host;
 import dev.swarm.cli.e2e.lab.NeedsHosts;
 import dev.swarm.cli.e2e.lab.Poller;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.Test;
  * crashes, partitions and the replacement of the manager.
  */
 @NeedsHosts
+@FullSuiteOnly
 final class MixedFaultsIT {
   private static final String DATA_PATH = "10.89.0.104";
 
@@ -69,11 +71,12 @@ final class MixedFaultsIT {
 
   private void begin() {
     SwarmDriver.init(manager).join(ours);
+    older.engine().of(EngineKind.STOCK);
     swarm.joinDockerEngine(older);
     testEnvironment
         .journal()
         .step("a stock engine joins with a data path of its own, and tells no manager");
-    newer.engine().of(EngineKind.NEWER).start();
+    newer.engine().start();
     newer.run("ip", "addr", "add", DATA_PATH + "/32", "dev", "eth0").ok();
     // Send VXLAN traffic from the data path address, as a second interface would.
     newer.run("ip", "route", "add", "default", "dev", "eth0", "src", DATA_PATH, "table", "7").ok();

@@ -46,7 +46,7 @@ final class MixedNetworkIT {
       Host ours = testEnvironment.host("worker0");
       Host older = testEnvironment.host("stock0");
       Host newer = testEnvironment.host("stock1");
-      newer.engine().of(EngineKind.NEWER);
+      older.engine().of(EngineKind.STOCK);
       Path keyFile = Files.createFile(manager.disk().resolve("keys"));
       NextVersion.rotatingKeys(
               Files.createDirectory(manager.disk().resolve("next")), KEY_ROTATES, keyFile)

@@ -2,6 +2,7 @@ package dev.swarm.cli.e2e.stories;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.swarm.cli.e2e.lab.FullSuiteOnly;
 import dev.swarm.cli.e2e.lab.LoopbackNode;
 import dev.swarm.cli.e2e.lab.Poller;
 import dev.swarm.cli.e2e.lab.ScenarioLog;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The packaged daemon uses the native crypto provider, or the JDK if the library is unusable. */
+@FullSuiteOnly
 final class NativeCryptoIT {
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final String NATIVE = "cryptography provider: AmazonCorrettoCryptoProvider";

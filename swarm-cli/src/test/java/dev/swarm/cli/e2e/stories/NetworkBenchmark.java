@@ -62,7 +62,7 @@ final class NetworkBenchmark {
 
   @BeforeAll
   void fiveNodes() {
-    newer.engine().of(EngineKind.NEWER);
+    worker.engine().of(EngineKind.STOCK);
     swarm = SwarmDriver.init(manager);
     workers.forEach(swarm::join);
     for (String network : NETWORKS) {
@@ -169,7 +169,7 @@ final class NetworkBenchmark {
             .map(testEnvironment::host)
             .toList();
     Host first = stock.getFirst();
-    stock.get(2).engine().of(EngineKind.NEWER);
+    stock.get(1).engine().of(EngineKind.STOCK);
     stock.forEach(host -> host.engine().start());
     first.docker("swarm", "init", "--advertise-addr", first.address()).ok();
     String token = first.docker("swarm", "join-token", "-q", "worker").line();

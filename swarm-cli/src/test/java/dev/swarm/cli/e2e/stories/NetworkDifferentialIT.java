@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.swarm.cli.e2e.lab.FullSuiteOnly;
 import dev.swarm.cli.e2e.lab.Host;
 import dev.swarm.cli.e2e.lab.NeedsHosts;
 import dev.swarm.cli.e2e.lab.Poller;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.Test;
  * swarms must give those results, except as listed in {@code network-differences.txt}.
  */
 @NeedsHosts
+@FullSuiteOnly
 final class NetworkDifferentialIT {
   private static final String SETUP = "$ docker ";
   private static final String RESULT = " => ";

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.swarm.cli.e2e.lab.CommandResult;
 import dev.swarm.cli.e2e.lab.Concurrently;
 import dev.swarm.cli.e2e.lab.EngineKind;
+import dev.swarm.cli.e2e.lab.FullSuiteOnly;
 import dev.swarm.cli.e2e.lab.Host;
 import dev.swarm.cli.e2e.lab.NeedsHosts;
 import dev.swarm.cli.e2e.lab.Poller;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.TestInstance;
 /** Host addresses, node-local networks and attachment options, on an old and a new engine. */
 @NeedsHosts
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@FullSuiteOnly
 final class NetworkOptionsIT {
   private static final String LOOPBACK = "127.0.0.1";
 
@@ -36,7 +38,7 @@ final class NetworkOptionsIT {
 
   @BeforeAll
   void startServices() {
-    newer.engine().of(EngineKind.NEWER);
+    manager.engine().of(EngineKind.STOCK);
     SwarmDriver swarm = SwarmSetup.start(manager, newer);
     for (Host node : nodes) {
       // The macvlan network shares the LAN of the nodes and the client.

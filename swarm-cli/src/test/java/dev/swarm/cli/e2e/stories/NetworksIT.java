@@ -10,6 +10,7 @@ import dev.swarm.cli.e2e.lab.Concurrently;
 import dev.swarm.cli.e2e.lab.DaemonProcess;
 import dev.swarm.cli.e2e.lab.EngineKind;
 import dev.swarm.cli.e2e.lab.ExternalCommands;
+import dev.swarm.cli.e2e.lab.FullSuiteOnly;
 import dev.swarm.cli.e2e.lab.Host;
 import dev.swarm.cli.e2e.lab.HttpLoadController;
 import dev.swarm.cli.e2e.lab.NeedsHosts;
@@ -83,7 +84,7 @@ final class NetworksIT {
     clients = environment.host("clients");
     nodes = List.of(manager, worker, newer);
     webName = "web";
-    newer.engine().of(EngineKind.NEWER);
+    manager.engine().of(EngineKind.STOCK);
     worker.engine().with("--live-restore");
     swarm = SwarmSetup.start(manager, worker, newer);
     String stack =
@@ -299,6 +300,7 @@ final class NetworksIT {
   }
 
   @Test
+  @FullSuiteOnly
   void containerConnectedLaterResolvesBothLocalAndOverlayNames() {
     Concurrently.forEach(
         List.of(worker, newer),
@@ -356,6 +358,7 @@ final class NetworksIT {
   }
 
   @Test
+  @FullSuiteOnly
   void hostModePortIsOpenOnlyOnNodesWithATask() {
     manager
         .daemon()
@@ -391,6 +394,7 @@ final class NetworksIT {
   }
 
   @Test
+  @FullSuiteOnly
   void noRequestFailsAcrossUpdateDrainOrDaemonRestart() throws IOException {
     try (HttpLoadController httpLoadController = new HttpLoadController(clients)) {
       httpLoadController.to(nodes.stream().map(node -> node.address() + ":" + PORT).toList());
@@ -426,6 +430,7 @@ final class NetworksIT {
   }
 
   @Test
+  @FullSuiteOnly
   void engineRestartWithLiveRestoreKeepsTasksAndFailsNoRequest() throws IOException {
     try (HttpLoadController httpLoadController = new HttpLoadController(clients)) {
       httpLoadController.to(nodes.stream().map(node -> node.address() + ":" + PORT).toList());
@@ -447,6 +452,7 @@ final class NetworksIT {
   }
 
   @Test
+  @FullSuiteOnly
   void tasksStoppedByAnEngineRestartAreRecreated() throws IOException {
     try (HttpLoadController httpLoadController = new HttpLoadController(clients)) {
       httpLoadController.pause(LIGHT_LOAD_PAUSE);
@@ -569,6 +575,7 @@ final class NetworksIT {
   }
 
   @Test
+  @FullSuiteOnly
   void partitionedNodeServesTrafficAfterPartitionHeals() {
     newer.partition();
     swarm.awaitStatus(newer, "Down");
@@ -584,6 +591,7 @@ final class NetworksIT {
   }
 
   @Test
+  @FullSuiteOnly
   void nodeServesTrafficAgainAfterPowerLoss() throws IOException {
     newer.powerOff();
     swarm.awaitStatus(newer, "Down");
@@ -610,6 +618,7 @@ final class NetworksIT {
   }
 
   @Test
+  @FullSuiteOnly
   void portUsedByAnotherProcessIsPublishedOnlyOnceFree() {
     Path files = testEnvironment.directory().resolve("image/www");
     Process other =
@@ -662,6 +671,7 @@ final class NetworksIT {
   }
 
   @Test
+  @FullSuiteOnly
   void nodeRejoinsWithAnEmptiedDataDirectoryAndKeepsNothingAfterLeaving() {
     Host guest = testEnvironment.host("guest");
     swarm.join(guest);

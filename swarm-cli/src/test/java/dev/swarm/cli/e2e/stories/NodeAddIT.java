@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.swarm.cli.e2e.lab.CommandResult;
 import dev.swarm.cli.e2e.lab.DaemonProcess;
 import dev.swarm.cli.e2e.lab.ExternalCommands;
+import dev.swarm.cli.e2e.lab.FullSuiteOnly;
 import dev.swarm.cli.e2e.lab.Host;
 import dev.swarm.cli.e2e.lab.NeedsHosts;
 import dev.swarm.cli.e2e.lab.Poller;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.Test;
  * Tests {@code swarm node add}, which turns a machine with only Docker Engine and SSH into a node.
  */
 @NeedsHosts
+@FullSuiteOnly
 final class NodeAddIT {
   private static final Duration LIMIT = Duration.ofMinutes(4);
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.cli.e2e.lab.DaemonProcess;
 import dev.swarm.cli.e2e.lab.ExternalCommands;
+import dev.swarm.cli.e2e.lab.FullSuiteOnly;
 import dev.swarm.cli.e2e.lab.NeedsQemu;
 import dev.swarm.cli.identity.CryptoOperations;
 import java.io.IOException;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The distribution, with its AOT caches, runs on an emulated CPU without AVX. */
 @NeedsQemu
 @EnabledOnOs(architectures = "amd64")
+@FullSuiteOnly
 class OldCpuIT {
   @TempDir Path home;
 

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.swarm.cli.e2e.lab.CommandResult;
 import dev.swarm.cli.e2e.lab.Concurrently;
 import dev.swarm.cli.e2e.lab.ExternalCommands;
+import dev.swarm.cli.e2e.lab.FullSuiteOnly;
 import dev.swarm.cli.e2e.lab.Host;
 import dev.swarm.cli.e2e.lab.NeedsKernel;
 import dev.swarm.cli.e2e.lab.Poller;
@@ -53,6 +54,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  */
 @NeedsKernel
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@FullSuiteOnly
 final class OverlayKernelIT {
   private static final Duration LIMIT = Duration.ofSeconds(30);
   private static final String BACK = "backnetwork01";

@@ -7,6 +7,7 @@ import dev.swarm.cli.e2e.lab.CommandResult;
 import dev.swarm.cli.e2e.lab.DebianPackage;
 import dev.swarm.cli.e2e.lab.DisposableDebian;
 import dev.swarm.cli.e2e.lab.ExternalCommands;
+import dev.swarm.cli.e2e.lab.FullSuiteOnly;
 import dev.swarm.cli.e2e.lab.NeedsPackaging;
 import dev.swarm.cli.e2e.lab.Poller;
 import dev.swarm.cli.e2e.lab.ScenarioLog;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the Debian package from installation to purge, on a system without a JDK. */
 @NeedsPackaging
+@FullSuiteOnly
 final class PackageIT {
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final Duration LINTIAN_LIMIT = Duration.ofMinutes(3);

@@ -4,6 +4,7 @@ import static dev.swarm.cli.e2e.stories.ReachabilityProbes.answer;
 
 import dev.swarm.cli.e2e.lab.Concurrently;
 import dev.swarm.cli.e2e.lab.EngineKind;
+import dev.swarm.cli.e2e.lab.FullSuiteOnly;
 import dev.swarm.cli.e2e.lab.Host;
 import dev.swarm.cli.e2e.lab.NeedsHosts;
 import dev.swarm.cli.e2e.lab.SharedFixture;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  */
 @NeedsHosts
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@FullSuiteOnly
 final class ReachabilityIT {
   /** Every container listens on two ports. Port 81 is never published. */
   private static final String SERVER =
@@ -52,7 +54,7 @@ final class ReachabilityIT {
     newer = testEnvironment.host("newer");
     client = testEnvironment.host("client");
     nodes = List.of(older, newer);
-    newer.engine().of(EngineKind.NEWER);
+    older.engine().of(EngineKind.STOCK);
     // As on a freshly booted host, where the engine then sets the FORWARD policy to DROP.
     nodes.forEach(node -> node.run("sysctl", "-w", "net.ipv4.ip_forward=0").ok());
     Concurrently.run(

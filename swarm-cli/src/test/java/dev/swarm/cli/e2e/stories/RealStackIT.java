@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.cli.e2e.lab.CommandResult;
 import dev.swarm.cli.e2e.lab.DaemonProcess;
+import dev.swarm.cli.e2e.lab.FullSuiteOnly;
 import dev.swarm.cli.e2e.lab.Host;
 import dev.swarm.cli.e2e.lab.HttpLoadController;
 import dev.swarm.cli.e2e.lab.NeedsHosts;
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.Test;
  */
 @NeedsHosts
 @NeedsRealPrograms
+@FullSuiteOnly
 final class RealStackIT {
   private static final Path EXAMPLES = Path.of("").toAbsolutePath().resolveSibling("docs/examples");
   private static final String POSTGRES = "postgres:15";

@@ -36,8 +36,8 @@ final class RebalanceIT {
     SwarmDriver.init(manager);
     create("--name web --replicas 3 --update-order start-first");
     swarm.awaitReplicas("web", 3);
+    older.engine().of(EngineKind.STOCK);
     swarm.joinDockerEngine(older);
-    newer.engine().of(EngineKind.NEWER);
     swarm.joinDockerEngine(newer);
 
     assertTrue(run("rebalance --dry-run").endsWith("Would move 2 tasks."));

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.cli.e2e.lab.CommandResult;
+import dev.swarm.cli.e2e.lab.FullSuiteOnly;
 import dev.swarm.cli.e2e.lab.LoopbackNode;
 import dev.swarm.cli.e2e.lab.Poller;
 import dev.swarm.cli.e2e.lab.ScenarioLog;
@@ -143,6 +144,7 @@ final class RestoreIT {
   }
 
   @Test
+  @FullSuiteOnly
   void repeatedBackupsAreRotatedVerifiableAndRestorable() throws IOException {
     Path all = directory.resolve("backups/swarm");
     Path key = directory.resolve("backup.key");

@@ -9,7 +9,6 @@ import dev.swarm.cli.e2e.lab.CommandResult;
 import dev.swarm.cli.e2e.lab.Concurrently;
 import dev.swarm.cli.e2e.lab.ContainerEngineProcess;
 import dev.swarm.cli.e2e.lab.DaemonProcess;
-import dev.swarm.cli.e2e.lab.EngineKind;
 import dev.swarm.cli.e2e.lab.ExternalCommands;
 import dev.swarm.cli.e2e.lab.Host;
 import dev.swarm.cli.e2e.lab.NeedsHosts;
@@ -147,7 +146,7 @@ final class SmallClusterBenchmark {
       Concurrently.forEach(
           hosts,
           host -> {
-            host.engine().of(EngineKind.NEWER).start();
+            host.engine().start();
             if (swarm) {
               host.daemon().start();
             }

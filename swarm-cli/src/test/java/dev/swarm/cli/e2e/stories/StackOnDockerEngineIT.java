@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.cli.e2e.lab.CommandResult;
 import dev.swarm.cli.e2e.lab.EngineKind;
+import dev.swarm.cli.e2e.lab.FullSuiteOnly;
 import dev.swarm.cli.e2e.lab.Host;
 import dev.swarm.cli.e2e.lab.NeedsHosts;
 import dev.swarm.cli.e2e.lab.Poller;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Runs the stack commands against a Docker Engine manager, which has none of the extensions. */
 @NeedsHosts
+@FullSuiteOnly
 final class StackOnDockerEngineIT {
   /** Has the lists that the two clients sort differently, and fields that have defaults. */
   private static final String STACK =

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.cli.e2e.lab.CommandResult;
-import dev.swarm.cli.e2e.lab.EngineKind;
 import dev.swarm.cli.e2e.lab.ExternalCommands;
 import dev.swarm.cli.e2e.lab.Host;
 import dev.swarm.cli.e2e.lab.NeedsHosts;
@@ -58,7 +57,6 @@ final class StackRevisionsIT {
 
   @Test
   void versionsKeepTheirNameAndPathThroughEditRotationAndRollback() throws IOException {
-    stock.engine().of(EngineKind.NEWER);
     SwarmDriver.init(manager).joinDockerEngine(stock);
     String file = write("stack.yml", STACK).toString();
     String[] deploy = {"stack", "deploy", "--resolve-image", "never", "-c", file, "app"};

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.cli.e2e.lab.DebianPackage;
 import dev.swarm.cli.e2e.lab.DisposableDebian;
+import dev.swarm.cli.e2e.lab.FullSuiteOnly;
 import dev.swarm.cli.e2e.lab.NeedsPackaging;
 import dev.swarm.cli.e2e.lab.Poller;
 import dev.swarm.cli.e2e.lab.ScenarioLog;
@@ -15,6 +16,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 @NeedsPackaging
+@FullSuiteOnly
 final class SystemdUnitsIT {
   private static final Duration LIMIT = Duration.ofSeconds(60);
 

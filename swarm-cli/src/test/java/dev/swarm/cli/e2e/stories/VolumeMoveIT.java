@@ -97,7 +97,7 @@ final class VolumeMoveIT {
 
   private void startSwarm() {
     step("three managers");
-    newer.engine().of(EngineKind.NEWER);
+    older.engine().of(EngineKind.STOCK);
     Concurrently.forEach(managers, VolumeMoveIT::start);
     // A node that is marked Down fails its move, which must not happen on a busy test machine.
     shell("swarm init --dispatcher-heartbeat 15s --advertise-addr " + third.address()).ok();

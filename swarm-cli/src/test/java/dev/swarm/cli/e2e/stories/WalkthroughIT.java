@@ -15,6 +15,7 @@ import dev.swarm.cli.e2e.lab.NeedsHosts;
 import dev.swarm.cli.e2e.lab.Poller;
 import dev.swarm.cli.e2e.lab.SwarmDriver;
 import dev.swarm.cli.e2e.lab.TestEnvironment;
+import dev.swarm.testing.TestSuite;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +24,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Tests the main user workflow on three hosts, from {@code swarm init} through failover to a
@@ -31,7 +32,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 @NeedsHosts
 @ParameterizedClass
-@EnumSource(names = {"STOCK", "NEWER"})
+@MethodSource("engineKinds")
 final class WalkthroughIT {
   private static final List<String> NODE_HEADS =
       List.of("ID", "HOSTNAME", "STATUS", "AVAILABILITY", "MANAGER STATUS", "ENGINE VERSION");
@@ -52,6 +53,10 @@ final class WalkthroughIT {
     worker0 = testEnvironment.host("worker0");
     worker1 = testEnvironment.host("worker1");
     swarm = SwarmDriver.of(manager);
+  }
+
+  static List<EngineKind> engineKinds() {
+    return TestSuite.FULL ? List.of(EngineKind.NEWER, EngineKind.STOCK) : List.of(EngineKind.NEWER);
   }
 
   @AfterEach

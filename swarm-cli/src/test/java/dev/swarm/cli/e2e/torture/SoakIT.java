@@ -2,6 +2,7 @@ package dev.swarm.cli.e2e.torture;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.swarm.cli.e2e.lab.FullSuiteOnly;
 import dev.swarm.cli.e2e.lab.NeedsHosts;
 import dev.swarm.cli.e2e.lab.Poller;
 import dev.swarm.cli.e2e.lab.TestEnvironment;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
  */
 @NeedsHosts
 @EnabledIfSystemProperty(named = "soak.minutes", matches = "\\d+")
+@FullSuiteOnly
 final class SoakIT {
   /** The warm-up: long enough to load classes, fill caches and take a Raft snapshot. */
   private static final Duration WARM_UP = Duration.ofMinutes(2);

@@ -3,6 +3,7 @@ package dev.swarm.cli.e2e.torture;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.swarm.cli.e2e.lab.FullSuiteOnly;
 import dev.swarm.cli.e2e.lab.NeedsHosts;
 import dev.swarm.cli.e2e.lab.Poller;
 import dev.swarm.cli.e2e.lab.TestEnvironment;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.Timeout;
  * one of each kind), and {@code -Dtorture.seed=N} the random seed.
  */
 @NeedsHosts
+@FullSuiteOnly
 final class TortureIT {
   /** The hard limit on a write outage, which must hold even on a busy machine. */
   private static final Duration MAX_OUTAGE = Duration.ofSeconds(15);

@@ -1,0 +1,5 @@
+# Sets "full" to whether the script's Maven arguments can select tests of the full suite.
+full=false
+if [[ " $* " =~ \ (-P|--activate-profiles)[\ =]?([^\ ]*,)?full[,\ ] || " $*" == *' -Dit.test='* ]]; then
+  full=true
+fi

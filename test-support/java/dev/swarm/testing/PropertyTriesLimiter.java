@@ -1,0 +1,32 @@
+package dev.swarm.testing;
+
+import net.jqwik.api.lifecycle.AroundPropertyHook;
+import net.jqwik.api.lifecycle.PropagationMode;
+import net.jqwik.api.lifecycle.PropertyAttributes;
+import net.jqwik.api.lifecycle.PropertyExecutionResult;
+import net.jqwik.api.lifecycle.PropertyExecutor;
+import net.jqwik.api.lifecycle.PropertyLifecycleContext;
+
+/**
+ * Outside the full suite, runs a third of the tries that a jqwik property declares. jqwik finds
+ * this hook through {@link java.util.ServiceLoader}.
+ */
+public final class PropertyTriesLimiter implements AroundPropertyHook {
+  private static final int TRIES_MIN = 20;
+
+  @Override
+  public PropagationMode propagateTo() {
+    return PropagationMode.ALL_DESCENDANTS;
+  }
+
+  @Override
+  public PropertyExecutionResult aroundProperty(
+      PropertyLifecycleContext context, PropertyExecutor property) {
+    PropertyAttributes attributes = context.attributes();
+    attributes
+        .tries()
+        .filter(tries -> !TestSuite.FULL && tries > TRIES_MIN)
+        .ifPresent(tries -> attributes.setTries(Math.max(TRIES_MIN, tries / 3)));
+    return property.execute();
+  }
+}
