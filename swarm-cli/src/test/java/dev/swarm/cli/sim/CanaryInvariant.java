@@ -62,11 +62,17 @@ final class CanaryInvariant implements InvariantChecker.Invariant {
   }
 
   private void check(Snapshot before, Service was, Snapshot after, Service is) {
-    if (!stableImage(is).equals(stableImage(was))) {
+    boolean promoted = !status(is).hasCanary() && is.spec().equals(was.spec());
+    if (promoted || !stableImage(is).equals(stableImage(was))) {
       if (!mayPromote(was, is)) {
         simulation.reportViolation(stableImage(is) + " " + UNASKED_PROMOTION);
       }
       return;
+    }
+    if (!status(is).hasCanary()
+        && !is.spec().getTask().equals(was.previous().orElseThrow().getTask())
+        && mayPromote(was, is)) {
+      return; // another version with the same image
     }
     TaskViews.of(after, is.id())
         .forEach(task -> check(was, is, before.tasks().find(task.id()), task));

@@ -76,7 +76,11 @@ record ClusterCommands(SimClient client) {
                   RecoveryGrpc.getFinishRestoreMethod(), FinishRestoreRequest.getDefaultInstance())
               : done(simulation.membership()::restore);
       case "upgrade" ->
-          done(() -> simulation.submit(FeatureLevels.raise(List.of(FeatureLevel.known()))));
+          client
+              .leader()
+              .control()
+              .submit(FeatureLevels.raise(List.of(FeatureLevel.known())))
+              .handle((_, error) -> error == null ? Result.ACCEPTED : Result.UNKNOWN);
       default -> throw client.unknownCommand();
     };
   }

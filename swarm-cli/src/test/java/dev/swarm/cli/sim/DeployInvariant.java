@@ -19,6 +19,7 @@ import dev.swarm.v1.RollBackStackRequest;
 import dev.swarm.v1.RotateDataRequest;
 import dev.swarm.v1.StackService;
 import docker.swarmkit.v1.Annotations;
+import docker.swarmkit.v1.ConfigReference;
 import docker.swarmkit.v1.CreateServiceRequest;
 import docker.swarmkit.v1.NetworkAttachmentConfig;
 import docker.swarmkit.v1.RemoveServiceRequest;
@@ -238,7 +239,7 @@ final class DeployInvariant implements InvariantChecker.Invariant {
         .build();
   }
 
-  /** The managers choose the IDs of networks, and the versions of secrets. */
+  /** The managers choose the IDs of networks, and the versions of secrets and configs. */
   private static ServiceSpec withoutIds(ServiceSpec spec) {
     ServiceSpec.Builder plain = spec.toBuilder();
     plain
@@ -250,6 +251,11 @@ final class DeployInvariant implements InvariantChecker.Invariant {
         .getContainerBuilder()
         .getSecretsBuilderList()
         .forEach(SecretReference.Builder::clearSecretId);
+    plain
+        .getTaskBuilder()
+        .getContainerBuilder()
+        .getConfigsBuilderList()
+        .forEach(ConfigReference.Builder::clearConfigId);
     return plain.build();
   }
 

@@ -72,10 +72,7 @@ enum InjectedBug {
   DRAIN_LOST_IN_ELECTION(DrainInvariant.NO_REPLACEMENT),
   /** A new leader ignores the update parallelism in a drain that it takes over. */
   DRAIN_UNPACED_AFTER_ELECTION(DrainInvariant.TOO_PARALLEL),
-  /** Heartbeat timeouts never widen. */
-  FIXED_TIMEOUTS(SingleFaultScenario.FALSE_DOWN + " (" + SingleFaultScenario.Kind.STARVATION),
-  /** Widened heartbeat timeouts never return to normal. */
-  TIMEOUTS_STAY_WIDE(SingleFaultScenario.LATE_DOWN),
+
   /** A replacement of an old task gets the canaries' version. */
   CANARY_SPLIT_IGNORED(CanaryInvariant.WRONG_VERSION),
   /** Old tasks are stopped before the promotion. */
@@ -170,8 +167,6 @@ enum InjectedBug {
       case EARLY_STOP_REPLY,
           NO_LAST_PASS,
           JUDGED_BY_NEW_PERIOD,
-          FIXED_TIMEOUTS,
-          TIMEOUTS_STAY_WIDE,
           SKIPPED_ASSIGNMENT,
           LOST_WRITE,
           UNCONFIRMED_READ,

@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Tests the simulator's checks: generated runs must expose each deliberate bug. */
 @ExtendWith(QuietLog.class)
 class InjectedBugTest {
-  private static final int SEEDS = 80;
+  private static final int SEEDS = 200;
 
   @ParameterizedTest
   @EnumSource(InjectedBug.class)
@@ -59,6 +59,13 @@ class InjectedBugTest {
   /** Returns where the search starts. An outdated value only costs time. */
   private static int firstSeed(InjectedBug bug) {
     return switch (bug) {
+      case DOUBLE_RUN -> 5;
+      case OVERLAPPING_REPLACEMENT, VOLUME_FORGOTTEN, NO_LAST_PASS -> 6;
+      case SCHEDULE_OVERLAPS -> 8;
+      case UNCONFIRMED_READ -> 9;
+      case DEAD_MANAGER -> 19;
+      case DRAIN_UNPACED_AFTER_ELECTION -> 47;
+      case DRAIN_LOST_IN_ELECTION -> 80;
       default -> 1;
     };
   }

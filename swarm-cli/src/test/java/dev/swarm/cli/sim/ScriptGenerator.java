@@ -122,6 +122,10 @@ final class ScriptGenerator {
         return services.create(state);
       }
     }
+    if (state.services().stream().anyMatch(one -> one.stable().isPresent())
+        && choose.random().percent(40)) {
+      return services.steerUpdate(state).orElseThrow();
+    }
     for (int tries = 0; tries < 5 && !requestKinds.isEmpty(); tries++) {
       Optional<String> request = request(choose.random().of(requestKinds), state);
       if (request.isPresent()) {

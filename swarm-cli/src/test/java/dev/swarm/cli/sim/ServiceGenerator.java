@@ -71,13 +71,8 @@ final class ServiceGenerator {
                             "resume",
                             "update",
                             "update" + replicas(),
-                            "update --image="
-                                + service
-                                    .previous()
-                                    .orElseThrow()
-                                    .getTask()
-                                    .getContainer()
-                                    .getImage())
+                            revert(service),
+                            revert(service))
                         + " "
                         + service.name())
         .or(
@@ -91,6 +86,10 @@ final class ServiceGenerator {
                                 + image()
                                 + " "
                                 + service.name()));
+  }
+
+  private static String revert(Service service) {
+    return "update --image=" + service.previous().orElseThrow().getTask().getContainer().getImage();
   }
 
   String create(Snapshot state) {

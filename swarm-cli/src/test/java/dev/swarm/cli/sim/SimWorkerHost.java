@@ -33,7 +33,7 @@ final class SimWorkerHost {
   private RootCA signer =
       FakeCertificateAuthority
           .first(); // the CA state when its certificate was issued; survives restarts
-  private boolean powered = true;
+
   private boolean hasSession;
 
   SimWorkerHost(Simulation simulation, int index, NodeId nodeId, SimRandom simRandom) {
@@ -141,16 +141,12 @@ final class SimWorkerHost {
     return loop.isPresent();
   }
 
-  boolean isPowered() {
-    return powered;
-  }
-
   void start() {
     if (loop.isPresent() || retired) {
       return;
     }
     simulation.note(this + " starts");
-    powered = true;
+
     SimEventLoop started = new SimEventLoop(simulation, simRandom.split());
     loop = Optional.of(started);
     Worker.Builder builder =
@@ -286,7 +282,7 @@ final class SimWorkerHost {
     stop();
     links.forEach(SimAgentLink::drop);
     links.clear();
-    powered = false;
+
     engine.crash();
     dataPlane.crash();
   }

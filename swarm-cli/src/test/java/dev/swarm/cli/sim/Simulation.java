@@ -38,7 +38,7 @@ final class Simulation {
   private static final int EVENTS_MAX = 3_000_000;
 
   /** The rules that the product keeps. {@code -Dsim.rules} selects others. */
-  static final Set<OutcomeRule> ENFORCED = Set.of();
+  static final Set<OutcomeRule> ENFORCED = Set.of(OutcomeRule.ONCE);
 
   private final Setup setup;
   private final Set<InjectedBug> bugs;
@@ -202,15 +202,6 @@ final class Simulation {
 
   List<String> addresses() {
     return IntStream.range(0, setup.managers()).mapToObj(Simulation::address).toList();
-  }
-
-  boolean answers(int manager, String address) {
-    return hosts.stream()
-        .filter(host -> host.address().equals(address))
-        .anyMatch(
-            host ->
-                host.isPowered()
-                    && !network.isCut(new SimNetwork.WorkerManagerPair(host.index(), manager)));
   }
 
   IdSource ids() {
@@ -467,6 +458,7 @@ final class Simulation {
       if (isQuietFor(QUIET) && missing().isEmpty()) {
         invariants.checkFinalState();
         settledAt = elapsed();
+        history.begin(ScriptLine.of("idle"), settledAt).end(Operation.Result.SUCCEEDED, settledAt);
         return;
       }
     }

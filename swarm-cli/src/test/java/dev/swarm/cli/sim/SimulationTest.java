@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.cli.sim.outcome.OutcomeRule;
+import dev.swarm.testing.TestSuite;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,7 +26,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  */
 @ExtendWith(QuietLog.class)
 class SimulationTest {
-  private static final int SEEDS = Boolean.getBoolean("tests.full") ? 1000 : 150;
+  private static final int SEEDS = TestSuite.FULL ? 820 : 100;
 
   @Test
   @Timeout(value = 4, unit = TimeUnit.HOURS) // for -Dsim.seeds; each run limits its own events

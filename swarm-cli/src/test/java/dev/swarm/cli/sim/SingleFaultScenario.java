@@ -97,7 +97,7 @@ final class SingleFaultScenario {
     Task task = now.tasks().find(new TaskId(id)).orElseThrow();
     Service service = now.services().find(task.serviceId()).orElseThrow();
     return task.slot() instanceof Slot.Replica
-        && StatefulSpecGenerator.rescheduleDelay(service.spec(), task).toSeconds() < 5;
+        && Mounts.rescheduleDelay(service.spec(), task).toSeconds() < 5;
   }
 
   private void passWithoutDown(Duration length) {

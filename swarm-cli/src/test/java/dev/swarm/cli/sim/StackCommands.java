@@ -106,7 +106,9 @@ record StackCommands(SimClient client) {
     StackSpec.Builder spec = read(line).toSpec(line.target(), line.has("ordered")).toBuilder();
     spec.getServicesBuilderList()
         .forEach(service -> service.getImageLookupBuilder().setError("no registry"));
-    spec.getConfigsBuilderList().forEach(config -> config.setData(LARGE));
+    spec.getConfigsBuilderList().stream()
+        .filter(config -> config.getAnnotations().getName().endsWith("large"))
+        .forEach(config -> config.setData(LARGE));
     if (!client.simulation().has(Feature.NETWORKS)) {
       spec.clearNetworks()
           .getServicesBuilderList()
@@ -183,6 +185,14 @@ record StackCommands(SimClient client) {
                         client.submit(
                             RevisionsGrpc.getApplyDataMethod(),
                             ApplyDataRequest.newBuilder().setSecret(secret).build())))
+        .thenCompose(
+            _ ->
+                SimClient.each(
+                    request.getSpec().getConfigsList(),
+                    config ->
+                        client.submit(
+                            RevisionsGrpc.getApplyDataMethod(),
+                            ApplyDataRequest.newBuilder().setConfig(config).build())))
         .thenCompose(_ -> prune(request))
         .thenCompose(_ -> applyServices(request))
         .thenCompose(
@@ -275,6 +285,13 @@ record StackCommands(SimClient client) {
             secret ->
                 secret.setSecretId(
                     client.secretIds(List.of(secret.getSecretName())).get(secret.getSecretName())));
+    spec.getTaskBuilder()
+        .getContainerBuilder()
+        .getConfigsBuilderList()
+        .forEach(
+            config ->
+                config.setConfigId(
+                    client.configIds(List.of(config.getConfigName())).get(config.getConfigName())));
     Optional<Service> old = ServiceCommands.find(existing, spec.getAnnotations().getName());
     if (old.isEmpty()) {
       return client.submit(

@@ -80,6 +80,7 @@ final class StackGenerator {
             "--compose-file=db.yml"
                 + choose.maybe(Feature.SCHEDULES, 70, "--compose-file=backup.yml"))
         + choose.maybe(Feature.VOLUMES, 35, "--compose-file=assets.yml")
+        + choose.maybe(Feature.SECRETS, 50, "--compose-file=site.yml")
         + choose.maybe(Feature.JOBS, 60, "--compose-file=migrate.yml");
   }
 

@@ -189,7 +189,13 @@ record NoHarmCheck(RunHistory history) {
     Map<String, String> labels = spec.getAnnotations().getLabelsMap();
     long canaries = Long.parseLong(labels.getOrDefault(CANARIES, "0"));
     boolean updates =
-        history.containers().anyMatch(one -> replaced.test(one) && one.runsAt(command.began()));
+        history
+            .containers()
+            .anyMatch(
+                one ->
+                    replaced.test(one)
+                        && one.runsAt(command.began())
+                        && one.runsAt(command.began().plusSeconds(2)));
     boolean manual = labels.getOrDefault("dev.swarm.update-promote-after", "never").equals("never");
     return canaries > 0
             && updates

@@ -55,11 +55,33 @@ record OnceCheck(RunHistory history) {
       return Optional.of("a job task runs twice: %s and %s".formatted(first, second));
     }
     return outages.isEmpty()
+            || isOldRelease(outages.getLast().from())
             || history.containers().anyMatch(other -> supersedes(other, first, outages))
         ? Optional.empty()
         : Optional.of(
             "a brief outage stops a task: %s, after %.1f s"
                 .formatted(first, outages.getLast().length().toMillis() / 1e3));
+  }
+
+  /**
+   * Until all managers are upgraded, the swarm behaves like its oldest release, which cannot undo a
+   * failover.
+   */
+  private boolean isOldRelease(Duration at) {
+    return history
+            .operations()
+            .flatMap(one -> one.line().value("feature-level").stream())
+            .anyMatch(level -> Integer.parseInt(level) < 8)
+        && history
+            .operations()
+            .noneMatch(
+                one ->
+                    one.is("upgrade")
+                        && one.result() == Operation.Result.ACCEPTED
+                        && one.ended().compareTo(at) < 0
+                        && history
+                            .events(one.ended(), at)
+                            .noneMatch(later -> later.is("swarm restore")));
   }
 
   /** Whether another task of the replica took over during the outage, or was there first. */

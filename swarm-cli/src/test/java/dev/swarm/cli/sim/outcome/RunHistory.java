@@ -75,22 +75,23 @@ public final class RunHistory {
 
   /**
    * If the command began in an idle cluster and nothing else happened until the cluster was idle
-   * again, returns that time. Everything in between is then the command's effect.
+   * again, returns the last such time. Everything in between is then the command's effect.
    */
   Optional<Duration> aloneUntil(Operation command) {
-    int index = operations.indexOf(command);
-    return firstIdle(operations.subList(0, index).reversed())
+    List<Duration> idle =
+        operations()
+            .filter(one -> one.is("idle") && one.result() == Operation.Result.SUCCEEDED)
+            .map(Operation::ended)
+            .toList()
+            .reversed();
+    return idle.stream()
+        .filter(from -> from.compareTo(command.began()) <= 0)
+        .findFirst()
         .flatMap(
             from ->
-                firstIdle(operations.subList(index + 1, operations.size()))
-                    .filter(until -> command.ended().compareTo(until) <= 0)
-                    .filter(until -> events(from, until.minusNanos(1)).allMatch(command::equals)));
-  }
-
-  private static Optional<Duration> firstIdle(List<Operation> some) {
-    return some.stream()
-        .filter(one -> one.is("idle") && one.result() == Operation.Result.SUCCEEDED)
-        .map(Operation::ended)
-        .findFirst();
+                idle.stream()
+                    .filter(until -> until.compareTo(command.ended()) >= 0)
+                    .filter(until -> events(from, until.minusNanos(1)).allMatch(command::equals))
+                    .findFirst());
   }
 }

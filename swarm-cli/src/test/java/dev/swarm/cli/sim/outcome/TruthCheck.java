@@ -118,8 +118,9 @@ record TruthCheck(RunHistory history) {
                 .map(one -> one + " lacks its data"),
             new NoHarmCheck(history).unpromotedAt(at));
     Stream<String> missing =
-        history.aloneUntil(health).stream()
-            .flatMap(_ -> health.messages(ListServicesResponse.class))
+        health
+            .messages(ListServicesResponse.class)
+            .filter(_ -> history.events(at.minus(NEWS), at).findAny().isEmpty())
             .flatMap(list -> list.getServicesList().stream())
             .map(Service::getSpec)
             .filter(ServiceSpec::hasReplicated)

@@ -1,0 +1,118 @@
+package dev.swarm.cli.sim;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.swarm.cli.sim.outcome.Operation;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Runs fixed scripts, each with several timings. Add the shrunk script of a bug that you fix. */
+@ExtendWith(QuietLog.class)
+class ScriptedSimulationTest {
+  private static final int SEEDS = 4;
+
+  private static void passes(String text) {
+    for (int seed = 1; seed <= SEEDS; seed++) {
+      Script script = Script.of(text.replaceFirst("cluster", "cluster --seed=" + seed));
+      Simulation simulation = new Simulation(script.setup());
+      simulation.simulate(script);
+      assertEquals(
+          List.of(),
+          simulation
+              .history()
+              .operations()
+              .filter(
+                  one ->
+                      one.result() == Operation.Result.REFUSED
+                          && script.lines().contains(one.line()))
+              .toList());
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"partition", "pause", "crash", "restart"})
+  void repeatedBriefOutagesOfAnyNodeStopNoTask(String fault) {
+    for (String machine : List.of("host-0", "host-0 manager-0")) {
+      passes(
+          """
+          cluster --managers=3 --workers=3 --networks --engine-nodes
+          swarm service create --name=web --replicas=3 --network=front web:0 start-slowly
+          swarm service create --name=job --mode=replicated-job --replicas=12 --max-concurrent=3 job:0 finish-slowly &
+          """
+              + Stream.of(1, 4, 6, 12, 25)
+                  .map(
+                      seconds ->
+                          "sleep 6s\nfault %s --for=%ds %s\nsleep %2$ds\n"
+                              .formatted(fault, seconds, machine))
+                  .collect(Collectors.joining()));
+    }
+  }
+
+  @Test
+  void caRotationCompletesIfManagersDieWhileNodesRenew() {
+    passes(
+        """
+        cluster --workers=4 --slow-disks
+        swarm ca --rotate
+        fault crash --for=2s manager-0
+        """);
+  }
+
+  @Test
+  void scheduledJobCanBeUpdatedDuringARun() {
+    passes(
+        """
+        cluster
+        swarm service create --name=job --mode=replicated-job --schedule=@daily --schedule-suspended job:0 finish-slowly
+        swarm service run job
+        sleep 1s
+        swarm service update --image=job:1 job
+        """);
+  }
+
+  @Test
+  void managersAgreeAfterARestartDuringACanaryUpdate() {
+    passes(
+        """
+        cluster --managers=3
+        swarm service create --name=web --replicas=3 --update-canary=1 web:0 serve
+        swarm service update --image=web:1 web
+        """
+            + "swarm service restart web\nfault crash --for=1s manager-0\nsleep 5s\n".repeat(4));
+  }
+
+  @Test
+  void restoredTaskWaitsForTheTaskThatTheBackupLacks() {
+    passes(
+        """
+        cluster --workers=1 --task-history-limit=1 --slow-shutdowns
+        swarm service create --name=web --publish=mode=host,target=80,published=80 web:0 serve
+        swarm backup swarm.backup
+        swarm service update --image=web:1 web
+        swarm restore swarm.backup
+        sleep 8s
+        swarm restore --finish
+        """);
+  }
+
+  @Test
+  void oneBackupCanBeRestoredTwice() {
+    passes(
+        """
+        cluster --networks --engine-nodes
+        swarm backup swarm.backup
+        """
+            + """
+        swarm restore swarm.backup
+        sleep 8s
+        swarm restore --finish
+        swarm service create --name=web --replicas=2 --network=front web:0 serve
+        """
+                .repeat(2));
+  }
+}

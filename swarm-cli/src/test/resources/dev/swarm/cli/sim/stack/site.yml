@@ -1,0 +1,6 @@
+services:
+  web:
+    configs: [site]
+configs:
+  site:
+    file: site.yml
