@@ -34,14 +34,15 @@ enum EngineRootFilesystem {
   /**
    * A script that runs a command in the root filesystem, sharing the host's /proc, /sys, /dev, /run
    * and /tmp. It uses pivot_root, because a process that enters a container would escape a chroot.
-   * If containers have outlived their engine, the new engine joins their shims' mount namespace,
-   * because live restore needs the earlier mounts.
+   * An engine with live restore needs its earlier mounts, so it joins the mount namespace of the
+   * running containers' shims.
    */
   private static final String ENTER =
       """
       root=$1; scratch=$2; shift 2
-      shim=$(pgrep -o containerd-shim) && [ /proc/$shim/root -ef "$root" ] &&
-        exec nsenter -t $shim --mount -- "$@"
+      case "$*" in *--live-restore*)
+        shim=$(pgrep -o containerd-shim) && exec nsenter -t $shim --mount -- "$@"
+      esac
       mount --bind "$root" "$root" && cd "$root" || exit 1
       for dir in proc sys dev run tmp; do mount --rbind /$dir $dir || exit 1; done
       for dir in $scratch; do mount -t tmpfs tmpfs $dir || exit 1; done

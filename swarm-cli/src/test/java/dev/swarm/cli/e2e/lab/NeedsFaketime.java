@@ -7,14 +7,14 @@ import java.lang.annotation.Target;
 import java.util.List;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Skips a test class on a machine without libfaketime, and fails it there in CI. */
+/** Skips a test class on a machine without libfaketime or Python, and fails it there in CI. */
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)
 @ExtendWith(NeedsFaketime.Condition.class)
 public @interface NeedsFaketime {
   final class Condition extends ProgramsCondition {
     Condition() {
-      super(List.of("faketime"));
+      super(List.of("faketime", "python3"));
     }
   }
 }
