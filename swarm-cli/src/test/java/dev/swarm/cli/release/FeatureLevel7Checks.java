@@ -24,9 +24,9 @@ import java.util.Map;
 record FeatureLevel7Checks(ManagerApi manager, Path directory, Map<String, String> clock) {
   /** Runs the checks that need no worker. */
   void assertStoredStateApplies() throws IOException {
+    assertRunsContinueTheirHistory();
     assertTheDeployContinuesOnceItsUserUnblocksIt();
     assertANewReplicaAvoidsTheCanaryVersion();
-    assertRunsContinueTheirHistory();
     assertTheVolumeCopiesAreKnown();
   }
 

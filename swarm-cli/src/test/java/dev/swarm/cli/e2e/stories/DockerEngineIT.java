@@ -220,8 +220,12 @@ final class DockerEngineIT {
 
     host.engine().docker("pause", container).ok();
     CompletableFuture<Exit> exit = engine.await(task).toCompletableFuture();
-    assertThrows(TimeoutException.class, () -> exit.get(1, TimeUnit.SECONDS));
-    host.engine().docker("unpause", container).ok();
+    try {
+      assertThrows(TimeoutException.class, () -> exit.get(1, TimeUnit.SECONDS));
+    } finally {
+      // With cgroup v1, a paused container would block the host's shutdown.
+      host.engine().docker("unpause", container);
+    }
 
     host.engine().docker("kill", "--signal", "USR1", container).ok();
     assertEquals("", get(exit).failure());
