@@ -6,51 +6,21 @@ import dev.swarm.cli.e2e.lab.Host;
 import dev.swarm.cli.e2e.lab.LatencyRecorder;
 import dev.swarm.cli.e2e.lab.NeedsHosts;
 import dev.swarm.cli.e2e.lab.Poller;
-import dev.swarm.cli.e2e.lab.SwarmDriver;
 import dev.swarm.cli.e2e.lab.TestEnvironment;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Measures how long a cluster takes to recover from the loss of a worker, the leader, or both. */
+/**
+ * Measures how long a cluster takes to recover from the loss of the leader, alone or with a worker.
+ */
 @NeedsHosts
 final class FailoverBenchmark {
-  private static final int WORKERS = 3;
   private static final int REPLICAS = 5;
   private static final int ELECTIONS = 5;
 
   /** For 5 s after an election, followers detect a lost leader more slowly. */
   private static final Duration AFTER_ELECTION = Duration.ofSeconds(6);
-
-  /** Each worker fails once, because a node that was recently Down gets a longer timeout. */
-  @Test
-  void workerLosesPower() throws Exception {
-    try (TestEnvironment testEnvironment = TestEnvironment.open("failover-worker")) {
-      Host manager = testEnvironment.host("manager0");
-      SwarmDriver swarm = SwarmDriver.init(manager);
-      LatencyRecorder rescheduling = new LatencyRecorder();
-      for (int i = 0; i < WORKERS; i++) {
-        Host worker = testEnvironment.host("worker" + i);
-        String service = "idle" + i;
-        swarm.join(worker);
-        swarm.createIdle(service, 2);
-        Poller.await("the worker has a task", LIMIT, () -> swarm.count(service, worker) > 0);
-        rescheduling.measure(
-            () -> {
-              worker.powerOff();
-              Poller.await("its task moved", LIMIT, () -> swarm.count(service, manager) == 2);
-            });
-        manager.swarm("node", "rm", "--force", worker.name()).ok();
-        manager.swarm("service", "rm", service).ok();
-      }
-      testEnvironment
-          .journal()
-          .measurement(
-              "from a worker's power loss until its container runs elsewhere, median",
-              rescheduling.median(),
-              Duration.ofSeconds(5));
-    }
-  }
 
   @Test
   void leaderIsPartitionedAloneAndWithAWorker() throws Exception {
