@@ -80,8 +80,6 @@ import dev.swarm.manager.tls.P521NodeDetector;
 import dev.swarm.manager.tls.UserAuthenticator;
 import dev.swarm.manager.volume.MoveRunner;
 import dev.swarm.manager.volume.TransferBroker;
-import dev.swarm.v1.ClusterCheckupGrpc;
-import dev.swarm.v1.ListSilencesRequest;
 import dev.swarm.v1.ManagerCheckupGrpc;
 import dev.swarm.v1.ReadIndexRequest;
 import dev.swarm.v1.RecoveryGrpc;
@@ -102,7 +100,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -118,7 +115,6 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -145,7 +141,6 @@ public final class Manager implements AutoCloseable {
   private static final int HANDOVER_SECONDS_MAX = 3;
   private static final int READ_SECONDS_MAX = 10;
   private static final int ASK_SECONDS_MAX = 5;
-  private static final int HEARTBEAT_AGES_SECONDS_MAX = 1;
   private static final Duration LAST_WRITE_WITHIN = Duration.ofSeconds(10);
 
   private final ManagerOptions options;
@@ -618,19 +613,6 @@ public final class Manager implements AutoCloseable {
     } finally {
       channel.shutdownNow();
     }
-  }
-
-  private Map<NodeId, Duration> requestHeartbeatAges() {
-    return ClusterCheckupGrpc.newBlockingStub(localChannel)
-        .withDeadlineAfter(HEARTBEAT_AGES_SECONDS_MAX, TimeUnit.SECONDS)
-        .listSilences(ListSilencesRequest.getDefaultInstance())
-        .getNodesList()
-        .stream()
-        .collect(
-            Collectors.toMap(
-                node -> new NodeId(node.getNodeId()),
-                node -> Duration.ofMillis(Integer.toUnsignedLong(node.getMillis())),
-                (one, other) -> one));
   }
 
   private CompletionStage<Void> caughtUp() {

@@ -48,6 +48,15 @@ final class RescheduleInvariant implements InvariantChecker.Invariant {
         .removeIf(node -> !downSince(after, node.getKey()).equals(Optional.of(node.getValue())));
     for (Task task : after.tasks().values()) {
       Task old = before.tasks().get(task.id());
+      if (old == null && SlotAttempts.isStandIn(task)) {
+        after.tasksIn(task.serviceId(), task.slot()).stream()
+            .filter(Task::isRunnable)
+            .forEach(
+                original ->
+                    downSince(after, original.node())
+                        .filter(_ -> !original.id().equals(task.id()))
+                        .ifPresent(since -> checkWait(before, after, original, since)));
+      }
       if (old != null && old.isRunnable() && old.occupiesNode() && !task.isRunnable()) {
         switch (task.attempt().cause()) {
           case Cause.NodeDown(NodeId _, Instant since) -> check(before, after, task, since);
@@ -63,20 +72,14 @@ final class RescheduleInvariant implements InvariantChecker.Invariant {
 
   private void check(Snapshot before, Snapshot after, Task task, Instant since) {
     Duration waited = Duration.between(since, after.at());
-    if (held.containsKey(task.node()) && waited.compareTo(MASS_HOLD) < 0) {
-      broken(task, waited, DURING_HOLD);
+    // A mass failure or a longer delay that follows a stand-in's creation does not hold it back.
+    if (before.tasksIn(task.serviceId(), task.slot()).stream()
+        .filter(other -> SlotAttempts.isStandIn(other) && !other.id().equals(task.id()))
+        .flatMap(other -> after.tasks().find(other.id()).stream())
+        .anyMatch(other -> other.attempt().hasRun())) {
+      return;
     }
-    // One entry may also hold a change of the service, before or after the shutdown.
-    List<Service> versions =
-        Stream.of(before, after)
-            .flatMap(s -> s.services().find(task.serviceId()).stream())
-            .toList();
-    if (task.slot() instanceof Slot.Replica
-        && versions.stream()
-            .map(service -> StatefulSpecGenerator.rescheduleDelay(service.spec(), task))
-            .allMatch(delay -> delay.isPositive() && waited.compareTo(delay) < 0)) {
-      broken(task, waited, TOO_EARLY);
-    }
+    checkWait(before, after, task, since);
     boolean fenced = OnDisconnect.of(task.template().service()).isPresent();
     boolean replaced =
         after.tasksIn(task.serviceId(), task.slot()).stream()
@@ -96,6 +99,24 @@ final class RescheduleInvariant implements InvariantChecker.Invariant {
         && before.featureLevel() >= FeatureLevel.REVERSIBLE_FAILOVER
         && onlyAStandInStarts(after, task)) {
       broken(task, waited, "before its stand-in runs");
+    }
+  }
+
+  private void checkWait(Snapshot before, Snapshot after, Task task, Instant since) {
+    Duration waited = Duration.between(since, after.at());
+    if (held.containsKey(task.node()) && waited.compareTo(MASS_HOLD) < 0) {
+      broken(task, waited, DURING_HOLD);
+    }
+    // One entry may also hold a change of the service, before or after the shutdown.
+    List<Service> versions =
+        Stream.of(before, after)
+            .flatMap(s -> s.services().find(task.serviceId()).stream())
+            .toList();
+    if (task.slot() instanceof Slot.Replica
+        && versions.stream()
+            .map(service -> StatefulSpecGenerator.rescheduleDelay(service.spec(), task))
+            .allMatch(delay -> delay.isPositive() && waited.compareTo(delay) < 0)) {
+      broken(task, waited, TOO_EARLY);
     }
   }
 

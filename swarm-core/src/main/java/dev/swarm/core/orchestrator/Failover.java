@@ -3,19 +3,16 @@ package dev.swarm.core.orchestrator;
 import dev.swarm.core.model.Cause;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Node;
-import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.plan.Command;
 import dev.swarm.core.plan.Plan;
 import dev.swarm.core.spec.Storage;
-import dev.swarm.core.store.Change;
 import dev.swarm.core.store.SlotAttempts;
 import dev.swarm.core.store.Snapshot;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -24,7 +21,7 @@ import java.util.List;
  * before the node returns, and the original stays otherwise. A task's cause marks it as a stand-in,
  * so a new leader needs no other state.
  */
-public final class Failover {
+final class Failover {
   /** The time for a node that has returned to report the result of a job's task. */
   static final Duration RESULT_WITHIN = Duration.ofSeconds(5);
 
@@ -43,24 +40,6 @@ public final class Failover {
   /** An older leader would let both tasks run permanently after the node's return. */
   static boolean isReversible(Snapshot snapshot) {
     return snapshot.featureLevel() >= FeatureLevel.REVERSIBLE_FAILOVER;
-  }
-
-  /**
-   * Returns the changes that keep the stand-ins for a node that has rebooted, and so lost its
-   * tasks. A job's task is exempt, because it may have completed before the reboot.
-   */
-  public static List<Change> afterReboot(Snapshot snapshot, NodeId node) {
-    List<Change> changes = new ArrayList<>();
-    for (Task task : snapshot.tasksOnInOrder(node).toList()) {
-      Task newest = snapshot.tasksIn(task.serviceId(), task.slot()).getLast();
-      if (task.desired() == TaskState.RUNNING
-          && SlotAttempts.isStandIn(newest)
-          && !snapshot.down().contains(newest.node())) {
-        changes.add(
-            Change.AdvanceTask.desire(task.id(), TaskState.SHUTDOWN, newest.attempt().cause()));
-      }
-    }
-    return changes;
   }
 
   /**

@@ -6,6 +6,7 @@ import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.orchestrator.SlotController.SlotKey;
 import dev.swarm.core.spec.Storage;
+import dev.swarm.core.store.SlotAttempts;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.UpdateRules;
 import dev.swarm.core.volume.VolumeRule;
@@ -42,9 +43,16 @@ final class SlotOutcome {
     if (key.slot() instanceof Slot.OnNode(NodeId node) && snapshot.down().contains(node)) {
       return List.of();
     }
-    return snapshot.tasksIn(key.service(), key.slot()).stream()
-        .filter(task -> task.isRunnable() && !task.state().isTerminal())
-        .toList();
+    List<Task> live =
+        snapshot.tasksIn(key.service(), key.slot()).stream()
+            .filter(task -> task.isRunnable() && !task.state().isTerminal())
+            .toList();
+    // Beside a running stand-in, a job's original task stays only for its result.
+    return live.size() > 1
+            && SlotAttempts.isStandIn(live.getLast())
+            && live.getLast().state() == TaskState.RUNNING
+        ? List.of(live.getLast())
+        : live;
   }
 
   SlotKey key() {

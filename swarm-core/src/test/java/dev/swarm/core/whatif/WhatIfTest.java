@@ -5,6 +5,7 @@ import static dev.swarm.core.stage.ServiceSpecFixtures.constraint;
 import static dev.swarm.core.stage.ServiceSpecFixtures.cpus;
 import static dev.swarm.core.stage.ServiceSpecFixtures.global;
 import static dev.swarm.core.stage.ServiceSpecFixtures.image;
+import static dev.swarm.core.stage.ServiceSpecFixtures.job;
 import static dev.swarm.core.stage.ServiceSpecFixtures.label;
 import static dev.swarm.core.stage.ServiceSpecFixtures.replicated;
 import static dev.swarm.core.stage.ServiceSpecFixtures.update;
@@ -107,6 +108,14 @@ class WhatIfTest {
             .getFirst()
             .matches("big.1: no suitable node .*insufficient resources.*"),
         pending(prediction)::toString);
+  }
+
+  @Test
+  void jobOnALostNodeMoves() throws RejectedException {
+    cluster.job(job("batch", 1, 1));
+    cluster.run();
+    cluster.node("b");
+    assertEquals(List.of("MOVE batch.1 a>b"), changes(predict(request().addLose("a"))));
   }
 
   @Test

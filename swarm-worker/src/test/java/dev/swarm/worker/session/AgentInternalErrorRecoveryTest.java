@@ -11,6 +11,7 @@ import dev.swarm.core.sim.VirtualTime;
 import docker.swarmkit.v1.AssignmentsMessage;
 import docker.swarmkit.v1.NodeDescription;
 import docker.swarmkit.v1.SubscriptionMessage;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -68,6 +69,30 @@ class AgentInternalErrorRecoveryTest {
     assertEquals(40, refused.size());
     time.passMillis(60_000);
     assertTrue(refused.size() < 140, refused.size() + " tries");
+  }
+
+  @Test
+  void registrationThatTimesOutIsRetriedWithoutBackoff() {
+    VirtualTime time = new VirtualTime();
+    AgentLink unresponsive =
+        (AgentLink)
+            Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {AgentLink.class},
+                (_, _, _) -> (Cancellable) () -> {});
+    new Agent(
+            time,
+            time,
+            new SplittableRandom(1),
+            _ -> unresponsive,
+            new Managers(List.of("192.0.2.1:2377")),
+            () -> CompletableFuture.completedFuture(NodeDescription.getDefaultInstance()),
+            new RecordingWork(),
+            new AgentListener() {})
+        .start();
+
+    time.pass(SessionTimeouts.FIRST_MESSAGE.plusMillis(100).multipliedBy(20));
+    assertEquals(20, refused.size());
   }
 
   private CompletionStage<NodeDescription> describe() {

@@ -4,14 +4,16 @@ import dev.swarm.core.control.cluster.RootRotations;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
+import dev.swarm.core.model.Task;
+import dev.swarm.core.model.TaskState;
 import dev.swarm.core.network.IpAddress;
-import dev.swarm.core.orchestrator.Failover;
 import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.port.AgentLink;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.MassDown;
+import dev.swarm.core.store.SlotAttempts;
 import dev.swarm.core.store.Snapshot;
 import docker.swarmkit.v1.NodeDescription;
 import docker.swarmkit.v1.Resources;
@@ -116,11 +118,29 @@ public final class NodeDecisions {
           && !draft.holdsStill()
           && !bootId.isEmpty()
           && !bootId.equals(description.getBootId())) {
-        changes.addAll(Failover.afterReboot(draft, id));
+        changes.addAll(afterReboot(draft, id));
       }
       return Verdict.accept(
           changes, snapshot -> Objects.requireNonNullElse(snapshot.nodes().get(id), ready));
     };
+  }
+
+  /**
+   * Returns the changes that keep the stand-ins for a node that has rebooted, and so lost its
+   * tasks. A job's task is exempt, because it may have completed before the reboot.
+   */
+  private static List<Change> afterReboot(Snapshot snapshot, NodeId node) {
+    List<Change> changes = new ArrayList<>();
+    for (Task task : snapshot.tasksOnInOrder(node).toList()) {
+      Task newest = snapshot.tasksIn(task.serviceId(), task.slot()).getLast();
+      if (task.desired() == TaskState.RUNNING
+          && SlotAttempts.isStandIn(newest)
+          && !snapshot.down().contains(newest.node())) {
+        changes.add(
+            Change.AdvanceTask.desire(task.id(), TaskState.SHUTDOWN, newest.attempt().cause()));
+      }
+    }
+    return changes;
   }
 
   private static NodeDescription storable(NodeDescription told, int featureLevel) {
