@@ -3,7 +3,6 @@ package dev.swarm.cli.e2e.adopt;
 import dev.swarm.cli.e2e.lab.EngineKind;
 import dev.swarm.cli.e2e.lab.Host;
 import dev.swarm.cli.e2e.lab.TestEnvironment;
-import dev.swarm.core.adopt.ShellWords;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -48,8 +47,11 @@ final class ManagedHosts {
   /** Adds a host whose engine is not started yet. */
   static Host add(TestEnvironment lab, String name, EngineKind kind) {
     Host host = DockerHosts.add(lab, name, kind);
+    // Keeps the line breaks of a script in the command.
     String engine =
-        host.engine().command().stream().map(ShellWords::quote).collect(Collectors.joining(" "));
+        host.engine().command().stream()
+            .map(word -> "'" + word.replace("'", "'\\''") + "'")
+            .collect(Collectors.joining(" "));
     Path systemctl = host.disk().resolve("systemctl");
     try {
       Files.writeString(
