@@ -162,6 +162,19 @@ class MergedEngineAndSwarmResponsesTest {
   }
 
   @Test
+  void swarmNetworkIsFoundWhileItsLocalInstanceIsBeingRemoved() throws Exception {
+    try (SocketChannel client =
+        apiServerFixture.send(
+            "GET /networks/back?scope=swarm HTTP/1.1\nHost: x\nConnection: close")) {
+      try (FakeEngine.Call call = apiServerFixture.engine.next()) {
+        call.write("HTTP/1.1 404 Not Found\r\nConnection: close\r\nContent-Length: 2\r\n\r\n{}");
+      }
+      String reply = FakeEngine.readAll(client);
+      assertTrue(reply.startsWith("HTTP/1.1 200") && reply.contains("swarmnet"), reply);
+    }
+  }
+
+  @Test
   void localNetworkNameWinsOverASwarmNetworksIdPrefix() throws Exception {
     apiServerFixture.engine.json.remove("/networks?");
     apiServerFixture.engine.reply("/networks", "[{\"Id\":\"aa\",\"Name\":\"swarm\"}]");

@@ -62,7 +62,12 @@ final class EngineNetworkLookup {
                 swarmInstances().stream()
                     .filter(local -> swarmId(local).filter(id -> isId(name, id)).isPresent())
                     .findFirst()
-                    .map(local -> engine.get("/networks/" + escaped(local.path("Name").asText()))));
+                    .flatMap(this::inspectListed));
+  }
+
+  /** The worker removes an unused instance of a swarm network at any time, even after a listing. */
+  private Optional<JsonNode> inspectListed(JsonNode listed) {
+    return inspect(listed.path("Name").asText());
   }
 
   /** Returns the engine's match for a name or ID prefix; empty if it has none or several. */
@@ -106,9 +111,7 @@ final class EngineNetworkLookup {
 
   Optional<JsonNode> localInstanceOf(String id) {
     JsonNode found = listIfAnswering(labelled(Network.ID_LABEL + "=" + id));
-    return found.isEmpty()
-        ? Optional.empty()
-        : Optional.of(engine.get("/networks/" + escaped(found.path(0).path("Name").asText())));
+    return found.isEmpty() ? Optional.empty() : inspectListed(found.path(0));
   }
 
   JsonNode container(String name) {
