@@ -87,7 +87,7 @@ class TestClusterTest {
 
     node.kill();
     assertEquals(1, stops.size());
-    cluster.advance(Duration.ofMillis(3300));
+    cluster.advance(ofSeconds(3));
     assertEquals(NodeStatus.State.DOWN, state(cluster, node));
     cluster.advance(ofMinutes(1));
     Task moved = cluster.client().services().rollout("web").awaitRunning(TIMEOUT).getFirst();

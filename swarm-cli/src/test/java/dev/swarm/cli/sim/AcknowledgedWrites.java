@@ -11,6 +11,7 @@ import docker.swarmkit.v1.UpdateServiceResponse;
 import io.grpc.MethodDescriptor;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -38,7 +39,7 @@ final class AcknowledgedWrites {
 
   void add(Operation by, MethodDescriptor<?, ?> method, Message request, Message reply) {
     methods.add(method.getFullMethodName());
-    if (!isRead(method.getBareMethodName())) {
+    if (!isRead(Objects.requireNonNull(method.getBareMethodName()))) {
       changing.add(by);
     }
     if (reply instanceof CreateServiceResponse created) {

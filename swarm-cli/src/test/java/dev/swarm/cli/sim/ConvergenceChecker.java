@@ -217,11 +217,17 @@ final class ConvergenceChecker {
   private static boolean isFinished(Service service, List<Task> tasks) {
     List<Task> newestLast =
         tasks.stream()
+            .filter(task -> task.attempt().cause() != Cause.Plain.NODE_RETURNED)
             .sorted(
                 Comparator.comparingLong((Task t) -> t.meta().createdAtMillis())
                     .thenComparingLong(t -> t.meta().version()))
             .toList();
-    // After a rollback, the old task that outlived the update determines the outcome.
+    if (newestLast.isEmpty()) {
+      return false;
+    }
+    // An old task that outlived its cancelled replacement, or a rolled back update, determines the
+    // outcome.
+
     Task last =
         newestLast.reversed().stream()
             .filter(
@@ -281,10 +287,10 @@ final class ConvergenceChecker {
                 holder -> PlacementInvariant.meets(holder, service.spec().getTask().getPlacement()))
             .allMatch(
                 holder ->
-                    holder.isDrained()
-                        ? holder.drain().filter(Drain::keepVolumes).isEmpty()
-                        : !waitsWithoutLimit(now, service, task, holder)
-                            && !hasCopy(now, task, node));
+                    holder.drain().filter(Drain::keepVolumes).isEmpty()
+                        && (holder.isDrained()
+                            || (!waitsWithoutLimit(now, service, task, holder)
+                                && !hasCopy(now, task, node))));
   }
 
   /** Whether the node's engine, or {@code swarm volume ls}, has one of the task's volumes there. */

@@ -57,7 +57,10 @@ final class RescheduleInvariant implements InvariantChecker.Invariant {
                         .filter(_ -> !original.id().equals(task.id()))
                         .ifPresent(since -> checkWait(before, after, original, since)));
       }
-      if (old != null && old.isRunnable() && old.occupiesNode() && !task.isRunnable()) {
+      if (old != null
+          && old.isRunnable()
+          && old.occupiesNode()
+          && task.desired() == TaskState.SHUTDOWN) {
         switch (task.attempt().cause()) {
           case Cause.NodeDown(NodeId _, Instant since) -> check(before, after, task, since);
           case Cause.MassFailure(NodeId _, Instant since) -> check(before, after, task, since);

@@ -101,6 +101,21 @@ class ScriptedSimulationTest {
   }
 
   @Test
+  void localRestartWaitsForAStoppingWriterOfItsVolume() {
+    passes(
+        """
+        cluster --workers=1 --slow-shutdowns
+        swarm service create --name=old --replicas=12 --stop-grace-period=90s --mount=target=/data,source=data old:0 serve
+        swarm service create --name=new --restart-delay=0s --mount=target=/data,source=data new:0 finish-slowly
+        swarm service rm old
+        sleep 0.5s
+        fault partition --for=70s host-0
+        sleep 70s
+        swarm service rm new
+        """);
+  }
+
+  @Test
   void oneBackupCanBeRestoredTwice() {
     passes(
         """

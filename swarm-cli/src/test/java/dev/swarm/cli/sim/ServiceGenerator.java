@@ -96,7 +96,7 @@ final class ServiceGenerator {
     Optional<String> removed =
         choose.among(created.keySet().stream().filter(name -> state.serviceNamed(name).isEmpty()));
     if (removed.isPresent() && random.oneIn(2)) {
-      return created.get(removed.get());
+      return removed.map(created::get).orElseThrow();
     }
     String name = "s" + created.size();
     boolean job = choose.has(Feature.JOBS) && random.oneIn(3);

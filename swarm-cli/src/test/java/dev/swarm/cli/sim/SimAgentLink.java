@@ -325,9 +325,23 @@ final class SimAgentLink implements AgentLink {
 
   @Override
   public Cancellable session(SessionRequest request, StreamReceiver<SessionMessage> receiver) {
+    SessionRequest.Builder sent = request.toBuilder();
+    sent.getDescriptionBuilder().setBootId(host.bootId()); // the agent reads the real machine's
+
     return open(
         receiver,
-        process -> stream -> process.dispatcher().session(node, host.address(), request, stream));
+        process ->
+            stream ->
+                process
+                    .dispatcher()
+                    .session(
+                        node,
+                        host.address(),
+                        isForwarded(process)
+                            ? simulation.manager(workerManagerPair.manager()).nodeId()
+                            : NodeId.NONE,
+                        sent.build(),
+                        stream));
   }
 
   @Override

@@ -31,6 +31,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -85,7 +86,8 @@ final class SimApi {
   <Q, R> CompletionStage<R> call(MethodDescriptor<Q, R> method, Q request) {
     Call<Q, R> call = new Call<>(method);
     var handler =
-        (ServerCallHandler<Q, R>) methods.get(method.getFullMethodName()).getServerCallHandler();
+        (ServerCallHandler<Q, R>)
+            Objects.requireNonNull(methods.get(method.getFullMethodName())).getServerCallHandler();
     process.atDeath(call);
     process.arrives(
         () -> {

@@ -10,6 +10,7 @@ import dev.swarm.compose.ComposeError;
 import dev.swarm.core.model.Config;
 import dev.swarm.core.model.Network;
 import dev.swarm.core.model.Secret;
+import dev.swarm.core.port.ReplicatedLog;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.v1.DeploysGrpc;
@@ -22,9 +23,12 @@ import docker.swarmkit.v1.ListServicesResponse;
 import docker.swarmkit.v1.Service;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -46,12 +50,9 @@ record SimClient(Simulation simulation, Operation operation) implements ObjectId
         .thenCompose(this::dispatch)
         .whenComplete(
             (result, error) -> {
-              Result outcome = error == null ? result : failure(error.getCause());
+              Result outcome = error == null ? result : failure(error);
               simulation.note(
-                  operation
-                      + ": "
-                      + outcome
-                      + (error == null ? "" : ", " + error.getCause().getMessage()));
+                  operation + ": " + outcome + (error == null ? "" : ", " + error.getMessage()));
               operation.end(outcome, simulation.elapsed());
             });
   }
@@ -71,12 +72,16 @@ record SimClient(Simulation simulation, Operation operation) implements ObjectId
     };
   }
 
-  private Result failure(Throwable error) {
+  private Result failure(Throwable completion) {
+    Throwable error = Objects.requireNonNull(completion.getCause());
     if (error instanceof UsageError || error instanceof ComposeError || isRefusal(error)) {
       return simulation.acknowledged().hasChanged(operation) ? Result.FAILED : Result.REFUSED;
     }
     Status.Code code = Status.fromThrowable(error).getCode();
     if (code != Status.Code.UNAVAILABLE
+        && !(error instanceof StatusRuntimeException
+            && (error.getCause() instanceof IOException
+                || error.getCause() instanceof ReplicatedLog.NotLeaderException))
         && !(code == Status.Code.INTERNAL && simulation.injectsExceptions())) {
       simulation.reportException(error);
     }
@@ -150,7 +155,7 @@ record SimClient(Simulation simulation, Operation operation) implements ObjectId
         .whenComplete(
             (now, error) -> {
               if (error != null
-                  ? failure(error.getCause()) != Result.UNKNOWN
+                  ? failure(error) != Result.UNKNOWN
                   : now.getState() == Progress.State.FAILED) {
                 result.complete(Result.FAILED);
               } else if (error == null && now.getState() == Progress.State.DONE) {

@@ -26,6 +26,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -70,7 +71,7 @@ final class SimEngine implements Engine {
     private final boolean unheard;
     private int operation;
     private boolean stopping;
-    private Container observed; // once it has started
+    private @Nullable Container observed; // once it has started
 
     private Instance(Task task, boolean unheard) {
       this.task = task;
@@ -87,20 +88,25 @@ final class SimEngine implements Engine {
           List.of());
     }
 
+    private Container observed() {
+      return Objects.requireNonNull(observed);
+    }
+
     private String program() {
       return String.join(" ", task.getSpec().getContainer().getArgsList());
     }
 
     private void exit(int code) {
       if (phase == Phase.RUNNING) {
-        observed.end(
-            switch (code) {
-              case 0 -> Container.End.COMPLETED;
-              case 1 -> Container.End.CRASHED;
-              case 255 -> Container.End.POWER_LOSS;
-              default -> Container.End.STOPPED;
-            },
-            simulation.elapsed());
+        observed()
+            .end(
+                switch (code) {
+                  case 0 -> Container.End.COMPLETED;
+                  case 1 -> Container.End.CRASHED;
+                  case 255 -> Container.End.POWER_LOSS;
+                  default -> Container.End.STOPPED;
+                },
+                simulation.elapsed());
         healthy.completeExceptionally(
             new EngineException("the container exited before it was healthy"));
         exitCode = code;
@@ -168,7 +174,9 @@ final class SimEngine implements Engine {
     mounted(container.task)
         .forEach(
             name ->
-                container.observed.read(name, volumes.computeIfAbsent(name, _ -> new HashSet<>())));
+                container
+                    .observed()
+                    .read(name, volumes.computeIfAbsent(name, _ -> new HashSet<>())));
   }
 
   private void write(Instance container) {
@@ -177,12 +185,11 @@ final class SimEngine implements Engine {
         .map(mount -> Mounts.source(mount, container.task))
         .forEach(
             name ->
-                volumes
-                    .get(name)
+                Objects.requireNonNull(volumes.get(name))
                     .add(
                         simulation
                             .history()
-                            .wrote(container.observed, name, simulation.elapsed())));
+                            .wrote(container.observed(), name, simulation.elapsed())));
   }
 
   boolean isInUse(String volume) {
@@ -323,7 +330,7 @@ final class SimEngine implements Engine {
                   simulation
                       .history()
                       .started(task, host.toString(), container.created, simulation.elapsed());
-              simulation.note(container.observed + " starts");
+              simulation.note(container.observed() + " starts");
               read(container);
               write(container);
               if (Mounts.Kind.of(task.getSpec()).isLocal()) {
@@ -343,7 +350,7 @@ final class SimEngine implements Engine {
 
   private void becomeHealthy(Instance container) {
     if (container.healthy.complete(container.unit())) {
-      container.observed.becameHealthy(simulation.elapsed());
+      container.observed().becameHealthy(simulation.elapsed());
     }
   }
 
@@ -433,8 +440,8 @@ final class SimEngine implements Engine {
     container.operation++;
     container.stopping = true;
     if (container.phase == Phase.RUNNING) {
-      simulation.note(container.observed + " gets a stop signal");
-      container.observed.end(Container.End.STOPPED, simulation.elapsed());
+      simulation.note(container.observed() + " gets a stop signal");
+      container.observed().end(Container.End.STOPPED, simulation.elapsed());
       write(container);
     }
     if (simulation.has(Feature.ENGINES_FAIL) && simulation.faultsAreOn() && simRandom.oneIn(20)) {

@@ -137,6 +137,11 @@ final class SimRaftGroup {
         && reaches(other.manager(), one.manager());
   }
 
+  boolean isConnected(SimReplicatedLog member, String peerId) {
+    return members.stream()
+        .anyMatch(peer -> peer.id().equals(peerId) && reachesBothWays(member, peer));
+  }
+
   private List<SimReplicatedLog> voting() {
     return members.stream().filter(m -> votes(m.manager())).toList();
   }

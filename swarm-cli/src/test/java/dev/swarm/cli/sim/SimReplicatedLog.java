@@ -449,7 +449,7 @@ final class SimReplicatedLog implements ReplicatedLog {
 
   @Override
   public boolean reachable(String peerId) {
-    return true;
+    return raft.isConnected(this, peerId);
   }
 
   @Override

@@ -35,6 +35,7 @@ final class SimWorkerHost {
           .first(); // the CA state when its certificate was issued; survives restarts
 
   private boolean hasSession;
+  private int boots;
 
   SimWorkerHost(Simulation simulation, int index, NodeId nodeId, SimRandom simRandom) {
     this.simulation = simulation;
@@ -135,6 +136,11 @@ final class SimWorkerHost {
 
   int timers() {
     return loop.map(SimEventLoop::timers).orElse(0);
+  }
+
+  /** Docker Engine reports no boot ID. */
+  String bootId() {
+    return engine.isNative() ? this + "-boot-" + boots : "";
   }
 
   boolean isUp() {
@@ -283,6 +289,7 @@ final class SimWorkerHost {
     links.forEach(SimAgentLink::drop);
     links.clear();
 
+    boots++;
     engine.crash();
     dataPlane.crash();
   }

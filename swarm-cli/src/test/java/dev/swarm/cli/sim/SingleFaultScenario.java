@@ -137,7 +137,7 @@ final class SingleFaultScenario {
     CpuStarvationInjector.begin(simulation, simRandom, host::stall);
     simulation.runFor(CpuStarvationInjector.LENGTH_MAX);
     host.crash();
-    simulation.runFor(Duration.ofMillis(host.engine().isNative() ? 3500 : 4600));
+    simulation.runFor(Duration.ofMillis(host.engine().isNative() ? 3200 : 4600));
     Node node = simulation.invariants().newest().nodes().find(host.nodeId()).orElseThrow();
     if (!node.isDown()) {
       throw new AssertionError("node %s %s".formatted(node.id(), LATE_DOWN));

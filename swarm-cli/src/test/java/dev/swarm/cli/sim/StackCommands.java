@@ -154,7 +154,7 @@ record StackCommands(SimClient client) {
           .forEach(client.simulation()::submit);
       return CompletableFuture.completedStage(Result.UNKNOWN);
     } catch (RejectedException e) {
-      throw SimClient.refusal(e.getMessage());
+      throw SimClient.refusal(e.rejection().message());
     }
   }
 

@@ -252,7 +252,7 @@ public final class Dispatcher implements CommitListener {
   }
 
   /** Registers a node whose calls are forwarded by the manager {@code relay}. */
-  Cancellable session(
+  public Cancellable session(
       NodeId node,
       String addr,
       NodeId relay,

@@ -18,7 +18,11 @@ record HeartbeatTiming(Duration period, Duration timeout, Duration dockerEngineT
   private static final Duration PERIOD_MIN = Duration.ofMillis(300);
   private static final Duration PARTITION_DELAY = Duration.ofMillis(2300);
   private static final Duration PARTITION_DELAY_DOCKER_ENGINE = Duration.ofMillis(3400);
-  private static final Duration SLACK = Duration.ofMillis(400);
+
+  /** With this margin and one check interval, a small cluster detects a failure within 3 s. */
+  private static final Duration SLACK = Duration.ofMillis(250);
+
+  private static final Duration SLACK_DOCKER_ENGINE = Duration.ofMillis(400);
 
   /** The minimum time between two groups of heartbeats; see {@link #alignedPeriod}. */
   static final Duration TICK_MIN = Duration.ofMillis(100);
@@ -98,6 +102,6 @@ record HeartbeatTiming(Duration period, Duration timeout, Duration dockerEngineT
     return new HeartbeatTiming(
         period,
         period.plus(lostBeat).plus(PARTITION_DELAY).plus(SLACK),
-        period.plus(lostBeat).plus(PARTITION_DELAY_DOCKER_ENGINE).plus(SLACK));
+        period.plus(lostBeat).plus(PARTITION_DELAY_DOCKER_ENGINE).plus(SLACK_DOCKER_ENGINE));
   }
 }

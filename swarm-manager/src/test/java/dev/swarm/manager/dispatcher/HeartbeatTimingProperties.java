@@ -111,9 +111,11 @@ class HeartbeatTimingProperties {
   }
 
   @Example
-  void smallClusterTimesOutAfterThreeSeconds() {
+  void smallClusterDetectsFailureWithinThreeSeconds() {
     HeartbeatTiming plan = adapted(100);
     assertEquals(Duration.ofMillis(300), plan.period());
-    assertEquals(Duration.ofSeconds(3), plan.timeout());
+    assertTrue(
+        plan.timeout().plus(HeartbeatTimeoutChecker.CHECK_INTERVAL).compareTo(Duration.ofSeconds(3))
+            < 0);
   }
 }

@@ -369,6 +369,10 @@ final class TaskRunner {
   }
 
   private void restartLocally() {
+    if (runnerListener.obstacleToStart(this).isPresent()) {
+      later(Step.AWAIT, AWAY_RETRY_MAX, this::restartLocally);
+      return;
+    }
     LOG.info(
         "task {} exited; restarting the task on this node because no manager is reachable", id());
     withheldReport = Optional.empty();

@@ -22,6 +22,9 @@ import java.util.function.Supplier;
 public final class TemplatingEngine extends ForwardingEngine {
   private final Supplier<String> hostname;
 
+  /** Remembered, so that later calls to the engine cannot overtake a task's start. */
+  private volatile Platform knownPlatform = Platform.getDefaultInstance();
+
   public TemplatingEngine(Engine engine, Supplier<String> hostname) {
     super(engine);
     this.hostname = hostname;
@@ -45,14 +48,20 @@ public final class TemplatingEngine extends ForwardingEngine {
   private <T> CompletionStage<T> rendered(
       Task task, boolean withPayloads, BiFunction<TaskContext, Task, CompletionStage<T>> next) {
     CompletionStage<Platform> platform =
-        withPayloads || TaskContext.isTemplated(task.getSpec().getContainer())
-            ? describe().thenApply(EngineOffer::platform)
-            : CompletableFuture.completedFuture(Platform.getDefaultInstance());
+        knownPlatform.getOs().isEmpty()
+                && (withPayloads || TaskContext.isTemplated(task.getSpec().getContainer()))
+            ? describe().thenApply(this::rememberPlatform)
+            : CompletableFuture.completedFuture(knownPlatform);
     return platform.thenCompose(
         known -> {
           TaskContext context = TaskContext.of(task, hostname.get(), known);
           return next.apply(context, expanded(task, context));
         });
+  }
+
+  private Platform rememberPlatform(EngineOffer offer) {
+    knownPlatform = offer.platform();
+    return offer.platform();
   }
 
   private static Task expanded(Task task, TaskContext context) {

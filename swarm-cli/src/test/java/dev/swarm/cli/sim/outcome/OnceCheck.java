@@ -55,12 +55,25 @@ record OnceCheck(RunHistory history) {
       return Optional.of("a job task runs twice: %s and %s".formatted(first, second));
     }
     return outages.isEmpty()
+            || isCancelledReplacement(first)
             || isOldRelease(outages.getLast().from())
             || history.containers().anyMatch(other -> supersedes(other, first, outages))
         ? Optional.empty()
         : Optional.of(
             "a brief outage stops a task: %s, after %.1f s"
                 .formatted(first, outages.getLast().length().toMillis() / 1e3));
+  }
+
+  /** Whether the task was created during another node's outage, and never took over. */
+  private boolean isCancelledReplacement(Container stopped) {
+    return stopped.ended().compareTo(stopped.healthy().plus(IN_TRANSIT)) < 0
+        && history
+            .containers()
+            .filter(
+                other ->
+                    history.isSameReplica(stopped, other) && !other.host().equals(stopped.host()))
+            .flatMap(other -> Outage.of(history, other.host()).stream())
+            .anyMatch(outage -> outage.overlaps(stopped.created(), stopped.created()));
   }
 
   /**
@@ -136,9 +149,9 @@ record OnceCheck(RunHistory history) {
                 labels ->
                     labels.containsKey("dev.swarm.on-disconnect")
                         || labels.containsKey("dev.swarm.with")
-                        || Set.of("0s", "10s")
+                        || (Set.of("0s", "10s")
                                 .contains(labels.getOrDefault("dev.swarm.reschedule-after", ""))
                             && (first.isJob()
-                                || first.task().getSpec().getContainer().getMountsCount() > 0));
+                                || first.task().getSpec().getContainer().getMountsCount() > 0)));
   }
 }

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * A period in which faults kept a node from the managers. Faults count as one outage if the node
@@ -15,8 +16,19 @@ record Outage(Duration from, Duration until) {
   /** The time that a node gets to reconnect. */
   private static final Duration RECONNECTION = Duration.ofSeconds(3);
 
+  /** A fault that lasts for the whole run can keep a node from registering for this much longer. */
+  private static final Duration HINDERED = Duration.ofSeconds(12);
+
   /** Returns the outages of a host. A manager's fault can cut off every host. */
   static List<Outage> of(RunHistory history, String host) {
+    boolean hindered =
+        history
+            .operations()
+            .anyMatch(
+                one ->
+                    one.is("cluster")
+                        && Stream.of("no-forwarding", "unknown-outcomes", "slow-disks")
+                            .anyMatch(one.line()::has));
     List<Outage> outages = new ArrayList<>();
     history
         .operations()
@@ -28,7 +40,9 @@ record Outage(Duration from, Duration until) {
                         .anyMatch(name -> name.startsWith("manager")))
         .forEach(
             fault -> {
-              Outage next = new Outage(fault.began(), fault.ended());
+              Outage next =
+                  new Outage(
+                      fault.began(), hindered ? fault.ended().plus(HINDERED) : fault.ended());
               if (!outages.isEmpty() && next.from.compareTo(outages.getLast().reconnected()) <= 0) {
                 Outage last = outages.removeLast();
                 next = new Outage(last.from, Collections.max(List.of(last.until, next.until)));
