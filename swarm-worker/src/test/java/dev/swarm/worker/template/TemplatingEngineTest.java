@@ -207,4 +207,14 @@ class TemplatingEngineTest {
     assertEquals(0, described);
     assertEquals(plain.build(), prepared.getLast());
   }
+
+  @Test
+  void startAfterPrepareDoesNotWaitForTheEnginesDescription() {
+    Task.Builder task = task();
+    task.getSpecBuilder().getContainerBuilder().clearSecrets().clearConfigs();
+    engine.prepare(task.build(), Dependencies.NONE);
+    engine.start(task.build());
+    assertEquals(1, described);
+    assertEquals("MODE=on arm64", prepared.get(1).getSpec().getContainer().getEnv(0));
+  }
 }
