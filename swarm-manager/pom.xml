@@ -15,8 +15,6 @@
   <properties>
     <module.name>swarm.manager</module.name>
     <module.test.forks>4</module.test.forks>
-    <!-- The tests of nodes and Raft are the slowest, so they start early. -->
-    <test.fixed.order>reversealphabetical</test.fixed.order>
     <!-- SwarmNodeTest waits 40 s for certificates to expire, so it must not come last. -->
     <test.fixed.order>reversealphabetical</test.fixed.order>
   </properties>

@@ -212,7 +212,7 @@ class TemplatingEngineTest {
   void startAfterPrepareDoesNotWaitForTheEnginesDescription() {
     Task.Builder task = task();
     task.getSpecBuilder().getContainerBuilder().clearSecrets().clearConfigs();
-    engine.prepare(task.build(), Dependencies.NONE);
+    engine.prepare(task.build(), stored("", ""));
     engine.start(task.build());
     assertEquals(1, described);
     assertEquals("MODE=on arm64", prepared.get(1).getSpec().getContainer().getEnv(0));
