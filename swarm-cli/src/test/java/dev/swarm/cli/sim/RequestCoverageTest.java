@@ -28,15 +28,23 @@ class RequestCoverageTest {
   private static final Map<String, String> NOT_GENERATED =
       Map.of(
           "Changes nothing",
-          "Watch/Watch SocketReads/Watch Health/Check Logs/SubscribeLogs Images/ResolveImage Recovery/DescribeRestore ManagerCheckup/CheckManager ManagerCheckup/TellFeatureLevel ClusterCheckup/ConfirmRead ClusterCheckup/CommitNothing NodeCA/NodeCertificateStatus",
+          "Watch/Watch SocketReads/Watch Health/Check Logs/SubscribeLogs Images/ResolveImage"
+              + " Recovery/DescribeRestore ManagerCheckup/CheckManager"
+              + " ManagerCheckup/TellFeatureLevel ClusterCheckup/ConfirmRead"
+              + " ClusterCheckup/CommitNothing NodeCA/NodeCertificateStatus",
           "Sent by nodes, not by users",
-          "Dispatcher NodeUpdates AgentRequests LogBroker Raft Managers NodeCA/IssueNodeCertificate Exec/Attach Volumes/AttachVolume",
+          "Dispatcher NodeUpdates AgentRequests LogBroker Raft Managers NodeCA/IssueNodeCertificate"
+              + " Exec/Attach Volumes/AttachVolume",
           "Always answered with UNIMPLEMENTED",
-          "Control/CreateExtension Control/RemoveExtension Control/CreateResource Control/UpdateResource Control/RemoveResource Control/CreateVolume Control/UpdateVolume Control/RemoveVolume",
+          "Control/CreateExtension Control/RemoveExtension Control/CreateResource"
+              + " Control/UpdateResource Control/RemoveResource Control/CreateVolume"
+              + " Control/UpdateVolume Control/RemoveVolume",
           "Needs processes, images or standalone containers, which the simulated engine lacks",
-          "Exec/Run Images/PruneImages ResourceAllocator/AttachNetwork ResourceAllocator/DetachNetwork",
+          "Exec/Run Images/PruneImages ResourceAllocator/AttachNetwork"
+              + " ResourceAllocator/DetachNetwork",
           "Decides only who may connect, and simulated connections have no authentication",
-          "Users/SetUserAccess Users/CreateUser Users/UpdateUser Users/RemoveUser Invitations/CreateInvitation Invitations/RemoveInvitation Recovery/ReadmitNode");
+          "Users/SetUserAccess Users/CreateUser Users/UpdateUser Users/RemoveUser"
+              + " Invitations/CreateInvitation Invitations/RemoveInvitation Recovery/ReadmitNode");
 
   @Test
   void everyRequestSucceedsInAGeneratedRunOrHasAReason() throws IOException {

@@ -11,13 +11,13 @@ class ScriptShrinkerTest {
     Script script =
         Script.of(
             """
-        cluster --seed=3 --managers=3 --slow-disks
-        swarm service create --name=a --replicas=2 --schedule='* * * * *' image:0 finish &
-        sleep 2s
-        fault partition --for=4s host-0
-        TAG=2 BUILD=7 swarm stack deploy --prune shop
-        swarm rebalance
-        """);
+            cluster --seed=3 --managers=3 --slow-disks
+            swarm service create --name=a --replicas=2 --schedule='* * * * *' image:0 finish &
+            sleep 2s
+            fault partition --for=4s host-0
+            TAG=2 BUILD=7 swarm stack deploy --prune shop
+            swarm rebalance
+            """);
 
     Script shrunk =
         ScriptShrinker.shrink(

@@ -123,11 +123,11 @@ class ScriptedSimulationTest {
         swarm backup swarm.backup
         """
             + """
-        swarm restore swarm.backup
-        sleep 8s
-        swarm restore --finish
-        swarm service create --name=web --replicas=2 --network=front web:0 serve
-        """
+            swarm restore swarm.backup
+            sleep 8s
+            swarm restore --finish
+            swarm service create --name=web --replicas=2 --network=front web:0 serve
+            """
                 .repeat(2));
   }
 }

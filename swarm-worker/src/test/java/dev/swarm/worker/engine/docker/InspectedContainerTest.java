@@ -43,8 +43,10 @@ final class InspectedContainerTest {
   @ParameterizedTest
   @CsvSource({
     "137, true, 67108864, task: non-zero exit (137): OOM-killed (memory limit 64 MiB)",
-    "137, true, 0, task: non-zero exit (137): OOM-killed (no memory limit; the node ran out of memory)",
-    "1, true, 9000000, task: non-zero exit (1): a process was OOM-killed (memory limit 9000000 bytes)",
+    "137, true, 0, task: non-zero exit (137): OOM-killed (no memory limit; the node ran out of"
+        + " memory)",
+    "1, true, 9000000, task: non-zero exit (1): a process was OOM-killed (memory limit 9000000"
+        + " bytes)",
     "137, false, 67108864, task: non-zero exit (137)",
     "0, true, 67108864, ''"
   })

@@ -67,8 +67,8 @@ class NetworkOptionsTest {
     if (request.is("GET", "/containers/c1/json")) {
       JsonNode first = posted("/containers/create").getLast().at("/HostConfig/NetworkMode");
       return """
-          {"State": {"Status": "created"}, "NetworkSettings": {"Networks": {%s: {}}}}
-          """
+      {"State": {"Status": "created"}, "NetworkSettings": {"Networks": {%s: {}}}}
+      """
           .formatted(first);
     }
     return "{\"Id\":\"c1\"}";
