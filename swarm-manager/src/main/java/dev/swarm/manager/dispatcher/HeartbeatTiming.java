@@ -20,7 +20,7 @@ record HeartbeatTiming(Duration period, Duration timeout, Duration dockerEngineT
   private static final Duration PARTITION_DELAY_DOCKER_ENGINE = Duration.ofMillis(3400);
 
   /** With this margin and one check interval, a small cluster detects a failure within 3 s. */
-  private static final Duration SLACK = Duration.ofMillis(250);
+  private static final Duration SLACK = Duration.ofMillis(200);
 
   private static final Duration SLACK_DOCKER_ENGINE = Duration.ofMillis(400);
 

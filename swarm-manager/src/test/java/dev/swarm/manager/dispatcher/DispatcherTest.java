@@ -428,7 +428,7 @@ class DispatcherTest {
     registerNative(NODE);
     registerNative(OTHER);
     succeed(SOON);
-    assertDownAfter(OTHER, Duration.ofMillis(2350));
+    assertDownAfter(OTHER, Duration.ofMillis(2300));
     assertTrue(holdUntil(OTHER).isBefore(time.now()));
     assertDownAfter(NODE, Duration.ofSeconds(2));
   }

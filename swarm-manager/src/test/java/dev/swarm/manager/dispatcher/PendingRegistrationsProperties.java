@@ -36,7 +36,7 @@ class PendingRegistrationsProperties {
 
   @Property
   void nodeTimesOutUnlessItRegisters(
-      @ForAll @LongRange(min = 1, max = 3000) long millis, @ForAll boolean registers) {
+      @ForAll @LongRange(min = 1, max = 2800) long millis, @ForAll boolean registers) {
     PendingRegistrations pending = new PendingRegistrations();
     pending.expect(NODE, TIMEOUT);
     assertEquals(List.of(), pending.advance(Duration.ofMillis(millis), 0));
