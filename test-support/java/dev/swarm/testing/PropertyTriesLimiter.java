@@ -1,5 +1,6 @@
 package dev.swarm.testing;
 
+import java.util.Optional;
 import net.jqwik.api.lifecycle.AroundPropertyHook;
 import net.jqwik.api.lifecycle.PropagationMode;
 import net.jqwik.api.lifecycle.PropertyAttributes;
@@ -8,11 +9,12 @@ import net.jqwik.api.lifecycle.PropertyExecutor;
 import net.jqwik.api.lifecycle.PropertyLifecycleContext;
 
 /**
- * Outside the full suite, runs a third of the tries that a jqwik property declares. jqwik finds
- * this hook through {@link java.util.ServiceLoader}.
+ * Outside the full suite, runs a third of a jqwik property's tries. jqwik finds this hook through
+ * {@link java.util.ServiceLoader}.
  */
 public final class PropertyTriesLimiter implements AroundPropertyHook {
   private static final int TRIES_MIN = 20;
+  private static final int JQWIK_DEFAULT = 1000;
 
   @Override
   public PropagationMode propagateTo() {
@@ -25,6 +27,7 @@ public final class PropertyTriesLimiter implements AroundPropertyHook {
     PropertyAttributes attributes = context.attributes();
     attributes
         .tries()
+        .or(() -> Optional.of(JQWIK_DEFAULT))
         .filter(tries -> !TestSuite.FULL && tries > TRIES_MIN)
         .ifPresent(tries -> attributes.setTries(Math.max(TRIES_MIN, tries / 3)));
     return property.execute();

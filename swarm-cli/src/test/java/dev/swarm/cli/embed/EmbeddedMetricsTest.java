@@ -131,7 +131,10 @@ class EmbeddedMetricsTest {
   private static ServiceSpec spec() {
     Any payload = Any.newBuilder().setTypeUrl("example.com/nothing-to-say").build();
     return ServiceSpec.newBuilder()
-        .setAnnotations(Annotations.newBuilder().setName("example"))
+        .setAnnotations(
+            Annotations.newBuilder()
+                .setName("example")
+                .putLabels("dev.swarm.reschedule-after", "0s"))
         .setTask(
             TaskSpec.newBuilder()
                 .setGeneric(

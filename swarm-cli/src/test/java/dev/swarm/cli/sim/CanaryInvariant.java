@@ -90,7 +90,7 @@ final class CanaryInvariant implements InvariantChecker.Invariant {
     if (!task.isRunnable()
         && !isCanary(was, task)
         && earlier.filter(Task::isRunnable).isPresent()
-        && image(task).equals(stableImage(is))
+        && ConvergenceChecker.hasCurrentSpec(was.stable().orElseThrow(), task)
         && (cause instanceof Cause.SpecChanged || cause instanceof Cause.RolledBack)) {
       simulation.reportViolation("task %s %s".formatted(task.id(), OLD_TASK_STOPPED));
     }

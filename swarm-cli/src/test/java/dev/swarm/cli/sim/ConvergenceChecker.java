@@ -253,7 +253,7 @@ final class ConvergenceChecker {
     return never || done || policy.getMaxAttempts() > 0;
   }
 
-  private static boolean hasCurrentSpec(Service service, Task task) {
+  static boolean hasCurrentSpec(Service service, Task task) {
     return withoutPlacement(task.template().spec())
             .equals(withoutPlacement(service.spec().getTask()))
         && task.template().endpoint().getSpec().equals(service.spec().getEndpoint());

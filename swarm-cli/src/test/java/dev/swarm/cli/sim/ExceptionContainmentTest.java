@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.core.loop.Controllers;
 import dev.swarm.core.move.VolumeMoveController;
+import dev.swarm.testing.TestSuite;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -19,7 +20,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @ExtendWith(QuietLog.class)
 class ExceptionContainmentTest {
-  private static final int SEEDS = 6;
+  private static final int SEEDS = TestSuite.FULL ? 6 : 2;
 
   static Stream<Named<Supplier<ExceptionInjector>>> everywhere() {
     return Stream.concat(

@@ -3,6 +3,7 @@ package dev.swarm.cli.sim;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.swarm.cli.sim.outcome.Operation;
+import dev.swarm.testing.TestSuite;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -14,7 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Runs fixed scripts, each with several timings. Add the shrunk script of a bug that you fix. */
 @ExtendWith(QuietLog.class)
 class ScriptedSimulationTest {
-  private static final int SEEDS = 4;
+  private static final int SEEDS = TestSuite.FULL ? 4 : 1;
 
   private static void passes(String text) {
     for (int seed = 1; seed <= SEEDS; seed++) {

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  */
 @ExtendWith(QuietLog.class)
 class SimulationTest {
-  private static final int SEEDS = TestSuite.FULL ? 820 : 100;
+  private static final int SEEDS = TestSuite.FULL ? 820 : 50;
 
   @Test
   @Timeout(value = 4, unit = TimeUnit.HOURS) // for -Dsim.seeds; each run limits its own events

@@ -34,6 +34,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** The documented examples, built as a separate Maven project against this build's artifacts. */
 @Execution(ExecutionMode.CONCURRENT)
+@FullSuiteOnly
 final class ExampleProjectIT {
   private static final Duration LIMIT = Duration.ofMinutes(3);
 
@@ -62,7 +63,6 @@ final class ExampleProjectIT {
   }
 
   @Test
-  @FullSuiteOnly
   void twoNodesRunFromAShadedJar(@TempDir Path data) throws IOException {
     String address = address();
     Path jar = project.built("cluster", "cluster-1-shaded.jar");
@@ -70,7 +70,6 @@ final class ExampleProjectIT {
   }
 
   @Test
-  @FullSuiteOnly
   void springBootJarRunsAJobAndStops(@TempDir Path directory) throws Exception {
     int port = FreePorts.port();
     Path log = directory.resolve("boot.log");
@@ -103,7 +102,6 @@ final class ExampleProjectIT {
   }
 
   @Test
-  @FullSuiteOnly
   void nettyOfSpringBootFailsTheStartAndCreatesNothing(@TempDir Path directory) throws IOException {
     Path data = directory.resolve("data");
     List<String> command = project.command("boot-bom-first", "TwoNodes", "" + data, address());

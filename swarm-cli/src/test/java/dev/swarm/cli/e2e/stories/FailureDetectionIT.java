@@ -3,6 +3,7 @@ package dev.swarm.cli.e2e.stories;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import dev.swarm.cli.e2e.lab.FullSuiteOnly;
 import dev.swarm.cli.e2e.lab.Host;
 import dev.swarm.cli.e2e.lab.NeedsHosts;
 import dev.swarm.cli.e2e.lab.Poller;
@@ -61,6 +62,7 @@ final class FailureDetectionIT {
 
   @Test
   @Tag("alone") // the partitions end shortly before the heartbeat timeouts
+  @FullSuiteOnly
   void briefPartitionMovesNothing() {
     for (Host worker : List.of(nativeWorker, dockerWorker)) {
       testEnvironment.journal().step("brief partition of " + worker);
@@ -131,6 +133,7 @@ final class FailureDetectionIT {
   }
 
   @Test
+  @FullSuiteOnly
   void frozenManagerMovesNothing() {
     for (int seconds : new int[] {1, 3, 20}) {
       testEnvironment.journal().step("the only manager is frozen for " + seconds + " s");
@@ -144,6 +147,7 @@ final class FailureDetectionIT {
   }
 
   @Test
+  @FullSuiteOnly
   void powerLossAndLongPartitionMoveTasks() {
 
     testEnvironment.journal().step("the native worker loses power");

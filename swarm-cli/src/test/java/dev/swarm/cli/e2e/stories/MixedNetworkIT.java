@@ -15,6 +15,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.cli.e2e.lab.CommandResult;
 import dev.swarm.cli.e2e.lab.EngineKind;
+import dev.swarm.cli.e2e.lab.FullSuiteOnly;
 import dev.swarm.cli.e2e.lab.Host;
 import dev.swarm.cli.e2e.lab.NeedsHosts;
 import dev.swarm.cli.e2e.lab.NextVersion;
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests one overlay network shared by the Swarm daemon and two versions of Docker Engine. */
 @NeedsHosts
+@FullSuiteOnly
 final class MixedNetworkIT {
 
   /** Every node must receive a key before it is used, which takes seconds on a busy machine. */

@@ -3,12 +3,12 @@ package dev.swarm.cli.e2e.torture;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import dev.swarm.cli.e2e.lab.FullSuiteOnly;
 import dev.swarm.cli.e2e.lab.NeedsHosts;
 import dev.swarm.cli.e2e.lab.Poller;
 import dev.swarm.cli.e2e.lab.TestEnvironment;
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
  * if its daemon merely restarts or it loses only the manager that it is connected to.
  */
 @NeedsHosts
-@Tag("full")
+@FullSuiteOnly
 final class LeaderAndWorkerFailureIT {
   /** Rescheduling takes under 8 s, but the machine may be busy. */
   private static final Duration RESCHEDULING_LIMIT = Duration.ofSeconds(24);
