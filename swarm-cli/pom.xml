@@ -25,7 +25,6 @@
     <packages.phase>package</packages.phase>
     <!-- UpgradeIT, RestoreIT and ReleasedDataIT are the slowest without root, so they start early. -->
     <test.fixed.order>reversealphabetical</test.fixed.order>
-    <module.test.forks>4</module.test.forks>
     <e2e.forks>3</e2e.forks>
     <!-- The profiles "full" and "named-e2e-tests" override these. -->
     <e2e.full>false</e2e.full>

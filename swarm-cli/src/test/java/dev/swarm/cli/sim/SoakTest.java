@@ -3,7 +3,6 @@ package dev.swarm.cli.sim;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.swarm.testing.TestSuite;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -30,8 +29,7 @@ class SoakTest {
   @ParameterizedTest
   @ValueSource(longs = 2)
   void collectionsDoNotGrowDuringLongSimulation(long seed) {
-    Duration length =
-        Duration.parse(System.getProperty("sim.soak", TestSuite.FULL ? "PT10M" : "PT4M"));
+    Duration length = Duration.parse(System.getProperty("sim.soak", "PT10M"));
     // Secrets, volumes and deploys stay after their services, so their number would grow.
     Set<Feature> features =
         EnumSet.of(
