@@ -52,6 +52,10 @@ class SoakTest {
     for (String part : List.of("manager.loop", "manager.dispatcher", "core.store", "worker.task")) {
       assertTrue(first.keySet().stream().anyMatch(f -> f.startsWith("dev.swarm." + part)), part);
     }
+    // A node keeps its last 16 failures. A replaced machine has none, even after the warm-up.
+    first.put(
+        "dev.swarm.core.store.NodeTasks.failures",
+        16 * generator.setup().workers() * generator.setup().managers());
     assertEquals(List.of(), CollectionSizeScanner.grown(first, held.getLast(), SLACK));
   }
 }
