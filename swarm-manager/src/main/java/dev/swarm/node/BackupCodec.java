@@ -3,6 +3,7 @@ package dev.swarm.node;
 import dev.swarm.core.pki.CredentialException;
 import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.Reason;
+import dev.swarm.core.store.Generations;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.manager.RandomIds;
 import dev.swarm.manager.backup.BackupFile;
@@ -10,6 +11,7 @@ import dev.swarm.manager.backup.BackupKey;
 import dev.swarm.manager.ca.RestoredCluster;
 import dev.swarm.worker.api.InvalidRequestException;
 import dev.swarm.worker.api.SwarmVersion;
+import dev.swarm.worker.api.UnavailableException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.security.SecureRandom;
@@ -41,7 +43,15 @@ final class BackupCodec {
     BackupKey key = key(keyText);
     try {
       Snapshot kept = BackupFile.read(backup, key, random);
-      return RestoredCluster.of(kept, new RandomIds(random), random, clock.now());
+      Instant now = clock.now();
+      RestoredCluster restored = RestoredCluster.of(kept, new RandomIds(random), random, now);
+      // Lets the generation's second pass, so that even an immediate next restore gets a higher
+      // one.
+      Thread.sleep(Generations.RESOLUTION.minusNanos(now.getNano()));
+      return restored;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new UnavailableException("cannot restore the swarm: the request was interrupted");
     } catch (IOException | CredentialException e) {
       throw new InvalidRequestException("cannot restore the swarm: " + e.getMessage());
     }

@@ -5,7 +5,7 @@ import dev.swarm.core.model.Service;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.spec.Schedule;
 import dev.swarm.core.spec.ServiceMode;
-import dev.swarm.core.store.OrchestrationPause;
+import dev.swarm.core.store.Generations;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.v1.JobRun;
 import dev.swarm.v1.JobRun.State;
@@ -67,7 +67,7 @@ public final class JobRuns {
   }
 
   static int generation(Snapshot snapshot) {
-    return Math.toIntExact(snapshot.index() >>> OrchestrationPause.GENERATION_BITS);
+    return Generations.of(snapshot);
   }
 
   /** Returns the service's spec version, without the increases that scheduled runs caused. */

@@ -7,9 +7,7 @@ public enum OrchestrationPause {
   RESTORE("a restore: run 'swarm restore --finish' first"),
   ADOPTION("the adoption until the nodes have reconnected: see 'swarm adopt --status'");
 
-  /**
-   * The number of low bits of an object version that count changes; the higher bits count restores.
-   */
+  /** An object version needs more than this many bits only if the swarm was restored. */
   public static final int GENERATION_BITS = 40;
 
   private final String causeAndRemedy;

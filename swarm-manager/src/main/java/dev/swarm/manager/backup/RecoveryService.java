@@ -12,6 +12,7 @@ import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.ReplicatedLog;
 import dev.swarm.core.store.OrchestrationPause;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.whatif.RestoreForecast;
 import dev.swarm.manager.api.Replies;
 import dev.swarm.v1.DescribeRestoreRequest;
 import dev.swarm.v1.DescribeRestoreResponse;
@@ -83,7 +84,10 @@ public final class RecoveryService extends RecoveryGrpc.RecoveryImplBase {
   @Override
   public void describeRestore(
       DescribeRestoreRequest request, StreamObserver<DescribeRestoreResponse> observer) {
-    Replies.answer(returned.get().thenApply(this::describe), observer);
+    // The forecast takes too long for the dispatcher's thread, which completes the stage.
+    CompletableFuture<List<Returned>> nodes = returned.get().toCompletableFuture();
+    nodes.handle((_, _) -> true).join();
+    Replies.answer(nodes.thenApply(this::describe), observer);
   }
 
   @Override
@@ -102,14 +106,14 @@ public final class RecoveryService extends RecoveryGrpc.RecoveryImplBase {
     Snapshot now = requests.snapshot();
     DescribeRestoreResponse.Builder response =
         DescribeRestoreResponse.newBuilder().setHoldsStill(now.holdsStill());
-    if (now.holdsStill()) {
-      for (Restoration.Unknown unknown : Restoration.unknown(now, nodes)) {
+    if (now.holdsStill() && !OrchestrationPause.isAdoption(now)) {
+      for (RestoreForecast.Stop stop : RestoreForecast.stops(now, nodes, clock.now())) {
         response.addUnknown(
             UnknownTask.newBuilder()
-                .setId(unknown.task().id().value())
-                .setNodeId(unknown.node().value())
-                .setServiceName(unknown.task().serviceName())
-                .setReason(unknown.reason()));
+                .setId(stop.task().value())
+                .setNodeId(stop.node().value())
+                .setServiceName(stop.serviceName())
+                .setReason(stop.reason()));
       }
     }
     return response.build();

@@ -10,7 +10,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Rejects managers whose state predates a restore from backup, by storing the highest cluster
- * generation (restore counter) that this node has seen. Confined to the event loop.
+ * generation that this node has seen. Confined to the event loop.
  */
 public final class Generation {
   private static final Logger LOG = LoggerFactory.getLogger(Generation.class);
@@ -36,7 +36,7 @@ public final class Generation {
 
   /**
    * Returns an error if the manager's state predates a restore that this node has seen. Otherwise
-   * saves the manager's restore count and returns "".
+   * saves the manager's generation and returns "".
    */
   public String refusal(SessionMessage first) {
     long told = Integer.toUnsignedLong(first.getGeneration());

@@ -155,6 +155,24 @@ class RestoreTest {
   }
 
   @Test
+  void workerFollowsASecondRestoreOfOneBackupAndRejectsTheFirst() throws IOException {
+    TestNode lost = nodes.initialized("lost");
+    TestNode worker = nodes.joined("worker", lost, NodeRole.WORKER);
+    SavedBackup backup = SavedBackup.of(lost);
+    lost.close();
+    TestNode first = nodes.node("first");
+    for (TestNode manager : List.of(first, nodes.node("second"))) {
+      var _ = manager.node().restore(backup.at(manager));
+      worker.node().rejoin(List.of(manager.address()), "");
+    }
+
+    SwarmException refused =
+        assertThrows(
+            UnavailableException.class, () -> worker.node().rejoin(List.of(first.address()), ""));
+    assertTrue(refused.toString().contains("left over"), refused::toString);
+  }
+
+  @Test
   void restoreKeepsAutolockAndTheUnlockKey() throws IOException {
     TestNode lost = nodes.initialized("lost");
     lost.enableAutolock();

@@ -1,7 +1,5 @@
 package dev.swarm.core.control.node;
 
-import static dev.swarm.core.store.OrchestrationPause.GENERATION_BITS;
-
 import dev.swarm.core.model.Cluster;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
@@ -9,11 +7,13 @@ import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.store.Change;
+import dev.swarm.core.store.Generations;
 import dev.swarm.core.store.Snapshot;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Restores a cluster from a backup. Orchestration is {@link Snapshot#holdsStill paused} until the
@@ -36,27 +36,27 @@ public final class Restoration {
    */
   public static Snapshot begin(Snapshot kept, Node manager, Instant now) {
     Instant at = now.isAfter(kept.at()) ? now : kept.at();
-    // Two restores of one backup share a generation, so the later one starts at a higher number.
-    long ageMillis =
-        kept.cluster()
-            .map(cluster -> now.toEpochMilli() - cluster.meta().createdAtMillis())
-            .orElse(0L);
-    long index =
-        ((generation(kept) + 1L) << GENERATION_BITS)
-            + Math.clamp(ageMillis, 0, 1L << (GENERATION_BITS - 1));
+    Generations.Start start = Generations.after(kept, at);
     List<Change> changes = new ArrayList<>();
-    kept.cluster().ifPresent(cluster -> changes.add(holding(cluster, true)));
+    kept.cluster()
+        .ifPresent(
+            cluster ->
+                changes.add(
+                    holding(
+                        cluster.withObject(
+                            cluster.object().toBuilder().setGeneration(start.generation()).build()),
+                        true)));
     kept.nodes().stream()
         .sorted(Comparator.comparing(Node::id))
         .map(node -> awaited(node, at))
         .forEach(node -> changes.add(new Change.PutNode(node)));
     changes.add(new Change.PutNode(manager));
-    return kept.apply(index, at, changes).snapshot();
+    return kept.apply(start.index(), at, changes).snapshot();
   }
 
-  /** Returns how many times the cluster was restored. */
+  /** Returns a number that rises with each restore; 0 if the cluster was never restored. */
   public static int generation(Snapshot snapshot) {
-    return Math.toIntExact(snapshot.index() >>> GENERATION_BITS);
+    return Generations.of(snapshot);
   }
 
   private static Node awaited(Node node, Instant at) {
@@ -76,8 +76,12 @@ public final class Restoration {
     List<Unknown> unknown = new ArrayList<>();
     for (Returned node : nodes) {
       for (Returned.Told task : node.unknown(later)) {
-        node.objection(later, task)
-            .ifPresent(reason -> unknown.add(new Unknown(node.node(), task, reason)));
+        Optional<String> objection = node.objection(later, task);
+        if (objection.isPresent()) {
+          unknown.add(new Unknown(node.node(), task, objection.get()));
+        } else {
+          later = after(later, node.takeOver(later, task), later.at());
+        }
       }
     }
     return unknown;

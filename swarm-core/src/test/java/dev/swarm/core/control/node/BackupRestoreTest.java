@@ -17,7 +17,10 @@ import dev.swarm.core.model.TaskState;
 import dev.swarm.core.stage.ClusterFixture;
 import dev.swarm.core.stage.ServiceSpecFixtures;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.whatif.RestoreForecast;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -69,15 +72,76 @@ class BackupRestoreTest {
   }
 
   @Test
-  void objectVersionsAfterRestoreExceedAllEarlierVersions() {
+  void eachRestoreRaisesTheGenerationAndTheVersionsWhicheverBackupItUses() {
     assertEquals(0, Restoration.generation(backup));
+    for (boolean oldest : List.of(true, false, false, true, true)) {
+      Snapshot before = clusterFixture.snapshot();
+      clusterFixture.advanceTime(Duration.ofSeconds(1));
+      clusterFixture.restore(oldest ? backup : before, MANAGER);
+      Snapshot after = clusterFixture.snapshot();
+      assertTrue(Restoration.generation(after) > Restoration.generation(before));
+      assertTrue(after.index() > before.index() + 1_000_000);
+      assertTrue(after.index() < 1L << 53);
+    }
+  }
+
+  @Test
+  void clockBehindTheBackupStillRaisesTheGeneration() {
     clusterFixture.restore(backup, MANAGER);
-    long first = clusterFixture.snapshot().index();
-    assertTrue(first > backup.index() + Integer.MAX_VALUE);
-    assertEquals(1, Restoration.generation(clusterFixture.snapshot()));
-    clusterFixture.restore(clusterFixture.snapshot(), MANAGER);
-    assertTrue(clusterFixture.snapshot().index() > first + Integer.MAX_VALUE);
-    assertEquals(2, Restoration.generation(clusterFixture.snapshot()));
+    Snapshot first = clusterFixture.snapshot();
+    Snapshot second =
+        Restoration.begin(first, first.nodes().find(MANAGER).orElseThrow(), Instant.EPOCH);
+    assertTrue(Restoration.generation(second) > Restoration.generation(first));
+    assertTrue(second.index() > first.index());
+  }
+
+  @Test
+  void forecastListsReplicasThatTheRestoredServiceDoesNotNeed() {
+    List<Told> tasks = new ArrayList<>(returned(one).tasks());
+    long version = tasks.getFirst().specVersion();
+    tasks.add(new Told(new TaskId("fifth"), web, "web", version, 5, true, List.of()));
+    tasks.add(
+        new Told(
+            new TaskId("twin"),
+            web,
+            "web",
+            version,
+            returned(two).tasks().getFirst().slot(),
+            true,
+            List.of()));
+    assertForecastHolds(backup, List.of(new Returned(one, tasks), returned(two)), 2);
+  }
+
+  @Test
+  void forecastListsTasksOfAnUpdateThatTheRestoreResumes() {
+    List<Returned> all = List.of(returned(one), returned(two));
+    clusterFixture.update(
+        web, ServiceSpecFixtures.image(ServiceSpecFixtures.replicated("web", 4), "two"));
+    assertForecastHolds(clusterFixture.snapshot(), all, 4);
+  }
+
+  private void assertForecastHolds(Snapshot kept, List<Returned> nodes, int count) {
+    clusterFixture.restore(kept, MANAGER);
+    nodes.forEach(node -> clusterFixture.state(node.node(), Node.State.READY));
+    Snapshot paused = clusterFixture.snapshot();
+    List<TaskId> listed =
+        RestoreForecast.stops(paused, nodes, paused.at()).stream()
+            .map(RestoreForecast.Stop::task)
+            .toList();
+
+    assertTrue(clusterFixture.accept(Restoration.finish(nodes)));
+    clusterFixture.run();
+    clusterFixture.advanceTime(Duration.ofMinutes(1));
+    clusterFixture.run();
+
+    assertEquals(count, listed.size());
+    assertEquals(
+        nodes.stream()
+            .flatMap(node -> node.tasks().stream())
+            .map(Told::id)
+            .filter(id -> !wanted().contains(id))
+            .toList(),
+        listed);
   }
 
   @Test

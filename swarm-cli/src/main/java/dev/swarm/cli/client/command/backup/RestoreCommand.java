@@ -156,11 +156,11 @@ public final class RestoreCommand {
   private static int finish(CommandContext commandContext, ParsedFlags parsedFlags)
       throws IOException {
     String losses = losses(commandContext);
-    if (!losses.isEmpty() && !parsedFlags.on("force")) {
-      commandContext.print(losses);
-      if (!ConfirmationPrompt.confirm(commandContext, "Are you sure you want to continue?")) {
-        throw new IOException("cancelled: orchestration is still paused");
-      }
+    commandContext.print(losses);
+    if (!losses.isEmpty()
+        && !parsedFlags.on("force")
+        && !ConfirmationPrompt.confirm(commandContext, "Are you sure you want to continue?")) {
+      throw new IOException("cancelled: orchestration is still paused");
     }
     commandContext.api().post(RequestTarget.of("swarm", "restore", "finish"), null);
     commandContext.line("Restore finished: orchestration has resumed.");

@@ -1,0 +1,62 @@
+package dev.swarm.core.store;
+
+import static dev.swarm.core.store.OrchestrationPause.GENERATION_BITS;
+
+import java.time.Duration;
+import java.time.Instant;
+
+/**
+ * Numbers a swarm's restores from backup. A backup knows nothing of later restores, so the clock
+ * orders them: a generation is the second in which its restore ran.
+ */
+public final class Generations {
+  /** A later restore gets a higher generation if at least this much time has passed. */
+  public static final Duration RESOLUTION = Duration.ofSeconds(1);
+
+  private static final int FEATURE_LEVEL = 8;
+  private static final Instant ORIGIN = Instant.parse("2020-01-01T00:00:00Z");
+
+  /** Allows a million versions per second, and keeps them exact in JavaScript's numbers. */
+  private static final int VERSION_BITS = 20;
+
+  private Generations() {}
+
+  /**
+   * The numbers with which a restored swarm starts.
+   *
+   * @param generation the value to store in the cluster object
+   * @param index above every object version that was issued before the restore
+   */
+  public record Start(int generation, long index) {}
+
+  /** Returns the swarm's generation, which is 0 if it was never restored. */
+  public static int of(Snapshot snapshot) {
+    int stored = stored(snapshot);
+    return stored != 0 ? stored : Math.toIntExact(snapshot.index() >>> GENERATION_BITS);
+  }
+
+  /** Returns the numbers for restoring {@code backup} at the time {@code now}. */
+  public static Start after(Snapshot backup, Instant now) {
+    int pin = backup.cluster().map(cluster -> cluster.object().getFeatureLevelMax()).orElse(0);
+    if (pin != 0 && Math.max(pin, backup.featureLevel()) < FEATURE_LEVEL && stored(backup) == 0) {
+      return counted(backup, now);
+    }
+    long least = (Math.max(backup.index(), 1L << GENERATION_BITS) >>> VERSION_BITS) + 1;
+    long second = Math.max(least, Duration.between(ORIGIN, now).toSeconds());
+    int generation = Math.clamp(second, 1, Integer.MAX_VALUE);
+    return new Start(generation, second << VERSION_BITS);
+  }
+
+  /** An older manager can join a pinned swarm, and reads the generation only from the index. */
+  private static Start counted(Snapshot backup, Instant now) {
+    long ageMillis = now.toEpochMilli() - backup.cluster().orElseThrow().meta().createdAtMillis();
+    return new Start(
+        0,
+        ((of(backup) + 1L) << GENERATION_BITS)
+            + Math.clamp(ageMillis, 0, 1L << (GENERATION_BITS - 1)));
+  }
+
+  private static int stored(Snapshot snapshot) {
+    return snapshot.cluster().map(cluster -> cluster.object().getGeneration()).orElse(0);
+  }
+}

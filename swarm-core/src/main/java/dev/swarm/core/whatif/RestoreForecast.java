@@ -1,0 +1,101 @@
+package dev.swarm.core.whatif;
+
+import dev.swarm.core.control.node.Restoration;
+import dev.swarm.core.control.node.Returned;
+import dev.swarm.core.model.Node;
+import dev.swarm.core.model.NodeId;
+import dev.swarm.core.model.Task;
+import dev.swarm.core.model.TaskId;
+import dev.swarm.core.store.Change;
+import dev.swarm.core.store.Snapshot;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** Predicts which tasks stop when a restore finishes, by finishing it in a simulation. */
+public final class RestoreForecast {
+  private RestoreForecast() {}
+
+  /** A running task that will be stopped. */
+  public record Stop(TaskId task, NodeId node, String serviceName, String reason) {}
+
+  /**
+   * Returns the tasks that the restored state cannot keep, and those that orchestration then stops.
+   *
+   * @param nodes the nodes that reported their tasks; for other Ready nodes, the backup's tasks
+   *     count
+   */
+  public static List<Stop> stops(Snapshot paused, List<Returned> nodes, Instant now) {
+    Map<TaskId, String> objections = new HashMap<>();
+    Restoration.unknown(paused, nodes)
+        .forEach(each -> objections.put(each.task().id(), each.reason()));
+    Snapshot settled = finished(paused, nodes, now);
+    List<Stop> stops = new ArrayList<>();
+    for (Running task : running(paused, nodes)) {
+      Optional.ofNullable(objections.get(task.id()))
+          .or(() -> reason(settled, task.id()))
+          .ifPresent(why -> stops.add(new Stop(task.id(), task.node(), task.serviceName(), why)));
+    }
+    return stops;
+  }
+
+  private record Running(TaskId id, NodeId node, String serviceName) {}
+
+  private static List<Running> running(Snapshot paused, List<Returned> nodes) {
+    List<Running> running = new ArrayList<>();
+    Set<NodeId> reported = new HashSet<>();
+    for (Returned node : nodes) {
+      reported.add(node.node());
+      node.tasks().stream()
+          .filter(Returned.Told::runs)
+          .forEach(task -> running.add(new Running(task.id(), node.node(), task.serviceName())));
+    }
+    paused.nodes().stream()
+        .filter(node -> node.status().state() == Node.State.READY && !reported.contains(node.id()))
+        .map(Node::id)
+        .sorted()
+        .flatMap(paused::tasksOnInOrder)
+        .filter(task -> task.isRunnable() && task.occupiesNode() && !task.serviceId().isNone())
+        .forEach(
+            task ->
+                running.add(
+                    new Running(task.id(), task.node(), task.template().service().getName())));
+    return running;
+  }
+
+  private static Snapshot finished(Snapshot paused, List<Returned> nodes, Instant now) {
+    Simulation simulation = new Simulation(Simulation.Start.of(paused, now));
+    while (simulation.snapshot().holdsStill()) {
+      var _ = simulation.submit(Restoration.finish(nodes));
+    }
+    simulation.apply(
+        paused.nodes().stream()
+            .filter(node -> node.status().state() == Node.State.UNKNOWN)
+            .sorted(Comparator.comparing(Node::id))
+            .<Change>map(
+                node ->
+                    new Change.PutNode(
+                        node.withStatus(
+                            new Node.Status(
+                                Node.State.DOWN, "", node.status().addr(), simulation.now()))))
+            .toList());
+    var _ = simulation.settle(() -> false);
+    return simulation.snapshot();
+  }
+
+  private static Optional<String> reason(Snapshot settled, TaskId id) {
+    Optional<Task> task = settled.tasks().find(id);
+    if (task.filter(Task::isRunnable).isPresent()) {
+      return Optional.empty();
+    }
+    return task.map(stopped -> stopped.attempt().cause().words(settled::nodeName))
+        .filter(words -> !words.isEmpty())
+        .or(() -> Optional.of("the restored service does not need the task"));
+  }
+}
