@@ -90,6 +90,14 @@ public final class VolumeStream implements StreamReceiver<VolumeFrame> {
     transport.accept(frame);
   }
 
+  /** Waits for the next frame, and returns its kind without consuming it. */
+  public synchronized KindCase peek() throws IOException {
+    while (received.isEmpty()) {
+      awaitChange();
+    }
+    return received.element().getKindCase();
+  }
+
   /** Waits for the next frame, which must be of one of the {@code expected} kinds. */
   public VolumeFrame receive(KindCase... expected) throws IOException {
     VolumeFrame frame;
@@ -112,7 +120,7 @@ public final class VolumeStream implements StreamReceiver<VolumeFrame> {
     throw new IOException(prefix + "the other side violated the volume transfer protocol");
   }
 
-  @SuppressWarnings("WaitNotInLoop") // both callers loop
+  @SuppressWarnings("WaitNotInLoop") // all callers loop
   private synchronized void awaitChange() throws IOException {
     if (endCause != null) {
       throw new IOException(endCause);

@@ -195,7 +195,7 @@ class VolumeTransferTest {
   private void importOnlyCompleteArchivesIntoEmptyVolumes(byte[] archive) throws IOException {
     assertRefused(() -> importTo("m1", archive, archive.length / 2), "it is truncated");
     assertRefused(() -> importTo("m1", archive, 0), "it is truncated");
-    assertRefused(() -> importTo("m1", content, content.length), "not an uncompressed tar archive");
+    assertRefused(() -> importTo("m1", content, content.length), "not a tar or tar.gz archive");
     await("the partial data is gone", () -> on("m1").list().isEmpty());
     importTo("m1", archive, archive.length);
     assertArrayEquals(content, Files.readAllBytes(on("m1").data("restored").resolve("table")));

@@ -70,7 +70,10 @@ record ArchiveSession(
       moves.freezeForExport(copy, ids.next(), transfer);
     }
     VolumeInvitation.Builder invitation =
-        VolumeInvitation.newBuilder().setRole(Role.EXPORT).setExclusive(request.getStopWriters());
+        VolumeInvitation.newBuilder()
+            .setRole(Role.EXPORT)
+            .setExclusive(request.getStopWriters())
+            .setSparse(request.getSparse());
     TransferBroker.relay(start(copy, invitation), client.frames, _ -> {});
     LOG.info("exported volume {} from node {}", copy.name(), nodeName(copy));
   }

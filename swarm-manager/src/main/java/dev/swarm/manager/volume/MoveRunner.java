@@ -190,8 +190,11 @@ public final class MoveRunner implements CommitListener {
       // The last volume's node checks the space for all of them.
       bytes += volume.getSizeBytes();
       invitation.setRole(Role.RECEIVE).setSizeBytes(bytes).putAllLabels(volume.getLabelsMap());
-      VolumeStream destination = transfer.invite(move.destination(), invitation);
-      destination.receive(KindCase.STARTED);
+      VolumeStream destination =
+          transfer.invite(move.destination(), invitation.setCompares(volume.getCompares()));
+      if (destination.receive(KindCase.STARTED).getStarted().getCompares()) {
+        TransferBroker.relay(destination, source, _ -> {});
+      }
       Progress counter = new Progress(volume.getSizeBytes(), new AtomicLong());
       counters.put(name, counter);
       copies.add(new Copy(source, destination, counter));

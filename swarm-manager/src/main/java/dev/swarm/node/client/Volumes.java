@@ -46,11 +46,17 @@ import java.util.function.Function;
 public final class Volumes {
   private final RetryingManagerConnection connection;
   private final String node;
+  private final boolean sparse;
 
   /** An empty {@code node} selects all nodes. */
   Volumes(RetryingManagerConnection connection, String node) {
+    this(connection, node, false);
+  }
+
+  private Volumes(RetryingManagerConnection connection, String node, boolean sparse) {
     this.connection = connection;
     this.node = node;
+    this.sparse = sparse;
   }
 
   /** Returns the operations on one node's copies. */
@@ -59,7 +65,15 @@ public final class Volumes {
     if (nameOrId.isBlank()) {
       throw new IllegalArgumentException("the node's name or ID must not be blank");
     }
-    return new Volumes(connection, nameOrId);
+    return new Volumes(connection, nameOrId, sparse);
+  }
+
+  /**
+   * Returns operations whose exports omit the holes of sparse files. BusyBox tar misreads such
+   * archives.
+   */
+  public Volumes withSparseExports() {
+    return new Volumes(connection, node, true);
   }
 
   /** Returns the copies of all volumes, and warnings about the nodes that did not report. */
@@ -213,7 +227,11 @@ public final class Volumes {
   private VolumeTransferStarted export(String name, boolean stop, OutputStream out)
       throws IOException {
     ExportVolumeRequest request =
-        ExportVolumeRequest.newBuilder().setVolume(reference(name)).setStopWriters(stop).build();
+        ExportVolumeRequest.newBuilder()
+            .setVolume(reference(name))
+            .setStopWriters(stop)
+            .setSparse(sparse)
+            .build();
     try (ArchiveCall call =
         call(connection, stub -> ArchiveCall.export(stub.getChannel(), request))) {
       call.input().transferTo(out);
@@ -222,8 +240,8 @@ public final class Volumes {
   }
 
   /**
-   * Fills a new or empty volume from a tar archive, on the node that {@link #onNode} selects. Does
-   * not close {@code archive}.
+   * Fills a new or empty volume from a plain or gzipped tar archive, on the node that {@link
+   * #onNode} selects. Does not close {@code archive}.
    *
    * @throws InvalidRequestException if no node is selected, the volume has data, or the node cannot
    *     extract the archive

@@ -39,7 +39,7 @@ record VolumeTransfer(NodeVolumes volumes, VolumeInvitation invitation, VolumeSt
             .setSizeBytes(TreeSize.of(directory).bytes())
             .addAllWriters(volumes.users(name, Use::writable)));
     OutputStream out = leader.output();
-    TarArchive.write(directory, out);
+    TarArchive.write(directory, out, invitation.getSparse());
     volumes.requireUnused(name, this::spoilsExport);
     out.close();
   }
@@ -66,7 +66,12 @@ record VolumeTransfer(NodeVolumes volumes, VolumeInvitation invitation, VolumeSt
       started(
           VolumeTransferStarted.newBuilder()
               .setSizeBytes(TreeSize.of(directory).bytes())
-              .putAllLabels(volume.labels()));
+              .putAllLabels(volume.labels())
+              .setCompares(true));
+      if (leader.peek() == KindCase.DATA) {
+        sender.compareWith(leader.input());
+        leader.receive(KindCase.END);
+      }
       while (!leader.receive(KindCase.SEND_PASS).getSendPass()) {
         OutputStream out = leader.output();
         sender.sendPass(out, false);
@@ -82,8 +87,13 @@ record VolumeTransfer(NodeVolumes volumes, VolumeInvitation invitation, VolumeSt
 
   private void receive(String name) throws IOException {
     try (NodeVolumes.Staging staging = volumes.stage(name, invitation.getSizeBytes());
-        TreeReceiver receiver = TreeReceiver.open(staging.data(), staging.scratch())) {
-      started(VolumeTransferStarted.newBuilder());
+        TreeReceiver receiver = TreeReceiver.overwrite(staging.data(), staging.scratch())) {
+      started(VolumeTransferStarted.newBuilder().setCompares(invitation.getCompares()));
+      if (invitation.getCompares()) {
+        OutputStream out = leader.output();
+        receiver.describe(out);
+        out.close();
+      }
       boolean complete;
       do {
         complete = receiver.receivePass(leader.input());

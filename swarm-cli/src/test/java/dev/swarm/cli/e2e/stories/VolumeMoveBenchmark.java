@@ -2,6 +2,7 @@ package dev.swarm.cli.e2e.stories;
 
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.WRITE;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -48,7 +49,7 @@ final class VolumeMoveBenchmark {
   private static final int BLOCK_BYTES = 64 * 1024;
   private static final int SMALL_FILE_BYTES = 4096;
   private static final Duration LIMIT = Duration.ofMinutes(10);
-  private static final RequestTarget MOVE = RequestTarget.of("swarm", "volumes", "data", "move");
+  private static final int UNCHANGED_FILE_MEGABYTES = 16;
 
   private final TestEnvironment environment = TestEnvironment.open("volume-move-benchmark");
   private final ScenarioLog log = environment.journal();
@@ -56,6 +57,9 @@ final class VolumeMoveBenchmark {
   private final Host source = environment.host("source");
   private final Host destination = environment.host("destination");
   private final SplittableRandom random = new SplittableRandom(1);
+
+  /** The name of the current volume and of its service. */
+  private String volume = "data";
 
   /** Fills one of the equal parts of the data with new random bytes. */
   private interface PartWriter {
@@ -80,8 +84,32 @@ final class VolumeMoveBenchmark {
     measure(FILES + " files", FILES, file -> write(file / 1000 + "/" + file, 0, SMALL_FILE_BYTES));
   }
 
+  @Test
+  void unchangedFiles() throws IOException {
+    SwarmDriver swarm = SwarmSetup.start(leader, source, destination);
+    var _ = outageWithUnchanged(swarm, UNCHANGED_FILE_MEGABYTES); // loads the classes
+    Duration small = outageWithUnchanged(swarm, MEGABYTES);
+    Duration large = outageWithUnchanged(swarm, 10 * MEGABYTES);
+    log.atMost("outage with ten times the unchanged data, as a ratio", ratio(large, small), 2);
+  }
+
+  private Duration outageWithUnchanged(SwarmDriver swarm, int megabytes) throws IOException {
+    volume = "unchanged-" + megabytes;
+    String container = startService(swarm);
+    for (int file = 0; file < megabytes / UNCHANGED_FILE_MEGABYTES; file++) {
+      write("file" + file, 0, UNCHANGED_FILE_MEGABYTES << 20);
+    }
+    Poller.pause(Duration.ofSeconds(2)); // a move distrusts the ctime of a newer file
+    Timing timing = move(container, 1, _ -> write("changed", 0, BLOCK_BYTES));
+    log.step("%d MB of unchanged files: %s".formatted(megabytes, timing));
+    for (String file : List.of("file0", "changed")) {
+      assertEquals(-1, Files.mismatch(data(source).resolve(file), data(destination).resolve(file)));
+    }
+    return timing.outage();
+  }
+
   private void measure(String what, int parts, PartWriter writer) throws IOException {
-    String container = startService();
+    String container = startService(SwarmSetup.start(leader, source, destination));
     for (int part = 0; part < parts; part++) {
       writer.write(part);
     }
@@ -92,25 +120,15 @@ final class VolumeMoveBenchmark {
       residentBefore.put(node, node.daemon().kilobytes("VmRSS"));
     }
 
-    try (ApiClient api = new ApiClient(Endpoint.parse(leader.daemon().url()))) {
-      Instant start = Instant.now();
-      api.post(MOVE, JsonNodeFactory.instance.objectNode().put("Destination", destination.name()));
-      Duration live = Duration.between(start, awaitState(api, "stopping"));
-      // The task ignores SIGTERM, so all changes fall between the first pass and the last.
-      for (int part = 0; part < parts; part += 100) {
-        writer.write(part);
-      }
-      source.docker("kill", container).ok();
-      Instant committed = awaitState(api, "starting", "done");
-      String stopped = source.docker("inspect", "-f", "{{.State.FinishedAt}}", container).line();
-      Duration outage = Duration.between(Instant.parse(stopped), committed);
+    Timing timing = move(container, parts, writer);
+    Duration live = timing.live();
+    Duration outage = timing.outage();
 
-      log.step(
-          "%s: tar | ssh tar %d ms, copy while the task runs %d ms, outage %d ms"
-              .formatted(what, copy.toMillis(), live.toMillis(), outage.toMillis()));
-      log.atLeast(what + ": throughput against tar | ssh tar", ratio(copy, live.plus(outage)), 0.5);
-      log.measurement(what + ": outage with 1% changed", outage, copy.dividedBy(3));
-    }
+    log.step(
+        "%s: tar | ssh tar %d ms, copy while the task runs %d ms, outage %d ms"
+            .formatted(what, copy.toMillis(), live.toMillis(), outage.toMillis()));
+    log.atLeast(what + ": throughput against tar | ssh tar", ratio(copy, live.plus(outage)), 0.5);
+    log.measurement(what + ": outage with 1% changed", outage, copy.dividedBy(3));
     for (Host node : List.of(source, destination, leader)) {
       long growth = node.daemon().kilobytes("VmHWM") - residentBefore.getOrDefault(node, 0L);
       log.atMost(what + ": MB of peak memory growth on the " + node, growth / 1024.0, 64);
@@ -118,25 +136,45 @@ final class VolumeMoveBenchmark {
     run(source, "diff -r %s %s".formatted(data(source), data(destination)));
   }
 
+  private record Timing(Duration live, Duration outage) {}
+
+  /** Moves the volume, and rewrites every hundredth part before the last pass. */
+  private Timing move(String container, int parts, PartWriter writer) throws IOException {
+    RequestTarget move = RequestTarget.of("swarm", "volumes", volume, "move");
+    try (ApiClient api = new ApiClient(Endpoint.parse(leader.daemon().url()))) {
+      Instant start = Instant.now();
+      api.post(move, JsonNodeFactory.instance.objectNode().put("Destination", destination.name()));
+      Duration live = Duration.between(start, awaitState(api, move, "stopping"));
+      // The task ignores SIGTERM, so all changes fall between the first pass and the last.
+      for (int part = 0; part < parts; part += 100) {
+        writer.write(part);
+      }
+      source.docker("kill", container).ok();
+      Instant committed = awaitState(api, move, "starting", "done");
+      String stopped = source.docker("inspect", "-f", "{{.State.FinishedAt}}", container).line();
+      awaitState(api, move, "done");
+      return new Timing(live, Duration.between(Instant.parse(stopped), committed));
+    }
+  }
+
   /** Returns the task's container on the source. */
-  private String startService() {
-    SwarmDriver swarm = SwarmSetup.start(leader, source, destination);
+  private String startService(SwarmDriver swarm) {
     List.of(leader, destination).forEach(node -> swarm.availability(node, "pause"));
     leader
         .swarm(
             "service",
             "create",
             "--detach",
-            "--name=holder",
+            "--name=" + volume,
             "--stop-grace-period=10m",
-            "--mount=source=data,target=/data",
+            "--mount=target=/data,source=" + volume,
             "busybox",
             "sleep",
             "100000")
         .ok();
-    swarm.awaitReplicas("holder", 1);
+    swarm.awaitReplicas(volume, 1);
     swarm.availability(destination, "active");
-    return ExampleDatabase.container(source, "holder");
+    return ExampleDatabase.container(source, volume);
   }
 
   /** Flushes the disks before and after, so that neither copy pays for earlier writes. */
@@ -158,9 +196,10 @@ final class VolumeMoveBenchmark {
     return Duration.between(start, copied);
   }
 
-  private static Instant awaitState(ApiClient api, String... states) throws IOException {
+  private static Instant awaitState(ApiClient api, RequestTarget target, String... states)
+      throws IOException {
     while (true) {
-      JsonNode move = api.get(MOVE);
+      JsonNode move = api.get(target);
       if (List.of(states).contains(move.path("State").asText())) {
         return Instant.now();
       }
@@ -184,8 +223,8 @@ final class VolumeMoveBenchmark {
     ExternalCommands.run(command, Map.of(), LIMIT).ok();
   }
 
-  private static Path data(Host node) {
-    return node.disk().resolve("engine/volumes/data/_data");
+  private Path data(Host node) {
+    return node.disk().resolve("engine/volumes/" + volume + "/_data");
   }
 
   private static double ratio(Duration dividend, Duration divisor) {

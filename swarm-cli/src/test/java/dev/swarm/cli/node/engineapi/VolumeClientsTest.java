@@ -246,11 +246,11 @@ class VolumeClientsTest {
   @Test
   void exportWritesOnlyTheArchiveAndWarnsAboutWriters() throws IOException {
     Path file = directory.resolve("pg.tar");
-    run(0, "export --stop --node a pg -o " + file);
+    run(0, "export --stop --sparse --node a pg -o " + file);
     assertArrayEquals(archive, Files.readAllBytes(file));
     assertRequest(
         VolumeFrame.class,
-        "export_request { volume { name: \"pg\" node: \"a\" } stop_writers: true }");
+        "export_request { volume { name: \"pg\" node: \"a\" } stop_writers: true sparse: true }");
     assertEquals("", err.toString(UTF_8));
 
     leader.writers = List.of("db.1", "odd\r\nname");

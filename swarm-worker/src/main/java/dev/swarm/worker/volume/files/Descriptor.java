@@ -201,6 +201,16 @@ final class Descriptor implements AutoCloseable {
     check("write", path, linux.call(Call.SYNC_FILE_RANGE, fd, 0, 0, SYNC_FILE_RANGE_WRITE, 0));
   }
 
+  void syncData() throws IOException {
+    check("sync", path, linux.call(Call.FDATASYNC, fd, 0, 0, 0, 0));
+  }
+
+  /** Returns the magic number that statfs reports. */
+  long fileSystemType() throws IOException {
+    check("inspect", path, linux.call(Call.FSTATFS, fd, linux.bufferAddress, 0, 0, 0));
+    return linux.buffer.getLong(0);
+  }
+
   void syncFileSystem() throws IOException {
     check("sync", path, linux.call(Call.SYNCFS, fd, 0, 0, 0, 0));
   }

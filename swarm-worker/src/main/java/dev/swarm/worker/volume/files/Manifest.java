@@ -12,6 +12,7 @@ import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.security.Provider;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +28,7 @@ final class Manifest implements AutoCloseable {
   static final int BLOCK_BYTES = 16 << 10;
 
   private static final byte BLOCK = 'b';
+  private static final int BLOCK_RECORD_BYTES = 1 + Long.BYTES + Integer.BYTES + HASH_BYTES;
   private static final byte[] END = {};
 
   private final Path scratchDirectory;
@@ -95,10 +97,38 @@ final class Manifest implements AutoCloseable {
   }
 
   void advance() throws IOException {
-    head = END;
-    if (in != null) {
-      head = new byte[in.readInt()];
-      in.readFully(head);
+    head = in == null ? END : read(in);
+  }
+
+  /** Reads a record that the other node may have forged. An empty record ends a manifest. */
+  static byte[] read(DataInputStream in) throws IOException {
+    int length = in.readInt();
+    require(length >= 0 && length <= Entry.ENCODED_BYTES_MAX);
+    byte[] record = new byte[length];
+    in.readFully(record);
+    if (length > 0 && record[0] == BLOCK) {
+      require(length == BLOCK_RECORD_BYTES);
+      int bytes = ByteBuffer.wrap(record).getInt(1 + Long.BYTES);
+      require(bytes > 0 && bytes <= BLOCK_BYTES);
+    }
+    return record;
+  }
+
+  /**
+   * Advances past blocks without reading them, in the last pass. The new digest covers only their
+   * number, because the previous digest has verified them.
+   */
+  void skipBlocks(long count) throws IOException {
+    int bytes = Integer.BYTES + BLOCK_RECORD_BYTES;
+    require(next == null && atBlock() && count > 0 && count < Long.MAX_VALUE / bytes);
+    Objects.requireNonNull(in).skipNBytes((count - 1) * bytes);
+    out.writeLong(count);
+    advance();
+  }
+
+  private static void require(boolean condition) throws IOException {
+    if (!condition) {
+      throw new IOException("cannot copy the volume: the other node's data is malformed");
     }
   }
 
@@ -117,7 +147,7 @@ final class Manifest implements AutoCloseable {
 
   /** Returns the record for a block, and consumes {@code data}. */
   byte[] block(long offset, ByteBuffer data) {
-    ByteBuffer record = ByteBuffer.allocate(1 + Long.BYTES + Integer.BYTES + HASH_BYTES);
+    ByteBuffer record = ByteBuffer.allocate(BLOCK_RECORD_BYTES);
     record.put(BLOCK).putLong(offset).putInt(data.remaining());
     blockDigest.update(data);
     return record.put(blockDigest.digest()).array();

@@ -39,6 +39,12 @@ final class PassFormat {
   /** Followed by the digest of the new manifest. */
   static final int END = 7;
 
+  /**
+   * Like KEEP, for one file's blocks in the last pass, in constant time. Only a receiver that has
+   * described its directory knows this operation.
+   */
+  static final int SKIP = 8;
+
   private PassFormat() {}
 
   /** Closing the result ends the pass and leaves {@code out} open. */

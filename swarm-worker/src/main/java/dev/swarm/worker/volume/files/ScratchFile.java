@@ -57,6 +57,13 @@ final class ScratchFile implements AutoCloseable {
             position += Math.max(count, 0);
             return count;
           }
+
+          @Override
+          public long skip(long bytes) throws IOException {
+            long count = Math.clamp(bytes, 0, channel.size() - position);
+            position += count;
+            return count;
+          }
         };
     return new DataInputStream(new BufferedInputStream(in, bufferBytes));
   }

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import dev.swarm.worker.volume.files.Entry.Kind;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.math.BigDecimal;
@@ -17,7 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +25,8 @@ import org.jspecify.annotations.Nullable;
 final class TarDecoder {
   private static final Pattern TIME = Pattern.compile("-?[0-9]{1,18}(\\.[0-9]{0,30})?");
   private static final Set<String> GLOBAL_KEYS = Set.of("uid", "gid", "mtime");
+
+  private static final byte[] ZERO_PAGE = new byte[4096];
 
   private final DataInputStream in;
   private final TreeWriter writer;
@@ -36,6 +38,11 @@ final class TarDecoder {
   private Extents extents = new Extents();
   private long extendedBytes;
 
+  /** The previous member, if it seems to hold macOS's metadata of the next. */
+  private @Nullable Sidecar sidecar;
+
+  private record Sidecar(Entry entry, String describedPath) {}
+
   TarDecoder(InputStream in, TreeWriter writer) {
     this.in = new DataInputStream(new BufferedInputStream(in, Linux.BUFFER_BYTES));
     this.writer = writer;
@@ -44,8 +51,7 @@ final class TarDecoder {
   void extract() throws IOException {
     for (TarHeader header = readBlock(); !header.isZero(); header = readBlock()) {
       if (header.number(TarHeader.CHECKSUM) != header.checksum()) {
-        throw TarHeader.malformed(
-            "a header is damaged, or the data is not an uncompressed tar archive");
+        throw header.damaged();
       }
       switch (header.bytes[TarHeader.TYPE]) {
         case 'x' -> parsePax(readExtended(header), false);
@@ -86,6 +92,10 @@ final class TarDecoder {
         };
     long stored =
         type == '1' || type == '5' ? 0 : number("size", header, TarHeader.SIZE, Long.MAX_VALUE);
+    if (sidecar != null && normalize(sidecar.describedPath).equals(normalize(name))) {
+      writer.remove(sidecar.entry);
+    }
+    sidecar = null;
     if (kind == Kind.FILE) {
       extractFile(header, name, stored);
     } else {
@@ -123,17 +133,27 @@ final class TarDecoder {
       throw TarHeader.malformed(
           "the map of the sparse file " + Entry.quote(name) + " does not match its data");
     }
-    try (TreeWriter.Target target = writer.createFile(entry(header, name, Kind.FILE, size))) {
+    Entry entry = entry(header, name, Kind.FILE, size);
+    boolean zerosAreHoles = TarHeader.SPARSE_COMMENT.equals(pax.get("comment"));
+    int step = zerosAreHoles ? ZERO_PAGE.length : buffer.length;
+    try (TreeWriter.Target target = writer.createFile(entry)) {
       for (int i = 0; i < extents.count(); i++) {
         for (long done = 0; done < extents.length(i); ) {
-          int length = (int) Math.min(buffer.length, extents.length(i) - done);
+          int length = (int) Math.min(step, extents.length(i) - done);
           in.readFully(buffer, 0, length);
-          target.write(extents.offset(i) + done, buffer, length);
+          Linux.checkInterrupt();
+          if (!zerosAreHoles || !Arrays.equals(buffer, 0, length, ZERO_PAGE, 0, length)) {
+            target.write(extents.offset(i) + done, buffer, length);
+          }
           done += length;
         }
       }
       target.finish();
     }
+    sidecar =
+        AppleDouble.describedPath(header, entry, buffer)
+            .map(path -> new Sidecar(entry, path))
+            .orElse(null);
   }
 
   private Entry entry(TarHeader header, String name, Kind kind, long size) throws IOException {
@@ -145,19 +165,13 @@ final class TarDecoder {
     BigDecimal time =
         mtime == null ? BigDecimal.valueOf(header.number(TarHeader.MTIME)) : new BigDecimal(mtime);
     BigDecimal seconds = time.setScale(0, RoundingMode.FLOOR);
-    SortedMap<String, String> xattrs = new TreeMap<>();
-    pax.forEach(
-        (key, value) -> {
-          if (key.startsWith(TarHeader.XATTR_PREFIX)) {
-            String encoded = key.substring(TarHeader.XATTR_PREFIX.length());
-            xattrs.put(encoded.replace("%3D", "=").replace("%25", "%"), value);
-          }
-        });
+    SortedMap<String, String> xattrs = PaxAttributes.of(pax, name);
     boolean device = kind == Kind.CHARACTER_DEVICE || kind == Kind.BLOCK_DEVICE;
     return new Entry(
         normalize(name),
         kind,
-        (int) header.number(TarHeader.MODE),
+        PosixAcl.withMask(
+            (int) header.number(TarHeader.MODE), xattrs.getOrDefault(PosixAcl.ACCESS, "")),
         (int) number("uid", header, TarHeader.UID, 0xffffffffL),
         (int) number("gid", header, TarHeader.GID, 0xffffffffL),
         seconds.longValue(),
@@ -266,7 +280,9 @@ final class TarDecoder {
   private TarHeader readBlock() throws IOException {
     Linux.checkInterrupt();
     TarHeader block = new TarHeader();
-    in.readFully(block.bytes);
+    if (in.readNBytes(block.bytes, 0, TarHeader.BYTES) < TarHeader.BYTES) {
+      throw block.otherFormat().orElseGet(EOFException::new);
+    }
     return block;
   }
 

@@ -13,10 +13,15 @@ import java.util.List;
  * Writes entries in pax format, with GNU tar's extensions for attributes and sparse files (1.0).
  */
 final class TarEncoder {
+  /** BusyBox skips a larger pax header, with the names in it. */
+  private static final int BUSYBOX_PAX_BYTES_MAX = 4095;
+
   private final OutputStream out;
+  private final boolean sparse;
   private final byte[] buffer = new byte[Linux.BUFFER_BYTES];
 
-  TarEncoder(OutputStream out) {
+  TarEncoder(OutputStream out, boolean sparse) {
+    this.sparse = sparse;
     this.out = new BufferedOutputStream(out, 2 * Linux.BUFFER_BYTES);
   }
 
@@ -28,7 +33,11 @@ final class TarEncoder {
         "./"
             + entry.path()
             + (entry.kind() == Kind.DIRECTORY && !entry.path().isEmpty() ? "/" : "");
-    if (extents.bytes() < entry.size()) {
+    if (extents.bytes() < entry.size() && !sparse) {
+      record(pax, "comment", TarHeader.SPARSE_COMMENT);
+      extents = new Extents();
+      extents.add(0, entry.size());
+    } else if (extents.bytes() < entry.size()) {
       record(pax, "GNU.sparse.major", "1");
       record(pax, "GNU.sparse.minor", "0");
       record(pax, "GNU.sparse.name", name);
@@ -44,15 +53,15 @@ final class TarEncoder {
     long size = map.length() + TarHeader.padding(map.length()) + extents.bytes();
     TarHeader header = header(entry, name, size, pax);
     if (!pax.isEmpty()) {
-      TarHeader extended = new TarHeader();
-      extended.put(TarHeader.NAME, "./PaxHeaders/entry");
-      for (TarHeader.Field field : List.of(TarHeader.UID, TarHeader.GID, TarHeader.MTIME)) {
-        extended.put(field, 0);
+      writeExtended('x', pax);
+    }
+    if (pax.length() > BUSYBOX_PAX_BYTES_MAX) {
+      if (name.length() > TarHeader.NAME.length()) {
+        writeExtended('L', name + "\0");
       }
-      extended.put(TarHeader.MODE, 0644);
-      extended.put(TarHeader.SIZE, pax.length());
-      write(extended, (byte) 'x');
-      writePadded(pax);
+      if (target(entry).length() > TarHeader.LINK.length()) {
+        writeExtended('K', target(entry) + "\0");
+      }
     }
     write(header, entry.kind().flag);
     writePadded(map);
@@ -95,7 +104,7 @@ final class TarEncoder {
     if (!header.put(TarHeader.NAME, name)) {
       record(pax, "path", name);
     }
-    String target = entry.kind() == Kind.HARD_LINK ? "./" + entry.target() : entry.target();
+    String target = target(entry);
     if (!header.put(TarHeader.LINK, target)) {
       record(pax, "linkpath", target);
     }
@@ -137,6 +146,22 @@ final class TarEncoder {
     pax.append(length).append(' ').append(key).append('=').append(value).append('\n');
   }
 
+  private static String target(Entry entry) {
+    return entry.kind() == Kind.HARD_LINK ? "./" + entry.target() : entry.target();
+  }
+
+  private void writeExtended(char type, CharSequence text) throws IOException {
+    TarHeader extended = new TarHeader();
+    extended.put(TarHeader.NAME, "./PaxHeaders/entry");
+    for (TarHeader.Field field : List.of(TarHeader.UID, TarHeader.GID, TarHeader.MTIME)) {
+      extended.put(field, 0);
+    }
+    extended.put(TarHeader.MODE, 0644);
+    extended.put(TarHeader.SIZE, text.length());
+    write(extended, (byte) type);
+    writePadded(text);
+  }
+
   private void write(TarHeader header, byte type) throws IOException {
     header.bytes[TarHeader.TYPE] = type;
     header.put(TarHeader.MAGIC, TarHeader.USTAR);
@@ -145,7 +170,7 @@ final class TarEncoder {
     out.write(header.bytes);
   }
 
-  private void writePadded(StringBuilder text) throws IOException {
+  private void writePadded(CharSequence text) throws IOException {
     out.write(text.toString().getBytes(ISO_8859_1));
     out.write(new byte[TarHeader.padding(text.length())]);
   }

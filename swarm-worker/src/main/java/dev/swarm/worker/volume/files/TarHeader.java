@@ -5,12 +5,21 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.Map;
+import java.util.Optional;
 
 /** The block that precedes each member of a tar archive. */
 final class TarHeader {
   static final int BYTES = 512;
   static final String USTAR = "ustar";
   static final String XATTR_PREFIX = "SCHILY.xattr.";
+
+  /** The pax comment of a sparse file whose holes are written as zeros. Other readers ignore it. */
+  static final String SPARSE_COMMENT = "sparse";
+
+  private static final Map<String, String> OTHER_FORMATS =
+      Map.of("425a68", "bzip2", "fd377a58", "xz", "28b52ffd", "zstd", "504b0304", "zip");
 
   /** A range of the block. */
   record Field(int offset, int length) {}
@@ -41,6 +50,26 @@ final class TarHeader {
     return new IOException("cannot extract the archive: " + cause);
   }
 
+  IOException damaged() {
+    return otherFormat()
+        .orElseGet(
+            () -> malformed("a header is damaged, or the data is not a tar or tar.gz archive"));
+  }
+
+  /** Returns an error if this block, which is no header, starts a file of another known format. */
+  Optional<IOException> otherFormat() {
+    String start = HexFormat.of().formatHex(bytes, 0, 4);
+    return OTHER_FORMATS.entrySet().stream()
+        .filter(format -> start.startsWith(format.getKey()))
+        .findAny()
+        .map(
+            format ->
+                malformed(
+                    "it has the "
+                        + format.getValue()
+                        + " format; convert it to a tar or tar.gz archive"));
+  }
+
   boolean isZero() {
     return Arrays.equals(bytes, new byte[BYTES]);
   }
@@ -65,10 +94,7 @@ final class TarHeader {
       String digits = text(field).trim();
       return digits.isEmpty() ? 0 : Long.parseUnsignedLong(digits, 8);
     } catch (NumberFormatException | ArithmeticException e) {
-      throw new IOException(
-          "cannot extract the archive: a header is damaged, or the data is not an uncompressed tar"
-              + " archive",
-          e);
+      throw new IOException(damaged().getMessage(), e);
     }
   }
 
@@ -79,12 +105,22 @@ final class TarHeader {
     return text.length() <= field.length;
   }
 
-  /** Writes the number if it fits and 0 otherwise, and returns whether it fits. */
+  /**
+   * Writes the number in octal if it fits, and returns whether it does. Otherwise uses GNU's binary
+   * form, because BusyBox ignores numbers in pax records.
+   */
   boolean put(Field field, long number) {
     boolean fits = number >>> (3 * (field.length - 1)) == 0;
-    long rest = fits ? number : 0;
-    for (int at = field.offset + field.length - 2; at >= field.offset; at--, rest >>= 3) {
-      bytes[at] = (byte) ('0' + (rest & 7));
+    long rest = number;
+    if (fits) {
+      for (int at = field.offset + field.length - 2; at >= field.offset; at--, rest >>= 3) {
+        bytes[at] = (byte) ('0' + (rest & 7));
+      }
+    } else {
+      for (int at = field.offset + field.length - 1; at >= field.offset; at--, rest >>= 8) {
+        bytes[at] = (byte) rest;
+      }
+      bytes[field.offset] |= (byte) 0x80;
     }
     return fits;
   }

@@ -2,9 +2,11 @@ package dev.swarm.worker.volume.files;
 
 import dev.swarm.worker.volume.files.Entry.Kind;
 import java.io.DataInputStream;
+import java.io.DataOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.security.MessageDigest;
@@ -15,13 +17,18 @@ import org.jspecify.annotations.Nullable;
  * copy with hashes of the data that it wrote, so nothing else may write to the directory meanwhile.
  *
  * <p>Calls block and must not overlap. To end a call, close its stream or interrupt its thread.
- * After a failure, the caller must discard the directory's content.
+ * After a failure, the directory's content is good only for another {@link #overwrite}.
  */
 public final class TreeReceiver implements AutoCloseable {
+  private final Path directory;
+  private final Path scratchDirectory;
   private final TreeWriter writer;
   private final Manifest manifest;
   private final byte[] block = new byte[Manifest.BLOCK_BYTES];
   private boolean last;
+
+  /** Whether the manifest describes the directory. */
+  private boolean known;
 
   /** The record of the regular file that the next blocks belong to. */
   private byte @Nullable [] fileRecord;
@@ -29,15 +36,56 @@ public final class TreeReceiver implements AutoCloseable {
   /** That file, once the pass has changed it. */
   private TreeWriter.@Nullable Target target;
 
-  private TreeReceiver(TreeWriter writer, Manifest manifest) {
+  private TreeReceiver(Path directory, Path scratchDirectory, TreeWriter writer) {
+    this.directory = directory;
+    this.scratchDirectory = scratchDirectory;
     this.writer = writer;
-    this.manifest = manifest;
+    manifest = new Manifest(scratchDirectory);
   }
 
   /** The scratch directory must exist. Its files never have lasting names. */
   public static TreeReceiver open(Path emptyDirectory, Path scratchDirectory) throws IOException {
-    Manifest manifest = new Manifest(scratchDirectory);
-    return new TreeReceiver(TreeWriter.open(emptyDirectory, scratchDirectory), manifest);
+    return new TreeReceiver(
+        emptyDirectory, scratchDirectory, TreeWriter.open(emptyDirectory, scratchDirectory));
+  }
+
+  /**
+   * Like {@link #open}, but replaces whatever the directory holds, such as an older copy. The
+   * scratch directory must be outside it.
+   */
+  public static TreeReceiver overwrite(Path directory, Path scratchDirectory) throws IOException {
+    return new TreeReceiver(
+        directory, scratchDirectory, TreeWriter.overwrite(directory, scratchDirectory));
+  }
+
+  /**
+   * Lists the directory's files and hashes for {@link TreeSender#compareWith}, and leaves {@code
+   * description} open. Without this call, the first pass empties the directory.
+   */
+  public void describe(OutputStream description) throws IOException {
+    DataOutputStream out = PassFormat.output(description);
+    manifest.beginPass(false);
+    TreeWalker.walk(
+        directory,
+        scratchDirectory,
+        TreeWalker.Tolerance.NONE,
+        (entry, source) -> {
+          list(entry.encode(), out);
+          if (entry.kind() == Kind.FILE) {
+            var _ = source.readBlocks((offset, data) -> list(manifest.block(offset, data), out));
+          }
+        });
+    out.writeInt(0);
+    out.write(manifest.endPass());
+    out.close();
+    manifest.confirmPass();
+    known = true;
+  }
+
+  private void list(byte[] record, DataOutputStream out) throws IOException {
+    manifest.add(record);
+    out.writeInt(record.length);
+    out.write(record);
   }
 
   /**
@@ -45,6 +93,10 @@ public final class TreeReceiver implements AutoCloseable {
    * complete and verified against the sender's.
    */
   public boolean receivePass(InputStream in) throws IOException {
+    if (!known) {
+      writer.clear();
+      known = true;
+    }
     try {
       receive(PassFormat.input(in));
     } catch (EOFException e) {
@@ -77,6 +129,7 @@ public final class TreeReceiver implements AutoCloseable {
             keep();
           }
         }
+        case PassFormat.SKIP -> manifest.skipBlocks(in.readLong());
         case PassFormat.REMOVE -> remove();
         case PassFormat.CREATE, PassFormat.UPDATE ->
             receiveEntry(in, operation == PassFormat.UPDATE);

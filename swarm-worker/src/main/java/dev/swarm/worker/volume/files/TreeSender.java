@@ -1,16 +1,21 @@
 package dev.swarm.worker.volume.files;
 
+import dev.swarm.host.SystemClock;
 import dev.swarm.worker.volume.files.Entry.Kind;
+import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.Arrays;
+import java.util.OptionalLong;
 
 /**
- * Sends a volume's files to a {@link TreeReceiver} in passes. Each pass reads all data, because a
- * write through a memory mapping need not change a file's time. A renamed file is sent again.
+ * Sends a volume's files to a {@link TreeReceiver} in passes. A pass reads every file, unless its
+ * {@link FileStamps stamp} proves it unchanged. A renamed file is sent again.
  *
  * <p>Calls block and must not overlap. To end a call, close its stream or interrupt its thread.
  * After a failure, the copy must start again with a new sender and receiver.
@@ -19,20 +24,45 @@ public final class TreeSender implements AutoCloseable {
   /** Lets the receiver work in parallel, and reveals a closed stream while nothing differs. */
   private static final int KEPT_RECORDS_MAX = 4096;
 
+  /** Fewer blocks are cheaper as part of a run of kept records. */
+  private static final int SKIPPED_BLOCKS_MIN = 16;
+
   private final Path volume;
   private final Path scratchDirectory;
   private final Manifest manifest;
 
-  private TreeSender(Path volume, Path scratchDirectory) {
+  private final FileStamps stamps;
+  private boolean receiverSkips;
+
+  TreeSender(Path volume, Path scratchDirectory, InstantSource clock) {
     this.volume = volume;
     this.scratchDirectory = scratchDirectory;
     manifest = new Manifest(scratchDirectory);
+    stamps = new FileStamps(scratchDirectory, clock);
   }
 
   /** The scratch directory must exist outside the volume. Its files never have lasting names. */
   public static TreeSender open(Path volume, Path scratchDirectory) throws IOException {
     Descriptor.root(volume).close();
-    return new TreeSender(volume, scratchDirectory);
+    return new TreeSender(volume, scratchDirectory, new SystemClock()::now);
+  }
+
+  /**
+   * Reads a {@linkplain TreeReceiver#describe description}, so that the first pass sends only what
+   * differs.
+   */
+  public void compareWith(InputStream description) throws IOException {
+    DataInputStream in = PassFormat.input(description);
+    manifest.beginPass(false);
+    for (byte[] record = Manifest.read(in); record.length > 0; record = Manifest.read(in)) {
+      manifest.add(record);
+    }
+    if (!Arrays.equals(manifest.endPass(), in.readNBytes(Manifest.HASH_BYTES)) || in.read() >= 0) {
+      throw new IOException(
+          "cannot send the volume: the list of the destination's files is damaged");
+    }
+    manifest.confirmPass();
+    receiverSkips = true;
   }
 
   /**
@@ -43,26 +73,30 @@ public final class TreeSender implements AutoCloseable {
    */
   public void sendPass(OutputStream out, boolean last) throws IOException {
     manifest.beginPass(last);
-    new Pass(PassFormat.output(out)).send(last);
+    stamps.beginPass(volume, last);
+    new Pass(PassFormat.output(out), last).send();
     manifest.confirmPass();
   }
 
   @Override
   public void close() {
     manifest.close();
+    stamps.close();
   }
 
   /** Merges a walk with the previous manifest. */
   private final class Pass {
     private final DataOutputStream out;
     private final byte[] block = new byte[Manifest.BLOCK_BYTES];
+    private final boolean last;
     private int kept;
 
-    Pass(DataOutputStream out) {
+    Pass(DataOutputStream out, boolean last) {
       this.out = out;
+      this.last = last;
     }
 
-    void send(boolean last) throws IOException {
+    void send() throws IOException {
       out.writeByte(PassFormat.VERSION);
       out.writeBoolean(last);
       TreeWalker.walk(
@@ -83,19 +117,31 @@ public final class TreeSender implements AutoCloseable {
       if (entry.kind() != Kind.FILE) {
         return;
       }
-      for (long at = source.nextData(0); at < entry.size(); at = source.nextData(at)) {
-        long hole = source.nextHole(at);
-        while (at < hole) {
-          ByteBuffer data = source.read(at, span(at, hole, TreeWalker.READ_BYTES));
-          for (long end = at + data.remaining(); at < end; ) {
-            int length = span(at, end, Manifest.BLOCK_BYTES);
-            sendBlock(at, data.limit(data.position() + length));
-            at += length;
-          }
-        }
+      OptionalLong unchanged = stamps.unchanged(entry.path(), source.status());
+      if (unchanged.isPresent()) {
+        keepBlocks(unchanged.getAsLong());
+        stamps.add(entry.path(), source.status(), unchanged.getAsLong());
+        return;
+      }
+      boolean watched = stamps.watch(source);
+      long blocks = source.readBlocks(this::sendBlock);
+      if (watched) {
+        stamps.add(entry.path(), source.status(), blocks);
       }
       while (manifest.atBlock()) {
         removeBlock();
+      }
+    }
+
+    private void keepBlocks(long count) throws IOException {
+      if (last && receiverSkips && count >= SKIPPED_BLOCKS_MIN) {
+        begin(PassFormat.SKIP);
+        out.writeLong(count);
+        manifest.skipBlocks(count);
+      }
+      while (manifest.atBlock()) {
+        manifest.add(manifest.head());
+        keep();
       }
     }
 
@@ -182,10 +228,5 @@ public final class TreeSender implements AutoCloseable {
         kept = 0;
       }
     }
-  }
-
-  /** Aligned blocks keep their ranges when the holes around them change. */
-  private static int span(long offset, long end, int alignment) {
-    return (int) Math.min(end - offset, alignment - offset % alignment);
   }
 }

@@ -28,6 +28,11 @@ final class TreeWalker {
     void visit(Entry entry, Source source) throws IOException;
   }
 
+  interface BlockVisitor {
+    /** Must consume {@code data}. */
+    void visit(long offset, ByteBuffer data) throws IOException;
+  }
+
   private final Path scratchDirectory;
   private final Tolerance tolerance;
   private final boolean opensFiles;
@@ -83,6 +88,38 @@ final class TreeWalker {
     private Source(Descriptor file, Status status) {
       this.file = file;
       this.status = status;
+    }
+
+    Status status() {
+      return status;
+    }
+
+    void syncData() throws IOException {
+      file.syncData();
+    }
+
+    /**
+     * Reads a regular file's data as the blocks of a {@link Manifest}, and returns their number.
+     */
+    long readBlocks(BlockVisitor blocks) throws IOException {
+      long count = 0;
+      for (long at = nextData(0); at < status.size(); at = nextData(at)) {
+        long hole = nextHole(at);
+        while (at < hole) {
+          ByteBuffer chunk = read(at, span(at, hole, READ_BYTES));
+          for (long end = at + chunk.remaining(); at < end; count++) {
+            int length = span(at, end, Manifest.BLOCK_BYTES);
+            blocks.visit(at, chunk.limit(chunk.position() + length));
+            at += length;
+          }
+        }
+      }
+      return count;
+    }
+
+    /** Aligned blocks keep their ranges when the holes around them change. */
+    private static int span(long offset, long end, int alignment) {
+      return (int) Math.min(end - offset, alignment - offset % alignment);
     }
 
     long allocatedBytes() {

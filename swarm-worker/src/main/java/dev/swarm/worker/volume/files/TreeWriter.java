@@ -19,8 +19,6 @@ final class TreeWriter implements AutoCloseable {
   /** Starting the disk early shortens the final sync. */
   private static final int WRITEBACK_BYTES = 8 << 20;
 
-  private static final String DEFAULT_ACL = "system.posix_acl_default";
-
   private final Descriptor root;
   private final ScratchFile directoriesFile;
   private final DataOutputStream directories;
@@ -36,20 +34,59 @@ final class TreeWriter implements AutoCloseable {
   }
 
   static TreeWriter open(Path emptyDirectory, Path scratchDirectory) throws IOException {
-    Descriptor root = Descriptor.root(emptyDirectory);
-    try {
+    try (Descriptor root = Descriptor.root(emptyDirectory)) {
       root.list(
           _ -> {
             throw new IOException("cannot write to " + emptyDirectory + ": it is not empty");
           });
-      if (root.xattrs().containsKey(DEFAULT_ACL)) {
-        root.removeXattr(DEFAULT_ACL);
-      }
+    }
+    return overwrite(emptyDirectory, scratchDirectory);
+  }
+
+  /** Opens a directory that may hold files, which no other program may use. */
+  static TreeWriter overwrite(Path directory, Path scratchDirectory) throws IOException {
+    Descriptor root = Descriptor.root(directory);
+    try {
+      prepare(root, 0);
       return new TreeWriter(root, new ScratchFile(scratchDirectory));
     } catch (IOException e) {
       root.close();
       throw e;
     }
+  }
+
+  /** Makes a tree like one that this class has built: writable, without default ACLs or sockets. */
+  private static void prepare(Descriptor directory, int depth) throws IOException {
+    Status own = directory.status();
+    if (directory.xattrs().containsKey(PosixAcl.DEFAULT)) {
+      directory.removeXattr(PosixAcl.DEFAULT);
+    }
+    if ((own.mode() & 0700) != 0700) {
+      directory.setMode((own.mode() & 07777) | 0700);
+    }
+    directory.list(
+        name -> {
+          Status status = directory.status(name);
+          if (status.isMountIn(own) || depth == Entry.DEPTH_MAX) {
+            throw new IOException(
+                "cannot replace "
+                    + Entry.quote(name)
+                    + " in the old copy: it is a mount point or nested too deeply; remove that copy"
+                    + " first");
+          }
+          if (status.kind() == null) {
+            directory.unlink(name, false);
+          } else if (status.kind() == Kind.DIRECTORY) {
+            try (Descriptor child = directory.openDirectory(name)) {
+              prepare(child, depth + 1);
+            }
+          }
+        });
+  }
+
+  /** Removes everything. Must precede all other calls. */
+  void clear() throws IOException {
+    root.list(name -> remove(root, name));
   }
 
   /** A regular file that is open for writing. */

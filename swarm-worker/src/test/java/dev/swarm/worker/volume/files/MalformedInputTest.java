@@ -209,7 +209,7 @@ class MalformedInputTest {
 
   private byte[] archive(List<Entry> entries) throws IOException {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
-    TarEncoder encoder = new TarEncoder(out);
+    TarEncoder encoder = new TarEncoder(out, false);
     // The walk only supplies a source, which the encoder does not read for empty files.
     TreeWalker.walk(
         TestTrees.directory(work),

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -160,9 +161,16 @@ final class TestTrees {
     return out.toByteArray();
   }
 
+  static void compare(TreeSender sender, TreeReceiver receiver) throws IOException {
+    ByteArrayOutputStream description = new ByteArrayOutputStream();
+    receiver.describe(description);
+    sender.compareWith(new ByteArrayInputStream(description.toByteArray()));
+  }
+
+  /** Returns an archive without the holes. */
   static byte[] archive(Path volume) throws IOException {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
-    TarArchive.write(volume, out);
+    TarArchive.write(volume, out, true);
     return out.toByteArray();
   }
 }

@@ -46,6 +46,34 @@ class TreeCopyProperties {
     }
   }
 
+  @Property(tries = 60, shrinking = ShrinkingMode.OFF)
+  void anOlderCopyBecomesExactAfterAnyEditsOnBothSides(@ForAll long seed) throws IOException {
+    Random random = new Random(seed);
+    Path work = TestTrees.directory(Path.of("/dev/shm"));
+    try {
+      Path volume = TestTrees.directory(work);
+      Path copy = TestTrees.directory(work);
+      for (int move = 0; move < 3; move++) {
+        for (int edits = random.nextInt(80); edits > 0; edits--) {
+          edit(random.nextBoolean() ? volume : copy, random);
+        }
+        try (TreeSender sender = TreeSender.open(volume, work);
+            TreeReceiver receiver = TreeReceiver.overwrite(copy, work)) {
+          if (random.nextInt(5) > 0) {
+            TestTrees.compare(sender, receiver);
+          }
+          for (boolean last : List.of(false, true)) {
+            receiver.receivePass(new ByteArrayInputStream(TestTrees.pass(sender, last)));
+          }
+        }
+        assertEquals(TestTrees.describe(volume), TestTrees.describe(copy));
+        assertEquals(TreeSize.of(volume), TreeSize.of(copy));
+      }
+    } finally {
+      TestTrees.delete(work);
+    }
+  }
+
   private static void edit(Path volume, Random random) throws IOException {
     List<Path> all = TestTrees.list(volume);
     Path any = pick(all, random);

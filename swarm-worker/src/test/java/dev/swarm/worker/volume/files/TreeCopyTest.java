@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.swarm.worker.volume.files.Entry.Kind;
 import java.io.ByteArrayInputStream;
@@ -25,6 +26,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.UserDefinedFileAttributeView;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -33,9 +35,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class TreeCopyTest {
+  private static final Path THREAD_IO = Path.of("/proc/thread-self/io");
+
   @TempDir Path work;
   private Path volume;
   private Path copy;
@@ -46,17 +51,32 @@ class TreeCopyTest {
     copy = TestTrees.directory(work);
   }
 
+  /** Returns a sender to which the files seem older than they are. */
+  private TreeSender sender(Path directory, int ageSeconds) {
+    return new TreeSender(directory, work, () -> Instant.now().plusSeconds(ageSeconds));
+  }
+
+  /** Waits until the kernel's coarse clock, which gives the ctime, has moved on. */
+  private void awaitNewFileTime() throws IOException {
+    Path probe = Files.writeString(work.resolve("probe"), "a");
+    FileTime before = Files.getLastModifiedTime(probe);
+    while (Files.getLastModifiedTime(Files.writeString(probe, "b")).equals(before)) {
+      Thread.onSpinWait();
+    }
+  }
+
   private interface Edit {
     void run() throws Exception;
   }
 
   /** Copies in two passes with an edit between them, and returns the size of the second pass. */
   private int copyAround(Edit edit) throws Exception {
-    try (TreeSender sender = TreeSender.open(volume, work);
+    try (TreeSender sender = sender(volume, 60);
         TreeReceiver receiver = TreeReceiver.open(copy, work)) {
       ByteArrayOutputStream out = new ByteArrayOutputStream();
       sender.sendPass(out, false);
       int first = out.size();
+      awaitNewFileTime();
       edit.run();
       sender.sendPass(out, true);
       out.write(42);
@@ -111,6 +131,83 @@ class TreeCopyTest {
               });
       assertEquals(1, bytes / Manifest.BLOCK_BYTES);
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aMappedWriteToADirtyPageIsCopied(boolean inMemory) throws Exception {
+    volume = TestTrees.directory(inMemory ? Path.of("/dev/shm") : work);
+    Path file = Files.write(volume.resolve("table"), new byte[4096]);
+    try (Arena arena = Arena.ofConfined();
+        FileChannel channel =
+            FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+      MemorySegment page = channel.map(FileChannel.MapMode.READ_WRITE, 0, 4096, arena);
+      page.set(JAVA_LONG, 0, 1);
+      copyAround(() -> page.set(JAVA_LONG, 0, 2));
+      assertEquals(2, Files.readAllBytes(copy.resolve("table"))[0]);
+    } finally {
+      TestTrees.delete(volume);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"60,true,0", "60,false,0", "-600,true,2"})
+  void laterPassesReadOnlyChangedOrRecentFiles(int ageSeconds, boolean compared, int reads)
+      throws Exception {
+    try (Descriptor root = Descriptor.root(volume)) {
+      assumeTrue(
+          FileStamps.trusts(root) && Files.exists(THREAD_IO),
+          "needs ext4 or XFS, and I/O accounting");
+    }
+    Random random = new Random(1);
+    int size = 8 << 20;
+    TestTrees.write(volume.resolve("b"), 0, size, random);
+    List<Path> others = List.of(volume.resolve("a"), volume.resolve("c"));
+    long read = 0;
+    try (TreeSender sender = sender(volume, ageSeconds);
+        TreeReceiver receiver = TreeReceiver.open(copy, work)) {
+      if (compared) {
+        TestTrees.compare(sender, receiver);
+      }
+      for (int pass = 1; pass <= 3; pass++) {
+        awaitNewFileTime();
+        for (Path other : others) {
+          TestTrees.write(other, 0, 100, random);
+          Files.setLastModifiedTime(other, FileTime.fromMillis(0));
+        }
+        long before = bytesRead();
+        byte[] sent = TestTrees.pass(sender, pass == 3);
+        read += pass == 1 ? 0 : bytesRead() - before;
+        receiver.receivePass(new ByteArrayInputStream(sent));
+      }
+    }
+    assertEquals(reads, read / size);
+    assertEquals(TestTrees.describe(volume), TestTrees.describe(copy));
+  }
+
+  private static long bytesRead() throws IOException {
+    return Long.parseLong(Files.readAllLines(THREAD_IO).getFirst().replace("rchar: ", ""));
+  }
+
+  @Test
+  void anOlderCopyReceivesOnlyWhatDiffers() throws Exception {
+    TestTrees.populate(volume);
+    TestTrees.populate(copy);
+    TestTrees.write(volume.resolve("hard"), 20_000, 10, new Random(2));
+    // The file has no ACL, and must not inherit the default ACL of the old copy's directory.
+    Files.move(volume.resolve("program"), volume.resolve("d".repeat(90), "e".repeat(90), "new"));
+    try (ServerSocketChannel socket = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
+      socket.bind(UnixDomainSocketAddress.of(copy.resolve("socket")));
+    }
+
+    try (TreeSender sender = TreeSender.open(volume, work);
+        TreeReceiver receiver = TreeReceiver.overwrite(copy, work)) {
+      TestTrees.compare(sender, receiver);
+      byte[] pass = TestTrees.pass(sender, true);
+      assertEquals(1, pass.length / Manifest.BLOCK_BYTES);
+      assertTrue(receiver.receivePass(new ByteArrayInputStream(pass)));
+    }
+    assertEquals(TestTrees.describe(volume), TestTrees.describe(copy));
   }
 
   @Test

@@ -33,6 +33,8 @@ public final class VolumeExportCommand {
             Flag.value("output", "file", "Write to a file instead of standard output")
                 .withLetter('o')
                 .notEmpty(),
+            Flag.toggle(
+                "sparse", "Omit the holes of sparse files; BusyBox tar misreads such an archive"),
             Flag.toggle("stop", "Stop the tasks that use the volume until the export ends")),
         VolumeExportCommand::run);
   }
@@ -82,10 +84,12 @@ public final class VolumeExportCommand {
       CommandContext context, ParsedFlags flags, String name, OutputStream out) throws IOException {
     RequestTarget target =
         VolumeRequests.onNode(context, VolumeRequests.target(name, "export"), flags.text("node"));
-    try (FileDownloadResponse archive =
-        context
-            .api()
-            .downloadWithoutTimeout(flags.on("stop") ? target.with("stop", "1") : target)) {
+    for (String flag : List.of("sparse", "stop")) {
+      if (flags.on(flag)) {
+        target = target.with(flag, "1");
+      }
+    }
+    try (FileDownloadResponse archive = context.api().downloadWithoutTimeout(target)) {
       String writers = archive.header("Swarm-Volume-Writers");
       if (!writers.isEmpty()) {
         context.warn(

@@ -22,7 +22,7 @@ public final class VolumeImportCommand {
         "VOLUME file|-",
         2,
         2,
-        "Fill a new or empty volume from a tar archive in a file or on standard input",
+        "Fill a new or empty volume from a tar or tar.gz archive in a file or on standard input",
         List.of(VolumeRequests.nodeFlag("node", "Node that gets the volume (required)")),
         VolumeImportCommand::run);
   }

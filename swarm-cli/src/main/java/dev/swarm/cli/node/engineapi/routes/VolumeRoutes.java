@@ -92,6 +92,7 @@ final class VolumeRoutes {
         ExportVolumeRequest.newBuilder()
             .setVolume(reference(exchange))
             .setStopWriters(exchange.strictFlag("stop"))
+            .setSparse(exchange.strictFlag("sparse"))
             .build();
     try (ArchiveCall call = ArchiveCall.export(swarm.channel(), request)) {
       if (call.started().getWritersCount() > 0) {
