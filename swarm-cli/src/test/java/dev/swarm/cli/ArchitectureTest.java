@@ -16,6 +16,7 @@ import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
+import dev.swarm.core.model.Service;
 import dev.swarm.host.DurableFiles;
 import dev.swarm.host.TextFileReader;
 import java.util.List;
@@ -118,8 +119,8 @@ class ArchitectureTest {
           Map.entry(
               "orchestrator",
               Set.of(
-                  "allocator",
                   "constraint",
+                  "control",
                   "model",
                   "placement",
                   "plan",
@@ -424,6 +425,24 @@ class ArchitectureTest {
         .should()
         .dependOnClassesThat()
         .resideInAnyPackage(others)
+        .check(CLASSES);
+  }
+
+  @Test
+  void onlyTheAdmissionStepGivesAServiceASpec() {
+    noClasses()
+        .that()
+        .haveNameNotMatching(".*[.](Service|ServiceAdmission|CanarySplit)")
+        // These decode a stored service, or describe one to a client that has no store.
+        .and()
+        .haveNameNotMatching(".*[.](FromWire|RemoteStackCluster|RemoteStackPreview)")
+        .should()
+        .accessTargetWhere(
+            DescribedPredicate.<JavaAccess<?>>describe(
+                "it builds a service from a spec",
+                access ->
+                    access.getTargetOwner().isEquivalentTo(Service.class)
+                        && Set.of("<init>", "create", "withSpec").contains(access.getName())))
         .check(CLASSES);
   }
 

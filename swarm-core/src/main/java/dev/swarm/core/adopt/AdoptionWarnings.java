@@ -2,7 +2,7 @@ package dev.swarm.core.adopt;
 
 import dev.swarm.core.adopt.AdoptionReport.Finding;
 import dev.swarm.core.control.cluster.ClusterControl;
-import dev.swarm.core.control.service.ServiceControl;
+import dev.swarm.core.control.service.ServiceAdmission;
 import dev.swarm.core.model.Network;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.Service;
@@ -177,7 +177,7 @@ final class AdoptionWarnings {
               .formatted(ReadOnlySocket.LABEL),
           "After the adoption, run 'swarm service update --force' for the service.");
     }
-    ServiceControl.refusalOfUnchanged(service.spec())
+    ServiceAdmission.refusalOfAdopted(scope.state(), service)
         .ifPresent(
             rejection ->
                 add(

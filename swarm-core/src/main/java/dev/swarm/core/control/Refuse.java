@@ -62,6 +62,13 @@ public final class Refuse {
         .orElseGet(decision);
   }
 
+  /** Throws the result of a failed check. */
+  public static void ifPresent(Optional<Rejection> wrong) throws Rejection.RejectedException {
+    if (wrong.isPresent()) {
+      throw new Rejection.RejectedException(wrong.get());
+    }
+  }
+
   private static Rejection of(Kind kind, String message) {
     return new Rejection(kind, oneLine(message));
   }

@@ -4,7 +4,6 @@ import com.google.protobuf.Message;
 import dev.swarm.core.access.Role;
 import dev.swarm.core.codec.EntryCodec;
 import dev.swarm.core.control.Networks;
-import dev.swarm.core.control.References;
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.control.network.NetworkControl;
 import dev.swarm.core.control.network.NetworkWarnings;
@@ -13,7 +12,6 @@ import dev.swarm.core.control.revision.StackMembers;
 import dev.swarm.core.control.revision.StackRevisionControl;
 import dev.swarm.core.control.revision.StagedChanges;
 import dev.swarm.core.control.service.ServiceControl;
-import dev.swarm.core.control.service.ServiceWarnings;
 import dev.swarm.core.model.Network;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.Payload;
@@ -25,7 +23,6 @@ import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.port.ReplicatedLog;
 import dev.swarm.core.progress.ServiceConvergence;
-import dev.swarm.core.spec.RescheduleDelay;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.wire.ToWire;
@@ -49,10 +46,8 @@ import docker.swarmkit.v1.NetworkSpec;
 import docker.swarmkit.v1.RemoveServiceRequest;
 import docker.swarmkit.v1.ServiceSpec;
 import docker.swarmkit.v1.UpdateServiceRequest;
-import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -196,9 +191,9 @@ final class StagedCluster implements StackCluster {
 
   @Override
   public Service create(ServiceSpec spec) throws RejectedException {
-    return stored(
-        submit(ServiceControl.create(CreateServiceRequest.newBuilder().setSpec(spec).build()))
-            .getService());
+    var created =
+        submit(ServiceControl.create(CreateServiceRequest.newBuilder().setSpec(spec).build()));
+    return stored(created.getService(), created.getWarningsList());
   }
 
   @Override
@@ -209,29 +204,12 @@ final class StagedCluster implements StackCluster {
             .setServiceVersion(ToWire.version(old.meta().version()))
             .setSpec(spec)
             .build();
-    return stored(submit(ServiceControl.update(admit(request))).getService());
+    var updated = submit(ServiceControl.update(admit(request)));
+    return stored(updated.getService(), updated.getWarningsList());
   }
 
-  private Service stored(docker.swarmkit.v1.Service service) {
-    Map<String, docker.swarmkit.v1.Network> networks = new HashMap<>();
-    References.networks(service.getSpec())
-        .forEach(
-            target ->
-                Networks.find(target, snapshot())
-                    .ifPresent(found -> networks.put(target, ToWire.network(found))));
-    warnings.addAll(
-        ServiceWarnings.of(
-            service,
-            networks,
-            this::nodes,
-            () ->
-                snapshot()
-                    .cluster()
-                    .flatMap(
-                        cluster ->
-                            RescheduleDelay.configured(
-                                cluster.object().getSpec().getAnnotations())),
-            name -> snapshot().serviceNamed(name).isPresent()));
+  private Service stored(docker.swarmkit.v1.Service service, List<String> told) {
+    warnings.addAll(told);
     return snapshot().services().find(new ServiceId(service.getId())).orElseThrow();
   }
 

@@ -1,7 +1,6 @@
 package dev.swarm.core.health;
 
-import dev.swarm.core.model.TaskStatus;
-import dev.swarm.core.store.VolumeNodes;
+import dev.swarm.core.model.TaskReason;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -25,7 +24,7 @@ final class PendingTaskHealthRules {
                 tasks.count(),
                 tasks.count() == 1 ? " is" : "s are",
                 tasks.reason().isEmpty() ? "not scheduled yet" : tasks.reason());
-    if (tasks.reason().startsWith(VolumeNodes.WAITING)) {
+    if (TaskReason.of(tasks.reason()) == TaskReason.Plain.AWAITS_VOLUME) {
       problems.add(pending); // the reason has its own remedy
       return;
     }
@@ -33,7 +32,7 @@ final class PendingTaskHealthRules {
         "%s. %s, or reduce the service's requirements with 'swarm service update'"
             .formatted(
                 pending,
-                tasks.reason().equals(TaskStatus.NO_ADDRESS)
+                TaskReason.of(tasks.reason()) == TaskReason.Plain.NO_ADDRESS
                     ? "Move the service to a network with a larger --subnet"
                     : "Add a suitable node"));
   }

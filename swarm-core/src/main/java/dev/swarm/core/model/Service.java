@@ -168,6 +168,12 @@ public record Service(
     return job.map(under::withJob).orElse(under);
   }
 
+  /** Returns a copy with the same spec, whose tasks count their restarts from zero. */
+  @PublicApi.Excluded
+  public Service withSpecVersion(long version) {
+    return withSpec(spec, endpoint, version, previous);
+  }
+
   public Service withUpdateStatus(UpdateStatus status) {
     return new Service(
         id, meta, spec, mode, specVersion, previous, endpoint, Optional.of(status), template, job);

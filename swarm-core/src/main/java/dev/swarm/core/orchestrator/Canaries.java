@@ -1,10 +1,10 @@
 package dev.swarm.core.orchestrator;
 
 import dev.swarm.core.model.Cause;
-import dev.swarm.core.model.Interruption;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
+import dev.swarm.core.model.TaskReason;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.spec.ServiceMode;
@@ -79,8 +79,7 @@ public record Canaries(Snapshot snapshot, Service service) {
 
   /** Such a canary is replaced whatever its restart policy, or it would block the promotion. */
   static boolean wasInterrupted(Task task) {
-    return Stream.of(Interruption.HOST_SHUTDOWN, Interruption.ENGINE_SHUTDOWN)
-        .anyMatch(interruption -> task.status().err().startsWith(interruption.error()));
+    return TaskReason.of(task) == TaskReason.Plain.NODE_STOPPED;
   }
 
   /** Returns the changes by which the canaries replace old tasks and the rolling update starts. */

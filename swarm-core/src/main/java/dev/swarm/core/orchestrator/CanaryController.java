@@ -140,18 +140,20 @@ public final class CanaryController implements Controller<CanaryController.Canar
                     error.isEmpty()
                         ? TaskReplacementVerdict.end(failed).words(snapshot::nodeName)
                         : error));
-    if (UpdateRules.policy(service).failureAction() == FailureAction.ROLLBACK) {
-      new RollingUpdater(snapshot, service, now, plan).rollBack(failed.id().value(), failure);
-      make(UpdateRules.removals(snapshot, service, canaries.slots()), plan);
-    } else {
-      put(
-          service,
-          UpdateState.PAUSED,
-          Canary.Phase.FAILED,
-          "update paused due to failure or early termination of canary task " + failed.id(),
-          failure,
-          plan);
-    }
+    new RollingUpdater(snapshot, service, now, plan)
+        .rollBackOr(
+            failed.id().value(),
+            failure,
+            obstacle ->
+                put(
+                    service,
+                    UpdateState.PAUSED,
+                    Canary.Phase.FAILED,
+                    obstacle
+                        + "update paused due to failure or early termination of canary task "
+                        + failed.id(),
+                    failure,
+                    plan));
   }
 
   private static void put(

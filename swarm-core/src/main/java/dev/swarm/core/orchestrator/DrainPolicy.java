@@ -12,6 +12,7 @@ import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.spec.RescheduleDelay;
 import dev.swarm.core.store.Delta.Changed;
+import dev.swarm.core.store.ReplacementPolicy;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.VolumeNames;
 import dev.swarm.core.volume.Volumes;
@@ -121,7 +122,7 @@ public final class DrainPolicy {
           && runsReplicasOrJobs(snapshot, node.id());
     }
     return drain.paced()
-        || TaskMover.startsFirst(service, task)
+        || ReplacementPolicy.startsFirst(snapshot, service, task.slot(), TaskMover.policy(service))
         || TaskMoves.moveOf(snapshot, task).filter(Move::isDrain).isPresent();
   }
 

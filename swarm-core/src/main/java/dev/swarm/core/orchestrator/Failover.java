@@ -8,9 +8,12 @@ import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.plan.Command;
 import dev.swarm.core.plan.Plan;
+import dev.swarm.core.spec.RescheduleDelay;
 import dev.swarm.core.spec.Storage;
+import dev.swarm.core.store.ReplacementPolicy;
 import dev.swarm.core.store.SlotAttempts;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.volume.VolumeRule;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -83,7 +86,7 @@ final class Failover {
       return;
     }
     // A held task starts only after the original is marked for shutdown.
-    if (next.state() == TaskState.RUNNING || next.isHeld() || !isReversible(snapshot)) {
+    if (ReplacementPolicy.canTakeOver(next) || next.isHeld() || !isReversible(snapshot)) {
       stop(original, why);
     } else if (!service.template().isCurrent(next)) {
       // The update skips this slot, and the outdated task may never become healthy.
@@ -130,5 +133,22 @@ final class Failover {
 
   private void stop(Task task, Cause cause) {
     plan.add(Command.callOff(task.id(), TaskState.SHUTDOWN, cause));
+  }
+
+  /**
+   * Returns when a replacement may start if its predecessor's node failed during the shutdown. The
+   * predecessor may still write to shared storage, or do work that must not be done twice.
+   */
+  static Instant afterNodeLoss(
+      Snapshot snapshot, Service service, Task stopping, Instant downSince) {
+    boolean exclusive =
+        VolumeRule.storage(snapshot, stopping) == Storage.SHARED
+            || RescheduleDelay.runsOnce(service.mode(), stopping.template().policy());
+    if (!exclusive || !stopping.meta().updatedAt().isBefore(downSince)) {
+      return Instant.MIN;
+    }
+    Instant limit = downSince.plus(RescheduleDelay.SHARED_STORAGE);
+    Instant configured = VolumeRule.delay(snapshot, service, stopping).endsAt(downSince);
+    return configured.isBefore(limit) ? configured : limit;
   }
 }

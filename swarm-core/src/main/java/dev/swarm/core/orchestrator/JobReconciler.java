@@ -57,7 +57,7 @@ final class JobReconciler {
             .filter(slot -> !SlotReconciler.isFinished(snapshot, service, slot))
             .toList();
     for (Slot slot : tasks.numbers().free(room, job.completions(), failed)) {
-      ServiceReconciler.create(service, slot, plan);
+      ServiceReconciler.create(snapshot, service, slot, plan);
     }
   }
 }

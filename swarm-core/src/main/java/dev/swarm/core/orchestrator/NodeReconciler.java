@@ -9,9 +9,9 @@ import dev.swarm.core.model.TaskState;
 import dev.swarm.core.model.TaskStatus;
 import dev.swarm.core.plan.Command;
 import dev.swarm.core.plan.Plan;
-import dev.swarm.core.spec.OnDisconnect;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.NodeLoad;
+import dev.swarm.core.store.ReplacementPolicy;
 import dev.swarm.core.store.Snapshot;
 import docker.swarmkit.v1.Resources;
 import java.time.Duration;
@@ -81,10 +81,7 @@ public final class NodeReconciler {
    * An orphaned task no longer delays its replacement, so an at-most-one task must have stopped.
    */
   private static boolean isFenceOver(Task task, Node down, Instant now, Plan.Builder plan) {
-    Instant end =
-        OnDisconnect.of(task.template().service())
-            .map(fence -> fence.endedBy(down.status().since(), task.template().spec()))
-            .orElse(now);
+    Instant end = ReplacementPolicy.fencedUntil(task, down).orElse(now);
     if (end.isAfter(now)) {
       plan.wakeAt(end);
     }

@@ -1,6 +1,6 @@
 package dev.swarm.core.orchestrator;
 
-import dev.swarm.core.allocator.VirtualIps;
+import dev.swarm.core.control.service.ServiceAdmission;
 import dev.swarm.core.model.Attempt;
 import dev.swarm.core.model.Cause;
 import dev.swarm.core.model.NodeId;
@@ -12,9 +12,11 @@ import dev.swarm.core.model.TaskId;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.plan.Command;
 import dev.swarm.core.plan.Plan;
+import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.spec.UpdatePolicy;
 import dev.swarm.core.store.Change;
+import dev.swarm.core.store.ReplacementPolicy;
 import dev.swarm.core.store.ServiceTasks;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.UpdateProgress;
@@ -25,6 +27,7 @@ import docker.swarmkit.v1.UpdateStatus.UpdateState;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * Performs the rolling update or rollback of a service, a few slots at a time. Progress is derived
@@ -152,43 +155,40 @@ final class RollingUpdater {
 
   /** Pauses or rolls back the update because the task with ID {@code cause} failed. */
   void fail(String cause) {
-    if (policy.failureAction() == FailureAction.ROLLBACK
-        && !UpdateRules.isRollback(service)
-        && service.previous().isPresent()) {
-      rollBack(cause, "");
-      return;
-    }
     boolean rollback = UpdateRules.isRollback(service);
-    put(
-        rollback ? UpdateState.ROLLBACK_PAUSED : UpdateState.PAUSED,
-        (rollback ? "rollback" : "update")
-            + " paused due to failure or early termination of task "
-            + cause,
-        Optional.empty());
+    rollBackOr(
+        cause,
+        "",
+        obstacle ->
+            put(
+                rollback ? UpdateState.ROLLBACK_PAUSED : UpdateState.PAUSED,
+                obstacle
+                    + (rollback ? "rollback" : "update")
+                    + " paused due to failure or early termination of task "
+                    + cause,
+                Optional.empty()));
   }
 
-  void rollBack(String cause, String canaryFailure) {
-    Service back =
-        service.withSpec(
-            service.previous().orElseThrow(),
-            VirtualIps.assign(
-                snapshot,
-                service.previous().orElseThrow(),
-                RollbackEndpointBuilder.forSpec(
-                    service.endpoint(), service.previous().orElseThrow())),
-            snapshot.index() + 1,
-            Optional.empty());
-    UpdateStatus status =
-        UpdateRules.startingRollback(
-                snapshot,
-                service,
-                "update rolled back due to failure or early termination of task " + cause,
-                now)
-            .setCanaryFailure(canaryFailure)
-            .build();
-    plan.add(
-        new Command.Make(
-            new Change.PutService(back.withUpdateStatus(status)), Cause.Plain.UPDATE_GOES_ON));
+  /**
+   * Rolls back if the failure action says so and the previous spec is admitted.
+   *
+   * @param pause called otherwise, with a prefix for its message that explains a rejection
+   */
+  void rollBackOr(String task, String canaryFailure, Consumer<String> pause) {
+    if (policy.failureAction() != FailureAction.ROLLBACK
+        || UpdateRules.isRollback(service)
+        || service.previous().isEmpty()) {
+      pause.accept("");
+      return;
+    }
+    String reason = "update rolled back due to failure or early termination of task " + task;
+    try {
+      List<Change> changes =
+          ServiceAdmission.rollBack(snapshot, service, reason, canaryFailure, now);
+      plan.add(new Command.Draw(new Command.Together(changes), Cause.Plain.UPDATE_GOES_ON));
+    } catch (RejectedException e) {
+      pause.accept("cannot roll back: " + e.rejection().message() + "; ");
+    }
   }
 
   private void replace(Slot slot) {
@@ -207,15 +207,13 @@ final class RollingUpdater {
     if (nothingToStop) {
       plan.add(Command.callOff(UpdateRules.serving(old).id(), TaskState.SHUTDOWN, cause));
     }
-    boolean startsAtOnce =
-        policy.startFirst()
-            || (nothingToStop && !ReplacementStartPolicy.isPending(snapshot, service.id(), slot));
+
     plan.add(
         new Command.Create(
             service.id(),
             slot,
             node,
-            startsAtOnce ? TaskState.RUNNING : TaskState.READY,
+            ReplacementPolicy.whenPlanned(snapshot, service, slot, policy),
             Attempt.after(false, failedBefore ? RestartDelay.failuresAfter(last, now) : 0, cause),
             false));
   }

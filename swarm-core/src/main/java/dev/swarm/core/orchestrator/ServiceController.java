@@ -13,8 +13,10 @@ import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Delta.Changed;
 import dev.swarm.core.store.ServiceTasks;
 import dev.swarm.core.store.Snapshot;
+import docker.swarmkit.v1.NodeSpec;
 import java.time.Instant;
 import java.util.Collection;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -71,7 +73,7 @@ public final class ServiceController implements Controller<ServiceKey> {
       wakeUpdating(now, now.globals().keys(), wake);
     }
     // An update skips a global service's slots on nodes that are not active.
-    if (delta.nodes().stream().anyMatch(ServiceController::changesActive)) {
+    if (delta.nodes().stream().anyMatch(ServiceController::changesAvailability)) {
       now.globals().keys().stream()
           .filter(id -> isUpdating(now, id) || !now.tasksOf(id).outdated().isEmpty())
           .sorted()
@@ -79,7 +81,7 @@ public final class ServiceController implements Controller<ServiceKey> {
           .forEach(wake);
     }
     for (Changed<Node> changed : delta.nodes()) {
-      if (changesDown(changed)) {
+      if (changesDown(changed) || changesAvailability(changed)) {
         wakeUpdating(now, now.tasksOn(changed.latest().id()).load().perService().keys(), wake);
       }
     }
@@ -112,9 +114,12 @@ public final class ServiceController implements Controller<ServiceKey> {
         != changed.after().filter(Node::isDown).isPresent();
   }
 
-  private static boolean changesActive(Changed<Node> changed) {
-    return changed.before().filter(node -> !node.isActive()).isPresent()
-        != changed.after().filter(node -> !node.isActive()).isPresent();
+  private static boolean changesAvailability(Changed<Node> changed) {
+    return availability(changed.before()) != availability(changed.after());
+  }
+
+  private static NodeSpec.Availability availability(Optional<Node> node) {
+    return node.map(found -> found.spec().getAvailability()).orElse(NodeSpec.Availability.ACTIVE);
   }
 
   private static void wakeUpdating(

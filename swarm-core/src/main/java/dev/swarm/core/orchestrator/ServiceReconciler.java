@@ -13,6 +13,7 @@ import dev.swarm.core.plan.Command;
 import dev.swarm.core.plan.Plan;
 import dev.swarm.core.schedule.JobRuns;
 import dev.swarm.core.spec.ServiceMode;
+import dev.swarm.core.store.ReplacementPolicy;
 import dev.swarm.core.store.ServiceTasks;
 import dev.swarm.core.store.SlotAttempts;
 import dev.swarm.core.store.Snapshot;
@@ -149,7 +150,7 @@ public final class ServiceReconciler {
       } else if (!SlotReconciler.isFinished(snapshot, service, slot)
           || Canaries.wasInterrupted(
               SlotAttempts.withoutAbandoned(snapshot.tasksIn(service.id(), slot)).getLast())) {
-        create(service, slot, plan);
+        create(snapshot, service, slot, plan);
       }
     }
     int canaries = service.canaries().size();
@@ -157,7 +158,7 @@ public final class ServiceReconciler {
       tasks.numbers().free(wanted - filled + canaries, wanted + canaries, dead).stream()
           .filter(slot -> !service.isCanary(slot))
           .limit(wanted - filled)
-          .forEach(slot -> create(service, slot, plan));
+          .forEach(slot -> create(snapshot, service, slot, plan));
     } else if (filled > wanted) {
       List<Slot> surplus = new ArrayList<>(finished);
       surplus.addAll(surplusFirst(snapshot, service));
@@ -170,13 +171,17 @@ public final class ServiceReconciler {
   }
 
   /** Creates a task that starts without a restart delay. */
-  static void create(Service service, Slot slot, Plan.Builder plan) {
+  static void create(Snapshot snapshot, Service service, Slot slot, Plan.Builder plan) {
     if (plan.isFull()) {
       plan.more();
     } else {
       plan.add(
           new Command.Create(
-              service.id(), slot, NodeId.NONE, service.template().goal(), Cause.Plain.ASKED_FOR));
+              service.id(),
+              slot,
+              NodeId.NONE,
+              ReplacementPolicy.whenVacant(snapshot, service, slot),
+              Cause.Plain.ASKED_FOR));
     }
   }
 

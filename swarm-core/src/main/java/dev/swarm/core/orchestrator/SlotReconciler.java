@@ -18,12 +18,12 @@ import dev.swarm.core.plan.Plan;
 import dev.swarm.core.schedule.JobRuns;
 import dev.swarm.core.spec.Defaults;
 import dev.swarm.core.spec.RestartPolicy;
+import dev.swarm.core.store.ReplacementPolicy;
 import dev.swarm.core.store.SlotAttempts;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoppingTasks;
 import dev.swarm.core.store.UpdateRules;
 import dev.swarm.core.store.VolumeNodes;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,8 +34,6 @@ import java.util.Optional;
  * ended or must leave their node, starts delayed replacements, and prunes the task history.
  */
 public final class SlotReconciler {
-  /** How long a replacement waits, at least, for its predecessor to stop on another node. */
-  static final Duration OLD_TASK_TIMEOUT = Duration.ofMinutes(1);
 
   private final Snapshot snapshot;
   private final ServiceId serviceId;
@@ -221,14 +219,14 @@ public final class SlotReconciler {
     }
     int failures = RestartDelay.failuresAfter(ended, now);
     boolean delayed = !RestartDelay.isNone(policy, failures);
-    boolean waits = delayed || ReplacementStartPolicy.isPending(snapshot, serviceId, slot);
+
     boolean failedEarly = ended.state() == TaskState.REJECTED || ended.desired() == TaskState.READY;
     plan.add(
         new Command.Create(
             serviceId,
             slot,
             node,
-            waits ? TaskState.READY : service.template().goal(),
+            delayed ? TaskState.READY : ReplacementPolicy.whenLost(snapshot, service, slot),
             Attempt.after(true, failures, TaskReplacementVerdict.end(ended)),
             delayed && failedEarly));
   }
@@ -242,14 +240,12 @@ public final class SlotReconciler {
       Snapshot snapshot, Service service, Task old, NodeId node, Cause cause, Instant now) {
     boolean alike = service.template().isCurrent(old);
     int failures = alike ? RestartDelay.failuresAfter(old, now) : 0;
-    boolean held =
-        ReplacementStartPolicy.mustStopFirst(snapshot, old)
-            || ReplacementStartPolicy.isPending(snapshot, service.id(), old.slot());
+
     return new Command.Create(
         service.id(),
         old.slot(),
         node,
-        held ? TaskState.READY : service.template().goal(),
+        ReplacementPolicy.whenLost(snapshot, service, old.slot()),
         Attempt.after(false, failures, cause),
         false);
   }
@@ -278,7 +274,11 @@ public final class SlotReconciler {
       if (tasks.subList(0, i).stream().anyMatch(Task::isRunnable)) {
         return; // an update in progress stops it first, see RollingUpdater
       }
-      Instant startAt = ReplacementStartPolicy.startAt(snapshot, service, held);
+      Instant startAt =
+          ReplacementPolicy.startAt(
+              snapshot,
+              held,
+              (old, since) -> Failover.afterNodeLoss(snapshot, service, old, since));
       if (startAt.isAfter(now)) {
         plan.wakeAt(startAt);
       } else {

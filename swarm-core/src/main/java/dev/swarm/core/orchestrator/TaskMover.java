@@ -14,16 +14,13 @@ import dev.swarm.core.model.TaskState;
 import dev.swarm.core.plan.Command;
 import dev.swarm.core.plan.Plan;
 import dev.swarm.core.scheduler.Scheduler;
-import dev.swarm.core.spec.OnDisconnect;
 import dev.swarm.core.spec.Storage;
 import dev.swarm.core.spec.UpdatePolicy;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.MoveIndex;
+import dev.swarm.core.store.ReplacementPolicy;
 import dev.swarm.core.store.Snapshot;
-import dev.swarm.core.store.StoppingTasks;
 import dev.swarm.core.store.UpdateRules;
-import dev.swarm.core.store.VolumeNodes;
-import docker.swarmkit.v1.NodeSpec;
 import docker.swarmkit.v1.UpdateConfig.FailureAction;
 import java.time.Duration;
 import java.time.Instant;
@@ -97,11 +94,6 @@ final class TaskMover {
     return UpdatePolicy.parse(service.spec().hasUpdate(), service.spec().getUpdate());
   }
 
-  /** Whether {@code old} keeps running until its replacement runs. */
-  static boolean startsFirst(Service service, Task old) {
-    return policy(service).startFirst() && OnDisconnect.of(old.template().service()).isEmpty();
-  }
-
   /** Whether a rolling update is replacing the service's outdated tasks, or is about to. */
   static boolean isRolling(Snapshot snapshot, Service service) {
     return service.stable().isEmpty()
@@ -146,7 +138,7 @@ final class TaskMover {
     } else if (hasFreeCapacity()
         || moving.replacement().isPresent()
         || !drain(moving).orElseThrow().paced()) {
-      start(moving, moving.old().get());
+      start(moving);
     }
   }
 
@@ -159,17 +151,17 @@ final class TaskMover {
       if (moving.old().isEmpty() || isObsolete(moving, moving.old().get())) {
         clear(moving.slot(), moving.move());
       } else {
-        start(moving, moving.old().get());
+        start(moving);
       }
     }
   }
 
-  private void start(MovingSlot moving, Task old) {
+  private void start(MovingSlot moving) {
     Move move = moving.move();
     if (moving.replacement().isEmpty()) {
       // The scheduler chooses for a task with a local volume, because its data decides.
       boolean local = Storage.of(service.spec().getTask()) == Storage.LOCAL;
-      create(moving, local ? NodeId.NONE : move.target(), startsFirst(service, old), 0);
+      create(moving, local ? NodeId.NONE : move.target(), 0);
     }
     plan.add(
         new Command.Make(
@@ -212,12 +204,11 @@ final class TaskMover {
       if (moving.move().kind() == Move.Kind.REBALANCE || staysWithVolume(moving)) {
         end(moving);
       } else {
-        retry(moving, startsFirst(service, old));
+        retry(moving);
       }
     } else if (moving.isUnplaceable()) {
       makeRoom(moving, old, moving.replacement().get());
-    } else if (moving.replacement().get().isHeld()
-        && moving.replacement().get().state() == TaskState.READY) {
+    } else if (ReplacementPolicy.canTakeOver(moving.replacement().get())) {
       stop(moving, old); // the image is pulled; SlotReconciler starts the task after this one stops
     }
   }
@@ -272,16 +263,9 @@ final class TaskMover {
       return;
     }
     Instant timeout = replacement.meta().createdAt().plus(PLACEMENT_TIMEOUT);
-    boolean paused =
-        !service.isSystem()
-            && snapshot
-                .nodes()
-                .find(old.node())
-                .filter(node -> node.spec().getAvailability() == NodeSpec.Availability.PAUSE)
-                .isPresent();
-    boolean mayHelp = !paused && !replacement.status().err().startsWith(VolumeNodes.WAITING);
-    if ((replacement.isHeld() && mayHelp) || StoppingTasks.mustMakeRoom(old, replacement)) {
-      stop(moving, old); // it may hold the port or the resources that the replacement needs
+    if (ReplacementPolicy.mustMakeRoom(
+        service, old, snapshot.nodes().get(old.node()), replacement)) {
+      stop(moving, old);
     } else if (now.isBefore(timeout)) {
       plan.wakeAt(timeout);
     } else {
@@ -299,7 +283,7 @@ final class TaskMover {
             : moving.replacementLost();
     drain.ifPresent(found -> plan.wakeAt(found.deadline()));
     if (unplaceable && leavesTarget(moving)) {
-      retry(moving, false);
+      retry(moving);
     } else if (abandoned || !snapshot.tasksOf(service.id()).runnable().contains(moving.slot())) {
       end(moving);
     } else if (moving.replacementRuns()) {
@@ -323,7 +307,7 @@ final class TaskMover {
   }
 
   /** Creates another replacement, for any node, after the restart backoff of a failed one. */
-  private void retry(MovingSlot moving, boolean startFirst) {
+  private void retry(MovingSlot moving) {
     Optional<Task> failed =
         moving
             .endedReplacement()
@@ -336,19 +320,18 @@ final class TaskMover {
     }
     moving.replacement().ifPresent(this::cancel);
     create(
-        moving,
-        NodeId.NONE,
-        startFirst,
-        failed.map(task -> RestartDelay.failuresAfter(task, now)).orElse(0));
+        moving, NodeId.NONE, failed.map(task -> RestartDelay.failuresAfter(task, now)).orElse(0));
   }
 
-  private void create(MovingSlot moving, NodeId target, boolean startFirst, int failures) {
+  private void create(MovingSlot moving, NodeId target, int failures) {
     plan.add(
         new Command.Create(
             service.id(),
             moving.slot(),
             moving.slot() instanceof Slot.OnNode(NodeId node) ? node : target,
-            startFirst ? TaskState.RUNNING : TaskState.READY,
+            moving.old().isPresent()
+                ? ReplacementPolicy.whenPlanned(snapshot, service, moving.slot(), policy)
+                : TaskState.READY,
             Attempt.after(false, failures, moving.move().cause()),
             false));
   }

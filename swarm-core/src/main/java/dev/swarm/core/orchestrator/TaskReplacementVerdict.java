@@ -1,16 +1,17 @@
 package dev.swarm.core.orchestrator;
 
 import dev.swarm.core.model.Cause;
-import dev.swarm.core.model.HealthCheckError;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
+import dev.swarm.core.model.TaskReason;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.placement.Filters;
 import dev.swarm.core.placement.PlacementRuleEnforcer;
 import dev.swarm.core.spec.OnDisconnect;
 import dev.swarm.core.spec.TaskPolicy;
+import dev.swarm.core.store.ReplacementPolicy;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.volume.VolumeRule;
 import java.time.Instant;
@@ -94,7 +95,7 @@ sealed interface TaskReplacementVerdict {
       Snapshot snapshot, Task task, Service service, Node node, Instant now) {
     Instant since = node.status().since();
     Instant until = MassFailure.heldUntil(snapshot, node);
-    Optional<OnDisconnect> fence = OnDisconnect.of(task.template().service());
+    Optional<OnDisconnect> fence = ReplacementPolicy.fence(task);
     if (fence.isPresent() && task.occupiesNode()) {
       // The task may still run until then, and no replacement could start.
       until = Collections.max(List.of(until, since.plus(fence.get().stopAfter())));
@@ -130,7 +131,7 @@ sealed interface TaskReplacementVerdict {
   }
 
   private static Cause failure(Task task) {
-    if (HealthCheckError.isIn(task.status().err())) {
+    if (TaskReason.of(task) == TaskReason.Plain.UNHEALTHY) {
       return Cause.Plain.UNHEALTHY;
     }
     int code = task.status().run().exitCode();

@@ -76,6 +76,14 @@ public sealed interface Command {
     }
   }
 
+  /** Changes that must not be split over two Raft entries. */
+  record Together(List<Change> changes) implements Drawing {
+    @Override
+    public List<Change> draw(Snapshot snapshot, Decision.Context context) {
+      return changes;
+    }
+  }
+
   /** Converts the command to changes, generating IDs for new objects. */
   default void materialize(Snapshot snapshot, Decision.Context context, Consumer<Change> into) {
     switch (this) {

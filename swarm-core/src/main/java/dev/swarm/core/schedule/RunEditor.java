@@ -176,7 +176,7 @@ public final class RunEditor {
           .getJobIterationBuilder()
           .setIndex(job.getJobIteration().getIndex() + 1);
       // Restart attempts are counted per spec version.
-      changed = service.withSpec(service.spec(), service.endpoint(), index, service.previous());
+      changed = service.withSpecVersion(Math.max(index, service.specVersion()));
     }
     return new Change.PutService(changed.withJob(job.build()));
   }

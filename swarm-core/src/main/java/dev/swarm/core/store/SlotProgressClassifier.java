@@ -69,7 +69,9 @@ final class SlotProgressClassifier {
         serving != null
                 && replacement != null
                 && !standsIn(ids, replacement, serving)
-                && canTakeOver(replacement, serving)
+                && (ReplacementPolicy.canTakeOver(replacement)
+                    || ReplacementPolicy.mustMakeRoom(
+                        service, serving, nodes.apply(serving.node()), replacement))
             ? serving.id()
             : TaskId.NONE;
     TaskId failed = failure == null ? TaskId.NONE : failure.id();
@@ -151,23 +153,5 @@ final class SlotProgressClassifier {
     return UpdateRules.failed(service, task)
         && isOfThisUpdate(task)
         && (!task.attempt().hasRun() || task.attempt().ranFor().compareTo(policy.monitor()) < 0);
-  }
-
-  /**
-   * Whether the old task may stop. With start-first, the new task must be running, or need the old
-   * task's place on the node with their volume. With stop-first, the new task must be prepared
-   * (image pulled) or unschedulable: the old task may hold the resources it needs. Stopping it does
-   * not help a task that waits for its volume's node.
-   */
-  private boolean canTakeOver(Task replacement, Task serving) {
-    // A held task was created under stop-first, and starts only after the old task has stopped.
-    if (policy.startFirst() && replacement.desired() == TaskState.RUNNING) {
-      return replacement.state() == TaskState.RUNNING
-          || StoppingTasks.mustMakeRoom(serving, replacement);
-    }
-    return !replacement.state().isBefore(TaskState.READY)
-        || (replacement.state() == TaskState.PENDING
-            && !replacement.status().err().isEmpty()
-            && !replacement.status().err().startsWith(VolumeNodes.WAITING));
   }
 }

@@ -369,7 +369,9 @@ final class SnapshotEditor {
       down.remove(made.id());
     }
     if (made.isDown() != (old != null && old.isDown())
-        || made.isActive() != (old == null || old.isActive())) {
+        || (old == null
+            ? !made.isActive()
+            : made.spec().getAvailability() != old.spec().getAvailability())) {
       tasks.nodeStateChanged(made.id());
     }
     changedNodes.add(changed(old, made));

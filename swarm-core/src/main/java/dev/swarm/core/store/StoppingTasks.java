@@ -1,9 +1,9 @@
 package dev.swarm.core.store;
 
-import dev.swarm.core.model.HealthCheckError;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Task;
+import dev.swarm.core.model.TaskReason;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.spec.StopGrace;
 import java.time.Duration;
@@ -17,8 +17,6 @@ import java.util.Optional;
  * and the orchestrator use it to keep a replacement from starting on the same node.
  */
 public final class StoppingTasks {
-  /** The text in a FAILED task's error by which Docker Engine reports a failed stop. */
-  private static final String STOP_FAILED = "cannot stop container";
 
   /** Time for a node to kill a task after its grace period and report that. */
   public static final Duration KILL_MARGIN = Duration.ofSeconds(30);
@@ -68,8 +66,7 @@ public final class StoppingTasks {
   public static boolean failedToStop(Task task, Task next) {
     return !task.isRunnable()
         && task.state() == TaskState.FAILED
-        && task.status().err().contains(STOP_FAILED)
-        && !HealthCheckError.quotesCheck(task.status().err())
+        && TaskReason.of(task) == TaskReason.Plain.STOP_FAILED
         && next.template().specVersion() <= task.meta().version();
   }
 
@@ -82,17 +79,6 @@ public final class StoppingTasks {
     return stopping.state().isTerminal()
         ? "node %s could not stop the previous task %s: remove its container, then run 'swarm service update --force %s'"
             .formatted(node, stopping.id(), stopping.template().service().getName())
-        : waitingFor(stopping) + node;
-  }
-
-  /**
-   * Whether the scheduler can place {@code next} on its volume's node only if {@code old} stops.
-   */
-  public static boolean mustMakeRoom(Task old, Task next) {
-    return next.isUnscheduled() && next.status().err().startsWith(waitingFor(old));
-  }
-
-  private static String waitingFor(Task stopping) {
-    return "waiting for the previous task " + stopping.id() + " to stop on node ";
+        : new TaskReason.AwaitsTask(stopping.id()).error(node);
   }
 }

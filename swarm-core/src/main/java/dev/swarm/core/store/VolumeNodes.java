@@ -5,6 +5,7 @@ import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
+import dev.swarm.core.model.TaskReason;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.spec.Storage;
 import java.util.List;
@@ -16,7 +17,7 @@ import java.util.Optional;
  */
 public final class VolumeNodes {
   /** The start of the error of a pending task that waits for the node with its volume. */
-  public static final String WAITING = "waiting for node ";
+  public static final String WAITING = TaskReason.AWAITS_VOLUME_PREFIX;
 
   private VolumeNodes() {}
 

@@ -11,6 +11,7 @@ import dev.swarm.core.plan.Command;
 import dev.swarm.core.plan.Plan;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.spec.UpdatePolicy;
+import dev.swarm.core.store.ReplacementPolicy;
 import dev.swarm.core.store.SlotAttempts;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.UpdateRules;
@@ -158,7 +159,7 @@ final class FullScanUpdater {
       }
     }
     if (made.filter(task -> !SlotAttempts.isStandIn(task) || task.id().compareTo(serving.id()) < 0)
-        .filter(this::canTakeOver)
+        .filter(task -> canTakeOver(task, serving))
         .isPresent()) {
       Cause cause =
           UpdateRules.isRollback(service)
@@ -168,11 +169,8 @@ final class FullScanUpdater {
     }
   }
 
-  private boolean canTakeOver(Task made) {
-    boolean startsFirst = policy.startFirst() && made.desired() == TaskState.RUNNING;
-    boolean ready =
-        startsFirst ? made.state() == TaskState.RUNNING : !made.state().isBefore(TaskState.READY);
-    boolean stuck = made.state() == TaskState.PENDING && !made.status().err().isEmpty();
-    return ready || (stuck && !startsFirst);
+  private boolean canTakeOver(Task made, Task old) {
+    return ReplacementPolicy.canTakeOver(made)
+        || ReplacementPolicy.mustMakeRoom(service, old, snapshot.nodes().get(old.node()), made);
   }
 }

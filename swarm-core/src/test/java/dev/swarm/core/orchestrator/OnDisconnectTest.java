@@ -111,7 +111,7 @@ class OnDisconnectTest {
   }
 
   @Test
-  void startFirstUpdateAfterNodeLossStartsNewTaskImmediately() {
+  void startFirstUpdateStopsTheOldTaskFirst() {
     ServiceId id = atMostOneService();
     clusterFixture.state(clusterFixture.only(clusterFixture.liveTasks(id)).node(), Node.State.DOWN);
     clusterFixture.settle();
@@ -125,7 +125,12 @@ class OnDisconnectTest {
     clusterFixture.settle();
     Task made = clusterFixture.liveTasks(id).getLast();
     assertNotEquals(old.id(), made.id());
-    assertEquals(TaskState.RUNNING, made.desired());
+    clusterFixture.report(made.id(), TaskState.READY);
+    clusterFixture.settle();
+    assertEquals(TaskState.READY, clusterFixture.only(clusterFixture.liveTasks(id)).desired());
+    clusterFixture.report(old.id(), TaskState.SHUTDOWN);
+    clusterFixture.settle();
+    assertEquals(TaskState.RUNNING, clusterFixture.only(clusterFixture.liveTasks(id)).desired());
   }
 
   @ParameterizedTest

@@ -11,6 +11,7 @@ import dev.swarm.core.model.TaskState;
 import dev.swarm.core.orchestrator.SlotController.SlotKey;
 import dev.swarm.core.stage.ClusterFixture;
 import dev.swarm.core.stage.ServiceSpecFixtures;
+import dev.swarm.core.store.ReplacementPolicy;
 import docker.swarmkit.v1.RestartPolicy.RestartCondition;
 import docker.swarmkit.v1.ServiceSpec;
 import java.time.Duration;
@@ -227,7 +228,7 @@ class TaskRestartPolicyTest {
     assertEquals(TaskState.SHUTDOWN, clusterFixture.task(old.id()).desired());
     assertEquals(TaskState.READY, clusterFixture.task(made.id()).desired());
     assertEquals(old.node(), made.node());
-    clusterFixture.advanceTime(SlotReconciler.OLD_TASK_TIMEOUT.multipliedBy(60));
+    clusterFixture.advanceTime(ReplacementPolicy.OLD_TASK_TIMEOUT.multipliedBy(60));
     assertEquals(TaskState.READY, clusterFixture.task(made.id()).desired());
     clusterFixture.report(old.id(), TaskState.SHUTDOWN);
     clusterFixture.settle();

@@ -5,6 +5,7 @@ import dev.swarm.core.control.PayloadRules;
 import dev.swarm.core.control.References;
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.control.revision.PayloadType.Reference;
+import dev.swarm.core.control.service.SpecChange.Origin;
 import dev.swarm.core.model.Config;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Payload;
@@ -219,7 +220,8 @@ public final class DataVersionControl {
       }
       ServiceSpec spec =
           type.withReferences(service.spec(), each -> older.contains(each.id()) ? current : each);
-      Optional<Rejection> refused = staged.update(service, spec);
+      Optional<Rejection> refused =
+          staged.update(service, spec, Origin.ROTATION, reply::addWarnings);
       if (refused.isPresent()) {
         return Optional.of(
             Refuse.precondition(

@@ -4,6 +4,7 @@ import dev.swarm.core.control.Refuse;
 import dev.swarm.core.control.revision.RollbackTarget.Step;
 import dev.swarm.core.control.service.PortHandover;
 import dev.swarm.core.control.service.ServiceControl;
+import dev.swarm.core.control.service.SpecChange.Origin;
 import dev.swarm.core.model.Payload;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.plan.Rejection;
@@ -118,7 +119,9 @@ final class StackRollback {
           .filter(owner -> other != step && PortHandover.blocks(owner, step.spec()))
           .ifPresent(
               owner -> {
-                var _ = staged.update(owner, PortHandover.release(owner, step.spec()));
+                var _ =
+                    staged.update(
+                        owner, PortHandover.release(owner, step.spec()), Origin.REVISION, _ -> {});
               });
     }
   }
@@ -131,7 +134,11 @@ final class StackRollback {
         step.service().flatMap(old -> staged.snapshot().services().find(old.id()));
     Optional<Rejection> refused =
         live.isPresent()
-            ? staged.restore(live.get(), HostAddresses.explicit(step.spec(), live.get().spec()))
+            ? staged.update(
+                live.get(),
+                HostAddresses.explicit(step.spec(), live.get().spec()),
+                Origin.REVISION,
+                reply::addWarnings)
             : staged.run(
                 ServiceControl.create(
                     CreateServiceRequest.newBuilder().setSpec(step.spec()).build()));

@@ -2,6 +2,7 @@ package dev.swarm.core.control.revision;
 
 import dev.swarm.core.control.Checks;
 import dev.swarm.core.control.service.ServiceControl;
+import dev.swarm.core.control.service.SpecChange.Origin;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Rejection;
@@ -18,6 +19,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * Collects the changes of a request that has several steps. Each step sees the earlier steps'
@@ -68,12 +70,17 @@ public final class StagedChanges {
     };
   }
 
-  Optional<Rejection> update(Service service, ServiceSpec spec) {
-    return run(ServiceControl.update(request(service, spec)));
-  }
-
-  Optional<Rejection> restore(Service service, ServiceSpec spec) {
-    return run(ServiceControl.restore(request(service, spec)));
+  /** Updates a service, or returns the rejection. */
+  Optional<Rejection> update(
+      Service service, ServiceSpec spec, Origin origin, Consumer<String> warnings) {
+    try {
+      submit(ServiceControl.update(request(service, spec), origin))
+          .getWarningsList()
+          .forEach(warnings);
+      return Checks.OK;
+    } catch (Rejection.RejectedException e) {
+      return Optional.of(e.rejection());
+    }
   }
 
   private static UpdateServiceRequest request(Service service, ServiceSpec spec) {

@@ -45,6 +45,14 @@ public final class PortHandover {
     return HostAddresses.explicit(spec.build(), owner.spec());
   }
 
+  /** Returns {@code spec} with the published ports of {@code source}. */
+  static ServiceSpec withPortsOf(ServiceSpec source, ServiceSpec spec) {
+    ServiceSpec.Builder changed = spec.toBuilder().setEndpoint(source.getEndpoint());
+    changed.getAnnotationsBuilder().removeLabels(HostAddresses.LABEL);
+    changed.getEndpointBuilder().clearPorts().addAllPorts(HostAddresses.ports(source));
+    return changed.build();
+  }
+
   private static boolean isAllocatedAs(PortConfig port, PortConfig allocated) {
     return port.getProtocol() == allocated.getProtocol()
         && (port.getPublishedPort() == 0

@@ -1,40 +1,31 @@
 package dev.swarm.core.control.service;
 
-import dev.swarm.core.allocator.VirtualIps;
 import dev.swarm.core.control.Checks;
-import dev.swarm.core.control.Networks;
-import dev.swarm.core.control.References;
 import dev.swarm.core.control.Refuse;
+import dev.swarm.core.control.service.SpecChange.Origin;
 import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Rejection;
+import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.schedule.JobRuns;
-import dev.swarm.core.spec.ContainerOption;
-import dev.swarm.core.spec.HostAddresses;
-import dev.swarm.core.spec.ServiceMode;
 import dev.swarm.core.spec.SystemService;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
-import dev.swarm.core.store.UpdateRules;
 import dev.swarm.core.wire.ToWire;
 import docker.swarmkit.v1.CreateServiceRequest;
 import docker.swarmkit.v1.CreateServiceResponse;
-import docker.swarmkit.v1.Endpoint;
-import docker.swarmkit.v1.PortConfig;
 import docker.swarmkit.v1.RemoveServiceRequest;
 import docker.swarmkit.v1.RemoveServiceResponse;
 import docker.swarmkit.v1.ServiceSpec;
 import docker.swarmkit.v1.UpdateServiceRequest;
 import docker.swarmkit.v1.UpdateServiceRequest.Rollback;
 import docker.swarmkit.v1.UpdateServiceResponse;
-import docker.swarmkit.v1.UpdateStatus;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
-import java.util.stream.Stream;
+import java.util.function.BiFunction;
 
 /** Handles requests to create, update, roll back and remove services. */
 public final class ServiceControl {
@@ -44,11 +35,6 @@ public final class ServiceControl {
   private static final String KIND = "service";
 
   private ServiceControl() {}
-
-  /** Returns the rejection of any update that keeps the values of the stored {@code spec}. */
-  public static Optional<Rejection> refusalOfUnchanged(ServiceSpec spec) {
-    return ServiceSpecValidator.check(true, spec, Optional.of(spec));
-  }
 
   /** Stores a new service with its ports allocated. The orchestrator creates its tasks. */
   public static Decision<CreateServiceResponse> create(CreateServiceRequest request) {
@@ -60,47 +46,25 @@ public final class ServiceControl {
 
   private static Verdict<CreateServiceResponse> create(
       ServiceSpec spec, Snapshot draft, Decision.Context context) {
-    String name = spec.getAnnotations().getName();
-    if (draft.serviceNamed(name).isPresent()) {
-      return Verdict.reject(
-          Refuse.exists(
-              "name conflicts with an existing object: service %s already exists".formatted(name)));
-    }
-    PortAllocation portAllocation = allocatePorts(ServiceId.NONE, spec, List.of(), draft);
-    if (portAllocation.refused().isPresent()) {
-      return Verdict.reject(portAllocation.refused().get());
-    }
-    Endpoint endpoint =
-        endpoint(spec, Endpoint.getDefaultInstance(), portAllocation.ports(), draft);
-    Optional<Rejection> full = withoutAddress(spec, endpoint, draft);
-    if (full.isPresent()) {
-      return Verdict.reject(full.get());
-    }
-    Service made =
-        Service.create(new ServiceId(context.ids().next()), spec, endpoint, context.index());
-    return stored(
-        made.mode().isJob()
-            ? JobControl.changed(Optional.empty(), made, draft, context.now())
-            : made,
-        List.of(),
-        context,
-        service -> CreateServiceResponse.newBuilder().setService(ToWire.service(service)).build());
+    return admit(
+        new SpecChange(draft, context, Origin.REQUEST, Optional.empty(), spec),
+        (admitted, stored) ->
+            CreateServiceResponse.newBuilder()
+                .setService(stored)
+                .addAllWarnings(admitted.warnings())
+                .build());
   }
 
   /**
    * Updates or rolls back a service. Rejected as stale unless the request has the current version.
    */
   public static Decision<UpdateServiceResponse> update(UpdateServiceRequest request) {
-    return update(request, false);
+    return update(request, Origin.REQUEST);
   }
 
-  /** Like {@link #update}, for a spec that has run before and therefore needs no canaries. */
-  public static Decision<UpdateServiceResponse> restore(UpdateServiceRequest request) {
-    return update(request, true);
-  }
-
-  private static Decision<UpdateServiceResponse> update(
-      UpdateServiceRequest request, boolean restoring) {
+  /** Like {@link #update(UpdateServiceRequest)}, as a step of another operation. */
+  public static Decision<UpdateServiceResponse> update(
+      UpdateServiceRequest request, Origin origin) {
     boolean rollback = request.getRollback() == Rollback.PREVIOUS;
     Optional<Rejection> wrong =
         Checks.refuseIf(
@@ -115,11 +79,11 @@ public final class ServiceControl {
     // fails, or if filling in host IPs changes the requested spec.
     boolean valid =
         rollback || ServiceSpecValidator.check(request.hasSpec(), request.getSpec()).isEmpty();
-    return Refuse.unless(wrong, () -> update(request, valid, restoring));
+    return Refuse.unless(wrong, () -> update(request, valid, origin));
   }
 
   private static Decision<UpdateServiceResponse> update(
-      UpdateServiceRequest request, boolean valid, boolean restoring) {
+      UpdateServiceRequest request, boolean valid, Origin origin) {
     return (draft, context) -> {
       Optional<ServiceSpec> stored =
           draft.services().find(new ServiceId(request.getServiceId())).map(Service::spec);
@@ -133,14 +97,14 @@ public final class ServiceControl {
           checked ? Checks.OK : ServiceSpecValidator.check(request.hasSpec(), spec, stored);
       return wrong.isPresent()
           ? Verdict.reject(wrong.get())
-          : update(request, spec, restoring, draft, context);
+          : update(request, spec, origin, draft, context);
     };
   }
 
   private static Verdict<UpdateServiceResponse> update(
       UpdateServiceRequest request,
       ServiceSpec spec,
-      boolean restoring,
+      Origin origin,
       Snapshot draft,
       Decision.Context context) {
     Optional<Service> found = draft.services().find(new ServiceId(request.getServiceId()));
@@ -151,108 +115,21 @@ public final class ServiceControl {
     if (old.meta().version() != request.getServiceVersion().getIndex()) {
       return Verdict.reject(Rejection.stale());
     }
-    if (request.getRollback() == Rollback.PREVIOUS) {
-      return rollBack(old, draft, context);
-    }
-    Optional<Rejection> fixed = unchangeable(old.spec(), spec);
-    if (fixed.isPresent()) {
-      return Verdict.reject(fixed.get());
-    }
-    if (spec.equals(old.spec()) && old.updateStatus().isEmpty() && !runsOnUpdate(old)) {
-      return Verdict.accept(List.of(), snapshot -> updated(old));
-    }
-    // Resubmitting the same spec resumes a paused update and keeps the rollback target.
-    Optional<ServiceSpec> previous =
-        spec.equals(old.spec()) ? old.previous() : Optional.of(old.spec());
-    return respecify(old, spec, previous, Optional.empty(), restoring, draft, context);
-  }
-
-  private static Verdict<UpdateServiceResponse> rollBack(
-      Service old, Snapshot draft, Decision.Context context) {
-    if (old.previous().isEmpty()) {
+    boolean rollback = request.getRollback() == Rollback.PREVIOUS;
+    if (rollback && old.previous().isEmpty()) {
       return Verdict.reject(
           Refuse.precondition("service %s does not have a previous spec".formatted(old.name())));
     }
-    UpdateStatus.Builder started =
-        UpdateRules.startingRollback(draft, old, "manually requested rollback", context.now());
-    started.setPausedOnRequest(started.getState() == UpdateStatus.UpdateState.ROLLBACK_PAUSED);
-    return respecify(
-        old,
-        old.previous().get(),
-        // A second rollback must not roll out a version that was never promoted.
-        Optional.of(old.spec()).filter(_ -> old.stable().isEmpty()),
-        Optional.of(started.build()),
-        true,
-        draft,
-        context);
-  }
-
-  private static Verdict<UpdateServiceResponse> respecify(
-      Service old,
-      ServiceSpec spec,
-      Optional<ServiceSpec> previous,
-      Optional<UpdateStatus> status,
-      boolean restoring,
-      Snapshot draft,
-      Decision.Context context) {
-    PortAllocation portAllocation =
-        allocatePorts(old.id(), spec, old.endpoint().getPortsList(), draft);
-    if (portAllocation.refused().isPresent()) {
-      return Verdict.reject(portAllocation.refused().get());
-    }
-    Endpoint endpoint = endpoint(spec, old.endpoint(), portAllocation.ports(), draft);
-    Optional<Rejection> full = withoutAddress(spec, endpoint, draft);
-    if (full.isPresent()) {
-      return Verdict.reject(full.get());
-    }
-    boolean sameTasks =
-        !runsOnUpdate(old)
-            && spec.getTask().equals(old.spec().getTask())
-            && ContainerOption.replacingTasks(spec.getAnnotations().getLabelsMap())
-                .equals(ContainerOption.replacingTasks(old.spec().getAnnotations().getLabelsMap()))
-            && endpoint.equals(old.endpoint());
-    Service made =
-        old.withSpec(spec, endpoint, sameTasks ? old.specVersion() : context.index(), previous);
-    if (old.job().isPresent()) {
-      made = JobControl.changed(Optional.of(old), made, draft, context.now());
-    }
-    boolean rollsOut = JobRuns.of(made).isEmpty();
-    // Scaling, or a change of labels, does not undo a user's pause.
-    Optional<UpdateStatus> pause =
-        old.updateStatus()
-            .filter(UpdateStatus::getPausedOnRequest)
-            .filter(_ -> sameTasks && !spec.equals(old.spec()) && old.stable().isEmpty());
-    var split =
-        new CanarySplit(
-            draft,
-            old,
-            status.filter(_ -> rollsOut).or(() -> pause).map(made::withUpdateStatus).orElse(made),
-            context.now());
-    boolean onTrial = split.applies(restoring);
-    Optional<Rejection> refused = onTrial ? split.refusal() : Checks.OK;
-    if (refused.isPresent()) {
-      return Verdict.reject(refused.get());
-    }
-    CanarySplit.Outcome outcome = onTrial ? split.start() : split.end();
-    return stored(outcome.service(), outcome.removals(), context, ServiceControl::updated);
-  }
-
-  private static boolean runsOnUpdate(Service service) {
-    return service.mode().isJob() && !JobRuns.isScheduled(service);
-  }
-
-  /** Rejects changes to the service's name or mode. */
-  private static Optional<Rejection> unchangeable(ServiceSpec old, ServiceSpec spec) {
-    if (!old.getAnnotations().getName().equals(spec.getAnnotations().getName())) {
-      return Optional.of(
-          Refuse.unimplemented(
-              "renaming services is not supported: remove the service and create it again"));
-    }
-    return ServiceMode.parse(old).isLike(ServiceMode.parse(spec))
-        ? Checks.OK
-        : Optional.of(
-            Refuse.unimplemented(
-                "service mode change is not allowed: remove the service and create it again"));
+    return admit(
+        rollback
+            ? new SpecChange(draft, context, Origin.ROLLBACK, found, old.previous().orElseThrow())
+            : new SpecChange(draft, context, origin, found, spec),
+        (admitted, stored) ->
+            UpdateServiceResponse.newBuilder()
+                .setService(stored)
+                .addAllWarnings(admitted.warnings())
+                .setRollout(JobRuns.editedVersion(admitted.service()))
+                .build());
   }
 
   /** Removes a service immediately; its tasks are shut down afterwards. */
@@ -271,81 +148,27 @@ public final class ServiceControl {
     };
   }
 
-  /** The ports allocated for a spec, or the rejection if it conflicts with the cluster state. */
-  private record PortAllocation(List<PortConfig> ports, Optional<Rejection> refused) {}
-
-  private static PortAllocation allocatePorts(
-      ServiceId self, ServiceSpec spec, List<PortConfig> before, Snapshot draft) {
-    Optional<Rejection> refused =
-        References.check(spec, draft)
-            .or(() -> withoutIngress(spec, draft))
-            .or(() -> MaintenanceLabelValidator.supported(self, spec, draft))
-            .or(() -> CanaryLabelValidator.check(self, spec, draft))
-            .or(() -> ScheduleValidator.supported(self, spec, draft))
-            .or(() -> SchedulingLabelValidator.check(spec, draft));
-    if (refused.isPresent() || spec.getEndpoint().getPortsCount() == 0) {
-      return new PortAllocation(List.of(), refused);
+  private static <R> Verdict<R> admit(
+      SpecChange change,
+      BiFunction<ServiceAdmission.Admitted, docker.swarmkit.v1.Service, R> reply) {
+    try {
+      ServiceAdmission.Admitted admitted = ServiceAdmission.admit(change);
+      Service made = admitted.service();
+      Meta touched =
+          made.meta().touched(change.context().index(), change.context().now().toEpochMilli());
+      return Verdict.accept(
+          admitted.changes(),
+          // A later request of the same batch may have removed it again.
+          snapshot ->
+              reply.apply(
+                  admitted,
+                  ToWire.service(
+                      snapshot
+                          .services()
+                          .find(made.id())
+                          .orElseGet(() -> made.withMeta(touched)))));
+    } catch (RejectedException e) {
+      return Verdict.reject(e.rejection());
     }
-    PublishedPortAllocator taken = PublishedPortAllocator.besides(self, draft);
-    List<PortConfig> wanted = HostAddresses.ports(spec);
-    Optional<List<PortConfig>> ports = taken.assign(wanted, before);
-    return new PortAllocation(
-        ports.orElse(List.of()),
-        HostAddressValidator.supported(wanted, draft)
-            .or(() -> HostAddressValidator.notOnHostNetwork(spec, draft))
-            .or(() -> taken.conflict(spec.getEndpoint()))
-            .or(
-                () ->
-                    ports.isPresent()
-                        ? Checks.OK
-                        : Optional.of(
-                            Refuse.precondition(
-                                "every port from %d to %d is in use: specify the published port"
-                                    .formatted(
-                                        PublishedPortAllocator.DYNAMIC_MIN,
-                                        PublishedPortAllocator.DYNAMIC_MAX)))));
-  }
-
-  private static Optional<Rejection> withoutIngress(ServiceSpec spec, Snapshot draft) {
-    return Networks.publishesToIngress(spec) && Networks.ingress(draft).isEmpty()
-        ? Optional.of(
-            Refuse.precondition(
-                "service needs ingress network, but no ingress network is present: create one with"
-                    + " \"network create --driver overlay --ingress NAME\""))
-        : Checks.OK;
-  }
-
-  private static Endpoint endpoint(
-      ServiceSpec spec, Endpoint old, List<PortConfig> ports, Snapshot draft) {
-    Endpoint.Builder endpoint = old.toBuilder().clearSpec().clearPorts().addAllPorts(ports);
-    if (spec.hasEndpoint()) {
-      endpoint.setSpec(spec.getEndpoint());
-    }
-    return VirtualIps.assign(draft, spec, endpoint.build());
-  }
-
-  private static Optional<Rejection> withoutAddress(
-      ServiceSpec spec, Endpoint endpoint, Snapshot draft) {
-    return VirtualIps.missing(draft, spec, endpoint)
-        .map(
-            network ->
-                Refuse.precondition(
-                    "network %s has no address left for the service".formatted(network)));
-  }
-
-  private static <R> Verdict<R> stored(
-      Service made, List<Change> others, Decision.Context context, Function<Service, R> reply) {
-    long now = context.now().toEpochMilli();
-    Meta touched = made.meta().touched(context.index(), now);
-    return Verdict.accept(
-        Stream.concat(Stream.of(new Change.PutService(made)), others.stream()).toList(),
-        // A later request of the same batch may have removed it again.
-        snapshot ->
-            reply.apply(
-                snapshot.services().find(made.id()).orElseGet(() -> made.withMeta(touched))));
-  }
-
-  private static UpdateServiceResponse updated(Service service) {
-    return UpdateServiceResponse.newBuilder().setService(ToWire.service(service)).build();
   }
 }

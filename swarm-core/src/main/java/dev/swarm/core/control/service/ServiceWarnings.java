@@ -1,36 +1,47 @@
 package dev.swarm.core.control.service;
 
+import dev.swarm.core.control.Networks;
+import dev.swarm.core.control.References;
 import dev.swarm.core.model.Node;
+import dev.swarm.core.model.Service;
 import dev.swarm.core.spec.RescheduleDelay;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.wire.ToWire;
+import docker.swarmkit.v1.ServiceSpec;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/** Collects the warnings about a service that was created or updated. */
-public final class ServiceWarnings {
+/** Collects the warnings about a service that is created or updated. */
+final class ServiceWarnings {
   private ServiceWarnings() {}
 
-  /**
-   * Returns the warnings. The suppliers are called only if a warning depends on them.
-   *
-   * @param networks the service's networks, by ID
-   * @param rescheduleDefault the swarm's {@code --reschedule-after} value
-   * @param exists whether a service with a given name exists
-   */
-  public static List<String> of(
-      docker.swarmkit.v1.Service service,
-      Map<String, docker.swarmkit.v1.Network> networks,
-      Supplier<List<Node>> nodes,
-      Supplier<Optional<RescheduleDelay>> rescheduleDefault,
-      Predicate<String> exists) {
-    List<String> warnings = new ArrayList<>(AttachmentWarnings.of(service.getSpec(), networks));
-    LocalVolumeWarning.of(service.getSpec(), nodes, rescheduleDefault).ifPresent(warnings::add);
-    MountWarnings.ofStartFirst(service.getSpec()).ifPresent(warnings::add);
-    HostAddressWarning.of(service, nodes).ifPresent(warnings::add);
-    warnings.addAll(SchedulingWarnings.of(service.getSpec(), nodes, exists));
+  static List<String> of(Snapshot state, Service service) {
+    ServiceSpec spec = service.spec();
+    Supplier<List<Node>> nodes =
+        () -> state.nodes().stream().sorted(Comparator.comparing(Node::id)).toList();
+    Map<String, docker.swarmkit.v1.Network> networks = new HashMap<>();
+    References.networks(spec)
+        .forEach(
+            target ->
+                Networks.find(target, state)
+                    .ifPresent(found -> networks.put(target, ToWire.network(found))));
+    List<String> warnings = new ArrayList<>(AttachmentWarnings.of(spec, networks));
+    LocalVolumeWarning.of(spec, nodes, () -> rescheduleDefault(state)).ifPresent(warnings::add);
+    MountWarnings.ofStartFirst(spec).ifPresent(warnings::add);
+    HostAddressWarning.of(ToWire.service(service), nodes).ifPresent(warnings::add);
+    warnings.addAll(SchedulingWarnings.of(spec, nodes, state.servicesByName()::contains));
     return warnings;
+  }
+
+  private static Optional<RescheduleDelay> rescheduleDefault(Snapshot state) {
+    return state
+        .cluster()
+        .flatMap(
+            cluster -> RescheduleDelay.configured(cluster.object().getSpec().getAnnotations()));
   }
 }

@@ -117,7 +117,7 @@ class SecretVariablesTest {
   @Test
   void aStoredFileTargetThatOnlyStartsLikeAVariableCanBeUpdated() {
     ServiceSpec stored = spec("container", "env:prod.txt");
-    assertEquals(Optional.empty(), ServiceControl.refusalOfUnchanged(stored));
+    assertEquals(Optional.empty(), ServiceSpecValidator.check(true, stored, Optional.of(stored)));
     assertEquals(List.of(), SecretVariables.in(stored.getTask()));
   }
 

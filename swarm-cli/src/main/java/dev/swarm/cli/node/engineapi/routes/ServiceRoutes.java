@@ -7,15 +7,10 @@ import dev.swarm.cli.node.engineapi.http.ApiErrorException;
 import dev.swarm.cli.node.engineapi.http.ApiExchange;
 import dev.swarm.cli.node.engineapi.http.QueryFilters;
 import dev.swarm.cli.node.engineapi.proxy.LocalEngineClient;
-import dev.swarm.core.control.service.ServiceWarnings;
-import dev.swarm.core.model.Node;
 import dev.swarm.core.port.IdSource;
-import dev.swarm.core.spec.RescheduleDelay;
 import dev.swarm.core.spec.ServiceMode;
-import dev.swarm.core.wire.FromWire;
 import docker.swarmkit.v1.ContainerSpec;
 import docker.swarmkit.v1.CreateServiceRequest;
-import docker.swarmkit.v1.ListNodesRequest;
 import docker.swarmkit.v1.ListServiceStatusesRequest;
 import docker.swarmkit.v1.ListServiceStatusesResponse.ServiceStatus;
 import docker.swarmkit.v1.ListServicesRequest;
@@ -26,9 +21,7 @@ import docker.swarmkit.v1.Service;
 import docker.swarmkit.v1.ServiceSpec;
 import docker.swarmkit.v1.UpdateServiceRequest;
 import docker.swarmkit.v1.Version;
-import io.grpc.StatusRuntimeException;
 import java.io.IOException;
-import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -120,15 +113,12 @@ final class ServiceRoutes {
       spec.getAnnotationsBuilder().setName(ServiceNameGenerator.generate(ids.next()));
     }
     apiExchange.header(REGISTRY_AUTH).ifPresent(auth -> authenticate(spec, auth));
-    Map<String, Network> networks = resolveNetworks(spec);
-    Service created =
-        swarm
-            .control()
-            .createService(CreateServiceRequest.newBuilder().setSpec(spec).build())
-            .getService();
+    resolveNetworks(spec);
+    var created =
+        swarm.control().createService(CreateServiceRequest.newBuilder().setSpec(spec).build());
     ObjectNode out = JsonNodeFactory.instance.objectNode();
-    out.put("ID", created.getId());
-    apiExchange.reply(201, withWarnings(out, created, networks));
+    out.put("ID", created.getService().getId());
+    apiExchange.reply(201, withWarnings(out, created.getWarningsList()));
   }
 
   void update(ApiExchange apiExchange) throws IOException {
@@ -144,8 +134,8 @@ final class ServiceRoutes {
         .header(REGISTRY_AUTH)
         .ifPresentOrElse(
             auth -> authenticate(spec, auth), () -> keepAuth(spec, current, authFromPrevious));
-    Map<String, Network> networks = resolveNetworks(spec);
-    Service updated =
+    resolveNetworks(spec);
+    var updated =
         swarm
             .control()
             .updateService(
@@ -154,58 +144,17 @@ final class ServiceRoutes {
                     .setServiceVersion(Version.newBuilder().setIndex(version))
                     .setSpec(spec)
                     .setRollback(rollback)
-                    .build())
-            .getService();
-    apiExchange.reply(200, withWarnings(JsonNodeFactory.instance.objectNode(), updated, networks));
+                    .build());
+    apiExchange.reply(
+        200, withWarnings(JsonNodeFactory.instance.objectNode(), updated.getWarningsList()));
   }
 
-  private ObjectNode withWarnings(
-      ObjectNode reply, Service service, Map<String, Network> networks) {
-    List<String> warnings =
-        ServiceWarnings.of(service, networks, this::nodes, this::rescheduleDefault, this::exists);
+  private static ObjectNode withWarnings(ObjectNode reply, List<String> warnings) {
     reply.putNull("Warnings");
     if (!warnings.isEmpty()) {
       warnings.forEach(reply.putArray("Warnings")::add);
     }
     return reply;
-  }
-
-  /**
-   * Lists the nodes, to compute warnings after a service create or update. Returns none on error,
-   * because the change is already committed.
-   */
-  private List<Node> nodes() {
-    try {
-      return swarm
-          .control()
-          .listNodes(ListNodesRequest.getDefaultInstance())
-          .getNodesList()
-          .stream()
-          .map(node -> FromWire.node(node, Instant.EPOCH))
-          .toList();
-    } catch (StatusRuntimeException | ApiErrorException e) {
-      return List.of();
-    }
-  }
-
-  /** Returns empty on error, like {@link #nodes}. */
-  private Optional<RescheduleDelay> rescheduleDefault() {
-    try {
-      return RescheduleDelay.configured(swarm.cluster().getSpec().getAnnotations());
-    } catch (StatusRuntimeException | ApiErrorException e) {
-      return Optional.empty();
-    }
-  }
-
-  /** Whether a service has this name. Returns true on error, which suppresses the warning. */
-  private boolean exists(String name) {
-    ListServicesRequest.Builder request = ListServicesRequest.newBuilder();
-    request.getFiltersBuilder().addNames(name);
-    try {
-      return swarm.control().listServices(request.build()).getServicesCount() > 0;
-    } catch (StatusRuntimeException | ApiErrorException e) {
-      return true;
-    }
   }
 
   void remove(ApiExchange apiExchange) throws IOException {
@@ -262,15 +211,11 @@ final class ServiceRoutes {
     }
   }
 
-  /** Replaces the network names in the spec with IDs, and returns the networks by ID. */
-  private Map<String, Network> resolveNetworks(ServiceSpec.Builder spec) {
-    Map<String, Network> networks = new HashMap<>();
+  /** Replaces the network names in the spec with IDs. */
+  private void resolveNetworks(ServiceSpec.Builder spec) {
     for (NetworkAttachmentConfig.Builder network : spec.getTaskBuilder().getNetworksBuilderList()) {
-      Network found = network(network.getTarget());
-      network.setTarget(found.getId());
-      networks.put(found.getId(), found);
+      network.setTarget(network(network.getTarget()).getId());
     }
-    return networks;
   }
 
   private Network network(String name) {

@@ -1,0 +1,61 @@
+package dev.swarm.core.control.service;
+
+import dev.swarm.core.control.Checks;
+import dev.swarm.core.control.References;
+import dev.swarm.core.control.Refuse;
+import dev.swarm.core.plan.Rejection;
+import dev.swarm.core.spec.ServiceMode;
+import docker.swarmkit.v1.ServiceSpec;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** The checks of a spec against the cluster state, which apply whatever the change's origin. */
+final class AdmissionRules {
+  /** In the order in which they run. A rule may also amend the spec, warn or add changes. */
+  private static final List<Function<SpecChange, Optional<Rejection>>> RULES =
+      List.of(
+          AdmissionRules::identity,
+          change -> References.check(change.spec(), change.state()),
+          change ->
+              MaintenanceLabelValidator.supported(change.oldId(), change.spec(), change.state()),
+          change -> CanaryLabelValidator.check(change.oldId(), change.spec(), change.state()),
+          change -> ScheduleValidator.supported(change.oldId(), change.spec(), change.state()),
+          change -> SchedulingLabelValidator.check(change.spec(), change.state()));
+
+  private AdmissionRules() {}
+
+  /** Runs the rules until one rejects the change. */
+  static Optional<Rejection> check(SpecChange change) {
+    return Checks.each(RULES, rule -> rule.apply(change));
+  }
+
+  private static Optional<Rejection> identity(SpecChange change) {
+    if (change.old().isPresent()) {
+      return unchangeable(change.old().get().spec(), change.spec());
+    }
+    String name = change.spec().getAnnotations().getName();
+    return change
+        .state()
+        .serviceNamed(name)
+        .map(
+            _ ->
+                Refuse.exists(
+                    "name conflicts with an existing object: service %s already exists"
+                        .formatted(name)));
+  }
+
+  /** Rejects changes to the service's name or mode. */
+  private static Optional<Rejection> unchangeable(ServiceSpec old, ServiceSpec spec) {
+    if (!old.getAnnotations().getName().equals(spec.getAnnotations().getName())) {
+      return Optional.of(
+          Refuse.unimplemented(
+              "renaming services is not supported: remove the service and create it again"));
+    }
+    return ServiceMode.parse(old).isLike(ServiceMode.parse(spec))
+        ? Checks.OK
+        : Optional.of(
+            Refuse.unimplemented(
+                "service mode change is not allowed: remove the service and create it again"));
+  }
+}

@@ -1,0 +1,208 @@
+package dev.swarm.core.control.service;
+
+import dev.swarm.core.control.Checks;
+import dev.swarm.core.control.Refuse;
+import dev.swarm.core.control.service.SpecChange.Origin;
+import dev.swarm.core.model.Service;
+import dev.swarm.core.model.ServiceId;
+import dev.swarm.core.plan.Decision;
+import dev.swarm.core.plan.Rejection;
+import dev.swarm.core.plan.Rejection.RejectedException;
+import dev.swarm.core.schedule.JobRuns;
+import dev.swarm.core.spec.ContainerOption;
+import dev.swarm.core.store.Change;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.UpdateRules;
+import docker.swarmkit.v1.Endpoint;
+import docker.swarmkit.v1.ServiceSpec;
+import docker.swarmkit.v1.UpdateStatus;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The only way in which a service gets a spec: it checks the spec against the cluster, allocates
+ * the endpoint, starts the rollout and collects warnings. {@link ServiceControl} checks the syntax
+ * of a request beforehand, off the control loop.
+ */
+public final class ServiceAdmission {
+  /**
+   * An accepted spec.
+   *
+   * @param changes to commit together; empty if the service stays as it is
+   */
+  record Admitted(Service service, List<Change> changes, List<String> warnings) {}
+
+  private final SpecChange change;
+  private final Snapshot state;
+  private final Instant now;
+  private final String rollbackReason;
+  private final String canaryFailure;
+
+  private ServiceAdmission(SpecChange change, String rollbackReason, String canaryFailure) {
+    this.change = change;
+    this.rollbackReason = rollbackReason;
+    this.canaryFailure = canaryFailure;
+    state = change.state();
+    now = change.context().now();
+  }
+
+  static Admitted admit(SpecChange change) throws RejectedException {
+    return new ServiceAdmission(change, "manually requested rollback", "").run();
+  }
+
+  /**
+   * Returns the changes that roll back a failed update. If the previous ports are no longer
+   * available, the service keeps its current ones.
+   *
+   * @param reason the message of the update status
+   * @param canaryFailure describes the failed canary; empty for another task
+   */
+  public static List<Change> rollBack(
+      Snapshot state, Service service, String reason, String canaryFailure, Instant now)
+      throws RejectedException {
+    ServiceSpec previous = service.previous().orElseThrow();
+    SpecChange change = unrequested(state, service, Origin.AUTOMATIC_ROLLBACK, previous, now);
+    boolean taken =
+        PublishedPortAllocator.besides(service.id(), state)
+            .conflict(previous.getEndpoint())
+            .isPresent();
+    if (taken) {
+      change.amend(PortHandover.withPortsOf(service.spec(), previous));
+    }
+    return new ServiceAdmission(
+            change,
+            taken
+                ? "another service has the previous ports, so the new ports stay; " + reason
+                : reason,
+            canaryFailure)
+        .run()
+        .changes();
+  }
+
+  /** Returns why a service that was imported into {@code state} would not be admitted. */
+  public static Optional<Rejection> refusalOfAdopted(Snapshot state, Service service) {
+    try {
+      Refuse.ifPresent(
+          ServiceSpecValidator.check(true, service.spec(), Optional.of(service.spec())));
+      var _ = admit(unrequested(state, service, Origin.ADOPTION, service.spec(), state.at()));
+      return Checks.OK;
+    } catch (RejectedException e) {
+      return Optional.of(e.rejection());
+    }
+  }
+
+  private static SpecChange unrequested(
+      Snapshot state, Service service, Origin origin, ServiceSpec spec, Instant now) {
+    Decision.Context context =
+        new Decision.Context(
+            now,
+            state.index() + 1,
+            () -> {
+              throw new IllegalStateException("only a request can create objects");
+            });
+    return new SpecChange(state, context, origin, Optional.of(service), spec);
+  }
+
+  private Admitted run() throws RejectedException {
+    Optional<Service> unchanged = change.old().filter(this::staysUnchanged);
+    if (unchanged.isPresent()) {
+      return new Admitted(unchanged.get(), List.of(), warnings(unchanged.get()));
+    }
+    Refuse.ifPresent(AdmissionRules.check(change));
+    Endpoint endpoint = EndpointAllocator.allocate(change);
+    Service made =
+        change.old().isPresent() ? update(change.old().get(), endpoint) : create(endpoint);
+    warnings(made).forEach(change::warn);
+    return new Admitted(
+        made,
+        Stream.concat(Stream.of(new Change.PutService(made)), change.changes().stream()).toList(),
+        change.warnings());
+  }
+
+  /** An operation on many services does not repeat what the user was told about each spec. */
+  private List<String> warnings(Service service) {
+    return change.origin() == Origin.REQUEST || change.origin() == Origin.ROLLBACK
+        ? ServiceWarnings.of(state, service)
+        : List.of();
+  }
+
+  /** Resubmitting the same spec resumes a paused update, and runs a job again. */
+  private boolean staysUnchanged(Service old) {
+    return !change.origin().isRollback()
+        && change.origin() != Origin.ADOPTION
+        && change.spec().equals(old.spec())
+        && old.updateStatus().isEmpty()
+        && !runsOnUpdate(old);
+  }
+
+  private Service create(Endpoint endpoint) {
+    Decision.Context context = change.context();
+    Service made =
+        Service.create(
+            new ServiceId(context.ids().next()), change.spec(), endpoint, context.index());
+    return made.mode().isJob() ? JobControl.changed(Optional.empty(), made, state, now) : made;
+  }
+
+  private Service update(Service old, Endpoint endpoint) throws RejectedException {
+    boolean sameTasks = keepsTasks(old, endpoint);
+    // The spec version identifies the rollout, so two changes in one Raft entry must not share it.
+    long version =
+        sameTasks ? old.specVersion() : Math.max(change.context().index(), old.specVersion() + 1);
+    Service made = old.withSpec(change.spec(), endpoint, version, previous(old));
+    if (old.job().isPresent()) {
+      made = JobControl.changed(Optional.of(old), made, state, now);
+    }
+    if (JobRuns.of(made).isEmpty()) {
+      made = status(old, sameTasks).map(made::withUpdateStatus).orElse(made);
+    }
+    var split = new CanarySplit(state, old, made, now);
+    boolean onTrial = split.applies(change.origin().restores());
+    if (onTrial) {
+      Refuse.ifPresent(split.refusal());
+    }
+    CanarySplit.Outcome outcome = onTrial ? split.start() : split.end();
+    outcome.removals().forEach(change::add);
+    return outcome.service();
+  }
+
+  private Optional<ServiceSpec> previous(Service old) {
+    if (change.origin().isRollback()) {
+      return Optional.of(old.spec())
+          .filter(_ -> change.origin() == Origin.ROLLBACK && old.stable().isEmpty());
+    }
+    return change.spec().equals(old.spec()) ? old.previous() : Optional.of(old.spec());
+  }
+
+  private boolean keepsTasks(Service old, Endpoint endpoint) {
+    ServiceSpec spec = change.spec();
+    return change.origin() != Origin.AUTOMATIC_ROLLBACK
+        && !runsOnUpdate(old)
+        && spec.getTask().equals(old.spec().getTask())
+        && ContainerOption.replacingTasks(spec.getAnnotations().getLabelsMap())
+            .equals(ContainerOption.replacingTasks(old.spec().getAnnotations().getLabelsMap()))
+        && endpoint.equals(old.endpoint());
+  }
+
+  private Optional<UpdateStatus> status(Service old, boolean sameTasks) {
+    if (change.origin().isRollback()) {
+      UpdateStatus.Builder started = UpdateRules.startingRollback(state, old, rollbackReason, now);
+      return Optional.of(
+          started
+              .setCanaryFailure(canaryFailure)
+              .setPausedOnRequest(
+                  change.origin() == Origin.ROLLBACK
+                      && started.getState() == UpdateStatus.UpdateState.ROLLBACK_PAUSED)
+              .build());
+    }
+    // Scaling, or a change of labels, does not undo a user's pause.
+    return old.updateStatus()
+        .filter(UpdateStatus::getPausedOnRequest)
+        .filter(_ -> sameTasks && !change.spec().equals(old.spec()) && old.stable().isEmpty());
+  }
+
+  private static boolean runsOnUpdate(Service service) {
+    return service.mode().isJob() && !JobRuns.isScheduled(service);
+  }
+}

@@ -1,0 +1,112 @@
+package dev.swarm.core.control.service;
+
+import dev.swarm.core.model.Service;
+import dev.swarm.core.model.ServiceId;
+import dev.swarm.core.plan.Decision;
+import dev.swarm.core.store.Change;
+import dev.swarm.core.store.Snapshot;
+import docker.swarmkit.v1.ServiceSpec;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** A proposed spec on its way through {@link ServiceAdmission}. The rules read and amend it. */
+public final class SpecChange {
+  /** The operation that proposes the spec. */
+  public enum Origin {
+    /** A user creates, updates or deploys the service. */
+    REQUEST,
+    /** A user returns the service to its previous spec. */
+    ROLLBACK,
+    /** A failed update returns the service to its previous spec. A rejection pauses the update. */
+    AUTOMATIC_ROLLBACK,
+    /** A stack returns to a revision. */
+    REVISION,
+    /** A secret or config has a new version. */
+    ROTATION,
+    /**
+     * The spec comes from Docker's managers. Its tasks already run, so a rejection is a warning.
+     */
+    ADOPTION;
+
+    /** Whether the spec was stored earlier, as opposed to chosen now. */
+    public boolean restores() {
+      return isRollback() || this == REVISION;
+    }
+
+    boolean isRollback() {
+      return this == ROLLBACK || this == AUTOMATIC_ROLLBACK;
+    }
+  }
+
+  private final Snapshot state;
+  private final Decision.Context context;
+  private final Origin origin;
+  private final Optional<Service> old;
+  private final List<Change> changes = new ArrayList<>();
+  private final Set<String> warnings = new LinkedHashSet<>();
+  private ServiceSpec spec;
+
+  SpecChange(
+      Snapshot state,
+      Decision.Context context,
+      Origin origin,
+      Optional<Service> old,
+      ServiceSpec spec) {
+    this.state = state;
+    this.context = context;
+    this.origin = origin;
+    this.old = old;
+    this.spec = spec;
+  }
+
+  /** Returns the cluster state before the change. */
+  Snapshot state() {
+    return state;
+  }
+
+  Decision.Context context() {
+    return context;
+  }
+
+  Origin origin() {
+    return origin;
+  }
+
+  /** Returns the stored service; empty if the change creates one. */
+  Optional<Service> old() {
+    return old;
+  }
+
+  ServiceId oldId() {
+    return old.map(Service::id).orElse(ServiceId.NONE);
+  }
+
+  ServiceSpec spec() {
+    return spec;
+  }
+
+  /** Replaces the spec that later rules see, and that is stored. */
+  void amend(ServiceSpec amended) {
+    spec = amended;
+  }
+
+  void warn(String warning) {
+    warnings.add(warning);
+  }
+
+  /** Adds a change to the Raft entry that stores the service. */
+  void add(Change change) {
+    changes.add(change);
+  }
+
+  List<Change> changes() {
+    return changes;
+  }
+
+  List<String> warnings() {
+    return List.copyOf(warnings);
+  }
+}

@@ -1,0 +1,71 @@
+package dev.swarm.core.model;
+
+/**
+ * Why a task is pending or has failed. Docker Engine nodes and stored tasks have only an error
+ * text, so {@link #of} decodes that text. No other code may interpret it.
+ */
+public sealed interface TaskReason {
+  /** The start of the error for {@link Plain#AWAITS_VOLUME}. */
+  String AWAITS_VOLUME_PREFIX = "waiting for node ";
+
+  /** The reasons without details. */
+  enum Plain implements TaskReason {
+    /** The task has no error. */
+    NONE,
+    /** The task waits for the node that has its volume. */
+    AWAITS_VOLUME,
+    /** One of the task's networks has no free address. */
+    NO_ADDRESS,
+    UNHEALTHY,
+    /** Docker Engine could not stop the container, which may still run. */
+    STOP_FAILED,
+    /** The task's host or engine shut down. */
+    NODE_STOPPED,
+    OTHER
+  }
+
+  /** The task can be placed only after an earlier task of its slot has stopped. */
+  record AwaitsTask(TaskId previous) implements TaskReason {
+    private static final String BEFORE = "waiting for the previous task ";
+    private static final String AFTER = " to stop on node ";
+
+    /** Returns the error for the waiting task's status. */
+    public String error(String node) {
+      return BEFORE + previous + AFTER + node;
+    }
+  }
+
+  static TaskReason of(Task task) {
+    return of(task.status().err());
+  }
+
+  static TaskReason of(String error) {
+    if (error.isEmpty()) {
+      return Plain.NONE;
+    }
+    // The output of a health check can contain any of the other texts.
+    if (HealthCheckError.quotesCheck(error)) {
+      return Plain.UNHEALTHY;
+    }
+    if (error.startsWith(AWAITS_VOLUME_PREFIX)) {
+      return Plain.AWAITS_VOLUME;
+    }
+    if (error.startsWith(AwaitsTask.BEFORE)) {
+      int end = error.indexOf(AwaitsTask.AFTER, AwaitsTask.BEFORE.length());
+      return end < 0
+          ? Plain.OTHER
+          : new AwaitsTask(new TaskId(error.substring(AwaitsTask.BEFORE.length(), end)));
+    }
+    if (error.startsWith(Interruption.HOST_SHUTDOWN.error())
+        || error.startsWith(Interruption.ENGINE_SHUTDOWN.error())) {
+      return Plain.NODE_STOPPED;
+    }
+    if (error.contains("cannot stop container")) {
+      return Plain.STOP_FAILED;
+    }
+    if (HealthCheckError.isIn(error)) {
+      return Plain.UNHEALTHY;
+    }
+    return error.equals(TaskStatus.NO_ADDRESS) ? Plain.NO_ADDRESS : Plain.OTHER;
+  }
+}
