@@ -69,7 +69,10 @@ class ArchitectureTest {
                   "text",
                   "user")),
           Map.entry("spec", Set.of("constraint", "net", "text")),
-          Map.entry("progress", Set.of("model", "schedule", "spec", "store", "text", "wire")),
+          Map.entry("rollout", Set.of("model", "schedule", "spec", "store")),
+          Map.entry(
+              "progress",
+              Set.of("model", "placement", "rollout", "schedule", "spec", "store", "text", "wire")),
           Map.entry(
               "deploy",
               Set.of(
@@ -83,10 +86,12 @@ class ArchitectureTest {
                   "plan",
                   "port",
                   "progress",
+                  "rollout",
                   "schedule",
                   "spec",
                   "store",
                   "text",
+                  "update",
                   "user",
                   "wire")),
           Map.entry("model", Set.of("access", "constraint", "spec")),
@@ -124,6 +129,7 @@ class ArchitectureTest {
                   "model",
                   "placement",
                   "plan",
+                  "rollout",
                   "scheduler",
                   "schedule",
                   "spec",
@@ -143,6 +149,7 @@ class ArchitectureTest {
                   "placement",
                   "plan",
                   "port",
+                  "rollout",
                   "schedule",
                   "spec",
                   "store",
@@ -193,6 +200,7 @@ class ArchitectureTest {
               Set.of(
                   "control",
                   "deploy",
+                  "drain",
                   "loop",
                   "model",
                   "orchestrator",

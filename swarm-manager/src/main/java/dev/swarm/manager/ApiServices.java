@@ -165,7 +165,7 @@ record ApiServices(
                 OF_PEOPLE)
             .allow(VIEWER, "GetDeploy", "GetServiceProgress")
             // A plan shows whether a value equals a secret's, so guessing must leave a trace.
-            .allowAudited(DEPLOYER, "Deploy", "PlanDeploy"),
+            .allowAudited(DEPLOYER, "Deploy", "PlanDeploy", "CancelDeploy"),
         GrpcService.of(
                 new DrainService(control, whatIf, volumeMoves::withProgress, clock, portCalls),
                 MANAGER,

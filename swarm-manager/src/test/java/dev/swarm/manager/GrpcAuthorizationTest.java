@@ -118,7 +118,7 @@ class GrpcAuthorizationTest {
           Control/CreateConfig Control/UpdateConfig Control/RemoveConfig Logs/SubscribeLogs Exec/Run
           Images/ResolveImage Revisions/ApplyData Revisions/RotateData Revisions/RollBackStack
           Revisions/RecordRevision Revisions/FinishRevision Revisions/RemoveRevisions
-          Deploys/Deploy Deploys/PlanDeploy TaskMoves/RestartService Jobs/RunJob
+          Deploys/Deploy Deploys/PlanDeploy Deploys/CancelDeploy TaskMoves/RestartService Jobs/RunJob
           Updates/PromoteService Updates/PromoteStack Updates/PauseUpdate Updates/ResumeUpdate
           """);
 

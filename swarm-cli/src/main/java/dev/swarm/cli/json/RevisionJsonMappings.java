@@ -27,12 +27,14 @@ public final class RevisionJsonMappings {
   public static final ProtobufJsonMapping RECORD =
       ProtobufJsonMapping.of(RecordRevisionRequest.getDefaultInstance())
           .field("Cause", "cause")
+          .field("CompletedOnly", "completed_only")
           .build();
 
   public static final ProtobufJsonMapping FINISH =
       ProtobufJsonMapping.of(FinishRevisionRequest.getDefaultInstance())
           .required("Revision", "number")
           .required("Succeeded", "succeeded")
+          .field("Interruption", "interruption")
           .build();
 
   public static final ProtobufJsonMapping ROLLBACK =
@@ -111,6 +113,7 @@ public final class RevisionJsonMappings {
           .always("Cause", "cause")
           .field("RestoredRevision", "restored")
           .always("Status", "status")
+          .field("Interruption", "interruption")
           .always("Current", "current")
           .always("Description", "description")
           .field("User", "user")

@@ -1,12 +1,9 @@
 package dev.swarm.cli.sim;
 
 import dev.swarm.core.model.TaskId;
-import dev.swarm.core.model.TaskState;
 import dev.swarm.core.spec.OnDisconnect;
 import dev.swarm.core.store.Snapshot;
-import docker.swarmkit.v1.ServiceSpec;
 import docker.swarmkit.v1.Task;
-import docker.swarmkit.v1.UpdateConfig.UpdateOrder;
 
 /**
  * Checks that a task of a service with {@code --on-disconnect} never starts while another task of
@@ -39,22 +36,13 @@ record AtMostOneTaskInvariant(Simulation world) {
   }
 
   /**
-   * Returns whether the guarantee covers this task. It does not after a scale-down or removal, or
-   * if the current or previous spec uses start-first.
+   * Returns whether the guarantee covers this task. It does not after the removal of its service.
    */
   private boolean isGuaranteed(TaskId beside) {
     Snapshot now = world.invariants().newest();
     return now.tasks()
         .find(beside)
-        .filter(task -> task.desired() != TaskState.REMOVE)
         .flatMap(task -> now.services().find(task.serviceId()))
-        .filter(service -> !startsFirst(service.spec()))
-        .filter(service -> service.previous().filter(AtMostOneTaskInvariant::startsFirst).isEmpty())
         .isPresent();
-  }
-
-  private static boolean startsFirst(ServiceSpec spec) {
-    return spec.getUpdate().getOrder() == UpdateOrder.START_FIRST
-        || spec.getRollback().getOrder() == UpdateOrder.START_FIRST;
   }
 }

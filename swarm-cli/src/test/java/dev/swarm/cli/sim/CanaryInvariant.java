@@ -109,6 +109,7 @@ final class CanaryInvariant implements InvariantChecker.Invariant {
                         && (one.is("swarm service promote", "swarm stack promote")
                             || (!is.spec().equals(was.spec())
                                 && (one.is("swarm stack rollback")
+                                    || one.line().has("rollback")
                                     || one.line().has("rollback-on-failure")))));
   }
 }

@@ -5,12 +5,14 @@ import dev.swarm.core.deploy.DeployController.StackKey;
 import dev.swarm.core.deploy.DeployReport;
 import dev.swarm.core.model.Cause;
 import dev.swarm.core.model.Deploy;
+import dev.swarm.core.model.Meta;
 import dev.swarm.core.plan.Command;
 import dev.swarm.core.plan.Key;
 import dev.swarm.core.plan.Plan;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
+import dev.swarm.v1.DeployStep;
 import dev.swarm.v1.Deployment;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -55,6 +57,23 @@ final class DeployBugInjector {
                     .add(new Command.Make(new Change.RemoveService(service.id()), Cause.Plain.NONE))
                     .build())
         .orElse(plan);
+  }
+
+  /** Drops a deploy's next step if it is of this kind. */
+  static InjectedBug.PlanMutation skipping(DeployStep.Kind kind) {
+    return (now, key, plan) ->
+        deploy(now, key)
+            .filter(
+                deploy -> deploy.getPendingCount() > 0 && deploy.getPending(0).getKind() == kind)
+            .map(deploy -> new Deploy(Meta.NONE, deploy.toBuilder().removePending(0).build()))
+            .map(
+                next ->
+                    Plan.builder()
+                        .add(
+                            new Command.Make(
+                                new Change.Put<>(StoredKinds.DEPLOYS, next), Cause.Plain.NONE))
+                        .build())
+            .orElse(plan);
   }
 
   private static Optional<Deployment> deploy(Snapshot now, Key key) {

@@ -8,9 +8,11 @@ import dev.swarm.core.model.Deploy;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.progress.ServiceConvergence;
+import dev.swarm.core.rollout.Rollouts;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
+import dev.swarm.v1.CancelDeployRequest;
 import dev.swarm.v1.DeployRequest;
 import dev.swarm.v1.DeployStep;
 import dev.swarm.v1.Deployment;
@@ -25,6 +27,7 @@ import docker.swarmkit.v1.NetworkAttachmentConfig;
 import docker.swarmkit.v1.RemoveServiceRequest;
 import docker.swarmkit.v1.SecretReference;
 import docker.swarmkit.v1.ServiceSpec;
+import docker.swarmkit.v1.TaskSpec;
 import docker.swarmkit.v1.UpdateServiceRequest;
 import java.time.Duration;
 import java.util.HashMap;
@@ -51,8 +54,8 @@ final class DeployInvariant implements InvariantChecker.Invariant {
 
   private final Set<String> started = new HashSet<>();
 
-  /** The specs before each deploy, if no other deploy of its stack began in the same Raft entry. */
-  private final Map<String, List<ServiceSpec>> baselines = new HashMap<>();
+  /** The state before each deploy, if no other deploy of its stack began in the same Raft entry. */
+  private final Map<String, Snapshot> baselines = new HashMap<>();
 
   DeployInvariant(Simulation simulation) {
     this.simulation = simulation;
@@ -112,11 +115,7 @@ final class DeployInvariant implements InvariantChecker.Invariant {
             .toList();
     begun.forEach(id -> require(started.add(id), "deploy " + id + " was applied twice"));
     if (begun.size() == 1) {
-      baselines.put(
-          deploy.getId(),
-          StackMembers.services(before, deploy.getStack()).stream()
-              .map(DeployInvariant::withoutCanaries)
-              .toList());
+      baselines.put(deploy.getId(), before);
     }
     if (deploy.equals(old) && specs(before, deploy).equals(specs(after, deploy))) {
       return;
@@ -125,15 +124,12 @@ final class DeployInvariant implements InvariantChecker.Invariant {
     if (hasRestored(deploy) && (!begun.isEmpty() || !hasRestored(old))) {
       // A rollback does not restore jobs.
       Predicate<ServiceSpec> judged = spec -> !spec.hasReplicatedJob() && !isEdited(spec, began);
-      List<ServiceSpec> specs = specs(after, deploy);
-      List<ServiceSpec> found =
-          specs.stream().filter(judged).map(DeployInvariant::withoutIds).toList();
-      List<ServiceSpec> wanted =
-          baselines.getOrDefault(deploy.getId(), specs).stream()
-              .filter(judged)
-              .map(DeployInvariant::withoutIds)
-              .toList();
-      require(found.equals(wanted), "deploy " + deploy.getId() + " " + WRONG_ROLLBACK);
+      Snapshot baseline = baselines.getOrDefault(deploy.getId(), after);
+      List<ServiceSpec> found = specs(after, deploy).stream().filter(judged).toList();
+      require(
+          found.size() == specs(baseline, deploy).stream().filter(judged).count()
+              && found.stream().allMatch(spec -> wasCompleted(spec, baseline)),
+          "deploy " + deploy.getId() + " " + WRONG_ROLLBACK);
       return;
     }
     Set<String> writers = new HashSet<>(begun);
@@ -182,6 +178,7 @@ final class DeployInvariant implements InvariantChecker.Invariant {
                             UpdateServiceRequest.class,
                             RemoveServiceRequest.class,
                             RollBackStackRequest.class,
+                            CancelDeployRequest.class,
                             RotateDataRequest.class)
                         .anyMatch(type -> one.messages(type).findAny().isPresent()));
   }
@@ -278,7 +275,19 @@ final class DeployInvariant implements InvariantChecker.Invariant {
     }
   }
 
-  private static ServiceSpec withoutCanaries(Service service) {
-    return service.stable().orElse(service).spec();
+  /** The Raft entry that starts a deploy may also end an update, so both of its versions count. */
+  private static boolean wasCompleted(ServiceSpec restored, Snapshot baseline) {
+    Service old = baseline.serviceNamed(restored.getAnnotations().getName()).orElse(null);
+    if (old == null) {
+      return false;
+    }
+    TaskSpec task = withoutIds(restored).getTask();
+    return withoutIds(old.stable().orElse(old).spec()).equals(withoutIds(restored))
+        || Stream.concat(
+                new Rollouts(baseline, old, baseline.at()).fallback().stream(),
+                old.previous().filter(_ -> old.updateStatus().isPresent()).stream())
+            .anyMatch(
+                spec ->
+                    build(spec).equals(build(restored)) && withoutIds(spec).getTask().equals(task));
   }
 }

@@ -1,5 +1,6 @@
 package dev.swarm.cli.sim;
 
+import dev.swarm.cli.sim.outcome.OutcomeRule;
 import dev.swarm.core.loop.Rules;
 import dev.swarm.core.model.Cause;
 import dev.swarm.core.model.NodeId;
@@ -14,12 +15,16 @@ import dev.swarm.core.plan.Plan;
 import dev.swarm.core.plan.Requests;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.v1.DeployStep;
 import dev.swarm.v1.Deployment;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Deliberate bugs that are injected into the simulation to verify that its checks detect them. */
 enum InjectedBug {
@@ -92,7 +97,11 @@ enum InjectedBug {
   /** A deploy does not update the services that waited for a dependency. */
   DEPLOY_LOSES_UPDATE(DeployInvariant.WRONG_RESULT),
   /** A deploy's rollback does not update services. */
-  DEPLOY_LOSES_ROLLBACK(DeployInvariant.WRONG_ROLLBACK);
+  DEPLOY_LOSES_ROLLBACK(DeployInvariant.WRONG_ROLLBACK),
+  /** A deploy succeeds without waiting for its tasks. */
+  DEPLOY_SUCCEEDS_EARLY("TRUTH: a reported success is false"),
+  /** An ordered deploy does not wait for the promotion of a dependency. */
+  DEPLOY_PASSES_CANARIES("NO_HARM: a version spreads without promotion");
 
   private final String violation;
 
@@ -107,6 +116,13 @@ enum InjectedBug {
   /** Part of the message of the invariant that must find this bug; empty if any may find it. */
   String violation() {
     return violation;
+  }
+
+  /** Returns the outcome rule that must find this bug, if no invariant must. */
+  Set<OutcomeRule> rules() {
+    return Stream.of(OutcomeRule.values())
+        .filter(rule -> violation.startsWith(rule + ":"))
+        .collect(Collectors.toSet());
   }
 
   Rules injectInto(Rules sound) {
@@ -153,6 +169,10 @@ enum InjectedBug {
           changed(sound, (_, key, plan) -> DeployBugInjector.withoutTimer(key, plan));
       case DEPLOY_KEEPS_PARTS ->
           changed(sound, (_, _, plan) -> DeployBugInjector.keepingParts(plan));
+      case DEPLOY_SUCCEEDS_EARLY ->
+          changed(sound, DeployBugInjector.skipping(DeployStep.Kind.CONVERGE));
+      case DEPLOY_PASSES_CANARIES ->
+          changed(sound, DeployBugInjector.skipping(DeployStep.Kind.WAIT));
       case DEPLOY_IGNORES_SUCCESSOR -> changed(sound, DeployBugInjector::rollingBackSuperseded);
       case DEPLOY_LOSES_UPDATE ->
           changed(

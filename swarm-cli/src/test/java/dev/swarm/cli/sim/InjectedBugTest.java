@@ -53,7 +53,7 @@ class InjectedBugTest {
 
   private static void simulate(long seed, InjectedBug bug) {
     ScriptGenerator generator = new ScriptGenerator(seed, features(bug));
-    new Simulation(generator.setup(), bug).judgedBy(Set.of()).simulate(generator);
+    new Simulation(generator.setup(), bug).judgedBy(bug.rules()).simulate(generator);
   }
 
   /** Returns where the search starts. An outdated value only costs time. */
@@ -96,6 +96,7 @@ class InjectedBugTest {
           DEPLOY_LOSES_UPDATE,
           DEPLOY_LOSES_ROLLBACK ->
           Set.of(STACKS, BAD_VERSIONS);
+      case DEPLOY_SUCCEEDS_EARLY, DEPLOY_PASSES_CANARIES -> Set.of(STACKS, CANARIES, SLOW_STARTS);
       default -> Set.of(SERVICES, PLACEMENT, TASKS_FAIL);
     };
   }

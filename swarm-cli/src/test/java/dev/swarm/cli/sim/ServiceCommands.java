@@ -75,14 +75,19 @@ record ServiceCommands(SimClient client) {
               .call(
                   ControlGrpc.getUpdateServiceMethod(),
                   update(service).setSpec(edited(line, service.getSpec())).build())
-              .thenCompose(_ -> client.awaitService(progress));
+              .thenCompose(reply -> client.awaitService(progress.setRollout(reply.getRollout())));
       case "swarm service rollback" ->
           client
               .call(
                   ControlGrpc.getUpdateServiceMethod(),
                   update(service).setRollback(UpdateServiceRequest.Rollback.PREVIOUS).build())
               .thenCompose(
-                  _ -> client.awaitService(progress.clearSince().setExpectsRollback(true)));
+                  reply ->
+                      client.awaitService(
+                          progress
+                              .setRollout(reply.getRollout())
+                              .clearSince()
+                              .setExpectsRollback(true)));
       case "swarm service rm" -> remove(service);
       case "swarm service promote" ->
           client
@@ -161,7 +166,8 @@ record ServiceCommands(SimClient client) {
               reply ->
                   client.awaitService(
                       ServiceProgressRequest.newBuilder()
-                          .setServiceId(reply.getService().getId())));
+                          .setServiceId(reply.getService().getId())
+                          .setRollout(reply.getService().getSpecVersion().getIndex())));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

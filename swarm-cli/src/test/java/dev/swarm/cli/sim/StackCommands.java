@@ -9,6 +9,7 @@ import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.permission.Permissions;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.v1.ApplyDataRequest;
+import dev.swarm.v1.CancelDeployRequest;
 import dev.swarm.v1.DeployRequest;
 import dev.swarm.v1.DeployStatus;
 import dev.swarm.v1.DeploysGrpc;
@@ -76,6 +77,19 @@ record StackCommands(SimClient client) {
                       reply.getDeployId().isEmpty()
                           ? CompletableFuture.completedStage(Result.ACCEPTED)
                           : await(stack, reply.getDeployId()));
+      case "swarm stack cancel" ->
+          client
+              .call(
+                  DeploysGrpc.getCancelDeployMethod(),
+                  CancelDeployRequest.newBuilder()
+                      .setStack(stack)
+                      .setRollback(line.has("rollback"))
+                      .build())
+              .thenCompose(
+                  reply ->
+                      line.has("rollback")
+                          ? await(stack, reply.getDeployment().getId())
+                          : CompletableFuture.completedStage(Result.ACCEPTED));
       case "swarm stack rm" ->
           client
               .call(

@@ -1,5 +1,6 @@
 package dev.swarm.cli.sim;
 
+import dev.swarm.cli.sim.outcome.ScriptLine;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -24,11 +25,24 @@ final class StackGenerator {
   }
 
   String next() {
-    return switch (random.below(14)) {
+    return switch (random.below(16)) {
       case 0 -> "swarm stack rm " + stack();
       case 1 -> "client repeat-deploy " + stack();
+      case 2 -> cancel(stack());
+      case 3 -> {
+        String deploy = deploy("swarm");
+        yield deploy
+            + " &\nsleep "
+            + choose.seconds(0, 4000)
+            + "\n"
+            + cancel(ScriptLine.of(deploy).target());
+      }
       default -> deploy("swarm");
     };
+  }
+
+  private String cancel(String stack) {
+    return "swarm stack cancel" + choose.maybe(50, "--rollback") + " " + stack;
   }
 
   String rollBack() {

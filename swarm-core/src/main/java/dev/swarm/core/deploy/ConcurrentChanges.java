@@ -4,10 +4,16 @@ import dev.swarm.core.control.Refuse;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.progress.ServiceConvergence;
-import dev.swarm.core.schedule.JobRuns;
+import dev.swarm.core.rollout.Rollouts;
+import dev.swarm.core.store.UpdateRules;
 import dev.swarm.v1.DeployStep;
 import dev.swarm.v1.DeployStep.Kind;
 import dev.swarm.v1.DeploymentOrBuilder;
+import dev.swarm.v1.ServiceProgress;
+import dev.swarm.v1.ServiceProgressRequest;
+import dev.swarm.v1.ServiceRollout;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -20,11 +26,37 @@ record ConcurrentChanges(StackCluster cluster, DeploymentOrBuilder deploy) {
         && DeploySteps.noun(step).equals("service")
         && cluster
             .service(step.getName())
-            .filter(service -> hasForeignTasks(service) && !wasRolledBackAutomatically(service))
+            .filter(service -> hasForeignTasks(service) && !wasAbandoned(service))
             .isPresent()) {
       throw new RejectedException(
           Refuse.precondition("another client changed it during the deploy; deploy again"));
     }
+  }
+
+  /**
+   * Returns the deploy's rollouts that another client has replaced, also those of earlier stages.
+   */
+  List<ServiceProgress> replacedRollouts() {
+    if (!isStored()) {
+      return List.of();
+    }
+    Map<String, ServiceProgressRequest> submitted = DeployReport.submitted(deploy);
+    submitted
+        .entrySet()
+        .removeIf(
+            each ->
+                cluster
+                    .service(each.getKey())
+                    .filter(
+                        service ->
+                            ServiceConvergence.isReplaced(service, each.getValue().getRollout()))
+                    .isEmpty());
+    return DeployReport.progress(submitted, cluster).stream()
+        .filter(
+            each ->
+                each.getReplaced()
+                    && each.getRollout().getOutcome() != ServiceRollout.Outcome.FAILED)
+        .toList();
   }
 
   /** The managers cannot end a deploy that a client runs, but they list newer revisions. */
@@ -51,8 +83,7 @@ record ConcurrentChanges(StackCluster cluster, DeploymentOrBuilder deploy) {
     }
     for (Service service : cluster.services()) {
       expected.remove(service.name());
-      if (hasForeignTasks(service)
-          && !(wasRolledBackAutomatically(service) && submission(service).isPresent())) {
+      if (hasForeignTasks(service) && !(wasAbandoned(service) && submission(service).isPresent())) {
         return Optional.of(service.name());
       }
     }
@@ -66,7 +97,7 @@ record ConcurrentChanges(StackCluster cluster, DeploymentOrBuilder deploy) {
 
   /** Whether the service's task spec is newer than the deploy, and not the deploy's own. */
   private boolean hasForeignTasks(Service service) {
-    long version = JobRuns.editedVersion(service);
+    long version = Rollouts.idOf(service);
     return version > deploy.getStartVersion()
         && version > submission(service).map(DeployStep::getSpecVersion).orElse(0L);
   }
@@ -77,9 +108,10 @@ record ConcurrentChanges(StackCluster cluster, DeploymentOrBuilder deploy) {
         .findFirst();
   }
 
-  /** Only an automatic rollback discards the previous spec. */
-  private static boolean wasRolledBackAutomatically(Service service) {
-    return service.previous().isEmpty()
+  /** Whether an unfinished update was rolled back, which leaves no change to protect. */
+  private static boolean wasAbandoned(Service service) {
+    return (service.previous().isEmpty()
+            || !UpdateRules.status(service).getCanaryFailure().isEmpty())
         && service.updateStatus().filter(ServiceConvergence::isRollback).isPresent();
   }
 }

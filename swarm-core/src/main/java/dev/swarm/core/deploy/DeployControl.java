@@ -169,9 +169,14 @@ public final class DeployControl {
 
   public static DeployStatus status(Snapshot snapshot, GetDeployRequest request, Instant now)
       throws RejectedException {
-    requireLevel(snapshot);
     String stack = request.getStack();
-    Optional<Deployment> deploy = DeployHistory.find(snapshot, stack, request.getId());
+    return DeployReport.of(
+        find(snapshot, stack, request.getId()), trial(snapshot, stack, now, Permissions.ALL));
+  }
+
+  static Deployment find(Snapshot snapshot, String stack, String id) throws RejectedException {
+    requireLevel(snapshot);
+    Optional<Deployment> deploy = DeployHistory.find(snapshot, stack, id);
     if (deploy.isEmpty()) {
       throw new RejectedException(
           Refuse.missing(
@@ -181,6 +186,6 @@ public final class DeployControl {
                   : "the outcome of this deploy is no longer stored: run 'swarm stack status %s' for the newest deploy"
                       .formatted(stack)));
     }
-    return DeployReport.of(deploy.get(), trial(snapshot, stack, now, Permissions.ALL));
+    return deploy.get();
   }
 }

@@ -88,8 +88,8 @@ public final class DeployReport {
     };
   }
 
-  /** Returns the requests for the services that the deploy's next step waits for, by name. */
-  static Map<String, ServiceProgressRequest> awaited(DeploymentOrBuilder deploy) {
+  /** Returns a request for each rollout that the deploy, or its rollback, has started, by name. */
+  static Map<String, ServiceProgressRequest> submitted(DeploymentOrBuilder deploy) {
     // A new service has no update that could fail, so without a timeout only its restarts can
     // trigger a rollback. With a timeout, it may crash until then, as while its database starts.
     boolean failsOnCrashLoop =
@@ -106,10 +106,17 @@ public final class DeployReport {
             ServiceProgressRequest.newBuilder()
                 .setServiceId(step.getId())
                 .setSince(step.getSince())
+                .setRollout(isActive(deploy) ? step.getSpecVersion() : 0)
                 .setFailsOnCrashLoop(failsOnCrashLoop)
                 .build());
       }
     }
+    return submitted;
+  }
+
+  /** Returns the requests for the services that the deploy's next step waits for, by name. */
+  static Map<String, ServiceProgressRequest> awaited(DeploymentOrBuilder deploy) {
+    Map<String, ServiceProgressRequest> submitted = submitted(deploy);
     if (deploy.getState() == State.SUCCEEDED
         || (deploy.getPendingCount() > 0 && deploy.getPending(0).getKind() == Kind.CONVERGE)) {
       return submitted;

@@ -74,6 +74,21 @@ public final class DeployRun {
     return new Result(DeployReport.of(run.deploy.build(), run.awaited), run.wakeAt);
   }
 
+  /** Ends a running deploy at a user's request, without its automatic rollback. */
+  static Deployment cancel(Deployment deploy, StackCluster cluster, Instant now) {
+    DeployRun run =
+        new DeployRun(
+            deploy.toBuilder().setCancelled(true).build(), cluster, _ -> Optional.empty(), now);
+    run.fail(
+        List.of(
+            ServiceProgress.newBuilder()
+                .setProgress(
+                    Progresses.failed(
+                        "the deploy of stack %s was cancelled".formatted(deploy.getStack())))
+                .build()));
+    return run.deploy.build();
+  }
+
   /** Returns a deploy that only waits for a stack's rollback, and records its outcome. */
   public static Deployment awaiting(
       String stack, RollBackStackResponse rollback, Duration timeout) {
@@ -133,7 +148,17 @@ public final class DeployRun {
   private boolean await(boolean forDependencies) {
     awaited = DeployReport.progress(DeployReport.awaited(deploy), cluster);
     List<ServiceProgress> failed = new ArrayList<>(inState(Progress.State.FAILED));
-    List<ServiceProgress> waiting = inState(Progress.State.WAITING);
+    List<ServiceProgress> waiting = new ArrayList<>(inState(Progress.State.WAITING));
+    for (ServiceProgress replaced : others.replacedRollouts()) {
+      if (replaced.getProgress().getState() == Progress.State.FAILED) {
+        fail(List.of(replaced));
+        return false;
+      }
+      // No further step may follow while the service rolls back.
+      if (waiting.stream().noneMatch(each -> each.getName().equals(replaced.getName()))) {
+        waiting.add(replaced);
+      }
+    }
     Duration timeout = Durations.toJava(deploy.getTimeout());
     // If a step depends on the outcome, the first failure decides. Otherwise all are reported.
     boolean decided =
@@ -191,7 +216,9 @@ public final class DeployRun {
   }
 
   private boolean mayRollBack() {
-    return deploy.getRollbackOnFailure() && deploy.getState() == State.RUNNING;
+    return deploy.getRollbackOnFailure()
+        && !deploy.getCancelled()
+        && deploy.getState() == State.RUNNING;
   }
 
   private void fail(List<ServiceProgress> failures) {
@@ -206,7 +233,9 @@ public final class DeployRun {
       return;
     }
     List<String> left = pending(Kind.SERVICE).map(DeployStep::getName).limit(NAMES_MAX).toList();
-    if (!left.isEmpty() && deploy.getPending(0).getKind() == Kind.WAIT) {
+    if (!left.isEmpty() && deploy.getCancelled()) {
+      deploy.addWarnings("Not deployed: " + String.join(", ", left));
+    } else if (!left.isEmpty() && deploy.getPending(0).getKind() == Kind.WAIT) {
       deploy.addWarnings("Not deployed, because a dependency failed: " + String.join(", ", left));
     }
     if (deploy.getDoneCount() > 0 && pending(Kind.RECORD).findAny().isPresent()) {
@@ -261,7 +290,9 @@ public final class DeployRun {
 
   private void end(boolean converged) {
     boolean restored =
-        deploy.getState() == State.ROLLING_BACK && pending(Kind.RESTORE).findAny().isEmpty();
+        !deploy.getCancelled()
+            && deploy.getState() == State.ROLLING_BACK
+            && pending(Kind.RESTORE).findAny().isEmpty();
     runner.finish(converged);
     deploy
         .clearPending()

@@ -31,6 +31,7 @@ public final class DeploySteps {
                     .setName(outcome.getService().getSpec().getAnnotations().getName())
                     .setId(outcome.getService().getId())
                     .setAction(Action.valueOf(outcome.getAction().name()))
+                    .setSpecVersion(outcome.getService().getSpecVersion().getIndex())
                     .setSince(outcome.getBefore().getMeta().getVersion().getIndex())
                     .build())
         .toList();

@@ -6,12 +6,13 @@ import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.v1.ApplyDataRequest;
 import dev.swarm.v1.ApplyDataResponse;
 import dev.swarm.v1.DataKind;
+import dev.swarm.v1.FinishRevisionRequest;
+import dev.swarm.v1.RecordRevisionRequest;
 import dev.swarm.v1.RecordRevisionResponse;
 import dev.swarm.v1.RevisionSummary;
 import dev.swarm.v1.RollBackStackResponse;
 import dev.swarm.v1.ServiceProgress;
 import dev.swarm.v1.ServiceProgressRequest;
-import dev.swarm.v1.StackRevision;
 import docker.swarmkit.v1.NetworkSpec;
 import docker.swarmkit.v1.ServiceSpec;
 import java.util.List;
@@ -61,9 +62,9 @@ public interface StackCluster {
   void remove(Service service) throws RejectedException;
 
   /** Records a revision. The rejection is UNIMPLEMENTED if the managers keep no revisions. */
-  RecordRevisionResponse record(StackRevision.Cause cause) throws RejectedException;
+  RecordRevisionResponse record(RecordRevisionRequest request) throws RejectedException;
 
-  RecordRevisionResponse finish(long revision, boolean succeeded) throws RejectedException;
+  RecordRevisionResponse finish(FinishRevisionRequest request) throws RejectedException;
 
   RollBackStackResponse rollBack(long revision) throws RejectedException;
 

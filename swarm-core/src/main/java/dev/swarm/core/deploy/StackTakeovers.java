@@ -41,6 +41,11 @@ public final class StackTakeovers {
 
   /** Restores a revision, and stores a deploy that waits for the restored services. */
   public static Decision<RollBackStackResponse> rollBack(RollBackStackRequest request) {
+    return rollBack(request, Optional.empty());
+  }
+
+  static Decision<RollBackStackResponse> rollBack(
+      RollBackStackRequest request, Optional<String> deployId) {
     return (draft, context) -> {
       StagedChanges staged = new StagedChanges(draft, context);
       try {
@@ -50,7 +55,13 @@ public final class StackTakeovers {
             draft.featureLevel() < FeatureLevel.DEPLOYS
                 ? restored
                 : restored.toBuilder()
-                    .setDeployId(await(request, restored, staged, context))
+                    .setDeployId(
+                        await(
+                            request,
+                            deployId.orElseGet(context.ids()::next),
+                            restored,
+                            staged,
+                            context))
                     .build();
         return Verdict.accept(staged.changes(), _ -> reply);
       } catch (RejectedException e) {
@@ -62,6 +73,7 @@ public final class StackTakeovers {
   /** Returns the ID of the deploy that waits for the rollback. */
   private static String await(
       RollBackStackRequest request,
+      String id,
       RollBackStackResponse restored,
       StagedChanges staged,
       Decision.Context context) {
@@ -69,7 +81,7 @@ public final class StackTakeovers {
     Snapshot state = staged.snapshot();
     Deployment deploy =
         DeployRun.awaiting(stack, restored, Durations.toJava(request.getTimeout())).toBuilder()
-            .setId(context.ids().next())
+            .setId(id)
             .setStartVersion(context.index())
             .setStartedAt(Durations.toWire(context.now()))
             .setTimedFrom(Durations.toWire(context.now()))

@@ -38,7 +38,6 @@ import dev.swarm.v1.RollBackStackRequest;
 import dev.swarm.v1.RollBackStackResponse;
 import dev.swarm.v1.ServiceProgress;
 import dev.swarm.v1.ServiceProgressRequest;
-import dev.swarm.v1.StackRevision;
 import docker.swarmkit.v1.Annotations;
 import docker.swarmkit.v1.CreateNetworkRequest;
 import docker.swarmkit.v1.CreateServiceRequest;
@@ -79,7 +78,7 @@ final class StagedCluster implements StackCluster {
     return staged.snapshot();
   }
 
-  private <R> R submit(Decision<R> step) throws RejectedException {
+  <R> R submit(Decision<R> step) throws RejectedException {
     return staged.submit(caller.guard(step));
   }
 
@@ -222,21 +221,13 @@ final class StagedCluster implements StackCluster {
   }
 
   @Override
-  public RecordRevisionResponse record(StackRevision.Cause cause) throws RejectedException {
-    return submit(
-        StackRevisionControl.record(
-            RecordRevisionRequest.newBuilder().setStack(stack).setCause(cause).build()));
+  public RecordRevisionResponse record(RecordRevisionRequest request) throws RejectedException {
+    return submit(StackRevisionControl.record(request));
   }
 
   @Override
-  public RecordRevisionResponse finish(long revision, boolean succeeded) throws RejectedException {
-    return submit(
-        StackRevisionControl.finish(
-            FinishRevisionRequest.newBuilder()
-                .setStack(stack)
-                .setNumber(revision)
-                .setSucceeded(succeeded)
-                .build()));
+  public RecordRevisionResponse finish(FinishRevisionRequest request) throws RejectedException {
+    return submit(StackRevisionControl.finish(request));
   }
 
   @Override

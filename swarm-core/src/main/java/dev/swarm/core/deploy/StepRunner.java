@@ -10,8 +10,11 @@ import dev.swarm.v1.ApplyDataResponse;
 import dev.swarm.v1.DeployStep;
 import dev.swarm.v1.DeployStep.Action;
 import dev.swarm.v1.Deployment;
+import dev.swarm.v1.FinishRevisionRequest;
+import dev.swarm.v1.RecordRevisionRequest;
 import dev.swarm.v1.RecordRevisionResponse;
 import dev.swarm.v1.RollBackStackResponse;
+import dev.swarm.v1.ServiceRollout;
 import dev.swarm.v1.StackRevision;
 import dev.swarm.v1.StackSpec;
 import docker.swarmkit.v1.ServiceSpec;
@@ -70,7 +73,12 @@ record StepRunner(
 
   private void recordBaseline() throws RejectedException {
     try {
-      deploy.setBaseline(recorded(cluster.record(StackRevision.Cause.BASELINE)));
+      deploy.setBaseline(
+          recorded(
+              cluster.record(
+                  revision(StackRevision.Cause.BASELINE)
+                      .setCompletedOnly(deploy.getRollbackOnFailure())
+                      .build())));
     } catch (RejectedException e) {
       if (deploy.getRollbackOnFailure()) {
         throw new RejectedException(
@@ -85,7 +93,7 @@ record StepRunner(
   /** A deploy must also work for a stack that has no revisions. */
   void record() {
     try {
-      deploy.setRevision(recorded(cluster.record(StackRevision.Cause.DEPLOY)));
+      deploy.setRevision(recorded(cluster.record(revision(StackRevision.Cause.DEPLOY).build())));
     } catch (RejectedException e) {
       if (e.rejection().kind() != Rejection.Kind.UNIMPLEMENTED) {
         cluster.warn(
@@ -100,13 +108,34 @@ record StepRunner(
     // A failed deploy that changed nothing must not mark the running revision as failed.
     if (deploy.getRevision() != 0 && (succeeded || deploy.getRevision() != deploy.getBaseline())) {
       try {
-        var _ = recorded(cluster.finish(deploy.getRevision(), succeeded));
+        var _ =
+            recorded(
+                cluster.finish(
+                    FinishRevisionRequest.newBuilder()
+                        .setStack(deploy.getStack())
+                        .setNumber(deploy.getRevision())
+                        .setSucceeded(succeeded)
+                        .setInterruption(interruption())
+                        .build()));
       } catch (RejectedException e) {
         deploy.addWarnings(
             "the outcome of revision %d was not recorded: %s"
                 .formatted(deploy.getRevision(), e.rejection().message()));
       }
     }
+  }
+
+  private ServiceRollout.Outcome interruption() {
+    if (deploy.getCancelled()) {
+      return ServiceRollout.Outcome.ABORTED;
+    }
+    return deploy.getFailuresCount() == 0
+        ? ServiceRollout.Outcome.OPEN
+        : deploy.getFailuresList().getLast().getRollout().getOutcome();
+  }
+
+  private RecordRevisionRequest.Builder revision(StackRevision.Cause cause) {
+    return RecordRevisionRequest.newBuilder().setStack(deploy.getStack()).setCause(cause);
   }
 
   private long recorded(RecordRevisionResponse response) {

@@ -35,8 +35,8 @@ final class MaintenanceDrains {
     DrainNodeRequest request = request(run);
     Optional<Rejection> refusal = DrainControl.check(state, request);
     if (refusal.isEmpty() && !DrainRisks.areAccepted(request)) {
-      NodeId node = new NodeId(request.getNodeId());
-      refusal = DrainRisks.refusal(state, request, WhatIf.drain(state, node, now));
+
+      refusal = DrainRisks.refusal(state, request, WhatIf.drain(state, request, now, () -> false));
     }
     return refusal.map(Rejection::message);
   }

@@ -72,6 +72,9 @@ public final class FeatureLevel {
   /** The format version that adds the retried tasks of a scheduled job's run. */
   public static final int RUN_RETRIES = 8;
 
+  /** The format version that adds the outcomes of rollouts. */
+  public static final int ROLLOUTS = 8;
+
   private static final int KNOWN = REVERSIBLE_FAILOVER;
 
   private FeatureLevel() {}

@@ -1,5 +1,6 @@
 package dev.swarm.core.orchestrator;
 
+import dev.swarm.core.control.service.ServiceAdmission;
 import dev.swarm.core.model.Cause;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Slot;
@@ -94,7 +95,9 @@ public record Canaries(Snapshot snapshot, Service service) {
     int replicas = service.mode() instanceof ServiceMode.Replicated(int count) ? count : 0;
     int surplus = Math.max(0, old.size() + service.canaries().size() - replicas);
     List<Change> changes = new ArrayList<>();
-    changes.add(new Change.PutService(service.withUpdateStatus(rolling)));
+    changes.add(
+        new Change.PutService(
+            ServiceAdmission.promoted(snapshot, service, now).withUpdateStatus(rolling)));
     changes.addAll(UpdateRules.removals(snapshot, service, old.stream().limit(surplus)));
     return changes;
   }

@@ -13,6 +13,7 @@ import dev.swarm.core.model.TaskState;
 import dev.swarm.core.plan.Command;
 import dev.swarm.core.plan.Plan;
 import dev.swarm.core.plan.Rejection.RejectedException;
+import dev.swarm.core.rollout.Rollouts;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.spec.UpdatePolicy;
 import dev.swarm.core.store.Change;
@@ -21,6 +22,7 @@ import dev.swarm.core.store.ServiceTasks;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.UpdateProgress;
 import dev.swarm.core.store.UpdateRules;
+import dev.swarm.v1.ServiceRollout;
 import docker.swarmkit.v1.UpdateConfig.FailureAction;
 import docker.swarmkit.v1.UpdateStatus;
 import docker.swarmkit.v1.UpdateStatus.UpdateState;
@@ -115,7 +117,14 @@ final class RollingUpdater {
   void finish(List<TaskId> absent) {
     if (!absent.isEmpty()) {
       shutDownOnDownNodes(absent);
-    } else if (UpdateRules.isRollback(service)) {
+      return;
+    }
+    if (snapshot.tasksOf(service.id()).update().failures() == 0) {
+      new Rollouts(snapshot, service, now)
+          .store(ServiceRollout.Outcome.COMPLETED, Optional.empty())
+          .ifPresent(change -> plan.add(new Command.Make(change, Cause.Plain.UPDATE_GOES_ON)));
+    }
+    if (UpdateRules.isRollback(service)) {
       put(UpdateState.ROLLBACK_COMPLETED, "rollback completed", Optional.empty());
     } else {
       put(UpdateState.COMPLETED, "update completed", Optional.empty());

@@ -5,6 +5,7 @@ import dev.swarm.core.model.Deploy;
 import dev.swarm.core.model.DeployPart;
 import dev.swarm.core.model.Network;
 import dev.swarm.core.model.Payload;
+import dev.swarm.core.model.RolloutHistory;
 import dev.swarm.core.model.Secret;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
@@ -74,6 +75,12 @@ record ChangeRules(Scope scope) {
             spec.getAnnotations());
         requireNone(SpecRules.of(spec), "network " + network.name());
       }
+      case RolloutHistory history ->
+          scope.requireOwn(
+              "service",
+              stored(scope.state().services().find(new ServiceId(history.id())))
+                  .spec()
+                  .getAnnotations());
       case Deploy deploy -> scope.requireStack(deploy.id());
       default -> throw unlisted();
     }

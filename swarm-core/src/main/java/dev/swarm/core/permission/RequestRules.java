@@ -10,6 +10,7 @@ import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.Table;
 import dev.swarm.v1.ApplyDataRequest;
+import dev.swarm.v1.CancelDeployRequest;
 import dev.swarm.v1.DataKind;
 import dev.swarm.v1.DeployRequest;
 import dev.swarm.v1.ExecInput;
@@ -55,6 +56,7 @@ record RequestRules(Scope scope) {
       case RestartServiceRequest it -> service(it.getServiceId());
       case UpdateActionRequest it -> service(it.getServiceId());
       case PromoteStackRequest it -> scope.requireStack(it.getStack());
+      case CancelDeployRequest it -> scope.requireStack(it.getStack());
       case RunJobRequest it -> service(it.getServiceId());
       case UpdateSecretRequest it -> byId("secret", state.secrets(), it.getSecretId());
       case UpdateConfigRequest it -> byId("config", state.configs(), it.getConfigId());

@@ -100,15 +100,16 @@ final class VisibleFields {
 
           ListRevisionsResponse: revisions previous;
           RevisionSummary: number created_at cause status restored current description changes
-            services user;
+            services user interruption;
           RevisionSummary.Service: name image secrets configs;
           DeployStatus: deployment progress submitted services; Progress: state message;
           Deployment: stack id state started_at start_version rollback_on_failure timeout timed_from
-            done pending failures warnings baseline revision;
+            done pending failures warnings baseline revision cancelled;
           DeployStep: kind name goal successor action id version since spec_version;
           ServiceProgress: service_id name goal progress job done total active active_max replicas
             obstacles blocked stable_in exited crash_loop rollback rollback_cause warnings task_ids
-            advice global held awaits_user;
+            advice global held awaits_user rollout replaced;
+          ServiceRollout: id outcome;
           ServiceProgress.Replica: label state stopping error failures;
           ListMovesResponse: remaining active failures;
           TaskMove: service_id task_id name from_node to_node status;

@@ -76,7 +76,8 @@ public final class PolledService {
             service,
             tasks.values().stream().sorted(ServiceObservation.BY_AGE).toList(),
             task -> current.contains(task.id()),
-            id -> Optional.ofNullable(nodes.get(id)));
+            id -> Optional.ofNullable(nodes.get(id)),
+            nodes.values());
     return new ServiceConvergence(seen, request, now).progress();
   }
 

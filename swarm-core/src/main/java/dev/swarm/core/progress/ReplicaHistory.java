@@ -1,5 +1,6 @@
 package dev.swarm.core.progress;
 
+import dev.swarm.core.model.Cause;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
@@ -72,6 +73,11 @@ record ReplicaHistory(
 
   boolean isCompleted() {
     return ended && task.state() == TaskState.COMPLETE;
+  }
+
+  /** Whether the replica waits for its restart after a successful run, as a periodic task does. */
+  boolean isBetweenRuns() {
+    return task.isHeld() && task.attempt().cause() == Cause.Plain.COMPLETED;
   }
 
   boolean hasFailedPermanently() {

@@ -7,6 +7,7 @@ import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
+import dev.swarm.core.rollout.Rollouts;
 import dev.swarm.core.schedule.JobRuns;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.spec.RestartPolicy;
@@ -14,10 +15,12 @@ import dev.swarm.core.spec.ServiceMode;
 import dev.swarm.core.spec.UpdatePolicy;
 import dev.swarm.core.store.OrchestrationPause;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.UpdateRules;
 import dev.swarm.v1.Progress;
 import dev.swarm.v1.ServiceProgress;
 import dev.swarm.v1.ServiceProgressRequest;
 import dev.swarm.v1.ServiceProgressRequest.Goal;
+import dev.swarm.v1.ServiceRollout;
 import docker.swarmkit.v1.UpdateStatus;
 import docker.swarmkit.v1.UpdateStatus.UpdateState;
 import java.time.Duration;
@@ -75,8 +78,18 @@ public final class ServiceConvergence {
             .toList();
     var seen =
         new ServiceObservation(
-            service, tasks, service.template()::isCurrent, snapshot.nodes()::find);
-    ServiceProgress progress = new ServiceConvergence(seen, request, now).progress();
+            service,
+            tasks,
+            service.template()::isCurrent,
+            snapshot.nodes()::find,
+            snapshot.nodes().values());
+    long awaited = request.getRollout() == 0 ? Rollouts.idOf(service) : request.getRollout();
+    var convergence = new ServiceConvergence(seen, request, now);
+    convergence
+        .out
+        .setRollout(new Rollouts(snapshot, service, now).find(awaited))
+        .setReplaced(isReplaced(service, awaited));
+    ServiceProgress progress = convergence.progress();
     return OrchestrationPause.of(snapshot)
         .filter(_ -> progress.getProgress().getState() == Progress.State.WAITING)
         .map(
@@ -86,6 +99,12 @@ public final class ServiceConvergence {
                     .setProgress(Progresses.waiting(pause.refusal("start tasks")))
                     .build())
         .orElse(progress);
+  }
+
+  /** Whether the service no longer has the version of that rollout. */
+  public static boolean isReplaced(Service service, long rollout) {
+    // Each run gives a scheduled job a higher spec version, and a restored backup has a lower one.
+    return rollout < Rollouts.idOf(service) || rollout > service.specVersion();
   }
 
   /** Returns the progress of a service that was removed during a wait. */
@@ -107,6 +126,14 @@ public final class ServiceConvergence {
   ServiceProgress progress() {
     out.setServiceId(service.id().value()).setName(service.name()).setGoal(request.getGoal());
     out.setJob(service.mode().isJob()).setGlobal(service.mode().isGlobal());
+    // The wait for an update that is being rolled back ends with the rollback.
+    if (out.getReplaced()
+        && (!isRollback(update)
+            || request.getExpectsRollback()
+            || UpdateRules.isHeld(update)
+            || out.getJob())) {
+      return out.setProgress(replaced()).build();
+    }
     if (JobRuns.of(service).isPresent()) {
       // A change starts no run, so there is nothing to wait for.
       return out.setProgress(
@@ -125,6 +152,18 @@ public final class ServiceConvergence {
         .ifPresent(task -> out.setFailedTaskId(task.id().value()));
     Optional<Progress> outcome = HeldUpdate.outcome(update, out).or(this::updateOutcome);
     return out.setProgress(outcome.or(this::failure).orElseGet(this::towardsGoal)).build();
+  }
+
+  private Progress replaced() {
+    String how =
+        switch (out.getRollout().getOutcome()) {
+          case FAILED -> "failed, and the service now has another version";
+          case ABORTED -> "was aborted: another client returned the service to its earlier version";
+          case COMPLETED -> "completed, but another client has changed the service since";
+          case SUPERSEDED, OPEN, UNRECOGNIZED ->
+              "was superseded: another client changed the service";
+        };
+    return Progresses.failed("the update of service " + service.name() + " " + how);
   }
 
   private void findReplicas() {
@@ -267,6 +306,9 @@ public final class ServiceConvergence {
     if (!update.getCanaryFailure().isEmpty()) {
       return update.getCanaryFailure();
     }
+    if (out.getRollout().getOutcome() == ServiceRollout.Outcome.ABORTED) {
+      return "another client requested the rollback";
+    }
     return seen.taskNamedIn(update.getMessage())
         .filter(_ -> update.getState() == UpdateState.ROLLBACK_STARTED)
         .or(
@@ -292,7 +334,9 @@ public final class ServiceConvergence {
                       out.getTotal() == 1 ? "task" : "tasks",
                       seen.describe(failed.getFirst().task()))));
     }
-    if (request.getFailsOnCrashLoop() && out.getCrashLoop()) {
+    // An update that tolerates failures completes even if none of its tasks can run.
+    if ((request.getFailsOnCrashLoop() || update.getState() == UpdateState.COMPLETED)
+        && out.getCrashLoop()) {
       return Optional.of(
           Progresses.failed(
               "tasks of service %s are failing repeatedly: %s"
@@ -303,7 +347,7 @@ public final class ServiceConvergence {
 
   private Progress towardsGoal() {
     if (hasNoNode()) {
-      return Progresses.waiting("no node is eligible");
+      return withoutNodes();
     }
     if (request.getGoal() == Goal.STARTED) {
       return doneIf(all(ReplicaHistory::hasStarted));
@@ -323,12 +367,33 @@ public final class ServiceConvergence {
                   "%d of %d tasks have exited, and the restart policy does not restart them"
                       .formatted(out.getTotal() - out.getDone(), out.getTotal()))
               : doneIf(settled && !service.isUpdating());
-      // The orchestrator has monitored the tasks of a completed update.
       case CONVERGED, STARTED, UNRECOGNIZED ->
           update.getState() == UpdateState.COMPLETED
-              ? Progresses.done()
+              ? afterUpdate()
               : settled ? monitor() : doneIf(false);
     };
+  }
+
+  private Progress afterUpdate() {
+    if (!all(replica -> replica.running() || replica.isCompleted() || replica.isBetweenRuns())) {
+      return doneIf(false);
+    }
+    // The orchestrator has monitored the new tasks, but not the restarts of those that failed.
+    return UpdateRules.toleratesFailures(service) ? monitor() : Progresses.done();
+  }
+
+  private Progress withoutNodes() {
+    if (request.getListTasks() || seen.matchesAnyNode()) {
+      return Progresses.waiting("no node is eligible");
+    }
+    String warning =
+        "service %s matches no active node: it starts no task until a node meets its constraints"
+            .formatted(service.name());
+    if (request.getGoal() == Goal.COMPLETED) {
+      return Progresses.failed(warning);
+    }
+    out.addWarnings(warning);
+    return Progresses.done();
   }
 
   private Progress monitor() {

@@ -7,11 +7,13 @@ import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.model.TaskStatus;
+import dev.swarm.core.placement.Filters;
 import dev.swarm.core.store.StoppingTasks;
 import dev.swarm.core.text.Printable;
 import dev.swarm.core.text.StatusWarnings;
 import docker.swarmkit.v1.NodeDescription;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -32,7 +34,8 @@ record ServiceObservation(
     Service service,
     List<Task> tasks,
     Predicate<Task> isCurrent,
-    Function<NodeId, Optional<Node>> nodes) {
+    Function<NodeId, Optional<Node>> nodes,
+    Collection<Node> allNodes) {
   private static final Pattern NAMED_TASK = Pattern.compile("\\btask ([a-z0-9]+)$");
   static final Comparator<Task> BY_AGE =
       Comparator.comparing((Task task) -> task.meta().createdAt());
@@ -44,6 +47,15 @@ record ServiceObservation(
         .filter(node -> node.isReady() || (!node.isDown() && hasRegistered(node)))
         .filter(node -> !node.isDrained() || service.isSystem())
         .isPresent();
+  }
+
+  /** Whether a global service wants a task on any node, if only once that node is up again. */
+  boolean matchesAnyNode() {
+    return allNodes.stream()
+        .anyMatch(
+            node ->
+                (node.isActive() || service.isSystem())
+                    && Filters.select(node, service.template().policy()));
   }
 
   private static boolean hasRegistered(Node node) {

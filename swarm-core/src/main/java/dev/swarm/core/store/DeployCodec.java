@@ -2,12 +2,15 @@ package dev.swarm.core.store;
 
 import dev.swarm.core.model.Deploy;
 import dev.swarm.core.model.DeployPart;
+import dev.swarm.core.model.RolloutHistory;
 import dev.swarm.core.wire.FromWire;
 import dev.swarm.core.wire.ToWire;
 import dev.swarm.log.v1.DeployPartRecord;
 import dev.swarm.log.v1.DeployRecord;
+import dev.swarm.log.v1.RolloutHistoryRecord;
+import java.util.Optional;
 
-/** Converts deploys and their parts to and from their Raft log records. */
+/** Converts deploys, their parts and rollouts to and from their Raft log records. */
 final class DeployCodec {
   private DeployCodec() {}
 
@@ -34,5 +37,23 @@ final class DeployCodec {
   static DeployPart decode(DeployPartRecord record) {
     return new DeployPart(
         record.getId(), FromWire.meta(record.getMeta()), record.getStack(), record.getObject());
+  }
+
+  static RolloutHistoryRecord encode(RolloutHistory history) {
+    RolloutHistoryRecord.Builder record =
+        RolloutHistoryRecord.newBuilder()
+            .setServiceId(history.id())
+            .setMeta(ToWire.meta(history.meta()))
+            .addAllEnded(history.ended());
+    history.completed().ifPresent(record::setCompleted);
+    return record.build();
+  }
+
+  static RolloutHistory decode(RolloutHistoryRecord record) {
+    return new RolloutHistory(
+        record.getServiceId(),
+        FromWire.meta(record.getMeta()),
+        record.getEndedList(),
+        Optional.of(record.getCompleted()).filter(_ -> record.hasCompleted()));
   }
 }

@@ -451,6 +451,7 @@ final class SnapshotEditor {
     Service old = services.remove(id);
     if (old != null) {
       servicesByName.remove(old.name());
+      removeObject(StoredKinds.ROLLOUTS, id.value());
       globals.remove(id);
       placementRules.remove(id);
       volumeNodes.removeAll(id);

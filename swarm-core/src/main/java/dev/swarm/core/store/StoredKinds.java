@@ -8,6 +8,7 @@ import dev.swarm.core.model.Invitation;
 import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.Network;
 import dev.swarm.core.model.NodeVolume;
+import dev.swarm.core.model.RolloutHistory;
 import dev.swarm.core.model.Secret;
 import dev.swarm.core.model.User;
 import dev.swarm.core.model.UserAccess;
@@ -22,6 +23,7 @@ import dev.swarm.log.v1.DeployPartRecord;
 import dev.swarm.log.v1.DeployRecord;
 import dev.swarm.log.v1.ImageHeader;
 import dev.swarm.log.v1.InvitationRecord;
+import dev.swarm.log.v1.RolloutHistoryRecord;
 import dev.swarm.log.v1.UserAccessRecord;
 import dev.swarm.log.v1.UserRecord;
 import dev.swarm.log.v1.VolumeOperationRecord;
@@ -219,6 +221,28 @@ public final class StoredKinds {
                   Change.Builder::setRemoveDeployPart),
               ImageHeader::getDeployParts,
               ImageHeader.Builder::setDeployParts));
+
+  public static final StoredKind<RolloutHistory> ROLLOUTS =
+      define(
+          RolloutHistory.class,
+          FeatureLevel.ROLLOUTS,
+          RolloutHistory::id,
+          RolloutHistory::meta,
+          RolloutHistory::withMeta,
+          new KindCodec<>(
+              RolloutHistoryRecord.parser(),
+              DeployCodec::encode,
+              DeployCodec::decode,
+              new Field<>(
+                  KindCase.PUT_ROLLOUT_HISTORY,
+                  Change::getPutRolloutHistory,
+                  Change.Builder::setPutRolloutHistory),
+              new Field<>(
+                  KindCase.REMOVE_ROLLOUT_HISTORY,
+                  Change::getRemoveRolloutHistory,
+                  Change.Builder::setRemoveRolloutHistory),
+              ImageHeader::getRolloutHistories,
+              ImageHeader.Builder::setRolloutHistories));
 
   public static final StoredKind<User> USERS =
       define(

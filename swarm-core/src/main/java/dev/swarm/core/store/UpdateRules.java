@@ -11,6 +11,7 @@ import dev.swarm.core.spec.Durations;
 import dev.swarm.core.spec.RestartPolicy;
 import dev.swarm.core.spec.UpdatePolicy;
 import dev.swarm.v1.Canary;
+import docker.swarmkit.v1.UpdateConfig.FailureAction;
 import docker.swarmkit.v1.UpdateStatus;
 import docker.swarmkit.v1.UpdateStatus.UpdateState;
 import java.time.Instant;
@@ -45,6 +46,12 @@ public final class UpdateRules {
     return isRollback(service)
         ? UpdatePolicy.parse(service.spec().hasRollback(), service.spec().getRollback())
         : UpdatePolicy.parse(service.spec().hasUpdate(), service.spec().getUpdate());
+  }
+
+  /** Whether an update can reach the state COMPLETED although new tasks have failed. */
+  public static boolean toleratesFailures(Service service) {
+    UpdatePolicy policy = policy(service);
+    return policy.failureAction() == FailureAction.CONTINUE || policy.maxFailureRatio() > 0;
   }
 
   /**

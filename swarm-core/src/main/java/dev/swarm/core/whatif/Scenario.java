@@ -5,16 +5,17 @@ import dev.swarm.core.control.node.NodeControl;
 import dev.swarm.core.control.node.NodeDecisions;
 import dev.swarm.core.control.node.Voters;
 import dev.swarm.core.deploy.DeployControl;
-import dev.swarm.core.model.Drain;
+import dev.swarm.core.drain.DrainControl;
+import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Rejection.RejectedException;
-import dev.swarm.core.plan.Verdict;
-import dev.swarm.core.store.Change;
+import dev.swarm.core.spec.Durations;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.v1.DrainNodeRequest;
 import dev.swarm.v1.RejectedObject;
 import dev.swarm.v1.StackPlan;
 import dev.swarm.v1.WhatIfRequest;
@@ -35,9 +36,30 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** The events of a what-if request, with its references to nodes and services resolved. */
-record Scenario(SortedSet<NodeId> lost, SortedSet<NodeId> drained, Deployment deployment) {
-  static Scenario draining(NodeId node) {
-    return new Scenario(new TreeSet<>(), new TreeSet<>(Set.of(node)), Deployment.NONE);
+record Scenario(
+    SortedSet<NodeId> lost,
+    SortedSet<NodeId> drained,
+    DrainNodeRequest drain,
+    Deployment deployment) {
+  /** A what-if request asks what happens if all tasks leave the node. */
+  private static final DrainNodeRequest EVICT =
+      DrainNodeRequest.newBuilder().setAllowPending(true).setLeaveVolumes(true).build();
+
+  static Scenario draining(DrainNodeRequest request) {
+    DrainNodeRequest.Builder drain = request.toBuilder();
+    // A simulated job never ends, so the deadline must pass within the simulation.
+    if (Durations.toJava(request.getDeadline()).compareTo(Simulation.QUIET_PERIOD) >= 0) {
+      drain.clearDeadline();
+    }
+    // Simulated agents copy no data. The tasks need the same room if they move without it.
+    if (request.getMoveVolumes()) {
+      drain.clearMoveVolumes().clearStopPinned().setLeaveVolumes(true);
+    }
+    return new Scenario(
+        new TreeSet<>(),
+        new TreeSet<>(Set.of(new NodeId(request.getNodeId()))),
+        drain.build(),
+        Deployment.NONE);
   }
 
   static Scenario deploying(Snapshot snapshot, DeployControl.Preview preview) {
@@ -55,6 +77,7 @@ record Scenario(SortedSet<NodeId> lost, SortedSet<NodeId> drained, Deployment de
     return new Scenario(
         new TreeSet<>(),
         new TreeSet<>(),
+        EVICT,
         new Deployment(
             List.of(), List.of(), List.of(), removed, specs, Optional.of(preview.changes())));
   }
@@ -71,6 +94,7 @@ record Scenario(SortedSet<NodeId> lost, SortedSet<NodeId> drained, Deployment de
     return new Scenario(
         nodes(snapshot, request.getLoseList()),
         nodes(snapshot, request.getDrainList()),
+        EVICT,
         new Deployment(
             request.getNetworksList(),
             request.getSecretsList(),
@@ -83,7 +107,7 @@ record Scenario(SortedSet<NodeId> lost, SortedSet<NodeId> drained, Deployment de
   Scenario alsoLosing(NodeId node) {
     SortedSet<NodeId> more = new TreeSet<>(lost);
     more.add(node);
-    return new Scenario(more, drained, deployment);
+    return new Scenario(more, drained, drain, deployment);
   }
 
   List<NodeId> vacated() {
@@ -98,16 +122,10 @@ record Scenario(SortedSet<NodeId> lost, SortedSet<NodeId> drained, Deployment de
   List<RejectedObject> applyTo(Simulation simulation) {
     List<RejectedObject> errors = new ArrayList<>();
     for (NodeId id : drained) {
-      var _ = simulation.submit(releaseVolumes(id));
+
       Node node = simulation.snapshot().nodes().find(id).orElseThrow();
-      UpdateNodeRequest drain =
-          UpdateNodeRequest.newBuilder()
-              .setNodeId(id.value())
-              .setNodeVersion(Version.newBuilder().setIndex(node.meta().version()))
-              .setSpec(node.spec().toBuilder().setAvailability(NodeSpec.Availability.DRAIN))
-              .build();
       simulation
-          .submit(NodeControl.update(drain, Voters.ALONE))
+          .submit(drain(simulation.snapshot(), node))
           .ifPresent(why -> errors.add(Deployment.rejected("node", node.name(), why)));
     }
     var _ = simulation.submit(NodeDecisions.down(List.copyOf(lost), "simulated failure"));
@@ -115,16 +133,17 @@ record Scenario(SortedSet<NodeId> lost, SortedSet<NodeId> drained, Deployment de
     return errors;
   }
 
-  /** A new drain replaces the node's current one, which may keep tasks with their volumes. */
-  private static Decision<Snapshot> releaseVolumes(NodeId id) {
-    return (draft, context) ->
-        Verdict.accept(
-            draft.nodes().find(id).stream()
-                .filter(node -> node.drain().filter(Drain::keepVolumes).isPresent())
-                .<Change>map(
-                    node -> new Change.PutNode(node.withDrain(Drain.unpaced(context.now()))))
-                .toList(),
-            after -> after);
+  private Decision<?> drain(Snapshot snapshot, Node node) {
+    if (snapshot.featureLevel() >= FeatureLevel.TASK_MOVES) {
+      return DrainControl.start(drain.toBuilder().setNodeId(node.id().value()).build());
+    }
+    return NodeControl.update(
+        UpdateNodeRequest.newBuilder()
+            .setNodeId(node.id().value())
+            .setNodeVersion(Version.newBuilder().setIndex(node.meta().version()))
+            .setSpec(node.spec().toBuilder().setAvailability(NodeSpec.Availability.DRAIN))
+            .build(),
+        Voters.ALONE);
   }
 
   private static ServiceSpec scaled(Service service, long replicas) throws RejectedException {

@@ -13,6 +13,7 @@ import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.store.OrchestrationPause;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.Table;
+import dev.swarm.v1.DrainNodeRequest;
 import dev.swarm.v1.PendingTask;
 import dev.swarm.v1.PredictedQuorum;
 import dev.swarm.v1.Prediction;
@@ -68,8 +69,9 @@ public final class WhatIf {
   }
 
   /** Predicts the effect of draining an existing node. The result has no quorum information. */
-  public static Prediction drain(Snapshot snapshot, NodeId node, Instant now) {
-    return new WhatIf(snapshot, Map.of(), now, () -> false).predict(Scenario.draining(node));
+  public static Prediction drain(
+      Snapshot snapshot, DrainNodeRequest request, Instant now, BooleanSupplier timedOut) {
+    return new WhatIf(snapshot, Map.of(), now, timedOut).predict(Scenario.draining(request));
   }
 
   /**

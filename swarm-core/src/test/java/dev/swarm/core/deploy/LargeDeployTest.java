@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.model.TaskStatus;
 import dev.swarm.core.plan.Rejection.RejectedException;
+import dev.swarm.core.spec.Durations;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.v1.DeployRequest;
@@ -100,7 +101,11 @@ class LargeDeployTest {
   @Test
   void rollbackThatExceedsARaftEntryEndsTheDeploy() {
     stack.deploy(many(6, i -> spec("s" + i, "one")));
-    stack.start(many(6, i -> padded(spec("s" + i, BROKEN), "a", 480)).setRollbackOnFailure(true));
+    // Each completed version is stored again, as its service's previous spec.
+    DeployRequest.Builder request = many(6, i -> padded(spec("s" + i, "one"), "a", 480));
+    request.getSpecBuilder().addServicesBuilder().setSpec(spec("late", DeployFixture.STUCK));
+    stack.start(
+        request.setRollbackOnFailure(true).setTimeout(Durations.toWire(DeployFixture.TIMEOUT)));
     stack.finish(State.FAILED);
     assertTrue(
         stack.status("").getProgress().getMessage().contains("failed to roll back stack shop"));

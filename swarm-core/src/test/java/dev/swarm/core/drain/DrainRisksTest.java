@@ -33,7 +33,9 @@ class DrainRisksTest {
 
   private String refusal(DrainNodeRequest.Builder request) {
     return DrainRisks.refusal(
-            cluster.snapshot(), request.build(), WhatIf.drain(cluster.snapshot(), a, cluster.now()))
+            cluster.snapshot(),
+            request.build(),
+            WhatIf.drain(cluster.snapshot(), request.build(), cluster.now(), () -> false))
         .map(Rejection::message)
         .orElse("");
   }

@@ -8,6 +8,7 @@ import dev.swarm.core.model.Invitation;
 import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.NodeVolume;
+import dev.swarm.core.model.RolloutHistory;
 import dev.swarm.core.model.Secret;
 import dev.swarm.core.model.User;
 import dev.swarm.core.model.UserAccess;
@@ -18,12 +19,14 @@ import dev.swarm.v1.DataKind;
 import dev.swarm.v1.DataVersion;
 import dev.swarm.v1.DeployStep;
 import dev.swarm.v1.Deployment;
+import dev.swarm.v1.ServiceRollout;
 import dev.swarm.v1.StackRevision;
 import dev.swarm.v1.StackSpec;
 import dev.swarm.v1.UserAccessSpec;
 import dev.swarm.v1.UserSpec;
 import docker.swarmkit.v1.NodeRole;
 import docker.swarmkit.v1.NodeSpec;
+import docker.swarmkit.v1.ServiceSpec;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -92,6 +95,19 @@ final class RandomObjectChanges {
                 ? new Change.Put<>(
                     StoredKinds.DEPLOY_PARTS, new DeployPart(id, Meta.NONE, "shop", object.build()))
                 : new Change.Remove(StoredKinds.DEPLOY_PARTS, id),
+            put
+                ? new Change.Put<>(
+                    StoredKinds.ROLLOUTS,
+                    new RolloutHistory(
+                        id,
+                        Meta.NONE,
+                        List.of(
+                            ServiceRollout.newBuilder()
+                                .setId(7)
+                                .setOutcome(ServiceRollout.Outcome.ABORTED)
+                                .build()),
+                        Optional.of(ServiceSpec.getDefaultInstance())))
+                : new Change.Remove(StoredKinds.ROLLOUTS, id),
             put
                 ? new Change.Put<>(StoredKinds.USERS, user(id, dice))
                 : new Change.Remove(StoredKinds.USERS, id),

@@ -22,6 +22,7 @@ import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.spec.RescheduleDelay;
 import dev.swarm.core.stage.ClusterFixture;
+import dev.swarm.v1.DrainNodeRequest;
 import dev.swarm.v1.PendingTask;
 import dev.swarm.v1.Prediction;
 import dev.swarm.v1.VolumeLeft;
@@ -77,7 +78,12 @@ class WhatIfTest {
     cluster.node("b");
     cluster.run();
 
-    Prediction prediction = WhatIf.drain(cluster.snapshot(), a, cluster.now());
+    Prediction prediction =
+        WhatIf.drain(
+            cluster.snapshot(),
+            DrainNodeRequest.newBuilder().setNodeId(a.value()).build(),
+            cluster.now(),
+            () -> false);
 
     assertEquals(List.of("STOP agent.a a>", "MOVE db.1 a>b"), changes(prediction));
     assertEquals(

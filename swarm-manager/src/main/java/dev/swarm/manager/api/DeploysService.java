@@ -1,6 +1,7 @@
 package dev.swarm.manager.api;
 
 import dev.swarm.core.control.Refuse;
+import dev.swarm.core.deploy.DeployCancellation;
 import dev.swarm.core.deploy.DeployControl;
 import dev.swarm.core.deploy.DeployRequests;
 import dev.swarm.core.model.Service;
@@ -12,6 +13,7 @@ import dev.swarm.core.port.IdSource;
 import dev.swarm.core.progress.ServiceConvergence;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.whatif.WhatIf;
+import dev.swarm.v1.CancelDeployRequest;
 import dev.swarm.v1.DeployRequest;
 import dev.swarm.v1.DeployResponse;
 import dev.swarm.v1.DeployStatus;
@@ -120,6 +122,11 @@ public final class DeploysService extends DeploysGrpc.DeploysImplBase {
                           warnings -> plan.toBuilder().addAllWarnings(warnings).build());
                     })
                 .thenCompose(plan -> plan));
+  }
+
+  @Override
+  public void cancelDeploy(CancelDeployRequest request, StreamObserver<DeployStatus> observer) {
+    Replies.submit(requests, DeployCancellation.cancel(request), observer);
   }
 
   @Override

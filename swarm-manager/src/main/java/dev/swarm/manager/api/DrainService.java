@@ -10,13 +10,12 @@ import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.plan.Requests;
 import dev.swarm.core.port.Clock;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.whatif.WhatIf;
 import dev.swarm.v1.DrainNodeRequest;
 import dev.swarm.v1.DrainStatus;
 import dev.swarm.v1.DrainsGrpc;
 import dev.swarm.v1.GetDrainStatusRequest;
-import dev.swarm.v1.Prediction;
 import dev.swarm.v1.VolumeMove;
-import dev.swarm.v1.WhatIfRequest;
 import io.grpc.Context;
 import io.grpc.stub.StreamObserver;
 import java.util.Optional;
@@ -69,22 +68,25 @@ public final class DrainService extends DrainsGrpc.DrainsImplBase {
       startUnless(invalid, request, observer);
       return;
     }
-    whatIf.predict(
-        WhatIfRequest.newBuilder().addDrain(request.getNodeId()).build(),
-        new StreamObserver<>() {
-          @Override
-          public void onNext(Prediction prediction) {
-            startUnless(DrainRisks.refusal(snapshot, request, prediction), request, observer);
-          }
-
-          @Override
-          public void onError(Throwable failure) {
-            observer.onError(failure);
-          }
-
-          @Override
-          public void onCompleted() {}
-        });
+    var _ =
+        whatIf
+            .simulate(
+                (state, timedOut) ->
+                    DrainControl.check(state, request)
+                        .or(
+                            () ->
+                                DrainRisks.refusal(
+                                    state,
+                                    request,
+                                    WhatIf.drain(state, request, clock.now(), timedOut))))
+            .whenComplete(
+                (refusal, failure) -> {
+                  if (failure == null) {
+                    startUnless(refusal, request, observer);
+                  } else {
+                    observer.onError(Replies.status(failure).asRuntimeException());
+                  }
+                });
   }
 
   private void startUnless(

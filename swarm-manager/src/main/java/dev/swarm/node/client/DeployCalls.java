@@ -1,9 +1,11 @@
 package dev.swarm.node.client;
 
 import dev.swarm.core.deploy.StackParts;
+import dev.swarm.v1.CancelDeployRequest;
 import dev.swarm.v1.DeployRequest;
 import dev.swarm.v1.DeployResponse;
 import dev.swarm.v1.DeployStatus;
+import dev.swarm.v1.Deployment;
 import dev.swarm.v1.DeploysGrpc;
 import dev.swarm.v1.GetDeployRequest;
 import dev.swarm.v1.ServiceProgress;
@@ -36,6 +38,16 @@ record DeployCalls(RetryingManagerConnection connection) {
   DeployStatus status(String stack, String id) {
     GetDeployRequest request = GetDeployRequest.newBuilder().setStack(stack).setId(id).build();
     return connection.callService(DeploysGrpc::newBlockingStub, stub -> stub.getDeploy(request));
+  }
+
+  DeployStatus cancel(Deployment deploy, boolean rollback) {
+    var request =
+        CancelDeployRequest.newBuilder()
+            .setStack(deploy.getStack())
+            .setId(deploy.getId())
+            .setRollback(rollback)
+            .build();
+    return connection.callService(DeploysGrpc::newBlockingStub, stub -> stub.cancelDeploy(request));
   }
 
   /** Returns empty if the leader is too old to report progress. */

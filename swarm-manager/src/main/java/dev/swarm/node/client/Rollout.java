@@ -4,9 +4,12 @@ import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
 import dev.swarm.core.progress.PolledService;
 import dev.swarm.core.progress.ServiceConvergence;
+import dev.swarm.core.rollout.Rollouts;
 import dev.swarm.core.spec.ServiceMode;
+import dev.swarm.core.wire.FromWire;
 import dev.swarm.v1.ServiceProgress;
 import dev.swarm.v1.ServiceProgressRequest;
+import dev.swarm.v1.ServiceRollout;
 import docker.swarmkit.v1.Service;
 import docker.swarmkit.v1.Task;
 import java.time.Duration;
@@ -81,6 +84,21 @@ public final class Rollout {
     return await(timeout, "complete");
   }
 
+  /**
+   * Returns how this version's rollout ended, or OPEN if it has not or the leader cannot tell.
+   *
+   * @throws NotFoundException if the service was removed
+   */
+  public ServiceRollout.Outcome outcome() {
+    var request =
+        ServiceProgressRequest.newBuilder().setServiceId(id()).setRollout(rollout()).build();
+    return new DeployCalls(retryingManagerConnection)
+        .progress(request)
+        .orElse(ServiceProgress.getDefaultInstance())
+        .getRollout()
+        .getOutcome();
+  }
+
   private List<Task> await(Duration timeout, String verb) {
     ServiceProgressRequest request =
         ServiceProgressRequest.newBuilder()
@@ -101,8 +119,7 @@ public final class Rollout {
               obstacle(
                   last.updateAndGet(
                       _ ->
-                          new DeployCalls(poll)
-                              .progress(request)
+                          follow(new DeployCalls(poll), request)
                               .orElseGet(() -> compute(poll, polled, request)))));
     } catch (WaitTimeoutException e) {
       throw last.get().getRollbackCause().isEmpty()
@@ -114,6 +131,25 @@ public final class Rollout {
         .matching(filters -> filters.addServiceIds(id())).stream()
             .filter(task -> done.contains(task.getId()))
             .toList();
+  }
+
+  /** A wait continues with a newer version, unless this rollout was aborted or rolled back. */
+  private Optional<ServiceProgress> follow(DeployCalls calls, ServiceProgressRequest current) {
+    return calls
+        .progress(current.toBuilder().setRollout(rollout()).build())
+        .flatMap(
+            own -> {
+              ServiceRollout.Outcome outcome = own.getRollout().getOutcome();
+              boolean abandoned =
+                  outcome == ServiceRollout.Outcome.ABORTED
+                      || (outcome == ServiceRollout.Outcome.FAILED
+                          && !own.getRollbackCause().isEmpty());
+              return own.getReplaced() && !abandoned ? calls.progress(current) : Optional.of(own);
+            });
+  }
+
+  private long rollout() {
+    return Rollouts.idOf(FromWire.service(service));
   }
 
   private Optional<String> obstacle(ServiceProgress seen) {

@@ -43,7 +43,8 @@ public final class StackDeploy {
   /**
    * Waits until the deploy has succeeded, also through leader changes.
    *
-   * @throws RolloutFailedException if the deploy failed, was rolled back or was superseded
+   * @throws RolloutFailedException if the deploy failed, or was rolled back, cancelled or
+   *     superseded
    * @throws WaitTimeoutException if the timeout expires; the message says what the deploy waits
    *     for, and the deploy continues
    * @throws NotFoundException if the stack was removed
@@ -58,5 +59,27 @@ public final class StackDeploy {
         this::status,
         DeployStatus::getProgress,
         why -> new RolloutFailedException(what + " failed: " + why, null));
+  }
+
+  /**
+   * Ends the deploy, which takes no further step, and pauses the updates that it has started.
+   *
+   * @throws dev.swarm.worker.api.InvalidRequestException if the deploy has ended otherwise
+   */
+  public DeployStatus cancel() {
+    return new DeployCalls(connection).cancel(response.getStatus().getDeployment(), false);
+  }
+
+  /**
+   * Ends the deploy, unless it was cancelled before, and returns the stack to its earlier state.
+   *
+   * @return a handle for the rollback
+   * @throws dev.swarm.worker.api.InvalidRequestException if the deploy has ended otherwise, or the
+   *     stack has no completed revision
+   */
+  public StackDeploy cancelAndRollBack() {
+    DeployStatus rollback =
+        new DeployCalls(connection).cancel(response.getStatus().getDeployment(), true);
+    return new StackDeploy(connection, DeployResponse.newBuilder().setStatus(rollback).build());
   }
 }

@@ -53,6 +53,7 @@ import dev.swarm.cli.client.command.service.ServiceRollbackCommand;
 import dev.swarm.cli.client.command.service.ServiceScaleCommand;
 import dev.swarm.cli.client.command.service.ServiceUpdateActionCommands;
 import dev.swarm.cli.client.command.service.ServiceUpdateCommand;
+import dev.swarm.cli.client.command.stack.StackCancelCommand;
 import dev.swarm.cli.client.command.stack.StackConfigCommand;
 import dev.swarm.cli.client.command.stack.StackDeployCommand;
 import dev.swarm.cli.client.command.stack.StackHistoryCommand;
@@ -185,6 +186,7 @@ final class CommandCatalog {
           "stack history",
           "stack rollback",
           "stack promote",
+          "stack cancel",
           "stack rm",
           "stack config",
           "context create",
@@ -334,6 +336,7 @@ final class CommandCatalog {
           case "stack services" -> StackServicesCommand.command();
           case "stack logs" -> StackLogsCommand.command();
           case "stack history" -> StackHistoryCommand.command();
+          case "stack cancel" -> StackCancelCommand.command();
           case "stack promote" -> StackPromoteCommand.command();
           case "stack rollback" -> StackRollbackCommand.command();
           case "stack rm", "stack remove", "stack down" -> StackRmCommand.command();

@@ -55,7 +55,8 @@ public final class StackHistoryFormatter {
             "CreatedAt",
             TableValueFormatter.ago(TableValueFormatter.time(revision.path("CreatedAt")), now),
             "Status",
-            TableValueFormatter.capitalize(revision.path("Status").asText()),
+            TableValueFormatter.capitalize(
+                revision.path(revision.has("Interruption") ? "Interruption" : "Status").asText()),
             "Description",
             revision.path("Description").asText(),
             "User",

@@ -116,6 +116,7 @@ class ApiAuthorizationTest {
           POST /stacks/{id}/revisions
           POST /stacks/{id}/revisions/finish
           DELETE /stacks/{id}/revisions
+          POST /stacks/{id}/cancel
           POST /stacks/{id}/promote
           POST /stacks/{id}/rollback
           POST /stacks/{id}/deploy

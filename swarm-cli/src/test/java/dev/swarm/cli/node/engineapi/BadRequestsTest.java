@@ -121,6 +121,7 @@ class BadRequestsTest {
       POST /services/{id}/promote | /services/nope/promote | | 404 | service nope not found
       POST /services/{id}/pause | /services/taken/pause | | 400 | no update is in progress
       POST /services/{id}/resume | /services/taken/resume | | 400 | no update is paused
+      POST /stacks/{id}/cancel | /stacks/app/cancel | | 404 | stack app has no deploy
       POST /stacks/{id}/promote | /stacks/app/promote | | 404 | nothing found in stack: app
       POST /services/{id}/runs | /services/nope/runs | | 404 | service nope not found
       GET /services/{id}/runs | /services/nope/runs | | 404 | service nope not found

@@ -5,6 +5,7 @@ import dev.swarm.cli.sim.outcome.Operation.Result;
 import dev.swarm.v1.Dependency;
 import dev.swarm.v1.DeployRequest;
 import docker.swarmkit.v1.ServiceSpec;
+import docker.swarmkit.v1.UpdateConfig;
 import docker.swarmkit.v1.UpdateConfig.FailureAction;
 import docker.swarmkit.v1.UpdateConfig.UpdateOrder;
 import java.time.Duration;
@@ -57,38 +58,88 @@ record NoHarmCheck(RunHistory history) {
 
   private boolean isRestored(Container stopped, Operation command, Duration until) {
     String name = stopped.service();
-    Optional<ServiceSpec> asked =
-        command.specs().stream().filter(spec -> name(spec).equals(name)).findFirst();
     boolean rollsBack =
         command.messages(DeployRequest.class).anyMatch(DeployRequest::getRollbackOnFailure);
+    List<Container> before =
+        history.containers(name).filter(one -> one.runsAt(command.began())).toList();
+    // Beside an unfinished update, a rollback removes canaries and restores only one of the
+    // versions.
+    boolean mixed =
+        before.stream().anyMatch(one -> !one.task().getSpec().equals(stopped.task().getSpec()));
+    long wanted = running(stopped, command.began());
+    if (mixed) {
+      wanted =
+          history
+              .specs(name, command.began())
+              .filter(ServiceSpec::hasReplicated)
+              .mapToLong(spec -> spec.getReplicated().getReplicas())
+              .reduce(wanted, Math::min);
+    }
+    List<ServiceSpec> asked = rollsBack ? List.of() : asked(name, command);
     // Without a rollback, the user asked for the new replica count, and for stop-first's gap.
     if (!rollsBack
-        && (asked.isPresent()
-            ? !keepsReplicas(asked.get(), stopped, command)
-            : command.line().has("prune")
-                || command.is("swarm stack rollback")
-                || history.isGlobal(stopped))) {
+        && (asked.isEmpty()
+            ? command.line().has("prune") || command.mayRestore() || history.isGlobal(stopped)
+            : !asked.stream().allMatch(spec -> keepsReplicas(spec, stopped, command)))) {
       return true;
     }
     long after =
         history
             .containers(name)
-            .filter(one -> !rollsBack || one.image().equals(stopped.image()))
+            .filter(one -> !rollsBack || mixed || one.image().equals(stopped.image()))
             .filter(
                 one ->
                     one.runsAt(until)
-                        || (one.image().equals(stopped.image())
-                            && one.ended(End.CRASHED, command.began(), until)))
+                        || (one.ended(End.CRASHED, command.began(), until)
+                            && (one.image().equals(stopped.image())
+                                || asked.stream().anyMatch(spec -> wasAccepted(one, spec)))))
             .count();
     // A task of the old version that fails by itself is not the command's doing.
-    return after >= running(stopped, command.began())
+    return after >= wanted
+        || before.stream().anyMatch(one -> isPaused(one.host(), until))
         || history.operations().anyMatch(one -> one.line().has("tasks-fail"));
   }
 
+  /** Returns the specs that the command rolls out. Some commands continue an earlier update. */
+  private List<ServiceSpec> asked(String service, Operation command) {
+    return (command.is("swarm service promote", "swarm service resume")
+            ? history.specs(service, command.began())
+            : command.specs().stream().filter(spec -> name(spec).equals(service)))
+        .toList();
+  }
+
   private boolean keepsReplicas(ServiceSpec spec, Container stopped, Operation command) {
+    boolean rollback = command.is("swarm service rollback");
+    UpdateConfig policy = rollback ? spec.getRollback() : spec.getUpdate();
+    boolean startsFirst =
+        policy.getOrder() == UpdateOrder.START_FIRST
+            && !spec.getAnnotations().containsLabels("dev.swarm.on-disconnect");
     return spec.getReplicated().getReplicas() >= running(stopped, command.began())
-        && (spec.getUpdate().getOrder() == UpdateOrder.START_FIRST
-            || spec.getUpdate().getFailureAction() == FailureAction.ROLLBACK);
+        && (startsFirst || policy.getFailureAction() == FailureAction.ROLLBACK);
+  }
+
+  /** Whether a new task passed the test that the user configured, before it crashed. */
+  private static boolean wasAccepted(Container crashed, ServiceSpec spec) {
+    UpdateConfig policy = spec.getUpdate();
+    boolean monitored =
+        policy.getFailureAction() == FailureAction.ROLLBACK && policy.getMaxFailureRatio() == 0;
+    Duration required =
+        monitored
+            ? Duration.ofSeconds(policy.getMonitor().getSeconds(), policy.getMonitor().getNanos())
+            : Duration.ZERO;
+    // The managers measure between the two reports, each of which has its own delay.
+    return crashed.healthy().plus(required.minusMillis(100)).compareTo(crashed.ended()) <= 0;
+  }
+
+  /** The user has forbidden new tasks on a paused node, also those of a rollback. */
+  private boolean isPaused(String host, Duration at) {
+    return history
+        .events(Duration.ZERO, at)
+        .filter(one -> one.mentions(host))
+        .flatMap(one -> one.line().value("availability").stream())
+        .reduce((_, last) -> last)
+        .filter("pause"::equals)
+        .isPresent();
   }
 
   /** Counts the replicas that run the same version of the same service. */

@@ -133,6 +133,18 @@ public final class Operation {
     return result != Result.REFUSED && !READS.contains(name);
   }
 
+  /** Whether this is a deploy that the managers may still run after its client has left. */
+  boolean mayContinue() {
+    return is("client repeat-deploy") || (is("swarm stack deploy") && result == Result.UNKNOWN);
+  }
+
+  /** Whether the command can bring back a spec that an earlier command submitted. */
+  boolean mayRestore() {
+    return is("swarm restore", "swarm service rollback", "swarm stack rollback")
+        || line.has("rollback")
+        || messages(DeployRequest.class).anyMatch(DeployRequest::getRollbackOnFailure);
+  }
+
   public boolean mentions(String object) {
     return mentioned.contains(object);
   }

@@ -9,9 +9,11 @@ import docker.swarmkit.v1.ListServicesResponse;
 import docker.swarmkit.v1.Service;
 import docker.swarmkit.v1.ServiceSpec;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BinaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -57,6 +59,12 @@ record TruthCheck(RunHistory history) {
       return Optional.empty();
     }
     boolean disturbed = isDisturbed(report);
+    // A node reports nothing during its outage, which may be older than the command.
+    Duration unreported =
+        faults(report)
+            .map(Operation::began)
+            .reduce(report.began(), BinaryOperator.minBy(Comparator.naturalOrder()))
+            .minus(NEWS);
     List<Container> serving =
         history
             .containers(name)
@@ -65,7 +73,7 @@ record TruthCheck(RunHistory history) {
                 one ->
                     (one.runsAt(at) && !one.isJob())
                         || one.ended(End.COMPLETED, Duration.ZERO, at)
-                        || (disturbed && one.ended().compareTo(report.began().minus(NEWS)) >= 0)
+                        || (disturbed && one.ended().compareTo(unreported) >= 0)
                         || one.ended(End.CRASHED, at.minusSeconds(2), at))
             .toList();
     long found =
@@ -74,22 +82,48 @@ record TruthCheck(RunHistory history) {
             .map(one -> one.task().getSlot())
             .distinct()
             .count();
-    long wanted =
-        spec.getReplicated().getReplicas() + spec.getReplicatedJob().getTotalCompletions();
+    long wanted = wanted(spec, report);
     if (found < wanted) {
       return Optional.of("%s has %d of %d replicas of %s".formatted(name, found, wanted, image));
     }
     return serving.stream()
-        .filter(one -> !disturbed && !report.is("swarm health") && spec.hasReplicated())
+        .filter(one -> !disturbed && spec.hasReplicated())
         .filter(one -> one.runsAt(at.plusSeconds(2)) && !one.image().equals(image))
         .findFirst()
         .map(one -> one + " still runs");
   }
 
+  /**
+   * A wait is about a version, and accepts the replica count that another command sets meanwhile.
+   */
+  private long wanted(ServiceSpec spec, Operation report) {
+    String name = spec.getAnnotations().getName();
+    return history
+        .events(Duration.ZERO, report.ended())
+        .filter(other -> other != report && other.concerns(name))
+        .filter(other -> other.overlaps(report.began(), report.ended()) || other.mayContinue())
+        .flatMap(
+            other ->
+                other.mayRestore()
+                    ? history.specs(name, report.ended())
+                    : other.specs().stream()
+                        .filter(one -> one.getAnnotations().getName().equals(name)))
+        .mapToLong(TruthCheck::replicas)
+        .reduce(replicas(spec), Math::min);
+  }
+
+  private static long replicas(ServiceSpec spec) {
+    return spec.getReplicated().getReplicas() + spec.getReplicatedJob().getTotalCompletions();
+  }
+
   private boolean isDisturbed(Operation report) {
+    return faults(report).findAny().isPresent();
+  }
+
+  private Stream<Operation> faults(Operation report) {
     return history
         .events(report.ended().minus(NEWS), report.ended())
-        .anyMatch(one -> one.line().isFault());
+        .filter(one -> one.line().isFault());
   }
 
   private Stream<String> drain(Operation drain) {
@@ -124,8 +158,28 @@ record TruthCheck(RunHistory history) {
             .flatMap(list -> list.getServicesList().stream())
             .map(Service::getSpec)
             .filter(ServiceSpec::hasReplicated)
-            .flatMap(spec -> shortfall(spec, health).stream());
+            .flatMap(spec -> vacancy(spec, at).stream());
     return Stream.concat(broken, missing).map(what -> "health is green: " + what);
+  }
+
+  /** Health promises no version, and gives a replica a minute to start or to be replaced. */
+  private Optional<String> vacancy(ServiceSpec spec, Duration at) {
+    String name = spec.getAnnotations().getName();
+    Duration since = at.minusMinutes(1).minus(NEWS);
+    long found =
+        history
+            .containers(name)
+            .filter(one -> one.started().compareTo(at) <= 0)
+            .filter(one -> one.ended().compareTo(since) >= 0 || one.end() == End.COMPLETED)
+            .map(one -> one.task().getSlot())
+            .distinct()
+            .count();
+    return found >= replicas(spec)
+            || history
+                .events(since, at)
+                .anyMatch(one -> one.concerns(name) && one.began().compareTo(since) > 0)
+        ? Optional.empty()
+        : Optional.of("%s has %d of %d replicas".formatted(name, found, replicas(spec)));
   }
 
   /** Judges a prediction if the next command, and nothing else, did what it asked about. */
@@ -167,7 +221,16 @@ record TruthCheck(RunHistory history) {
 
   private Optional<String> difference(Prediction predicted, Operation done, Duration until) {
     if (done.result() == Result.REFUSED) {
+      // Below feature level 6, what-if describes `node update`, because `node drain` does not
+      // exist.
+      boolean unsupported =
+          done.is("swarm node drain")
+              && history
+                  .operations()
+                  .flatMap(one -> one.line().value("feature-level").stream())
+                  .anyMatch(level -> Integer.parseInt(level) < 6);
       return Optional.of(done + " is refused")
+          .filter(_ -> !unsupported)
           .filter(_ -> predicted.getFits() && predicted.getVolumesLeftCount() == 0);
     }
     // A prediction assumes that tasks start, and that canaries are promoted.

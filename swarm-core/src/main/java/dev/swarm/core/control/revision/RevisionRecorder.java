@@ -1,11 +1,14 @@
 package dev.swarm.core.control.revision;
 
 import dev.swarm.core.control.References;
+import dev.swarm.core.rollout.Rollouts;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.v1.ServiceRollout;
 import dev.swarm.v1.StackRevision;
 import docker.swarmkit.v1.ServiceSpec;
+import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
 import java.util.OptionalLong;
@@ -60,6 +63,40 @@ final class RevisionRecorder {
     }
     staged.add(new Change.PutStackRevision(made));
     return OptionalLong.of(made.getNumber());
+  }
+
+  /** Returns the rollouts that a revision without an outcome still waits for. */
+  static List<Rollouts> unfinished(Snapshot snapshot, StackRevision revision, Instant now) {
+    if (revision.getStatus() != StackRevision.Status.SUBMITTED) {
+      return List.of();
+    }
+    return revision.getServicesList().stream()
+        .flatMap(
+            spec ->
+                snapshot
+                    .serviceNamed(spec.getAnnotations().getName())
+                    .filter(live -> live.spec().getTask().equals(spec.getTask()))
+                    .stream())
+        .map(live -> new Rollouts(snapshot, live, now))
+        .filter(rollouts -> rollouts.fallback().isPresent())
+        .toList();
+  }
+
+  /** Keeps rollbacks from choosing the newest revision, if the stack leaves it unfinished. */
+  static void interrupt(StagedChanges staged, String stack, ServiceRollout.Outcome how) {
+    List<StackRevision> stored = revisions(staged.snapshot(), stack);
+    List<Rollouts> open =
+        stored.isEmpty()
+            ? List.of()
+            : unfinished(staged.snapshot(), stored.getLast(), staged.now());
+    if (!open.isEmpty()) {
+      StackRevision.Builder ended =
+          stored.getLast().toBuilder().setStatus(StackRevision.Status.FAILED);
+      if (open.stream().noneMatch(Rollouts::hasFailures)) {
+        ended.setInterruption(how);
+      }
+      staged.add(new Change.PutStackRevision(ended.build()));
+    }
   }
 
   /**

@@ -25,9 +25,10 @@ final class RevisionSummaries {
               .setCreatedAt(revision.getCreatedAt())
               .setCause(revision.getCause())
               .setStatus(revision.getStatus())
+              .setInterruption(revision.getInterruption())
               .setRestored(revision.getRestored())
               .setUser(revision.getUser())
-              .setDescription(description(revision))
+              .setDescription(description(revision, before))
               .setCurrent(
                   revision.getNumber() == revisions.getLast().getNumber()
                       && StackMembers.areSame(
@@ -43,12 +44,17 @@ final class RevisionSummaries {
     return summaries;
   }
 
-  private static String description(StackRevision revision) {
+  private static String description(StackRevision revision, StackRevision before) {
     return switch (revision.getCause()) {
       case DEPLOY -> "deploy";
       case ROLLBACK -> "rollback to " + revision.getRestored();
       case BASELINE, UNRECOGNIZED ->
-          revision.getNumber() == 1 ? "existing stack" : "changed outside a deploy";
+          revision.getNumber() == 1
+              ? "existing stack"
+              : before.getStatus() == StackRevision.Status.FAILED
+                      && revision.getStatus() != StackRevision.Status.FAILED
+                  ? "state before a deploy"
+                  : "changed outside a deploy";
     };
   }
 

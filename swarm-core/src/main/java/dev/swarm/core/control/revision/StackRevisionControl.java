@@ -2,11 +2,13 @@ package dev.swarm.core.control.revision;
 
 import dev.swarm.core.control.Checks;
 import dev.swarm.core.control.Refuse;
+import dev.swarm.core.control.service.PortHandover;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Verdict;
+import dev.swarm.core.rollout.Rollouts;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.v1.FinishRevisionRequest;
@@ -18,6 +20,7 @@ import dev.swarm.v1.RemoveRevisionsRequest;
 import dev.swarm.v1.RemoveRevisionsResponse;
 import dev.swarm.v1.RollBackStackRequest;
 import dev.swarm.v1.RollBackStackResponse;
+import dev.swarm.v1.ServiceRollout;
 import dev.swarm.v1.StackRevision;
 import dev.swarm.v1.StackRevision.Cause;
 import dev.swarm.v1.StackRevision.Status;
@@ -39,16 +42,23 @@ public final class StackRevisionControl {
         Checks.refuseIf(
             cause != Cause.BASELINE && cause != Cause.DEPLOY,
             "the cause of a revision must be baseline or deploy"),
-        () -> staged(stack, staged -> record(staged, stack, cause)));
+        () -> staged(stack, staged -> record(staged, request)));
   }
 
   private static Verdict<RecordRevisionResponse> record(
-      StagedChanges staged, String stack, Cause cause) {
-    // A failed deploy returns to its baseline, which must not promote an earlier deploy's canaries.
+      StagedChanges staged, RecordRevisionRequest request) {
+    String stack = request.getStack();
+    Cause cause = request.getCause();
+    if (cause == Cause.BASELINE) {
+      RevisionRecorder.interrupt(staged, stack, ServiceRollout.Outcome.SUPERSEDED);
+    }
     List<ServiceSpec> specs =
         StackMembers.services(staged.snapshot(), stack).stream()
-            .map(each -> cause == Cause.BASELINE ? each.stable().orElse(each) : each)
-            .map(Service::spec)
+            .map(
+                each ->
+                    cause == Cause.BASELINE
+                        ? baseline(staged, each, request.getCompletedOnly())
+                        : each.spec())
             .toList();
     OptionalLong number =
         RevisionRecorder.record(
@@ -59,9 +69,24 @@ public final class StackRevisionControl {
               "the service specs of stack %s exceed %d KiB: split the stack"
                   .formatted(stack, RevisionRecorder.BYTES_MAX >> 10)));
     }
+    if (cause == Cause.BASELINE && !request.getCompletedOnly()) {
+      RevisionRecorder.interrupt(staged, stack, ServiceRollout.Outcome.SUPERSEDED);
+    }
     RevisionRecorder.trim(staged, stack, 0);
     RevisionRecorder.removeAbandoned(staged, stack);
     return pruneAndAccept(staged, stack, number.getAsLong());
+  }
+
+  /** A return to the baseline must neither promote canaries nor spread a version that failed. */
+  private static ServiceSpec baseline(
+      StagedChanges staged, Service service, boolean completedOnly) {
+    if (service.stable().isEmpty() && (!completedOnly || service.mode().isJob())) {
+      return service.spec();
+    }
+    return new Rollouts(staged.snapshot(), service, staged.now())
+        .fallback()
+        .map(spec -> PortHandover.withAvailablePorts(staged.snapshot(), service, spec))
+        .orElse(service.spec());
   }
 
   /** Stores a revision's outcome. A revision that has succeeded once is never marked as failed. */
@@ -77,10 +102,34 @@ public final class StackRevisionControl {
           }
           StackRevision revision = found.get();
           if (revision.getStatus() != Status.SUCCEEDED && revision.getStatus() != status) {
-            staged.add(new Change.PutStackRevision(revision.toBuilder().setStatus(status).build()));
+            StackRevision.Builder ended =
+                revision.toBuilder().setStatus(status).clearInterruption();
+            if (request.getSucceeded()) {
+              dropCanaries(staged, ended);
+            } else if (request.getInterruption() == ServiceRollout.Outcome.ABORTED
+                || request.getInterruption() == ServiceRollout.Outcome.SUPERSEDED) {
+              ended.setInterruption(request.getInterruption());
+            }
+            staged.add(new Change.PutStackRevision(ended.build()));
           }
           return pruneAndAccept(staged, stack, revision.getNumber());
         });
+  }
+
+  /** A deploy does not wait for the stack's services that its file omits. */
+  private static void dropCanaries(StagedChanges staged, StackRevision.Builder revision) {
+    for (int i = 0; i < revision.getServicesCount(); i++) {
+      ServiceSpec spec = revision.getServices(i);
+      revision.setServices(
+          i,
+          staged
+              .snapshot()
+              .serviceNamed(spec.getAnnotations().getName())
+              .filter(
+                  live -> live.stable().isPresent() && live.spec().getTask().equals(spec.getTask()))
+              .map(live -> baseline(staged, live, true))
+              .orElse(spec));
+    }
   }
 
   private static Verdict<RecordRevisionResponse> pruneAndAccept(
@@ -140,6 +189,8 @@ public final class StackRevisionControl {
       Snapshot snapshot, String stack, boolean rerunJobs) {
     return RevisionRecorder.revisions(snapshot, stack).reversed().stream()
         .filter(revision -> revision.getStatus() != Status.FAILED)
+        .filter(
+            revision -> RevisionRecorder.unfinished(snapshot, revision, snapshot.at()).isEmpty())
         .filter(revision -> new RollbackTarget(snapshot, revision, rerunJobs).changesServices())
         .findFirst();
   }

@@ -14,6 +14,7 @@ import dev.swarm.core.store.Change;
 import dev.swarm.core.wire.ToWire;
 import dev.swarm.v1.RollBackStackResponse;
 import dev.swarm.v1.ServiceOutcome;
+import dev.swarm.v1.ServiceRollout;
 import dev.swarm.v1.StackRevision;
 import dev.swarm.v1.StackRevision.Status;
 import docker.swarmkit.v1.CreateServiceRequest;
@@ -79,13 +80,16 @@ final class StackRollback {
    * count as failed, so that a later rollback does not return to them by default.
    */
   private void recordBaseline() {
-    Status newest = RevisionRecorder.revisions(staged.snapshot(), stack).getLast().getStatus();
+    RevisionRecorder.interrupt(staged, stack, ServiceRollout.Outcome.ABORTED);
+    StackRevision newest = RevisionRecorder.revisions(staged.snapshot(), stack).getLast();
     var _ =
         RevisionRecorder.record(
             staged,
             StackRevision.newBuilder()
                 .setStack(stack)
-                .setStatus(newest == Status.FAILED ? Status.FAILED : Status.SUBMITTED));
+                .setInterruption(newest.getInterruption())
+                .setStatus(newest.getStatus() == Status.FAILED ? Status.FAILED : Status.SUBMITTED));
+    RevisionRecorder.interrupt(staged, stack, ServiceRollout.Outcome.ABORTED);
   }
 
   /**

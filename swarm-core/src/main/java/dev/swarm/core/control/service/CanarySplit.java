@@ -119,13 +119,7 @@ record CanarySplit(Snapshot draft, Service old, Service made, Instant now) {
 
   /** Stores {@code made} for all replicas, and removes any canaries. */
   Outcome end() {
-    if (old.stable().isEmpty() || made.template().runsLike(stable().template())) {
-      return new Outcome(made, remove(List.of()));
-    }
-    // A rollback of this update must return to the version that the replicas run.
-    return new Outcome(
-        old.withSpec(made.spec(), made.endpoint(), made.specVersion(), old.previous()),
-        remove(List.of()));
+    return new Outcome(made, remove(List.of()));
   }
 
   private List<Change> remove(List<Integer> kept) {

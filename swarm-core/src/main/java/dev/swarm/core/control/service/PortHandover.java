@@ -3,6 +3,7 @@ package dev.swarm.core.control.service;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.spec.CanaryPolicy;
 import dev.swarm.core.spec.HostAddresses;
+import dev.swarm.core.store.Snapshot;
 import docker.swarmkit.v1.PortConfig;
 import docker.swarmkit.v1.ServiceSpec;
 import java.util.List;
@@ -45,8 +46,14 @@ public final class PortHandover {
     return HostAddresses.explicit(spec.build(), owner.spec());
   }
 
-  /** Returns {@code spec} with the published ports of {@code source}. */
-  static ServiceSpec withPortsOf(ServiceSpec source, ServiceSpec spec) {
+  /** Returns an earlier spec, with the service's current ports if another service has taken one. */
+  public static ServiceSpec withAvailablePorts(Snapshot state, Service service, ServiceSpec spec) {
+    if (PublishedPortAllocator.besides(service.id(), state)
+        .conflict(spec.getEndpoint())
+        .isEmpty()) {
+      return spec;
+    }
+    ServiceSpec source = service.spec();
     ServiceSpec.Builder changed = spec.toBuilder().setEndpoint(source.getEndpoint());
     changed.getAnnotationsBuilder().removeLabels(HostAddresses.LABEL);
     changed.getEndpointBuilder().clearPorts().addAllPorts(HostAddresses.ports(source));

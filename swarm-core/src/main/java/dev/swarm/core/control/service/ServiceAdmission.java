@@ -8,11 +8,13 @@ import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Rejection.RejectedException;
+import dev.swarm.core.rollout.Rollouts;
 import dev.swarm.core.schedule.JobRuns;
 import dev.swarm.core.spec.ContainerOption;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.UpdateRules;
+import dev.swarm.v1.ServiceRollout;
 import docker.swarmkit.v1.Endpoint;
 import docker.swarmkit.v1.ServiceSpec;
 import docker.swarmkit.v1.UpdateStatus;
@@ -63,14 +65,9 @@ public final class ServiceAdmission {
       Snapshot state, Service service, String reason, String canaryFailure, Instant now)
       throws RejectedException {
     ServiceSpec previous = service.previous().orElseThrow();
-    SpecChange change = unrequested(state, service, Origin.AUTOMATIC_ROLLBACK, previous, now);
-    boolean taken =
-        PublishedPortAllocator.besides(service.id(), state)
-            .conflict(previous.getEndpoint())
-            .isPresent();
-    if (taken) {
-      change.amend(PortHandover.withPortsOf(service.spec(), previous));
-    }
+    ServiceSpec available = PortHandover.withAvailablePorts(state, service, previous);
+    SpecChange change = unrequested(state, service, Origin.AUTOMATIC_ROLLBACK, available, now);
+    boolean taken = !available.equals(previous);
     return new ServiceAdmission(
             change,
             taken
@@ -79,6 +76,15 @@ public final class ServiceAdmission {
             canaryFailure)
         .run()
         .changes();
+  }
+
+  /** Returns the service after the promotion of its canaries, without an update status. */
+  public static Service promoted(Snapshot state, Service service, Instant now) {
+    return service.withSpec(
+        service.spec(),
+        service.endpoint(),
+        service.specVersion(),
+        new Rollouts(state, service, now).fallback());
   }
 
   /** Returns why a service that was imported into {@code state} would not be admitted. */
@@ -150,7 +156,9 @@ public final class ServiceAdmission {
     // The spec version identifies the rollout, so two changes in one Raft entry must not share it.
     long version =
         sameTasks ? old.specVersion() : Math.max(change.context().index(), old.specVersion() + 1);
-    Service made = old.withSpec(change.spec(), endpoint, version, previous(old));
+    Rollouts rollouts = new Rollouts(state, old, now);
+    Optional<ServiceSpec> fallback = rollouts.fallback();
+    Service made = old.withSpec(change.spec(), endpoint, version, previous(rollouts, fallback));
     if (old.job().isPresent()) {
       made = JobControl.changed(Optional.of(old), made, state, now);
     }
@@ -164,15 +172,48 @@ public final class ServiceAdmission {
     }
     CanarySplit.Outcome outcome = onTrial ? split.start() : split.end();
     outcome.removals().forEach(change::add);
+    Optional<ServiceSpec> behindCanaries =
+        old.stable().isPresent() ? rollouts.behindCanaries() : fallback;
+    rollouts
+        .store(outcomeOfOld(rollouts, made), behindCanaries.filter(_ -> onTrial))
+        .ifPresent(change::add);
     return outcome.service();
   }
 
-  private Optional<ServiceSpec> previous(Service old) {
+  /** Chooses the target of the next rollback, which is never a version that did not complete. */
+  private Optional<ServiceSpec> previous(Rollouts rollouts, Optional<ServiceSpec> fallback) {
+    Service old = rollouts.service();
     if (change.origin().isRollback()) {
-      return Optional.of(old.spec())
-          .filter(_ -> change.origin() == Origin.ROLLBACK && old.stable().isEmpty());
+      return change.origin() == Origin.ROLLBACK && fallback.isEmpty()
+          ? Optional.of(old.spec())
+          : rollouts.behindCanaries();
     }
-    return change.spec().equals(old.spec()) ? old.previous() : Optional.of(old.spec());
+    if (change.spec().equals(old.spec()) || change.origin() == Origin.ADOPTION) {
+      return old.previous();
+    }
+    return Optional.of(fallback.orElse(old.spec())).filter(spec -> !spec.equals(change.spec()));
+  }
+
+  /** Decides how the stored service's rollout ends; OPEN if it continues. */
+  private ServiceRollout.Outcome outcomeOfOld(Rollouts rollouts, Service made) {
+    if (change.origin() == Origin.AUTOMATIC_ROLLBACK) {
+      return ServiceRollout.Outcome.FAILED;
+    }
+    Service old = rollouts.service();
+    ServiceRollout.Outcome reached = rollouts.find(Rollouts.idOf(old)).getOutcome();
+    if (reached != ServiceRollout.Outcome.OPEN || made.specVersion() == old.specVersion()) {
+      return reached;
+    }
+    if (rollouts.hasFailures()) {
+      return ServiceRollout.Outcome.FAILED;
+    }
+    boolean returns =
+        change.origin().restores()
+            || old.previous()
+                .map(spec -> Service.create(old.id(), spec, made.endpoint(), 0).template())
+                .filter(made.template()::runsLike)
+                .isPresent();
+    return returns ? ServiceRollout.Outcome.ABORTED : ServiceRollout.Outcome.SUPERSEDED;
   }
 
   private boolean keepsTasks(Service old, Endpoint endpoint) {

@@ -10,7 +10,7 @@ import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.plan.Verdict;
-import dev.swarm.core.schedule.JobRuns;
+import dev.swarm.core.rollout.Rollouts;
 import dev.swarm.core.spec.SystemService;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
@@ -128,7 +128,7 @@ public final class ServiceControl {
             UpdateServiceResponse.newBuilder()
                 .setService(stored)
                 .addAllWarnings(admitted.warnings())
-                .setRollout(JobRuns.editedVersion(admitted.service()))
+                .setRollout(Rollouts.idOf(admitted.service()))
                 .build());
   }
 

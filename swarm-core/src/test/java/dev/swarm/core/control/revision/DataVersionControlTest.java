@@ -166,6 +166,7 @@ class DataVersionControlTest {
     stack.put("web", stack.mount(SECRET, "db"));
     stack.rotate(SECRET, "db", "two");
     TaskId task = api.task("web", 1, new NodeId("node"), TaskState.RUNNING);
+    api.apply(Change.AdvanceTask.desire(task, TaskState.REMOVE));
     stack.rotate(SECRET, "db", "three");
     stack.rotate(SECRET, "db", "four");
     stack.rotate(SECRET, "db", "five");

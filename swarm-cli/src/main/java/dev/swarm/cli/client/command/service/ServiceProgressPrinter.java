@@ -57,7 +57,9 @@ public final class ServiceProgressPrinter {
       own.show(Line.plain("verify", Printable.of(progress.getMessage()))); // it has a schedule
       return;
     }
-    own.show(ServiceProgressLines.of(service));
+    if (!service.getReplaced() || !service.getRollbackCause().isEmpty()) {
+      own.show(ServiceProgressLines.of(service));
+    }
     switch (service.getProgress().getState()) {
       case WAITING -> showWaiting(service, own);
       case DONE -> showDone(service, own);

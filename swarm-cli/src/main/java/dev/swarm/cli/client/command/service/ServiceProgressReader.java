@@ -30,6 +30,11 @@ public final class ServiceProgressReader {
   /** The services of a leader that does not report progress, by ID. */
   private final Map<String, PolledService> polled = new HashMap<>();
 
+  /** The rollout that the first poll after each change found, and that later polls ask about. */
+  private final Map<Awaited, Long> rollouts = new HashMap<>();
+
+  private record Awaited(String service, long since) {}
+
   public ServiceProgressReader(CommandContext context, DaemonPoller poller) {
     this.context = context;
     this.poller = poller;
@@ -59,8 +64,17 @@ public final class ServiceProgressReader {
             .with("since", Long.toUnsignedString(request.getSince()))
             .with("rollback", Boolean.toString(request.getExpectsRollback()))
             .with("crashLoop", Boolean.toString(request.getFailsOnCrashLoop()));
-    return DeployJsonMappings.SERVICE_PROGRESS.readResponse(
-        ServiceProgress.class, poller.get(target));
+    Awaited change = new Awaited(request.getServiceId(), request.getSince());
+    long rollout = rollouts.getOrDefault(change, 0L);
+    ServiceProgress progress =
+        DeployJsonMappings.SERVICE_PROGRESS.readResponse(
+            ServiceProgress.class,
+            poller.get(
+                rollout == 0 ? target : target.with("rollout", Long.toUnsignedString(rollout))));
+    if (progress.hasRollout()) {
+      rollouts.put(change, progress.getRollout().getId());
+    }
+    return progress;
   }
 
   private ServiceProgress compute(ServiceProgressRequest request) throws IOException {

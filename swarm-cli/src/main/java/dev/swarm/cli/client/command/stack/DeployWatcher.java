@@ -41,6 +41,7 @@ final class DeployWatcher {
   private int steps;
   private int warnings;
   private boolean awaitsUser;
+  private boolean runsHere;
   private volatile boolean submitted; // the interrupt hook reads it
 
   /** With {@code --detach}, a wait ends once all services have been submitted. */
@@ -59,7 +60,7 @@ final class DeployWatcher {
     DeployStatus status =
         detach && first.getSubmitted() ? first : requests.status(poller, deploy.getId());
     String message =
-        "\nThe managers continue the deploy; run 'swarm stack status %s' to follow it.\n"
+        "\nThe managers continue the deploy; run 'swarm stack status %1$s' to follow it, or 'swarm stack cancel %1$s' to stop it.\n"
             .formatted(deploy.getStack());
     // If more than the outcome is outstanding, Ctrl-C must not count as success.
     IntSupplier code = () -> submitted && !deploy.getRollbackOnFailure() ? 0 : INTERRUPTED;
@@ -84,6 +85,7 @@ final class DeployWatcher {
   /** Runs a deploy from this client, and returns the command's exit code. */
   int run(Deployment deploy, StackCluster cluster, Function<String, Optional<StackSpec>> parts)
       throws IOException {
+    runsHere = true;
     Source next =
         previous ->
             DeployRun.advance(previous.getDeployment(), cluster, parts, poller.now()).status();
@@ -109,7 +111,12 @@ final class DeployWatcher {
         return status.getProgress().getState() == Progress.State.DONE ? 0 : 1;
       }
       awaitsUser = DeployReport.awaitsUser(status);
-      if (awaitsUser) {
+      if (awaitsUser && runsHere && (!submitted || deploy.getRollbackOnFailure())) {
+        // Only this command can take the remaining steps.
+        announce(
+            "Waiting for 'swarm stack promote %s', or for paused updates to be resumed. Keep this command running: it deploys the rest of the stack."
+                .formatted(deploy.getStack()));
+      } else if (awaitsUser) {
         context.line(
             "The deploy waits for 'swarm stack promote %1$s', or for paused updates to be resumed. 'swarm stack rollback %1$s' aborts it."
                 .formatted(deploy.getStack()));
@@ -168,12 +175,15 @@ final class DeployWatcher {
   }
 
   private void announce(DeployStep wait) {
-    String line =
+    announce(
         "Waiting for "
             + wait.getName()
             + " ("
             + ServiceDependencies.condition(wait.getGoal())
-            + ")";
+            + ")");
+  }
+
+  private void announce(String line) {
     if (announced.add(line)) {
       context.line(line);
     }

@@ -37,7 +37,6 @@ import dev.swarm.v1.RevisionSummary;
 import dev.swarm.v1.RollBackStackResponse;
 import dev.swarm.v1.ServiceProgress;
 import dev.swarm.v1.ServiceProgressRequest;
-import dev.swarm.v1.StackRevision;
 import docker.swarmkit.v1.Endpoint;
 import docker.swarmkit.v1.NetworkSpec;
 import docker.swarmkit.v1.ServiceSpec;
@@ -245,19 +244,15 @@ class RemoteStackCluster implements StackCluster {
   }
 
   @Override
-  public RecordRevisionResponse record(StackRevision.Cause cause) throws RejectedException {
-    JsonNode body =
-        RevisionJsonMappings.RECORD.write(
-            RecordRevisionRequest.newBuilder().setCause(cause).build());
+  public RecordRevisionResponse record(RecordRevisionRequest request) throws RejectedException {
+    JsonNode body = RevisionJsonMappings.RECORD.write(request);
     return RevisionJsonMappings.RECORDED.readResponse(
         RecordRevisionResponse.class, post(requests.revisions(), body, Map.of()));
   }
 
   @Override
-  public RecordRevisionResponse finish(long revision, boolean succeeded) throws RejectedException {
-    JsonNode body =
-        RevisionJsonMappings.FINISH.write(
-            FinishRevisionRequest.newBuilder().setNumber(revision).setSucceeded(succeeded).build());
+  public RecordRevisionResponse finish(FinishRevisionRequest request) throws RejectedException {
+    JsonNode body = RevisionJsonMappings.FINISH.write(request);
     JsonNode reply =
         post(RequestTarget.of("stacks", requests.stack(), "revisions", "finish"), body, Map.of());
     return RevisionJsonMappings.RECORDED.readResponse(RecordRevisionResponse.class, reply);

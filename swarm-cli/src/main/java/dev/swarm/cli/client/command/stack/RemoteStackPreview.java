@@ -12,8 +12,8 @@ import dev.swarm.core.spec.SystemService;
 import dev.swarm.v1.ApplyDataRequest;
 import dev.swarm.v1.ApplyDataResponse;
 import dev.swarm.v1.DataKind;
+import dev.swarm.v1.RecordRevisionRequest;
 import dev.swarm.v1.RecordRevisionResponse;
-import dev.swarm.v1.StackRevision;
 import dev.swarm.v1.WhatIfRequest;
 import docker.swarmkit.v1.Endpoint;
 import docker.swarmkit.v1.NetworkSpec;
@@ -112,7 +112,7 @@ final class RemoteStackPreview extends RemoteStackCluster {
   }
 
   @Override
-  public RecordRevisionResponse record(StackRevision.Cause cause) {
+  public RecordRevisionResponse record(RecordRevisionRequest request) {
     return RecordRevisionResponse.getDefaultInstance();
   }
 }

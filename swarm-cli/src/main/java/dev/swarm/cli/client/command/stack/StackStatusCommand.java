@@ -44,7 +44,9 @@ public final class StackStatusCommand {
             + ": ";
     if (flags.on("detach")) {
       String state =
-          status.getDeployment().getState().name().toLowerCase(Locale.ROOT).replace('_', ' ');
+          status.getDeployment().getCancelled()
+              ? "cancelled"
+              : status.getDeployment().getState().name().toLowerCase(Locale.ROOT).replace('_', ' ');
       context.line(
           Printable.lines(
               title

@@ -4,6 +4,7 @@ import dev.swarm.cli.json.DeployJsonMappings;
 import dev.swarm.cli.node.engineapi.http.ApiErrorException;
 import dev.swarm.cli.node.engineapi.http.ApiExchange;
 import dev.swarm.core.deploy.DeployRequests;
+import dev.swarm.node.client.StackDeploy;
 import dev.swarm.node.client.Stacks;
 import dev.swarm.node.client.SwarmClient;
 import dev.swarm.v1.DeployRequest;
@@ -37,6 +38,15 @@ final class DeployRoutes {
     exchange.reply(200, DeployJsonMappings.PLAN.write(stacks().plan(request(exchange))));
   }
 
+  void cancel(ApiExchange exchange) throws IOException {
+    boolean rollback = exchange.strictFlag("rollback");
+    StackDeploy deploy = stacks().latestDeploy(RevisionRoutes.stack(exchange));
+    exchange.reply(
+        200,
+        DeployJsonMappings.STATUS.write(
+            rollback ? deploy.cancelAndRollBack().response().getStatus() : deploy.cancel()));
+  }
+
   void status(ApiExchange exchange) throws IOException {
     GetDeployRequest request =
         GetDeployRequest.newBuilder()
@@ -56,14 +66,15 @@ final class DeployRoutes {
             .setFailsOnCrashLoop(exchange.strictFlag("crashLoop"));
     try {
       exchange.parameter("since").map(Long::parseUnsignedLong).ifPresent(request::setSince);
+      exchange.parameter("rollout").map(Long::parseUnsignedLong).ifPresent(request::setRollout);
       exchange
           .parameter("goal")
           .map(goal -> ServiceProgressRequest.Goal.valueOf(goal.toUpperCase(Locale.ROOT)))
           .ifPresent(request::setGoal);
     } catch (IllegalArgumentException e) {
       throw ApiErrorException.badRequest(
-          "since must be a version of the service, and goal must be converged, started, running or"
-              + " completed");
+          "since and rollout must be versions of the service, and goal must be converged, started,"
+              + " running or completed");
     }
     request.setServiceId(swarm.service(exchange.variable("id"), false).getId());
     exchange.reply(

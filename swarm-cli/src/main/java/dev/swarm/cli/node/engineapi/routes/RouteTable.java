@@ -149,6 +149,7 @@ public final class RouteTable {
         Route.extension("POST", "/services/{id}/promote", DEPLOYER, updates::promote),
         Route.extension("POST", "/services/{id}/pause", DEPLOYER, updates::pause),
         Route.extension("POST", "/services/{id}/resume", DEPLOYER, updates::resume),
+        Route.extension("POST", "/stacks/{id}/cancel", DEPLOYER, deploys::cancel),
         Route.extension("POST", "/stacks/{id}/promote", DEPLOYER, updates::promoteStack),
         Route.extension("POST", "/services/{id}/runs", DEPLOYER, jobs::run),
         Route.extension("GET", "/services/{id}/runs", VIEWER, jobs::list),

@@ -109,6 +109,26 @@ class StackDeployTest {
   }
 
   @Test
+  void cancelEndsADeployAndRollsItBackOnRequest() throws IOException {
+    String file =
+        FAST
+            + "services: {web: {image: 'web:1', deploy: {<<: *fast, labels:"
+            + " {dev.swarm.update-canary: '1'}}}}";
+    cluster.deploy("halt", file);
+    assertTrue(cluster.run("", "stack", "cancel", "halt").err().contains("has already ended"));
+    Set<String> old = cluster.runningTasks("halt");
+    cluster.stack("deploy", "halt", file.replace("web:1", "web:2"));
+
+    assertTrue(
+        cluster.run("", "stack", "cancel", "halt").err().contains("Paused the update of halt_web"));
+    assertTrue(cluster.run("", "stack", "status", "-d", "halt").out().contains(": cancelled"));
+    Outcome undone = cluster.run("", "stack", "cancel", "--rollback", "halt");
+    assertEquals(0, undone.code(), undone.err());
+    assertEquals(old, cluster.runningTasks("halt"));
+    assertTrue(cluster.run("", "stack", "history", "halt").out().contains("Aborted"));
+  }
+
+  @Test
   void planShowsFieldsTasksAndPrunedServicesButNoSecret() throws IOException {
     assertEquals(2, cluster.stack("plan", "shop", SHOP).code());
     cluster.deploy("shop", SHOP);
