@@ -310,6 +310,7 @@ class ArchitectureTest {
       List.of(
           // adapters
           "dev.swarm.host.SystemClock",
+          "dev.swarm.host.NodeThreads",
           "dev.swarm.host.ThreadEventLoop",
           "dev.swarm.manager.raft.ApplyLoop", // the Raft log's apply thread
           "dev.swarm.manager.raft.RaftExecutors", // the Raft library's threads

@@ -25,6 +25,7 @@ import dev.swarm.core.port.IdSource;
 import dev.swarm.core.port.Reason;
 import dev.swarm.core.port.ReplicatedLog.Peer;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.host.NodeThreads;
 import dev.swarm.host.SystemClock;
 import dev.swarm.host.ThreadEventLoop;
 import dev.swarm.host.grpc.GrpcProviders;
@@ -108,7 +109,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -152,7 +152,7 @@ public final class Manager implements AutoCloseable {
   private final EventLoop dispatchEvents;
   private final EventLoop memberEvents;
   private final EventLoop logEvents;
-  private final ExecutorService blocking = Executors.newVirtualThreadPerTaskExecutor();
+  private final ExecutorService blocking = NodeThreads.executor("swarm-manager");
   private final ExecutorService portCalls = portCallPool();
   private final ManagerRaftLog log;
   private final LogVoters voters;
@@ -314,7 +314,7 @@ public final class Manager implements AutoCloseable {
   public static Manager start(ManagerOptions options, Measures measures) throws IOException {
     return new Manager(
         options,
-        ManagerRaftLog.open(options, new SecureRandom(), Thread::startVirtualThread),
+        ManagerRaftLog.open(options, new SecureRandom(), NodeThreads::start),
         measures,
         new SystemClock(),
         Optional.empty());
@@ -636,7 +636,7 @@ public final class Manager implements AutoCloseable {
     } else if (!closed) {
       LOG.info("this manager was removed from the Raft group and is stopping");
       ended.complete(null);
-      Thread.ofVirtual().start(this::close);
+      NodeThreads.start(this::close);
     }
   }
 
@@ -751,7 +751,7 @@ public final class Manager implements AutoCloseable {
     }
     leadershipHandler.ready().completeExceptionally(fault);
     ended.completeExceptionally(fault);
-    Thread.ofVirtual().start(this::close);
+    NodeThreads.start(this::close);
   }
 
   /** Transfers leadership before a graceful shutdown, so that followers need not time out. */

@@ -8,11 +8,15 @@ import dev.swarm.core.pki.UnlockKeyText;
 import dev.swarm.core.pki.Validity;
 import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.Reason;
+import dev.swarm.host.NodeThreads;
 import dev.swarm.host.SystemClock;
 import dev.swarm.manager.Manager;
+import dev.swarm.manager.RandomIds;
 import dev.swarm.manager.metrics.Measures;
 import dev.swarm.node.adopt.Adoption;
 import dev.swarm.node.adopt.AdoptionWorkflow;
+import dev.swarm.node.bootstrap.AutomaticSwarmBootstrapper;
+import dev.swarm.node.bootstrap.Bootstrap;
 import dev.swarm.node.client.SwarmClient;
 import dev.swarm.worker.api.AttachmentRequest;
 import dev.swarm.worker.api.ContainerAttachment;
@@ -37,6 +41,7 @@ import dev.swarm.worker.runtime.EngineHost;
 import docker.swarmkit.v1.CAGrpc;
 import docker.swarmkit.v1.GetUnlockKeyRequest;
 import io.grpc.Channel;
+import io.grpc.Deadline;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
@@ -72,6 +77,7 @@ import java.util.function.UnaryOperator;
  */
 @PublicApi
 public final class SwarmNode implements AutoCloseable {
+  private static final Duration MANAGER_POLL = Duration.ofMillis(50);
   private static final int CALL_SECONDS_MAX = 5;
   private static final Duration READ_TIMEOUT = Duration.ofSeconds(15);
 
@@ -79,8 +85,13 @@ public final class SwarmNode implements AutoCloseable {
   private final ClusterInitializer initializer;
   private final BackupCodec backupCodec;
   private final AdoptionWorkflow adoption;
+  private final Optional<Bootstrap> bootstrap;
+  private final Path dataDir;
+  private volatile Optional<AutomaticSwarmBootstrapper> bootstrapper = Optional.empty();
 
   private SwarmNode(Builder builder) throws IOException {
+    bootstrap = builder.bootstrap;
+    dataDir = builder.dataDir;
     Clock clock = new SystemClock();
     SecureRandom random = new SecureRandom();
     var settings =
@@ -95,11 +106,10 @@ public final class SwarmNode implements AutoCloseable {
             lifecycle,
             this::manager,
             initializer::adopt,
-            EngineHost.of(builder.docker, Thread::startVirtualThread),
+            EngineHost.of(builder.docker, NodeThreads::start),
             List.copyOf(builder.engines),
             builder.adoptionCheckpoint);
-    adoption =
-        new AdoptionWorkflow(host, clock, random, Thread.ofVirtual().name("swarm-adopt").factory());
+    adoption = new AdoptionWorkflow(host, clock, random, NodeThreads.factory("swarm-adopt"));
   }
 
   /**
@@ -120,6 +130,51 @@ public final class SwarmNode implements AutoCloseable {
   public void resume() throws IOException {
     adoption.recover();
     lifecycle.resume();
+    if (bootstrap.isPresent()) {
+      SecureRandom random = new SecureRandom();
+      bootstrapper =
+          Optional.of(
+              AutomaticSwarmBootstrapper.start(
+                  bootstrap.get(),
+                  dataDir.resolve("bootstrap"),
+                  new RandomIds(random).next(),
+                  new SwarmNodeBootstrapAdapter(this, lifecycle.defaults().advertise()),
+                  NodeThreads.executor("swarm-bootstrap"),
+                  Thread::sleep,
+                  random));
+    }
+  }
+
+  /**
+   * Waits until this node is a manager that knows a leader, as after a {@linkplain
+   * Builder#bootstrap bootstrap}.
+   *
+   * @return the {@link #client}
+   * @throws UnavailableException after the timeout; a bootstrap continues in the background
+   */
+  public SwarmClient awaitManager(Duration timeout) {
+    Arguments.notNull("timeout", timeout);
+    Deadline deadline = Deadline.after(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS);
+    while (!status().controlAvailable()) {
+      if (phase() == NodePhase.CLOSED) {
+        throw lifecycle.notManager();
+      }
+      if (deadline.isExpired()) {
+        throw new UnavailableException(
+            "this node did not become a manager in time: "
+                + bootstrapper
+                    .map(AutomaticSwarmBootstrapper::progress)
+                    .filter(step -> !step.isEmpty())
+                    .orElseGet(status()::whyNoManager));
+      }
+      try {
+        Thread.sleep(MANAGER_POLL);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        throw new SwarmException("interrupted while waiting for this node's manager", e);
+      }
+    }
+    return client();
   }
 
   /** Creates a swarm with the default options; see {@link #init(InitRequest)}. */
@@ -441,6 +496,7 @@ public final class SwarmNode implements AutoCloseable {
    */
   @Override
   public void close() {
+    bootstrapper.ifPresent(AutomaticSwarmBootstrapper::close);
     adoption.close();
     lifecycle.close();
   }
@@ -452,6 +508,7 @@ public final class SwarmNode implements AutoCloseable {
     private final List<Engine> engines = new ArrayList<>();
     private DockerRuntime docker = DockerRuntime.withoutEngine().build();
     private Consumer<String> adoptionCheckpoint = _ -> {};
+    private Optional<Bootstrap> bootstrap = Optional.empty();
     private Measures measures = Measures.NONE;
     private Optional<Validity> certificateValidity = Optional.empty();
 
@@ -486,6 +543,16 @@ public final class SwarmNode implements AutoCloseable {
       Arguments.notNull("runtime", runtime);
       config.setDocker(runtime);
       docker = runtime;
+      return this;
+    }
+
+    /**
+     * Makes the node form or join a swarm with its peers in the background; see {@link
+     * #awaitManager}.
+     */
+    public Builder bootstrap(Bootstrap settings) {
+      Arguments.notNull("settings", settings);
+      bootstrap = Optional.of(settings);
       return this;
     }
 

@@ -11,6 +11,7 @@ import dev.swarm.core.port.Promises;
 import dev.swarm.core.port.Reason;
 import dev.swarm.core.wire.ExecProtocol;
 import dev.swarm.core.wire.UsageSampling;
+import dev.swarm.host.NodeThreads;
 import dev.swarm.host.SystemClock;
 import dev.swarm.host.ThreadEventLoop;
 import dev.swarm.v1.AgentRequest;
@@ -205,7 +206,7 @@ public final class Worker implements AutoCloseable {
         new UsageSampler(need(b.engine, "engine"), loop, tasks::tasks)::sample);
     ImageHandlers.register(requests, need(b.engine, "engine"));
     ExecHandler execs =
-        new ExecHandler(b.exec, need(b.engine, "engine"), tasks::tasks, Thread::startVirtualThread);
+        new ExecHandler(b.exec, need(b.engine, "engine"), tasks::tasks, NodeThreads::start);
     requests.registerWithLink(ExecProtocol.INVITE, execs::accept);
     // File system calls would block the few carrier threads that all virtual threads share.
     volumes =

@@ -2,17 +2,18 @@ package dev.swarm.worker.api;
 
 import dev.swarm.core.PublicApi;
 import dev.swarm.core.port.CommandLineError;
-import dev.swarm.core.port.JavaTerms;
 import org.jspecify.annotations.Nullable;
 
 /**
  * An operation on a node or a cluster failed. A subclass gives the kind of failure; this class
  * itself means any other failure, such as a local I/O error or a manager's internal error. The
- * message is suitable for users, and names Java methods where the daemon names commands and flags.
+ * message is suitable for users.
  */
 @PublicApi
 public class SwarmException extends RuntimeException implements CommandLineError {
   private static final long serialVersionUID = 1L;
+
+  private String javaRemedy = "";
 
   public SwarmException(String message) {
     super(message);
@@ -22,9 +23,16 @@ public class SwarmException extends RuntimeException implements CommandLineError
     super(message, cause);
   }
 
+  /** Names the Java call for the remedy that the message gives as a command or flag. */
+  @PublicApi.Excluded
+  public static <E extends SwarmException> E withJavaRemedy(String call, E error) {
+    ((SwarmException) error).javaRemedy = call;
+    return error;
+  }
+
   @Override
   public String getMessage() {
-    return JavaTerms.of(commandLineMessage());
+    return commandLineMessage() + (javaRemedy.isEmpty() ? "" : " (in Java: " + javaRemedy + ")");
   }
 
   @Override

@@ -24,7 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A base class for engines that run each task as a method call on its own virtual thread.
+ * A base class for engines that run each task as a method call on its own platform thread, so that
+ * a busy task stalls no other.
  *
  * {@snippet :
  * class PollingEngine extends SimpleEngine {
@@ -236,7 +237,8 @@ public abstract class SimpleEngine implements Engine {
             exit.complete(new Exit(Unit.NONE, failure));
           }
         };
-    return new Run(Thread.ofVirtual().name("swarm-task-" + task.getId()).start(body), log, exit);
+    return new Run(
+        Thread.ofPlatform().daemon().name("swarm-task-" + task.getId()).start(body), log, exit);
   }
 
   private CompletionStage<?> interrupt(String taskId) {

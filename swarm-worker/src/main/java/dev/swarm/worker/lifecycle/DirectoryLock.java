@@ -1,7 +1,5 @@
 package dev.swarm.worker.lifecycle;
 
-import dev.swarm.core.port.CommandLineError;
-import dev.swarm.core.port.JavaTerms;
 import dev.swarm.core.port.Reason;
 import dev.swarm.worker.api.SwarmException;
 import java.io.IOException;
@@ -45,15 +43,15 @@ final class DirectoryLock implements AutoCloseable {
       Files.createDirectories(dataDir);
       lock = tryAcquire(dataDir.toRealPath());
     } catch (IOException e) {
-      throw new UnusableException("--data-dir " + dataDir + " cannot be used: " + Reason.of(e), e);
+      throw new IOException(
+          "the data directory " + dataDir + " cannot be used: " + Reason.of(e), e);
     }
     return lock.orElseThrow(
         () ->
-            new UnusableException(
-                "another daemon uses "
+            new IOException(
+                "another node uses "
                     + dataDir
-                    + ": start this daemon with a different --data-dir",
-                null));
+                    + ": start this node with a different data directory"));
   }
 
   private static Optional<DirectoryLock> tryAcquire(Path directory) throws IOException {
@@ -89,24 +87,6 @@ final class DirectoryLock implements AutoCloseable {
       throw new SwarmException("cannot unlock " + directory + ": " + Reason.of(e), e);
     } finally {
       HELD.remove(directory);
-    }
-  }
-
-  private static final class UnusableException extends IOException implements CommandLineError {
-    private static final long serialVersionUID = 1L;
-
-    UnusableException(String message, @Nullable Throwable cause) {
-      super(message, cause);
-    }
-
-    @Override
-    public String getMessage() {
-      return JavaTerms.of(commandLineMessage());
-    }
-
-    @Override
-    public String commandLineMessage() {
-      return String.valueOf(super.getMessage());
     }
   }
 }

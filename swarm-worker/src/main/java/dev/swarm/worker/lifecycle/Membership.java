@@ -8,6 +8,7 @@ import dev.swarm.core.pki.IdentityHolder;
 import dev.swarm.core.pki.NodeIdentity;
 import dev.swarm.core.port.AgentLink;
 import dev.swarm.core.port.Reason;
+import dev.swarm.host.NodeThreads;
 import dev.swarm.host.SystemClock;
 import dev.swarm.host.ThreadEventLoop;
 import dev.swarm.worker.Worker;
@@ -40,7 +41,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
@@ -71,7 +71,7 @@ public final class Membership implements AutoCloseable {
       Consumer<Membership> followAddresses) {}
 
   private final SystemClock clock = new SystemClock();
-  private final ExecutorService blocking = Executors.newVirtualThreadPerTaskExecutor();
+  private final ExecutorService blocking = NodeThreads.executor("swarm-agent-call");
   private final ThreadEventLoop loop =
       new ThreadEventLoop(
           "swarm-agent",
@@ -117,8 +117,7 @@ public final class Membership implements AutoCloseable {
     channels = new DispatcherChannels(blocking, clock);
     former =
         host.runtime()
-            .formerIdentities(
-                initial.nodeId(), random, Thread.ofVirtual().name("swarm-cleanup").factory());
+            .formerIdentities(initial.nodeId(), random, NodeThreads.factory("swarm-cleanup"));
     ManagerRole.Context context =
         new ManagerRole.Context(
             directory,
@@ -452,14 +451,16 @@ public final class Membership implements AutoCloseable {
   /** Leaves the Raft group, removes this node's tasks, and stops its agent and manager. */
   void leave(boolean force) {
     if (isManager() && !force) {
-      throw new NodeStateException(manager.leaveWarning());
+      throw SwarmException.withJavaRemedy(
+          "leave(true)", new NodeStateException(manager.leaveWarning()));
     }
     manager.leaveRaftGroup();
     try {
       Waits.await(worker.leave(), TASKS_STOP_TIMEOUT, "the node's tasks did not stop");
     } catch (IOException e) {
       if (!force) {
-        throw new SwarmException(e.getMessage() + "; use --force to leave anyway", e);
+        throw SwarmException.withJavaRemedy(
+            "leave(true)", new SwarmException(e.getMessage() + "; use --force to leave anyway", e));
       }
       LOG.warn("leaving the swarm because of --force, despite this error: {}", e.getMessage());
     }

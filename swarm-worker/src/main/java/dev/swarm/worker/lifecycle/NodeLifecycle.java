@@ -5,6 +5,7 @@ import dev.swarm.core.pki.NodeIdentity;
 import dev.swarm.core.pki.UnlockKeyText;
 import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.Reason;
+import dev.swarm.host.NodeThreads;
 import dev.swarm.host.SystemClock;
 import dev.swarm.worker.address.NodeAddresses;
 import dev.swarm.worker.api.ConflictException;
@@ -26,7 +27,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import java.util.function.Supplier;
@@ -49,7 +49,7 @@ public final class NodeLifecycle implements AutoCloseable {
   private static final String NO_SWARM = "This node is not part of a swarm";
 
   private final NodeStateMachine machine = new NodeStateMachine();
-  private final ExecutorService blocking = Executors.newVirtualThreadPerTaskExecutor();
+  private final ExecutorService blocking = NodeThreads.executor("swarm-lifecycle");
   private final DirectoryLock lock;
   private final EngineClaim engines;
   private final NodeRuntime runtime;
@@ -174,14 +174,24 @@ public final class NodeLifecycle implements AutoCloseable {
   }
 
   public NodeStateException notManager() {
-    return new NodeStateException(
-        machine.isClosed() ? NodeStateMachine.CLOSED : status().whyNoManager());
+    String remedy =
+        switch (phase()) {
+          case INACTIVE -> "init() or join()";
+          case LOCKED -> "unlock()";
+          default -> "";
+        };
+    return SwarmException.withJavaRemedy(
+        remedy,
+        new NodeStateException(
+            machine.isClosed() ? NodeStateMachine.CLOSED : status().whyNoManager()));
   }
 
   public static NodeStateException alreadyMember() {
-    return new NodeStateException(
-        "This node is already part of a swarm. Use \"docker swarm leave\" to leave this swarm and"
-            + " join another one.");
+    return SwarmException.withJavaRemedy(
+        "leave()",
+        new NodeStateException(
+            "This node is already part of a swarm. Use \"docker swarm leave\" to leave this swarm"
+                + " and join another one."));
   }
 
   /**
@@ -372,7 +382,7 @@ public final class NodeLifecycle implements AutoCloseable {
 
   private static void requireForce(boolean force, String error) {
     if (!force) {
-      throw new NodeStateException(error);
+      throw SwarmException.withJavaRemedy("leave(true)", new NodeStateException(error));
     }
   }
 

@@ -70,10 +70,12 @@ final class SwarmJoiner {
     }
     Duration left = timeout.minusNanos(clock.nanoTime() - startNanos);
     if (!joined || !machine.membership().map(now -> now.awaitRegistered(left)).orElse(false)) {
-      throw new UnavailableException(
-          "Timeout was reached before node joined. The attempt to join the swarm will continue in"
-              + " the background. Use the \"docker info\" command to see the current swarm status"
-              + " of your node.");
+      throw SwarmException.withJavaRemedy(
+          "status()",
+          new UnavailableException(
+              "Timeout was reached before node joined. The attempt to join the swarm will continue"
+                  + " in the background. Use the \"docker info\" command to see the current swarm"
+                  + " status of your node."));
     }
   }
 

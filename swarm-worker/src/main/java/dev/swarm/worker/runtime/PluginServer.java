@@ -1,6 +1,7 @@
 package dev.swarm.worker.runtime;
 
 import dev.swarm.core.port.Reason;
+import dev.swarm.host.NodeThreads;
 import dev.swarm.host.SocketFile;
 import dev.swarm.worker.http.ClientConnections;
 import dev.swarm.worker.network.plugin.NetworkPlugin;
@@ -10,6 +11,8 @@ import org.eclipse.jetty.http.HttpCompliance;
 import org.eclipse.jetty.server.HttpConfiguration;
 import org.eclipse.jetty.server.Server;
 import org.eclipse.jetty.unixdomain.server.UnixDomainServerConnector;
+import org.eclipse.jetty.util.thread.QueuedThreadPool;
+import org.eclipse.jetty.util.thread.ThreadPool;
 import org.eclipse.jetty.util.thread.VirtualThreadPool;
 
 /** The HTTP server for the engine's calls to the network plugin, on an owner-only Unix socket. */
@@ -32,7 +35,7 @@ final class PluginServer {
   static PluginServer at(Path socket, NetworkPlugin plugin) throws IOException {
     SocketFile file = new SocketFile(socket, "--engine-plugins");
     file.makeWay();
-    Server server = new Server(new VirtualThreadPool());
+    Server server = new Server(threads());
     connector(server).setUnixDomainPath(socket);
     PluginServer running = start(server, plugin);
     try {
@@ -46,7 +49,7 @@ final class PluginServer {
 
   /** Serves on the listening socket that this process was given as its standard input. */
   static PluginServer onStandardInput(NetworkPlugin plugin) throws IOException {
-    Server server = new Server(new VirtualThreadPool());
+    Server server = new Server(threads());
     connector(server).setInheritChannel(true);
     return start(server, plugin);
   }
@@ -89,5 +92,16 @@ final class PluginServer {
     } catch (Exception e) {
       throw new IOException("the network driver plugin did not stop: " + Reason.of(e), e);
     }
+  }
+
+  private static ThreadPool threads() {
+    if (NodeThreads.areVirtual()) {
+      return new VirtualThreadPool();
+    }
+    QueuedThreadPool pool = new QueuedThreadPool();
+    pool.setName("swarm-plugin");
+    pool.setMinThreads(1);
+    pool.setDaemon(true);
+    return pool;
   }
 }

@@ -1,26 +1,21 @@
 package dev.swarm.cli.node.daemon;
 
 import dev.swarm.cli.doctor.HostCheckRunner;
-import dev.swarm.cli.node.bootstrap.AutomaticSwarmBootstrapper;
-import dev.swarm.cli.node.bootstrap.SwarmNodeBootstrapAdapter;
 import dev.swarm.cli.node.metrics.MetricsServer;
 import dev.swarm.cli.node.metrics.NodeMetrics;
 import dev.swarm.cli.node.options.DaemonOptions;
 import dev.swarm.cli.node.tasksocket.TaskApiSocketFile;
 import dev.swarm.core.port.Reason;
 import dev.swarm.host.ThreadEventLoop;
-import dev.swarm.manager.RandomIds;
 import dev.swarm.node.SwarmNode;
 import dev.swarm.worker.runtime.EnginePlugin;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -40,18 +35,12 @@ public final class Daemon implements AutoCloseable {
   private final ApiServers servers;
 
   private final Optional<MetricsServer> metrics;
-  private final Optional<AutomaticSwarmBootstrapper> bootstrap;
 
-  private Daemon(
-      SwarmNode node,
-      ApiServers servers,
-      Optional<MetricsServer> metrics,
-      Optional<AutomaticSwarmBootstrapper> bootstrap) {
+  private Daemon(SwarmNode node, ApiServers servers, Optional<MetricsServer> metrics) {
 
     this.node = node;
     this.servers = servers;
     this.metrics = metrics;
-    this.bootstrap = bootstrap;
   }
 
   /**
@@ -62,34 +51,33 @@ public final class Daemon implements AutoCloseable {
    */
   public static Daemon start(DaemonOptions options, Optional<EnginePlugin> handedIn)
       throws IOException {
-    SwarmNode node = SwarmNodeBuilderFactory.builder(options, handedIn).open();
+    SwarmNode.Builder builder = SwarmNodeBuilderFactory.builder(options, handedIn);
+    options.bootstrap().ifPresent(builder::bootstrap);
+    SwarmNode node = builder.open();
     @Nullable ApiServers servers = null;
     Optional<MetricsServer> metrics = Optional.empty();
-    Optional<AutomaticSwarmBootstrapper> bootstrap = Optional.empty();
     boolean started = false;
     try {
       metrics = serveMetrics(options, node);
       prepareTaskSocket(options);
       var loaded = new CountDownLatch(1);
-      CompletableFuture<Optional<AutomaticSwarmBootstrapper>> resumed =
-          resume(options, node, loaded);
+      CompletableFuture<Void> resumed = resume(node, loaded);
       try {
         servers = ApiServers.open(options, node, loaded);
       } finally {
-        bootstrap = await(resumed);
+        await(resumed);
       }
       started = true;
     } finally {
       if (!started) {
         metrics.ifPresent(MetricsServer::close);
-        bootstrap.ifPresent(AutomaticSwarmBootstrapper::close);
         Optional.ofNullable(servers).ifPresent(Daemon::discard);
         options.taskSocket().ifPresent(Daemon::discard);
         node.close();
       }
     }
     options.engine().ifPresent(Daemon::warnOfMissing);
-    Daemon daemon = new Daemon(node, servers, metrics, bootstrap);
+    Daemon daemon = new Daemon(node, servers, metrics);
     CertificateTestHooks.rotateCertificates(node, daemon.timers);
     Runtime.getRuntime().addShutdownHook(new Thread(daemon::shutDown, "swarm-shutdown"));
     LOG.info("serving on {}", options.listen());
@@ -105,13 +93,11 @@ public final class Daemon implements AutoCloseable {
    * Loads the node's saved state on another thread, then counts down {@code loaded}, even on
    * failure.
    */
-  private static CompletableFuture<Optional<AutomaticSwarmBootstrapper>> resume(
-      DaemonOptions options, SwarmNode node, CountDownLatch loaded) {
-    return CompletableFuture.supplyAsync(
+  private static CompletableFuture<Void> resume(SwarmNode node, CountDownLatch loaded) {
+    return CompletableFuture.runAsync(
         () -> {
           try {
             node.resume();
-            return bootstrap(options, node);
           } catch (IOException e) {
             throw new CompletionException(e);
           } finally {
@@ -121,9 +107,9 @@ public final class Daemon implements AutoCloseable {
         Thread.ofPlatform().name("swarm-resume")::start);
   }
 
-  private static <T> T await(CompletableFuture<T> result) throws IOException {
+  private static void await(CompletableFuture<Void> result) throws IOException {
     try {
-      return result.join();
+      result.join();
     } catch (CompletionException e) {
       switch (e.getCause()) {
         case IOException cause -> throw cause;
@@ -175,23 +161,6 @@ public final class Daemon implements AutoCloseable {
     } catch (IOException e) {
       LOG.warn("cannot delete {}: {}", socket.path(), Reason.of(e));
     }
-  }
-
-  private static Optional<AutomaticSwarmBootstrapper> bootstrap(
-      DaemonOptions options, SwarmNode node) throws IOException {
-    if (options.bootstrap().isEmpty()) {
-      return Optional.empty();
-    }
-    SecureRandom random = new SecureRandom();
-    return Optional.of(
-        AutomaticSwarmBootstrapper.start(
-            options.bootstrap().get(),
-            options.dataDir().resolve("bootstrap"),
-            new RandomIds(random).next(),
-            new SwarmNodeBootstrapAdapter(node, options.defaultAdvertiseAddr()),
-            Executors.newVirtualThreadPerTaskExecutor(),
-            Thread::sleep,
-            random));
   }
 
   private static Optional<MetricsServer> serveMetrics(DaemonOptions options, SwarmNode node)
@@ -254,7 +223,6 @@ public final class Daemon implements AutoCloseable {
   @Override
   public void close() throws IOException {
     metrics.ifPresent(MetricsServer::close);
-    bootstrap.ifPresent(AutomaticSwarmBootstrapper::close);
     timers.close();
     try (node) {
       servers.close();

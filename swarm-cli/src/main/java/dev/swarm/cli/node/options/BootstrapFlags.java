@@ -6,11 +6,11 @@ import static dev.swarm.cli.config.DaemonOption.BOOTSTRAP_PEERS;
 import static dev.swarm.cli.config.DaemonOption.BOOTSTRAP_SECRET_FILE;
 
 import dev.swarm.cli.config.DaemonSettings;
-import dev.swarm.cli.node.bootstrap.BootstrapMessageCipher;
-import dev.swarm.cli.node.bootstrap.BootstrapOptions;
 import dev.swarm.core.net.HostPort;
 import dev.swarm.core.port.Reason;
 import dev.swarm.host.TextFileReader;
+import dev.swarm.node.bootstrap.Bootstrap;
+import dev.swarm.node.bootstrap.BootstrapMessageCipher;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -18,7 +18,6 @@ import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 
@@ -30,7 +29,7 @@ final class BootstrapFlags {
 
   private BootstrapFlags() {}
 
-  static Optional<BootstrapOptions> parse(DaemonSettings daemonSettings) {
+  static Optional<Bootstrap> parse(DaemonSettings daemonSettings) {
     String expect = daemonSettings.text(BOOTSTRAP_EXPECT);
     List<String> peers = daemonSettings.list(BOOTSTRAP_PEERS);
     String file = daemonSettings.text(BOOTSTRAP_SECRET_FILE);
@@ -47,63 +46,50 @@ final class BootstrapFlags {
           "--bootstrap-peers needs --bootstrap-secret-file, which the peers use to authenticate"
               + " each other");
     }
-    List<HostPort> places = peers.stream().map(BootstrapFlags::peer).toList();
-    if (new HashSet<>(places).size() < places.size()) {
-      throw invalid("--bootstrap-peers lists the same peer twice");
-    }
+    Bootstrap bootstrap = peers(peers, Path.of(file));
     return Optional.of(
-        new BootstrapOptions(
-            expected(expect, places.size()),
-            places,
-            secret(Path.of(file)),
-            listen(daemonSettings.text(BOOTSTRAP_ADDR))));
+        expecting(bootstrap, expect).withListen(listen(daemonSettings.text(BOOTSTRAP_ADDR))));
   }
 
-  private static HostPort peer(String text) {
+  private static Bootstrap peers(List<String> peers, Path secretFile) {
+    String secret = secret(secretFile);
     try {
-      HostPort peer = HostPort.parse(text, BootstrapOptions.PORT);
-      if (!peer.host().isEmpty()) {
-        return peer;
-      }
+      return Bootstrap.of(peers, secret);
+    } catch (BootstrapMessageCipher.TooShortException e) {
+      throw invalid("--bootstrap-secret-file " + secretFile + ": " + e.getMessage());
     } catch (IllegalArgumentException e) {
-      throw invalid("--bootstrap-peers: '" + HostPort.excerpt(text) + "' " + e.getMessage());
+      throw invalid("--bootstrap-peers: " + e.getMessage());
     }
-    throw invalid("--bootstrap-peers: '" + text + "' has no host name or IP address");
   }
 
-  /**
-   * Parses {@code --bootstrap-expect}, which must be a majority so that only one swarm can form.
-   */
-  private static int expected(String text, int peers) {
-    int least = peers / 2 + 1;
-    int expected = text.matches("[0-9]{1,4}") ? Integer.parseInt(text) : 0;
-    if (expected < least || expected > peers) {
+  private static Bootstrap expecting(Bootstrap bootstrap, String text) {
+    if (!text.matches("[0-9]{1,4}")) {
       throw invalid(
-          "--bootstrap-expect (how many of the %d peers in --bootstrap-peers are required to"
-                  .formatted(peers)
-              + " initialize a swarm) must be from %d to %d, not %s"
-                  .formatted(least, peers, text.isEmpty() ? "empty" : text));
+          "--bootstrap-expect must be the number of peers that initialize a swarm, not "
+              + (text.isEmpty() ? "empty" : text));
     }
-    return expected;
+    try {
+      return bootstrap.withExpect(Integer.parseInt(text));
+    } catch (IllegalArgumentException e) {
+      throw invalid("--bootstrap-expect: " + e.getMessage());
+    }
   }
 
-  private static BootstrapMessageCipher secret(Path file) {
+  private static String secret(Path file) {
     String flag = "--bootstrap-secret-file " + file;
     try {
       if (Files.getPosixFilePermissions(file).contains(PosixFilePermission.OTHERS_READ)) {
         throw invalid(flag + " is world-readable: run 'chmod 600' on it");
       }
-      return new BootstrapMessageCipher(TextFileReader.read(file, SECRET_BYTES_MAX).strip());
+      return TextFileReader.read(file, SECRET_BYTES_MAX).strip();
     } catch (IOException e) {
       throw new IllegalArgumentException(flag + " cannot be read: " + Reason.of(e), e);
-    } catch (BootstrapMessageCipher.TooShortException e) {
-      throw new IllegalArgumentException(flag + " " + e.getMessage(), e);
     }
   }
 
   private static InetSocketAddress listen(String text) {
     try {
-      HostPort address = HostPort.parse(text, BootstrapOptions.PORT);
+      HostPort address = HostPort.parse(text, Bootstrap.PORT);
       return new InetSocketAddress(InetAddress.getByName(address.host()), address.port());
     } catch (IllegalArgumentException | UnknownHostException e) {
       throw new IllegalArgumentException(

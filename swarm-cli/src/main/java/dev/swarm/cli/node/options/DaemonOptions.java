@@ -1,10 +1,10 @@
 package dev.swarm.cli.node.options;
 
-import dev.swarm.cli.node.bootstrap.BootstrapOptions;
 import dev.swarm.cli.node.engineapi.EngineApiServer.ListenAddresses;
 import dev.swarm.cli.node.metrics.NodeMetrics;
 import dev.swarm.cli.node.tasksocket.TaskApiSocketFile;
 import dev.swarm.core.spec.Privilege;
+import dev.swarm.node.bootstrap.Bootstrap;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -45,7 +45,7 @@ public record DaemonOptions(
     String hostname,
     Optional<MetricsEndpoint> metrics,
     Optional<DashboardOptions> dashboard,
-    Optional<BootstrapOptions> bootstrap) {
+    Optional<Bootstrap> bootstrap) {
   /** The metrics listen address, and the lazily created metrics to serve there. */
   public static final class MetricsEndpoint {
     private final InetSocketAddress address;

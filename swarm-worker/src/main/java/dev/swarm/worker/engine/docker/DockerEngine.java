@@ -5,6 +5,7 @@ import dev.swarm.core.PublicApi;
 import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.Disk;
 import dev.swarm.core.spec.Privilege;
+import dev.swarm.host.NodeThreads;
 import dev.swarm.v1.ExecStart;
 import dev.swarm.worker.disk.MemoryDisk;
 import dev.swarm.worker.engine.Dependencies;
@@ -40,7 +41,6 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Flow;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -194,8 +194,7 @@ public final class DockerEngine implements Engine {
     this.nodeId = nodeId;
     this.files = new SecretMountPreparer(api, secrets);
     this.volumes = new VolumeOptionsMismatchDetector(api);
-    this.executor =
-        Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("docker-engine-", 0).factory());
+    this.executor = NodeThreads.executor("docker-engine");
     this.engineCallRunner = new EngineCallRunner(executor);
     this.availability = new EngineAvailability(clock);
     this.containers = new TaskContainerClient(api);

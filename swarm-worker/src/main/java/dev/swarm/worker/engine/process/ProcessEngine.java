@@ -3,6 +3,7 @@ package dev.swarm.worker.engine.process;
 import dev.swarm.core.model.Interruption;
 import dev.swarm.core.port.Clock;
 import dev.swarm.core.spec.SecretVariables;
+import dev.swarm.host.NodeThreads;
 import dev.swarm.worker.engine.Dependencies;
 import dev.swarm.worker.engine.Engine;
 import dev.swarm.worker.engine.EngineException;
@@ -31,7 +32,6 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Flow;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -50,8 +50,7 @@ public final class ProcessEngine implements Engine {
 
   private final ProcessSettings settings;
   private final ProcessEngineContext host;
-  private final ExecutorService executor =
-      Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("process-engine-", 0).factory());
+  private final ExecutorService executor = NodeThreads.executor("process-engine");
   private final ConcurrentHashMap<String, TaskProcessController> processes =
       new ConcurrentHashMap<>();
   private volatile boolean closed;

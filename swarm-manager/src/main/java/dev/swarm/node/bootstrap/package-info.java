@@ -3,6 +3,6 @@
  * The election is in {@link dev.swarm.core.bootstrap}; this package adds storage and networking.
  */
 @NullMarked
-package dev.swarm.cli.node.bootstrap;
+package dev.swarm.node.bootstrap;
 
 import org.jspecify.annotations.NullMarked;

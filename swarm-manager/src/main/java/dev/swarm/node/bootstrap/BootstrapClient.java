@@ -1,4 +1,4 @@
-package dev.swarm.cli.node.bootstrap;
+package dev.swarm.node.bootstrap;
 
 import dev.swarm.core.net.HostPort;
 import dev.swarm.v1.BootstrapAnswer;

@@ -1,4 +1,4 @@
-package dev.swarm.cli.node.bootstrap;
+package dev.swarm.node.bootstrap;
 
 import dev.swarm.v1.BootstrapSwarm;
 import java.util.Optional;

@@ -1,4 +1,4 @@
-package dev.swarm.cli.node.bootstrap;
+package dev.swarm.node.bootstrap;
 
 import dev.swarm.core.bootstrap.Answer;
 import dev.swarm.core.bootstrap.Ballot;

@@ -1,4 +1,4 @@
-package dev.swarm.cli.node.bootstrap;
+package dev.swarm.node.bootstrap;
 
 import dev.swarm.core.bootstrap.Answer;
 import dev.swarm.core.port.Reason;
@@ -32,7 +32,7 @@ final class BootstrapServer implements Closeable {
   /** The limit of concurrent connections, far above what legitimate peers need. */
   private static final int CALLS_MAX = 64;
 
-  private final BootstrapOptions options;
+  private final Bootstrap options;
   private final BootstrapElectionStore memory;
   private final BootstrapNodeOperations node;
   private final RandomGenerator random;
@@ -40,7 +40,7 @@ final class BootstrapServer implements Closeable {
   private final Semaphore calls = new Semaphore(CALLS_MAX);
 
   private BootstrapServer(
-      BootstrapOptions options,
+      Bootstrap options,
       BootstrapElectionStore memory,
       BootstrapNodeOperations node,
       RandomGenerator random,
@@ -53,11 +53,11 @@ final class BootstrapServer implements Closeable {
   }
 
   /**
-   * Starts accepting bootstrap peers on {@code --bootstrap-addr}. {@code blocking} must run each
-   * task on its own thread, and {@code random} must be cryptographically secure.
+   * Starts accepting bootstrap peers. {@code blocking} must run each task on its own thread, and
+   * {@code random} must be cryptographically secure.
    */
   static BootstrapServer start(
-      BootstrapOptions options,
+      Bootstrap options,
       BootstrapElectionStore memory,
       BootstrapNodeOperations node,
       Executor blocking,
@@ -71,7 +71,8 @@ final class BootstrapServer implements Closeable {
       socket.bind(address);
     } catch (IOException e) {
       socket.close();
-      throw new IOException("--bootstrap-addr " + address + ": " + Reason.of(e), e);
+      throw new IOException(
+          "cannot listen for bootstrap peers on " + address + ": " + Reason.of(e), e);
     }
     BootstrapServer server = new BootstrapServer(options, memory, node, random, socket);
     blocking.execute(() -> server.accept(blocking, pause));
@@ -98,7 +99,7 @@ final class BootstrapServer implements Closeable {
         call.close();
       }
     } catch (IOException e) {
-      LOG.debug("cannot accept a connection on the bootstrap port (--bootstrap-addr)", e);
+      LOG.debug("cannot accept a connection on the bootstrap port", e);
       pause.pause(AFTER_FAILURE); // file descriptors may be exhausted
     }
   }

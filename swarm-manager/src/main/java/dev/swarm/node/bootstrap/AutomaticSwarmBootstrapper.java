@@ -1,4 +1,4 @@
-package dev.swarm.cli.node.bootstrap;
+package dev.swarm.node.bootstrap;
 
 import dev.swarm.core.bootstrap.Ballot;
 import dev.swarm.core.bootstrap.Question;
@@ -29,10 +29,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Forms a swarm from the machines in {@code --bootstrap-peers}, without a manual init or join. If
- * one is already in a swarm, this machine joins it; otherwise they use Paxos to elect one to
- * initialize a swarm. A machine that has left its swarm does not rejoin, but still answers its
- * peers.
+ * Forms a swarm from the peers of a {@link Bootstrap}, without a manual init or join. If one is
+ * already in a swarm, this machine joins it; otherwise they use Paxos to elect one to initialize a
+ * swarm. A machine that has left its swarm does not rejoin, but still answers its peers.
  */
 public final class AutomaticSwarmBootstrapper implements Closeable {
   private static final Logger LOG = LoggerFactory.getLogger(AutomaticSwarmBootstrapper.class);
@@ -43,7 +42,7 @@ public final class AutomaticSwarmBootstrapper implements Closeable {
    */
   private static final int PAUSE_MILLIS_MAX = 2000;
 
-  private final BootstrapOptions options;
+  private final Bootstrap options;
   private final BootstrapElectionStore memory;
   private final BootstrapNodeOperations node;
   private final ExecutorService blocking;
@@ -51,10 +50,10 @@ public final class AutomaticSwarmBootstrapper implements Closeable {
   private final RandomGenerator random;
   private final BootstrapServer server;
   private Ballot preemptingBallot = new Ballot(0, "");
-  private String lastLogged = "";
+  private volatile String lastLogged = "";
 
   private AutomaticSwarmBootstrapper(
-      BootstrapOptions options,
+      Bootstrap options,
       BootstrapElectionStore memory,
       BootstrapNodeOperations node,
       ExecutorService blocking,
@@ -79,7 +78,7 @@ public final class AutomaticSwarmBootstrapper implements Closeable {
    * @param random must be cryptographically secure
    */
   public static AutomaticSwarmBootstrapper start(
-      BootstrapOptions options,
+      Bootstrap options,
       Path file,
       String fresh,
       BootstrapNodeOperations node,
@@ -91,8 +90,8 @@ public final class AutomaticSwarmBootstrapper implements Closeable {
     if (memory.isSettled()
         && node.membershipState() == BootstrapNodeOperations.MembershipState.OUTSIDE) {
       LOG.info(
-          "skipping automatic swarm bootstrap because this node has left its swarm: run 'swarm"
-              + " join', or delete {} and restart the daemon",
+          "skipping automatic swarm bootstrap because this node has left its swarm: join a swarm,"
+              + " or delete {} and restart the node",
           file);
     }
     BootstrapServer server = BootstrapServer.start(options, memory, node, blocking, pause, random);
@@ -170,7 +169,7 @@ public final class AutomaticSwarmBootstrapper implements Closeable {
           runElection(peerResponses);
         } else {
           logOnce(
-              "this machine is not in --bootstrap-peers: waiting for the listed peers to initialize"
+              "this machine is not a bootstrap peer: waiting for the listed peers to initialize"
                   + " a swarm, which this node will then join");
         }
       }
@@ -281,6 +280,11 @@ public final class AutomaticSwarmBootstrapper implements Closeable {
       }
     }
     return "";
+  }
+
+  /** Returns what the bootstrap last did or waited for. */
+  public String progress() {
+    return lastLogged;
   }
 
   private void logOnce(String what) {

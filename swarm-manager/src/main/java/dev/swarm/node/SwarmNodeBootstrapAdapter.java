@@ -1,7 +1,7 @@
-package dev.swarm.cli.node.bootstrap;
+package dev.swarm.node;
 
 import dev.swarm.manager.Manager;
-import dev.swarm.node.SwarmNode;
+import dev.swarm.node.bootstrap.BootstrapNodeOperations;
 import dev.swarm.v1.BootstrapSwarm;
 import dev.swarm.worker.api.JoinRequest;
 import dev.swarm.worker.api.LocalNodeStatus;
@@ -9,12 +9,12 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Lets automatic swarm formation initialize or join a swarm on the daemon's {@link SwarmNode}.
+ * Lets automatic swarm formation initialize or join a swarm on the {@link SwarmNode}.
  *
- * @param advertised the daemon's configured advertise address; unless empty, it overrides the
- *     address found in the peer list
+ * @param advertised the configured advertise address; unless empty, it overrides the address found
+ *     in the peer list
  */
-public record SwarmNodeBootstrapAdapter(SwarmNode node, String advertised)
+record SwarmNodeBootstrapAdapter(SwarmNode node, String advertised)
     implements BootstrapNodeOperations {
   private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(20);
 

@@ -1,4 +1,4 @@
-package dev.swarm.cli.node.bootstrap;
+package dev.swarm.node.bootstrap;
 
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -41,7 +41,7 @@ public final class BootstrapMessageCipher {
   public BootstrapMessageCipher(String text) {
     if (text.length() < CHARACTERS_MIN) {
       throw new TooShortException(
-          "has fewer than "
+          "the bootstrap secret has fewer than "
               + CHARACTERS_MIN
               + " characters: generate a secret with 'openssl rand -hex 32'");
     }

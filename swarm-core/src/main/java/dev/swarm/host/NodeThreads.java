@@ -1,0 +1,52 @@
+package dev.swarm.host;
+
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Creates the threads for a node's blocking work. A JVM's virtual threads share a few carriers and
+ * are never preempted, so an application that computes on them would stop a node that used them
+ * too. An embedded node therefore uses platform threads.
+ */
+public final class NodeThreads {
+  private static final int IDLE_SECONDS_MAX = 5;
+
+  private static volatile boolean virtual;
+
+  private NodeThreads() {}
+
+  /** Switches to the lighter virtual threads. Only for a JVM that runs no application code. */
+  public static void useVirtual() {
+    virtual = true;
+  }
+
+  public static boolean areVirtual() {
+    return virtual;
+  }
+
+  public static ThreadFactory factory(String name) {
+    return (virtual ? Thread.ofVirtual() : Thread.ofPlatform().daemon()).name(name).factory();
+  }
+
+  /** Runs {@code work} on a new thread. */
+  public static void start(Runnable work) {
+    factory("swarm-background").newThread(work).start();
+  }
+
+  /** Returns an executor that never queues work, and has no threads while it is idle. */
+  public static ExecutorService executor(String name) {
+    return virtual
+        ? Executors.newThreadPerTaskExecutor(factory(name))
+        : new ThreadPoolExecutor(
+            0,
+            Integer.MAX_VALUE,
+            IDLE_SECONDS_MAX,
+            TimeUnit.SECONDS,
+            new SynchronousQueue<>(),
+            factory(name));
+  }
+}

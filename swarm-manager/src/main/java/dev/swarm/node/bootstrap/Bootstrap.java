@@ -1,0 +1,103 @@
+package dev.swarm.node.bootstrap;
+
+import dev.swarm.core.Arguments;
+import dev.swarm.core.PublicApi;
+import dev.swarm.core.net.HostPort;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * The settings with which identical nodes form a swarm, without {@code init} or {@code join}. The
+ * listed peers become managers, and any other node joins as a worker. Immutable.
+ */
+@PublicApi
+public final class Bootstrap {
+  /** The default port on which the peers find each other. */
+  public static final int PORT = 2378;
+
+  private final List<HostPort> peers;
+  private final BootstrapMessageCipher secret;
+  private final int expect;
+  private final InetSocketAddress listen;
+
+  private Bootstrap(
+      List<HostPort> peers, BootstrapMessageCipher secret, int expect, InetSocketAddress listen) {
+    this.peers = peers;
+    this.secret = secret;
+    this.expect = expect;
+    this.listen = listen;
+  }
+
+  /**
+   * Returns settings with which a majority of the peers initializes the swarm.
+   *
+   * @param peers each as {@code HOST} or {@code HOST:PORT}; the same list on every node
+   * @param secret at least 32 characters, with which the nodes authenticate each other
+   * @throws IllegalArgumentException if a peer is malformed or repeated, or the secret is too short
+   */
+  public static Bootstrap of(List<String> peers, String secret) {
+    Arguments.notNull("peers", peers, "secret", secret);
+    List<HostPort> parsed = peers.stream().map(Bootstrap::address).toList();
+    if (parsed.isEmpty() || Set.copyOf(parsed).size() < parsed.size()) {
+      throw new IllegalArgumentException(
+          "the bootstrap peers must list at least one peer, and not the same peer twice");
+    }
+    return new Bootstrap(
+        parsed,
+        new BootstrapMessageCipher(secret),
+        parsed.size() / 2 + 1,
+        new InetSocketAddress(PORT));
+  }
+
+  /**
+   * Sets how many peers must be up to initialize the swarm.
+   *
+   * @throws IllegalArgumentException unless that is a majority, so that only one swarm can form
+   */
+  public Bootstrap withExpect(int count) {
+    int least = peers.size() / 2 + 1;
+    if (count < least || count > peers.size()) {
+      throw new IllegalArgumentException(
+          "the number of peers that initialize a swarm must be from %d to %d, not %d"
+              .formatted(least, peers.size(), count));
+    }
+    return new Bootstrap(peers, secret, count, listen);
+  }
+
+  /** Sets where this node listens for its peers. The default is port 2378 on all addresses. */
+  public Bootstrap withListen(InetSocketAddress address) {
+    Arguments.notNull("address", address);
+    return new Bootstrap(peers, secret, expect, address);
+  }
+
+  private static HostPort address(String text) {
+    String peer = "the bootstrap peer '" + HostPort.excerpt(text) + "' ";
+    HostPort address;
+    try {
+      address = HostPort.parse(text, PORT);
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException(peer + e.getMessage(), e);
+    }
+    if (address.host().isEmpty()) {
+      throw new IllegalArgumentException(peer + "has no host name or IP address");
+    }
+    return address;
+  }
+
+  List<HostPort> peers() {
+    return peers;
+  }
+
+  BootstrapMessageCipher secret() {
+    return secret;
+  }
+
+  int expect() {
+    return expect;
+  }
+
+  InetSocketAddress listen() {
+    return listen;
+  }
+}
