@@ -252,8 +252,7 @@ public final class SwarmNode implements AutoCloseable {
   }
 
   /**
-   * Removes the node's tasks and deletes its swarm state. The node can then join another swarm. A
-   * node that is locked or in an error state leaves its tasks running.
+   * Removes the node's tasks and deletes its swarm state. The node can then join another swarm.
    *
    * @param force required on a manager, and on a node that is locked or in an error state
    */
@@ -496,9 +495,24 @@ public final class SwarmNode implements AutoCloseable {
    */
   @Override
   public void close() {
+    stopBackgroundWork();
+    lifecycle.close();
+  }
+
+  /**
+   * Stops the node before the application exits. Like {@link #close}, this hands over any
+   * leadership. It then interrupts the tasks of each {@code SimpleEngine}, waits up to 10 s for
+   * them, and has the remaining managers replace them immediately. Other engines' tasks keep
+   * running.
+   */
+  public void shutdown() {
+    stopBackgroundWork();
+    lifecycle.shutdown();
+  }
+
+  private void stopBackgroundWork() {
     bootstrapper.ifPresent(AutomaticSwarmBootstrapper::close);
     adoption.close();
-    lifecycle.close();
   }
 
   /** Collects the options of a {@link SwarmNode}. */

@@ -9,6 +9,7 @@ import dev.swarm.manager.Manager;
 import dev.swarm.worker.Worker;
 import dev.swarm.worker.disk.MemoryDisk;
 import dev.swarm.worker.engine.Engine;
+import dev.swarm.worker.engine.TaskThreads;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -33,6 +34,8 @@ public final class TestNode {
   private final Function<TestNode, ? extends Engine> engines;
   private final Disk disk = new MemoryDisk();
   private volatile @Nullable Running running;
+  private final PausableLoop loop;
+  private volatile CompletableFuture<Void> resumed = CompletableFuture.completedFuture(null);
   private volatile boolean partitioned;
   private @Nullable AgentLink link; // on the event loop
 
@@ -46,6 +49,7 @@ public final class TestNode {
     this.cluster = cluster;
     this.manager = manager;
     this.time = time;
+    loop = new PausableLoop(time);
     this.id = id;
     this.hostname = hostname;
     this.engines = engines;
@@ -88,6 +92,28 @@ public final class TestNode {
     if (stopped != null) {
       stopped.worker.close();
     }
+    resume();
+  }
+
+  /**
+   * Freezes the node until {@link #restore}, like a long garbage collection. Java cannot suspend a
+   * thread, so a {@code SimpleEngine}'s task freezes when it next logs, or reads its fencing token
+   * or run identity. Does nothing if the node is killed or paused.
+   */
+  public synchronized void pause() {
+    if (running == null || !resumed.isDone()) {
+      return;
+    }
+    onLoop("node " + hostname + " to pause", loop::pause);
+    partition();
+    resumed = new CompletableFuture<>();
+    engine().ifPresent(engine -> TaskThreads.pause(engine, resumed));
+  }
+
+  private void resume() {
+    if (resumed.complete(null)) {
+      time.execute(loop::resume);
+    }
   }
 
   /** Breaks the node's connection to the manager until {@link #restore}. Its tasks keep running. */
@@ -103,8 +129,8 @@ public final class TestNode {
   }
 
   /**
-   * Ends a partition, and restarts a killed node with its stored state and a new engine. Returns
-   * when the node is ready. Does nothing if the node has no fault.
+   * Ends a partition or a pause, and restarts a killed node with its stored state and a new engine.
+   * Returns when the node is ready. Does nothing if the node has no fault.
    *
    * @throws IllegalStateException if the node has been removed from the cluster, or does not
    *     register with the manager
@@ -120,6 +146,7 @@ public final class TestNode {
           "cannot restore node " + hostname + ": it was removed from the cluster; add a new node");
     }
     partitioned = false;
+    resume();
     CompletionStage<Void> registered =
         current == null ? start() : current.worker.seek(List.of("manager"));
     cluster.await("node " + hostname + " to register", registered);
@@ -141,7 +168,7 @@ public final class TestNode {
             .engine(observed)
             .disk(disk)
             .clock(time)
-            .eventLoop(time)
+            .eventLoop(loop)
             .manager(this::connect)
             .build();
     running = new Running(worker, observed);
@@ -171,7 +198,9 @@ public final class TestNode {
   public String toString() {
     List<String> calls = engine().map(ObservedEngine::unfinishedCalls).orElse(List.of());
     return hostname
-        + (running == null ? " (killed)" : partitioned ? " (partitioned)" : "")
+        + (running == null
+            ? " (killed)"
+            : !resumed.isDone() ? " (paused)" : partitioned ? " (partitioned)" : "")
         + (calls.isEmpty() ? "" : ", waiting for its engine to " + String.join(", ", calls));
   }
 }

@@ -74,6 +74,8 @@ public final class FeatureLevel {
 
   /** The format version that adds the outcomes of rollouts. */
   public static final int ROLLOUTS = 8;
+  /** The format version that adds tasks' fencing tokens and run IDs. */
+  public static final int TASK_INSTANCES = 8;
 
   private static final int KNOWN = REVERSIBLE_FAILOVER;
 

@@ -8,6 +8,9 @@ public sealed interface TaskReason {
   /** The start of the error for {@link Plain#AWAITS_VOLUME}. */
   String AWAITS_VOLUME_PREFIX = "waiting for node ";
 
+  /** The error of an in-process task that ended with its node. */
+  String HANDED_OVER_ERROR = "the node's application shut down";
+
   /** The reasons without details. */
   enum Plain implements TaskReason {
     /** The task has no error. */
@@ -56,7 +59,8 @@ public sealed interface TaskReason {
           ? Plain.OTHER
           : new AwaitsTask(new TaskId(error.substring(AwaitsTask.BEFORE.length(), end)));
     }
-    if (error.startsWith(Interruption.HOST_SHUTDOWN.error())
+    if (error.equals(HANDED_OVER_ERROR)
+        || error.startsWith(Interruption.HOST_SHUTDOWN.error())
         || error.startsWith(Interruption.ENGINE_SHUTDOWN.error())) {
       return Plain.NODE_STOPPED;
     }

@@ -16,6 +16,7 @@ import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskId;
+import dev.swarm.core.model.TaskInstance;
 import dev.swarm.core.model.VolumeWriter;
 import dev.swarm.core.spec.PlacementRules;
 import dev.swarm.core.store.Delta.Changed;
@@ -26,6 +27,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -204,11 +206,14 @@ final class SnapshotEditor {
       case Change.RemoveNode remove -> removeNode(remove.id());
       case Change.PutService put -> putService(put.service());
       case Change.RemoveService remove -> removeService(remove.id());
-      case Change.CreateTask create -> edit.create(create);
+      case Change.CreateTask create -> createTask(create);
       case Change.AdvanceTask advance -> advance(advance);
       case Change.AssignTask assign -> edit.assign(assign);
       case Change.AttachTask attach -> edit.attach(attach);
-      case Change.RemoveTask remove -> edit.remove(remove.id());
+      case Change.RemoveTask remove -> {
+        edit.remove(remove.id());
+        removeObject(StoredKinds.TASK_INSTANCES, remove.id().value());
+      }
       case Change.PutMove put -> edit.putMove(put);
       case Change.Put<?> put -> putObject(put);
       case Change.Remove remove -> removeObject(remove.kind(), remove.id());
@@ -294,6 +299,25 @@ final class SnapshotEditor {
     } else if (made == null && old instanceof Network removed) {
       addresses.networkRemoved(removed);
     }
+  }
+
+  private void createTask(Change.CreateTask create) {
+    Task task = edit.create(create);
+    if (task == null
+        || !TaskInstances.areReadBy(task.template().spec())
+        || featureLevel() < FeatureLevel.TASK_INSTANCES) {
+      return;
+    }
+    Optional<TaskInstance> previous =
+        tasks.tasksOf(task.serviceId()).slot(task.slot()).tasks().reversed().stream()
+            .map(tasks::get)
+            .filter(Objects::nonNull)
+            .filter(old -> old.template().jobIteration().equals(task.template().jobIteration()))
+            .flatMap(old -> table(StoredKinds.TASK_INSTANCES).find(old.id().value()).stream())
+            .findFirst();
+    Service service = Objects.requireNonNull(services.get(task.serviceId()));
+    putObject(
+        new Change.Put<>(StoredKinds.TASK_INSTANCES, TaskInstances.of(task, service, previous)));
   }
 
   private void advance(Change.AdvanceTask advance) {

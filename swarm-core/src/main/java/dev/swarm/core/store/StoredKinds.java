@@ -10,6 +10,7 @@ import dev.swarm.core.model.Network;
 import dev.swarm.core.model.NodeVolume;
 import dev.swarm.core.model.RolloutHistory;
 import dev.swarm.core.model.Secret;
+import dev.swarm.core.model.TaskInstance;
 import dev.swarm.core.model.User;
 import dev.swarm.core.model.UserAccess;
 import dev.swarm.core.model.VolumeOperation;
@@ -24,6 +25,7 @@ import dev.swarm.log.v1.DeployRecord;
 import dev.swarm.log.v1.ImageHeader;
 import dev.swarm.log.v1.InvitationRecord;
 import dev.swarm.log.v1.RolloutHistoryRecord;
+import dev.swarm.log.v1.TaskInstanceRecord;
 import dev.swarm.log.v1.UserAccessRecord;
 import dev.swarm.log.v1.UserRecord;
 import dev.swarm.log.v1.VolumeOperationRecord;
@@ -282,6 +284,28 @@ public final class StoredKinds {
                   Change.Builder::setRemoveUserAccess),
               ImageHeader::getUserAccess,
               ImageHeader.Builder::setUserAccess));
+
+  public static final StoredKind<TaskInstance> TASK_INSTANCES =
+      define(
+          TaskInstance.class,
+          FeatureLevel.TASK_INSTANCES,
+          TaskInstance::id,
+          TaskInstance::meta,
+          TaskInstance::withMeta,
+          new KindCodec<>(
+              TaskInstanceRecord.parser(),
+              TaskInstanceCodec::encode,
+              TaskInstanceCodec::decode,
+              new Field<>(
+                  KindCase.PUT_TASK_INSTANCE,
+                  Change::getPutTaskInstance,
+                  Change.Builder::setPutTaskInstance),
+              new Field<>(
+                  KindCase.REMOVE_TASK_INSTANCE,
+                  Change::getRemoveTaskInstance,
+                  Change.Builder::setRemoveTaskInstance),
+              ImageHeader::getTaskInstances,
+              ImageHeader.Builder::setTaskInstances));
 
   private StoredKinds() {}
 

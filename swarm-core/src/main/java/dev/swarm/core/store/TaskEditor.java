@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Applies the Raft log changes that create, assign, update or remove tasks, while the next
@@ -67,10 +68,11 @@ final class TaskEditor {
     waits = TaskStatus.of(TaskState.NEW, at, "waiting for the restart delay to end");
   }
 
-  void create(Change.CreateTask create) {
+  /** Returns the new task, or null if its service is gone or its ID is taken. */
+  @Nullable Task create(Change.CreateTask create) {
     Service service = services.get(create.service());
     if (service == null || index.get(create.id()) != null) {
-      return;
+      return null;
     }
     TaskTemplate template = service.at(create.slot()).template();
     ServiceTasksBuilder edit = index.tasksOf(service.id());
@@ -79,8 +81,7 @@ final class TaskEditor {
       slot = slot.restarted(at, template.specVersion(), template.policy().restart().maxAttempts());
     }
     edit.putSlot(create.slot(), slot);
-    index.store(
-        null,
+    Task task =
         new Task(
             create.id(),
             touch.apply(Meta.NONE),
@@ -91,7 +92,9 @@ final class TaskEditor {
             create.late() ? waits : created,
             List.of(),
             List.of(),
-            shared(create.attempt())));
+            shared(create.attempt()));
+    index.store(null, task);
+    return task;
   }
 
   void advance(Change.AdvanceTask advance) {

@@ -2,12 +2,15 @@ package dev.swarm.core.template;
 
 import docker.swarmkit.v1.Annotations;
 import docker.swarmkit.v1.ContainerSpec;
+import docker.swarmkit.v1.InstanceInfo;
 import docker.swarmkit.v1.Mount;
 import docker.swarmkit.v1.Platform;
 import docker.swarmkit.v1.Task;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 
 /**
  * The values that Go templates in a task's spec can use: {@code .Service}, {@code .Node} and {@code
@@ -15,6 +18,8 @@ import java.util.Map;
  */
 public final class TaskContext {
   private static final Map<String, Template.Function> JOIN = Map.of("join", TaskContext::join);
+  private static final Pattern INSTANCE_FIELD =
+      Pattern.compile("FencingToken|RunID|Attempt|ScheduledTime");
 
   /** Renders the fields of one spec, and limits the characters that they add in total. */
   private final class FieldExpander {
@@ -52,7 +57,29 @@ public final class TaskContext {
                     "Hostname", hostname,
                     "Platform",
                         Map.of("Architecture", platform.getArchitecture(), "OS", platform.getOs())),
-            "Task", Map.of("ID", task.getId(), "Name", nameOf(task), "Slot", slotOf(task))));
+            "Task", valuesOf(task)));
+  }
+
+  private static Map<String, String> valuesOf(Task task) {
+    Map<String, String> values =
+        new HashMap<>(Map.of("ID", task.getId(), "Name", nameOf(task), "Slot", slotOf(task)));
+    if (task.hasInstance()) {
+      InstanceInfo instance = task.getInstance();
+      values.put("FencingToken", Long.toString(instance.getFencingToken()));
+      values.put("RunID", instance.getRunId());
+      values.put("Attempt", Integer.toString(instance.getAttempt()));
+      values.put(
+          "ScheduledTime",
+          instance.hasScheduledAt()
+              ? Instant.ofEpochSecond(instance.getScheduledAt().getSeconds()).toString()
+              : "");
+    }
+    return values;
+  }
+
+  /** Whether the spec's templates may read the task's fencing token or run identity. */
+  public static boolean usesInstance(ContainerSpec spec) {
+    return isTemplated(spec) && INSTANCE_FIELD.matcher(spec.toByteString().toStringUtf8()).find();
   }
 
   /** Returns placeholder data for validating a service's templates before a task exists. */
@@ -63,6 +90,7 @@ public final class TaskContext {
             .setServiceId("service")
             .setNodeId("node")
             .setSlot(1)
+            .setInstance(InstanceInfo.newBuilder().setFencingToken(1).setRunId("run").setAttempt(1))
             .setServiceAnnotations(service)
             .build();
     return of(task, "host", Platform.newBuilder().setArchitecture("x86_64").setOs("linux").build());

@@ -10,6 +10,7 @@ import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.NodeVolume;
 import dev.swarm.core.model.RolloutHistory;
 import dev.swarm.core.model.Secret;
+import dev.swarm.core.model.TaskInstance;
 import dev.swarm.core.model.User;
 import dev.swarm.core.model.UserAccess;
 import dev.swarm.core.model.VolumeOperation;
@@ -24,6 +25,7 @@ import dev.swarm.v1.StackRevision;
 import dev.swarm.v1.StackSpec;
 import dev.swarm.v1.UserAccessSpec;
 import dev.swarm.v1.UserSpec;
+import docker.swarmkit.v1.InstanceInfo;
 import docker.swarmkit.v1.NodeRole;
 import docker.swarmkit.v1.NodeSpec;
 import docker.swarmkit.v1.ServiceSpec;
@@ -111,6 +113,11 @@ final class RandomObjectChanges {
             put
                 ? new Change.Put<>(StoredKinds.USERS, user(id, dice))
                 : new Change.Remove(StoredKinds.USERS, id),
+            put
+                ? new Change.Put<>(
+                    StoredKinds.TASK_INSTANCES,
+                    new TaskInstance(id, Meta.NONE, InstanceInfo.newBuilder().setRunId(id).build()))
+                : new Change.Remove(StoredKinds.TASK_INSTANCES, id),
             put
                 ? new Change.Put<>(StoredKinds.USER_ACCESS, userAccess(dice))
                 : new Change.Remove(StoredKinds.USER_ACCESS, UserAccess.ID),

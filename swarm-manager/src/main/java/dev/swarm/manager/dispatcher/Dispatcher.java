@@ -542,6 +542,11 @@ public final class Dispatcher implements CommitListener {
    * commit, so that the state survives a leader change. Thread-safe.
    */
   public CompletionStage<TakeBreakResponse> takeBreak(NodeId node, TakeBreakRequest request) {
+    if (request.hasEnded()) {
+      return control
+          .submit(NodeDecisions.tasksEnded(node, request.getEnded()))
+          .thenApply(_ -> TakeBreakResponse.getDefaultInstance());
+    }
     AgentSession session = sessions.get(node, request.getSessionId());
     if (session == null) {
       return rejected(Rejection.Kind.INVALID, SESSION_INVALID);

@@ -3,10 +3,12 @@ package dev.swarm.manager.dispatcher;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskId;
+import dev.swarm.core.model.TaskInstance;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.spec.TaskFiles;
 import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.StoredKinds;
 import dev.swarm.core.wire.ContainerOptionFallback;
 import dev.swarm.core.wire.ToWire;
 import docker.swarmkit.v1.Assignment;
@@ -158,6 +160,10 @@ final class SentAssignmentsTracker {
       docker.swarmkit.v1.Task wire =
           withDefaults(snapshot, ToWire.task(task, snapshot.networks()::find));
       wire = ContainerOptionFallback.forNode(wire, snapshot.nodes().get(task.node()));
+      TaskInstance instance = snapshot.table(StoredKinds.TASK_INSTANCES).get(task.id().value());
+      if (instance != null) {
+        wire = wire.toBuilder().setInstance(instance.info()).build();
+      }
       Optional<String> problem = AgentMessageValidator.problem(wire);
       if (problem.isPresent()) {
         unsendable.accept(task.id(), problem.get());

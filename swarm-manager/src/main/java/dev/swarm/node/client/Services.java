@@ -75,6 +75,44 @@ public final class Services extends SwarmObjects<Service> {
   }
 
   /**
+   * Creates the service, or updates it if its spec differs. An equal spec changes nothing, so every
+   * copy of an application can call this at its start, even concurrently.
+   *
+   * @throws AlreadyExistsException if another service uses a published port
+   */
+  public Rollout apply(ServiceBuilder service) {
+    Arguments.notNull("service", service);
+    ServiceSpec wanted = resolveReferences(service.build());
+    String name = wanted.getAnnotations().getName();
+    try {
+      return create(wanted);
+    } catch (AlreadyExistsException taken) {
+      if (find(name).isEmpty()) {
+        throw taken;
+      }
+    }
+    return new Rollout(
+        connection,
+        updateSpec(
+            name,
+            Service::getSpec,
+            current -> {
+              // An earlier restart() is no difference.
+              ServiceSpec.Builder next = wanted.toBuilder();
+              next.getTaskBuilder()
+                  .setForceUpdate(
+                      Math.max(
+                          wanted.getTask().getForceUpdate(),
+                          current.getSpec().getTask().getForceUpdate()));
+              return next.build();
+            },
+            (control, current, spec) ->
+                spec.equals(current.getSpec())
+                    ? current
+                    : send(control, current, spec, UpdateServiceRequest.Rollback.NONE)));
+  }
+
+  /**
    * Changes a service's spec, which starts a rolling update if tasks are affected.
    *
    * @param edit modifies the current spec; called again after a version conflict, so it should have
@@ -193,6 +231,11 @@ public final class Services extends SwarmObjects<Service> {
     return LogLineSource.open(connection, selector.build(), query);
   }
 
+  @Override
+  List<?> history(Service service) {
+    return List.of(service.getSpecVersion(), service.getPreviousSpec());
+  }
+
   private Rollout write(
       String nameOrId,
       UpdateServiceRequest.Rollback rollback,
@@ -203,16 +246,23 @@ public final class Services extends SwarmObjects<Service> {
             nameOrId,
             Service::getSpec,
             edit,
-            (control, current, spec) ->
-                control
-                    .updateService(
-                        UpdateServiceRequest.newBuilder()
-                            .setServiceId(current.getId())
-                            .setServiceVersion(current.getMeta().getVersion())
-                            .setSpec(spec)
-                            .setRollback(rollback)
-                            .build())
-                    .getService()));
+            (control, current, spec) -> send(control, current, spec, rollback)));
+  }
+
+  private static Service send(
+      ControlBlockingStub control,
+      Service current,
+      ServiceSpec spec,
+      UpdateServiceRequest.Rollback rollback) {
+    return control
+        .updateService(
+            UpdateServiceRequest.newBuilder()
+                .setServiceId(current.getId())
+                .setServiceVersion(current.getMeta().getVersion())
+                .setSpec(spec)
+                .setRollback(rollback)
+                .build())
+        .getService();
   }
 
   /** Fills in missing secret and config IDs, because managers require both the name and the ID. */

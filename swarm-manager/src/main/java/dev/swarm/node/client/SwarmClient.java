@@ -322,7 +322,11 @@ public final class SwarmClient implements AutoCloseable {
 
   private Cluster updateCluster(Consumer<ClusterSpec.Builder> edit, KeyRotation rotation) {
     return new VersionedUpdate<>(
-            retryingManagerConnection, "the cluster", this::cluster, Cluster::getSpec)
+            retryingManagerConnection,
+            "the cluster",
+            this::cluster,
+            Cluster::getSpec,
+            cluster -> trace(cluster, rotation))
         .run(
             cluster(),
             current -> {
@@ -340,5 +344,14 @@ public final class SwarmClient implements AutoCloseable {
                             .setRotation(rotation)
                             .build())
                     .getCluster());
+  }
+
+  private static Object trace(Cluster cluster, KeyRotation rotation) {
+    if (rotation.getWorkerJoinToken()) {
+      return JoinTokens.of(cluster).worker();
+    }
+    return rotation.getManagerJoinToken()
+        ? JoinTokens.of(cluster).manager()
+        : cluster.getMeta().getVersion();
   }
 }

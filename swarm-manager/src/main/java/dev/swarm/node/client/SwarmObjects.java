@@ -151,6 +151,11 @@ public abstract sealed class SwarmObjects<T extends Message>
     }
   }
 
+  /** Returns the fields that still show an update after another client has undone it. */
+  List<?> history(T object) {
+    return List.of();
+  }
+
   final <S> T updateSpec(
       String nameOrId,
       Function<T, S> specOf,
@@ -158,7 +163,12 @@ public abstract sealed class SwarmObjects<T extends Message>
       VersionedUpdate.Write<T, S> write) {
     T initial = get(nameOrId);
     String id = idOf.apply(initial);
-    return new VersionedUpdate<>(connection, kind + " " + nameOrId, () -> byId(id), specOf)
+    return new VersionedUpdate<>(
+            connection,
+            kind + " " + nameOrId,
+            () -> byId(id),
+            specOf,
+            object -> List.of(specOf.apply(object), history(object)))
         .run(initial, edit, write);
   }
 }

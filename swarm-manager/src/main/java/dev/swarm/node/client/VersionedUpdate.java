@@ -11,9 +11,14 @@ import java.util.function.Supplier;
  * A read-modify-write of an object's spec that retries after version conflicts.
  *
  * @param subject names the object in error messages
+ * @param traceOf returns a value that differs if the write may have been applied
  */
 record VersionedUpdate<T, S>(
-    RetryingManagerConnection connection, String subject, Supplier<T> read, Function<T, S> specOf) {
+    RetryingManagerConnection connection,
+    String subject,
+    Supplier<T> read,
+    Function<T, S> specOf,
+    Function<T, ?> traceOf) {
   /** Sends {@code spec} with the version of {@code current}, and returns the stored object. */
   interface Write<T, S> {
     T send(ControlBlockingStub control, T current, S spec);
@@ -32,7 +37,7 @@ record VersionedUpdate<T, S>(
       } catch (ConflictException conflict) {
         current = read.get();
         S stored = specOf.apply(current);
-        if (maybeApplied.get() && !stored.equals(specOf.apply(base))) {
+        if (maybeApplied.get() && !traceOf.apply(current).equals(traceOf.apply(base))) {
           // The conflict may be with an earlier attempt of this very update.
           if (stored.equals(spec) || stored.equals(edit.apply(current))) {
             return current;

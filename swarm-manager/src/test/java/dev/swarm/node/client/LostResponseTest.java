@@ -8,7 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.testkit.TestCluster;
 import dev.swarm.worker.api.ConflictException;
+import docker.swarmkit.v1.NodeRole;
 import docker.swarmkit.v1.Service;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
@@ -109,5 +111,40 @@ class LostResponseTest {
 
     assertEquals(
         "httpd", client.services().get("web").getSpec().getTask().getContainer().getImage());
+  }
+
+  @Test
+  void updateThatAnotherClientUndidIsNotRepeated() {
+    client.services().create(container("web", "nginx:1").replicas(0));
+    faults.loseResponse("UpdateService", () -> cluster.client().services().rollback("web"));
+    assertThrows(
+        ConflictException.class,
+        () -> client.services().update("web", web -> web.image("nginx:2")));
+  }
+
+  @Test
+  void retriedTokenRotationIsAppliedOnce() {
+    List<JoinTokens> applied = new ArrayList<>();
+    faults.loseResponse("UpdateCluster", () -> applied.add(cluster.client().joinTokens()));
+    assertEquals(List.of(client.rotateJoinToken(NodeRole.WORKER)), applied);
+  }
+
+  @Test
+  void applyWritesOnlyADifferentSpec() {
+    client.networks().create(overlay("net"));
+    ServiceBuilder web = container("web", "nginx").replicas(0).network("net").publish(0, 80);
+    faults.loseRequest("CreateService", () -> cluster.client().services().apply(web));
+    assertEquals(client.services().apply(web).service(), client.services().apply(web).service());
+    assertEquals(
+        2,
+        client.services().apply(web.replicas(2)).service().getSpec().getReplicated().getReplicas());
+  }
+
+  @Test
+  void errorQuotesTheUsersTextUnchanged() {
+    assertEquals(
+        "service install --with dev not found",
+        assertThrows(NotFoundException.class, () -> client.services().get("install --with dev"))
+            .getMessage());
   }
 }

@@ -18,6 +18,10 @@ public abstract class ForwardingEngine implements Engine {
     this.engine = engine;
   }
 
+  final Engine delegate() {
+    return engine;
+  }
+
   @Override
   public CompletionStage<Unit> prepare(Task task, Dependencies dependencies) {
     return engine.prepare(task, dependencies);

@@ -6,6 +6,8 @@ import dev.swarm.core.control.NameRules;
 import dev.swarm.core.spec.SecretVariables;
 import dev.swarm.core.spec.TaskFiles;
 import dev.swarm.host.SystemClock;
+import dev.swarm.v1.EndedTasks;
+import docker.swarmkit.v1.ContainerSpec;
 import docker.swarmkit.v1.EngineDescription;
 import docker.swarmkit.v1.LogMessage;
 import docker.swarmkit.v1.Task;
@@ -20,6 +22,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Flow;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -59,12 +64,23 @@ public abstract class SimpleEngine implements Engine {
   private static final String CONTAINER = "container";
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
 
-  private record Run(Thread thread, MemoryTaskLog log, CompletableFuture<Exit> exit) {}
+  private record Run(
+      Thread thread, MemoryTaskLog log, CompletableFuture<Exit> exit, AtomicBoolean interrupted) {
+    void interrupt() {
+      if (!exit.isDone()) {
+        interrupted.set(true);
+        thread.interrupt();
+      }
+    }
+  }
 
   private final String runtime;
   private final Map<String, Run> runs = new ConcurrentHashMap<>();
   private final Map<String, PreparedFiles> prepared = new ConcurrentHashMap<>();
   private boolean closed;
+  private Consumer<EndedTasks> endReceiver = _ -> {};
+  private @Nullable EndedTasks endAtClose;
+  private volatile CompletableFuture<Void> resumed = CompletableFuture.completedFuture(null);
 
   /**
    * Creates an engine.
@@ -189,15 +205,71 @@ public abstract class SimpleEngine implements Engine {
   }
 
   /**
-   * Interrupts all tasks, and waits up to 10 s for their threads to end. An override must call this
-   * method.
+   * Interrupts all tasks, and waits up to 10 s for their threads to end. If the node has stopped,
+   * the managers then replace the tasks immediately. An override must call this method.
    */
   @Override
   public void close() {
     synchronized (this) {
       closed = true;
     }
-    runs.values().forEach(run -> run.thread().interrupt());
+    stopTasks();
+  }
+
+  final void stopTasks() {
+    EndedTasks.Builder ended = EndedTasks.newBuilder().setRuntime(runtime);
+    runs.forEach(
+        (id, run) -> {
+          if (run.exit().isDone()
+              && run.exit().join().failure().isEmpty()
+              && !run.interrupted().get()) {
+            ended.addCompletedTaskIds(id);
+          }
+        });
+    interruptAndJoin();
+    runs.forEach(
+        (id, run) -> {
+          if (!run.exit().isDone()) {
+            ended.addRunningTaskIds(id);
+          }
+        });
+    Consumer<EndedTasks> receiver;
+    synchronized (this) {
+      receiver = endReceiver;
+      endReceiver = _ -> {};
+      endAtClose = closed ? ended.build() : null;
+    }
+    receiver.accept(ended.build());
+  }
+
+  final void whenEnded(Consumer<EndedTasks> receiver) {
+    EndedTasks ended;
+    synchronized (this) {
+      ended = endAtClose;
+      if (ended == null) {
+        endReceiver = receiver;
+        return;
+      }
+    }
+    receiver.accept(ended);
+  }
+
+  final void pauseUntil(CompletableFuture<Void> end) {
+    resumed = end;
+  }
+
+  final TaskSpec sampleSpec() {
+    TaskSpec.Builder spec = TaskSpec.newBuilder();
+    if (runtime.equals(CONTAINER)) {
+      spec.setContainer(ContainerSpec.getDefaultInstance());
+    } else {
+      spec.getGenericBuilder().setKind(runtime);
+    }
+    return spec.build();
+  }
+
+  private void interruptAndJoin() {
+    runs.values().forEach(Run::interrupt);
     Deadline deadline = Deadline.after(CLOSE_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
     try {
       for (Run run : runs.values()) {
@@ -225,7 +297,7 @@ public abstract class SimpleEngine implements Engine {
         () -> {
           String failure = "";
           try {
-            run(new TaskContext(task, log, files));
+            run(new TaskContext(task, log, files, () -> resumed.join()));
           } catch (InterruptedException e) {
             failure = "the task was interrupted";
           } catch (Throwable e) {
@@ -238,7 +310,10 @@ public abstract class SimpleEngine implements Engine {
           }
         };
     return new Run(
-        Thread.ofPlatform().daemon().name("swarm-task-" + task.getId()).start(body), log, exit);
+        Thread.ofPlatform().daemon().name("swarm-task-" + task.getId()).start(body),
+        log,
+        exit,
+        new AtomicBoolean());
   }
 
   private CompletionStage<?> interrupt(String taskId) {
@@ -247,7 +322,7 @@ public abstract class SimpleEngine implements Engine {
     if (run == null) {
       return CompletableFuture.completedFuture(null);
     }
-    run.thread().interrupt();
+    run.interrupt();
     return run.exit();
   }
 }

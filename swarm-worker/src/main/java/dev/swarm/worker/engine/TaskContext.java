@@ -7,8 +7,12 @@ import com.google.protobuf.Message;
 import com.google.protobuf.StringValue;
 import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
+import dev.swarm.core.spec.Durations;
+import docker.swarmkit.v1.InstanceInfo;
 import docker.swarmkit.v1.Task;
+import java.time.Instant;
 import java.util.Map;
+import java.util.Optional;
 
 /** Gives the code of a {@link SimpleEngine} access to its task. Instances are thread-safe. */
 @PublicApi
@@ -16,8 +20,10 @@ public final class TaskContext {
   private final Task task;
   private final MemoryTaskLog log;
   private final PreparedFiles files;
+  private final Runnable pausePoint;
 
-  TaskContext(Task task, MemoryTaskLog log, PreparedFiles files) {
+  TaskContext(Task task, MemoryTaskLog log, PreparedFiles files, Runnable pausePoint) {
+    this.pausePoint = pausePoint;
     this.task = task;
     this.log = log;
     this.files = files;
@@ -26,6 +32,54 @@ public final class TaskContext {
   /** Returns the task, including its spec and its service's name and labels. */
   public Task task() {
     return task;
+  }
+
+  /**
+   * Returns a number above that of every earlier instance of this replica, even across a restore or
+   * a recreated service. A store that rejects tokens below the highest that it has seen accepts no
+   * write from a replaced instance. A task whose token is rejected must throw.
+   *
+   * @throws EngineException if the task was created below feature level 8, or is a container task
+   *     whose templates use none of these values
+   */
+  public long fencingToken() {
+    return instance().getFencingToken();
+  }
+
+  /**
+   * Returns an ID that is equal for all attempts of one task of a job's run, or all instances of a
+   * service's replica. Throws like {@link #fencingToken}.
+   */
+  public String runId() {
+    return instance().getRunId();
+  }
+
+  /**
+   * Counts the tasks that the managers created for this {@link #runId}, from 1. Throws like {@link
+   * #fencingToken}.
+   */
+  public int attempt() {
+    return instance().getAttempt();
+  }
+
+  /**
+   * Returns the time for which a schedule started this run, if one did. Throws like {@link
+   * #fencingToken}.
+   */
+  public Optional<Instant> scheduledTime() {
+    return Optional.of(instance())
+        .filter(InstanceInfo::hasScheduledAt)
+        .map(info -> Durations.toJava(info.getScheduledAt()));
+  }
+
+  private InstanceInfo instance() {
+    pausePoint.run();
+    if (!task.hasInstance()) {
+      throw new EngineException(
+          "the task has no fencing token or run ID: they need feature level 8, and a custom runtime"
+              + " or a template that uses them");
+    }
+    return task.getInstance();
   }
 
   /**
@@ -94,6 +148,7 @@ public final class TaskContext {
    */
   public void log(String text) {
     Arguments.notNull("text", text);
+    pausePoint.run();
     (text + "\n").lines().forEach(log::append);
   }
 }

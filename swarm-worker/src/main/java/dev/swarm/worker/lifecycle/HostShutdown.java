@@ -12,6 +12,16 @@ import java.util.Map;
 final class HostShutdown {
   private HostShutdown() {}
 
+  /** Whether the JVM runs its shutdown hooks, after which no in-process task survives. */
+  static boolean isJvmExiting() {
+    try {
+      Runtime.getRuntime().removeShutdownHook(Thread.currentThread());
+      return false;
+    } catch (IllegalStateException exiting) {
+      return true;
+    }
+  }
+
   /** Asks systemd; false on a host without it. */
   static boolean isUnderWay() {
     return Files.isDirectory(Path.of("/run/systemd/system")) && systemctlReportsIt("/usr/bin:/bin");

@@ -17,6 +17,7 @@ import dev.swarm.worker.api.NodeStateException;
 import dev.swarm.worker.api.SwarmException;
 import dev.swarm.worker.api.SwarmVersion;
 import dev.swarm.worker.disk.FileDisk;
+import dev.swarm.worker.engine.TaskThreads;
 import dev.swarm.worker.identity.CertificateProblem;
 import dev.swarm.worker.identity.DispatcherChannels;
 import dev.swarm.worker.identity.KeyPassphrase;
@@ -58,7 +59,7 @@ public final class Membership implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(Membership.class);
   private static final Duration AGENT_START_TIMEOUT = Duration.ofSeconds(30);
-  private static final Duration TASKS_STOP_TIMEOUT = Duration.ofSeconds(60);
+  static final Duration TASKS_STOP_TIMEOUT = Duration.ofSeconds(60);
   private static final Duration RESTART_NOTICE_TIMEOUT = Duration.ofSeconds(3);
   private static final Duration LOOP_STOP_TIMEOUT = Duration.ofSeconds(10);
 
@@ -114,6 +115,7 @@ public final class Membership implements AutoCloseable {
     networks.ifPresent(own -> own.join(new NodeId(initial.nodeId()), advertisedHost()));
     FileDisk disk = new FileDisk(directory.worker());
     engines = host.runtime().openEngines(initial.nodeId(), directory, clock);
+    engines.inProcess().forEach(engine -> TaskThreads.whenEnded(engine, _ -> {}));
     channels = new DispatcherChannels(blocking, clock);
     former =
         host.runtime()
@@ -482,6 +484,18 @@ public final class Membership implements AutoCloseable {
       LOG.info(
           "the managers may mark this node Down while its daemon is stopped: {}", Reason.of(e));
     }
+  }
+
+  /** Like {@link #close}, and has the managers replace the in-process tasks when those end. */
+  void closeAndHandOver() {
+    close();
+    List<String> others =
+        state.managers().stream()
+            .filter(peer -> !peer.nodeId().equals(nodeId()))
+            .map(LocalNodeStatus.Peer::addr)
+            .toList();
+    TaskHandover handover = new TaskHandover(identity(), others, clock);
+    engines.inProcess().forEach(engine -> TaskThreads.whenEnded(engine, handover::report));
   }
 
   @Override

@@ -2,15 +2,21 @@ package dev.swarm.worker.lifecycle;
 
 import dev.swarm.core.pki.CredentialException;
 import dev.swarm.core.pki.NodeIdentity;
+import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.Reason;
 import dev.swarm.worker.api.SwarmException;
 import dev.swarm.worker.disk.FileDisk;
+import dev.swarm.worker.engine.Engine;
 import dev.swarm.worker.identity.KeyPassphrase;
 import dev.swarm.worker.identity.NodeDirectory;
 import dev.swarm.worker.runtime.NodeCleanup;
 import dev.swarm.worker.task.AdoptedTasks;
+import dev.swarm.worker.task.StoredTasks;
+import docker.swarmkit.v1.Task;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -172,6 +178,35 @@ final class MembershipController {
       throw new IOException(error);
     }
     cleanup.releaseHost();
+  }
+
+  /** Removes the tasks of a node that has no agent. Only logs a failure, as the leave is forced. */
+  void removeStoredTasks(Clock clock) {
+    try {
+      List<Task> tasks = StoredTasks.on(new FileDisk(directory.worker()));
+      if (tasks.isEmpty()) {
+        return;
+      }
+      try (Engine engine =
+          host.runtime().openEngines(tasks.getFirst().getNodeId(), directory, clock).all()) {
+        CompletableFuture<?>[] removals =
+            tasks.stream()
+                .map(
+                    task ->
+                        engine
+                            .stop(task)
+                            .handle((_, _) -> task.getId())
+                            .thenCompose(engine::remove)
+                            .toCompletableFuture())
+                .toArray(CompletableFuture<?>[]::new);
+        Waits.await(
+            CompletableFuture.allOf(removals),
+            Membership.TASKS_STOP_TIMEOUT,
+            "the node's tasks did not stop");
+      }
+    } catch (IOException | RuntimeException e) {
+      LOG.warn("leaving the swarm although this node's tasks may still run: {}", Reason.of(e));
+    }
   }
 
   SwarmException failure() {

@@ -17,6 +17,8 @@ import dev.swarm.worker.api.NodePhase;
 import dev.swarm.worker.api.NodeStateException;
 import dev.swarm.worker.api.SwarmException;
 import dev.swarm.worker.api.UnavailableException;
+import dev.swarm.worker.engine.Engine;
+import dev.swarm.worker.engine.TaskThreads;
 import dev.swarm.worker.identity.KeyPassphrase;
 import dev.swarm.worker.identity.NodeDirectory;
 import dev.swarm.worker.library.LibraryCheck;
@@ -52,6 +54,7 @@ public final class NodeLifecycle implements AutoCloseable {
   private final ExecutorService blocking = NodeThreads.executor("swarm-lifecycle");
   private final DirectoryLock lock;
   private final EngineClaim engines;
+  private final List<Engine> borrowed;
   private final NodeRuntime runtime;
   private final NodeDirectory directory;
   private final MembershipController membershipController;
@@ -64,6 +67,7 @@ public final class NodeLifecycle implements AutoCloseable {
     Clock clock = new SystemClock();
     SecureRandom random = new SecureRandom();
     defaults = config.addresses;
+    borrowed = List.copyOf(config.borrowed);
     directory = new NodeDirectory(config.dataDir, random);
     lock = DirectoryLock.acquire(config.dataDir);
     try {
@@ -376,6 +380,9 @@ public final class NodeLifecycle implements AutoCloseable {
                 requireForce(force, status().error() + " (use --force to leave anyway)");
             case NodeState.Member(Membership now) -> now.leave(force);
           }
+          if (phase() == NodePhase.LOCKED || phase() == NodePhase.FAILED) {
+            membershipController.removeStoredTasks(new SystemClock());
+          }
           membershipController.discard();
         });
   }
@@ -424,7 +431,16 @@ public final class NodeLifecycle implements AutoCloseable {
 
   /** Stops the node and releases its data directory. Tasks keep running. */
   @Override
-  public synchronized void close() {
+  public void close() {
+    stop(HostShutdown.isJvmExiting());
+  }
+
+  /** Like {@link #close}, but also stops the in-process tasks, which the managers then replace. */
+  public void shutdown() {
+    stop(true);
+  }
+
+  private synchronized void stop(boolean endTasks) {
     NodeState last = machine.close();
     if (last instanceof NodeState.Closed) {
       return;
@@ -436,7 +452,10 @@ public final class NodeLifecycle implements AutoCloseable {
         attempt.cancel();
       } else if (last instanceof NodeState.Member(Membership membership)) {
         membership.announceRestart();
-        membership.close();
+        membership.closeAndHandOver();
+      }
+      if (endTasks) {
+        borrowed.forEach(TaskThreads::stop);
       }
       awaitOperationEnd();
       blocking.shutdownNow();

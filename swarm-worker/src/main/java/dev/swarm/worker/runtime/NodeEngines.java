@@ -1,7 +1,9 @@
 package dev.swarm.worker.runtime;
 
 import dev.swarm.worker.engine.Engine;
+import dev.swarm.worker.engine.SimpleEngine;
 import dev.swarm.worker.engine.docker.AttachmentEngine;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -9,5 +11,7 @@ import java.util.Optional;
  *
  * @param all all engines combined, for the agent
  * @param attachments attaches standalone containers to networks, if the node has Docker Engine
+ * @param inProcess the engines whose tasks end with this JVM
  */
-public record NodeEngines(Engine all, Optional<AttachmentEngine> attachments) {}
+public record NodeEngines(
+    Engine all, Optional<AttachmentEngine> attachments, List<SimpleEngine> inProcess) {}

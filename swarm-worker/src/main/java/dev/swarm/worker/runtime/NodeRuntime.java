@@ -12,6 +12,7 @@ import dev.swarm.worker.engine.EngineOffer;
 import dev.swarm.worker.engine.Engines;
 import dev.swarm.worker.engine.ForwardingEngine;
 import dev.swarm.worker.engine.NoEngine;
+import dev.swarm.worker.engine.TaskThreads;
 import dev.swarm.worker.engine.docker.AttachmentEngine;
 import dev.swarm.worker.engine.docker.DockerEngine;
 import dev.swarm.worker.engine.docker.NodeCredentials;
@@ -117,7 +118,9 @@ public final class NodeRuntime implements AutoCloseable {
       throw e;
     }
     return new NodeEngines(
-        engines.isEmpty() ? new NoEngine(SwarmVersion.CURRENT) : new Engines(engines), attachments);
+        engines.isEmpty() ? new NoEngine(SwarmVersion.CURRENT) : new Engines(engines),
+        attachments,
+        TaskThreads.inUse(engines));
   }
 
   private DockerEngine openDocker(Path socket, String nodeId, NodeDirectory directory, Clock clock)

@@ -3,6 +3,7 @@ package dev.swarm.worker.task;
 import com.google.protobuf.Timestamp;
 import dev.swarm.core.model.RestartDelay;
 import dev.swarm.core.model.TaskId;
+import dev.swarm.core.model.TaskInstance;
 import dev.swarm.core.spec.RestartPolicy;
 import dev.swarm.core.spec.TaskFiles;
 import dev.swarm.worker.engine.Dependencies;
@@ -28,6 +29,9 @@ final class LocalRestartPolicy {
    */
   static Optional<Duration> wait(
       Task task, boolean completed, List<Instant> restarts, Instant endedAt, Dependencies known) {
+    if (task.hasInstance() && restarts.size() + 1 >= TaskInstance.TOKENS_PER_TASK) {
+      return Optional.empty();
+    }
     RestartPolicy policy = RestartPolicy.parse(task.getSpec());
     if (!policy.shouldRestart(completed, restarts, endedAt) || !hasAll(task, known)) {
       return Optional.empty();
@@ -56,6 +60,16 @@ final class LocalRestartPolicy {
             .allMatch(secret -> known.secret(secret.getSecretId(), task.getId()).isPresent())
         && TaskFiles.configs(task.getSpec()).stream()
             .allMatch(config -> known.config(config.getConfigId()).isPresent());
+  }
+
+  /** Returns the task with the fencing token of its local restart number {@code restart}. */
+  static Task withToken(Task task, int restart) {
+    if (!task.hasInstance()) {
+      return task;
+    }
+    Task.Builder next = task.toBuilder();
+    next.getInstanceBuilder().setFencingToken(task.getInstance().getFencingToken() + restart);
+    return next.build();
   }
 
   static Instant at(Timestamp stored) {

@@ -42,16 +42,21 @@ final class TaskRecordStore {
 
   /** Reads all records in task ID order. A corrupt record is deleted with a warning. */
   List<TaskRecord> readAll() throws IOException {
+    return readAll(disk);
+  }
+
+  static List<TaskRecord> readAll(Disk disk) throws IOException {
     List<TaskRecord> records = new ArrayList<>();
     for (Map.Entry<String, byte[]> entry : disk.readAll().entrySet()) {
       if (entry.getKey().startsWith(PREFIX)) {
-        parse(entry.getKey(), entry.getValue()).ifPresent(records::add);
+        parse(disk, entry.getKey(), entry.getValue()).ifPresent(records::add);
       }
     }
     return records;
   }
 
-  private Optional<TaskRecord> parse(String name, byte[] value) throws IOException {
+  private static Optional<TaskRecord> parse(Disk disk, String name, byte[] value)
+      throws IOException {
     try {
       TaskRecord record = TaskRecord.parseFrom(value);
       if (name.equals(PREFIX + record.getTask().getId())) {

@@ -377,14 +377,15 @@ final class TaskRunner {
         "task {} exited; restarting the task on this node because no manager is reachable", id());
     withheldReport = Optional.empty();
     restarts.add(clock.now());
+    Task next = LocalRestartPolicy.withToken(task, restarts.size());
     runnerListener.changed(this);
     run(
         Step.AWAIT,
         () ->
             engine
                 .remove(id())
-                .thenCompose(gone -> engine.prepare(task, dependencies.get()))
-                .thenCompose(made -> engine.start(task)),
+                .thenCompose(gone -> engine.prepare(next, dependencies.get()))
+                .thenCompose(made -> engine.start(next)),
         unit -> report(TaskStatusMapper.reached(status, TaskState.RUNNING, BEGUN_AGAIN, unit)),
         error -> handleExit(false, () -> fail(error)));
   }

@@ -11,7 +11,7 @@ import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.context.annotation.Bean;
 
-/** Runs a manager. At shutdown, Spring closes the node and then its engine. */
+/** Runs a manager. At shutdown, the node hands over its leadership and its tasks. */
 @SpringBootApplication
 public class GreeterApplication {
   public static void main(String[] args) {
@@ -23,7 +23,7 @@ public class GreeterApplication {
     return SimpleEngine.of("greeter", task -> task.log("Hello, " + task.payload()));
   }
 
-  @Bean
+  @Bean(destroyMethod = "shutdown")
   SwarmNode node(
       SimpleEngine engine,
       @Value("${swarm.directory}") String directory,

@@ -16,6 +16,7 @@ import dev.swarm.cli.node.options.DaemonOptionsParser;
 import dev.swarm.cli.terminal.ExitCode;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.core.port.Reason;
+import dev.swarm.host.NodeThreads;
 import dev.swarm.worker.runtime.EnginePlugin;
 import java.io.IOException;
 import java.util.EnumMap;
@@ -58,6 +59,7 @@ public final class DaemonCommand {
 
   /** Runs {@code swarm daemon} and returns the exit code. Called by reflection. */
   public static int run(String[] arguments) {
+    NodeThreads.useVirtual();
     Optional<EnginePlugin> handedIn = SystemdPluginSocketServer.serve();
     Map<String, String> environment = ArgumentAndEnvDecoder.SELF.environment(System.getenv());
     var command =

@@ -1,11 +1,14 @@
 package dev.swarm.core.control.node;
 
 import dev.swarm.core.control.cluster.RootRotations;
+import dev.swarm.core.model.Cause;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Task;
+import dev.swarm.core.model.TaskReason;
 import dev.swarm.core.model.TaskState;
+import dev.swarm.core.model.TaskStatus;
 import dev.swarm.core.network.IpAddress;
 import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Rejection;
@@ -15,6 +18,7 @@ import dev.swarm.core.store.Change;
 import dev.swarm.core.store.MassDown;
 import dev.swarm.core.store.SlotAttempts;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.v1.EndedTasks;
 import docker.swarmkit.v1.NodeDescription;
 import docker.swarmkit.v1.Resources;
 import java.time.Duration;
@@ -25,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 
 /** Builds the state changes that mark nodes Ready, Down, Disconnected or Unknown. */
 public final class NodeDecisions {
@@ -222,6 +227,47 @@ public final class NodeDecisions {
                               context.now())));
       return Verdict.accept(
           away.stream().<Change>map(Change.PutNode::new).toList(), snapshot -> away);
+    };
+  }
+
+  /**
+   * Ends a stopped node's tasks of one runtime, including those that never reached it. A node that
+   * has started again reports its tasks itself.
+   *
+   * @return a decision that replies with the number of ended tasks
+   */
+  public static Decision<Integer> tasksEnded(NodeId id, EndedTasks ended) {
+    Set<String> completed = Set.copyOf(ended.getCompletedTaskIdsList());
+    Set<String> running = Set.copyOf(ended.getRunningTaskIdsList());
+    return (draft, context) -> {
+      boolean stopped =
+          draft.nodes().find(id).filter(node -> node.isOnBreak() || node.isDown()).isPresent();
+      TaskStatus finished = TaskStatus.of(TaskState.COMPLETE, context.now(), "finished");
+      TaskStatus interrupted =
+          new TaskStatus(
+              TaskState.SHUTDOWN,
+              context.now(),
+              "shutdown",
+              TaskReason.HANDED_OVER_ERROR,
+              TaskStatus.Run.NONE);
+      List<Change> changes =
+          draft
+              .tasksOnInOrder(id)
+              .filter(
+                  task -> stopped && task.occupiesNode() && !running.contains(task.id().value()))
+              .filter(
+                  task -> task.template().policy().runtime().equalsIgnoreCase(ended.getRuntime()))
+              .<Change>map(
+                  task ->
+                      new Change.AdvanceTask(
+                          task.id(),
+                          task.desired(),
+                          id,
+                          Optional.of(
+                              completed.contains(task.id().value()) ? finished : interrupted),
+                          Cause.Plain.NONE))
+              .toList();
+      return Verdict.accept(changes, _ -> changes.size());
     };
   }
 
