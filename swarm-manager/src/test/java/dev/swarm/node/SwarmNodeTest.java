@@ -177,7 +177,7 @@ class SwarmNodeTest {
     assertTrue(
         String.valueOf(refusal.getMessage())
             .endsWith("start this node with a different data directory"));
-    assertTrue(Reason.of(refusal).matches("another node uses .* a different data directory"));
+    assertTrue(Reason.of(refusal).matches("another daemon uses .* a different --data-dir"));
 
     first.close();
 

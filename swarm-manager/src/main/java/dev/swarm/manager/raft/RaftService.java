@@ -27,6 +27,7 @@ import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.apache.ratis.util.JavaUtils;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The gRPC service that passes other managers' Raft messages to Ratis. It handles them on the
@@ -40,6 +41,8 @@ final class RaftService extends RaftGrpc.RaftImplBase {
   private final Supplier<Optional<Snapshots>> snapshots;
   private final CatchUpTracker catchUpTracker;
   private final Semaphore snapshotNotice = new Semaphore(1);
+  private CompletableFuture<?> lastAppend = CompletableFuture.completedFuture(null);
+  private @Nullable RaftServer lastServer;
 
   /**
    * {@code server} is empty while Ratis is not running. {@code catchUpTracker} receives the
@@ -84,7 +87,29 @@ final class RaftService extends RaftGrpc.RaftImplBase {
 
   @Override
   public void appendEntries(RaftMessage request, StreamObserver<RaftMessage> observer) {
-    reply(executors.bulk(), observer, raft -> append(raft, request));
+    reply(Runnable::run, observer, raft -> appendInTurn(raft, request));
+  }
+
+  /**
+   * Appends after the previous batch is on disk. Ratis would acknowledge a resent entry that it has
+   * only cached.
+   */
+  private synchronized CompletableFuture<AppendEntriesReplyProto> appendInTurn(
+      RaftServer raft, RaftMessage request) {
+    CompletableFuture<?> previous = raft.equals(lastServer) ? lastAppend : done(raft);
+    CompletableFuture<AppendEntriesReplyProto> reply =
+        previous.thenComposeAsync(
+            _ -> {
+              try {
+                return append(raft, request);
+              } catch (IOException e) {
+                return CompletableFuture.failedFuture(e);
+              }
+            },
+            executors.bulk());
+    lastServer = raft;
+    lastAppend = reply.handle((_, _) -> raft);
+    return reply;
   }
 
   private CompletableFuture<AppendEntriesReplyProto> append(RaftServer raft, RaftMessage request)

@@ -100,6 +100,9 @@ final class RatisConfigBuilder {
     RaftServerConfigKeys.Log.setSegmentSizeMax(properties, SizeInBytes.valueOf(SEGMENT_BYTES));
     RaftServerConfigKeys.Log.setPreallocatedSize(properties, SizeInBytes.valueOf(1 << 20));
     RaftServerConfigKeys.Log.setForceSyncNum(properties, 128);
+    // Ratis would order appends on the common pool, which an application can occupy.
+    // RaftService orders them instead.
+    RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, false);
     RaftServerConfigKeys.Log.setUnsafeFlushEnabled(properties, false);
     RaftServerConfigKeys.Log.setAsyncFlushEnabled(properties, false);
     RaftServerConfigKeys.Log.setCorruptionPolicy(

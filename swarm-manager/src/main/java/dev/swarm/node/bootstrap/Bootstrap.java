@@ -56,13 +56,19 @@ public final class Bootstrap {
    * @throws IllegalArgumentException unless that is a majority, so that only one swarm can form
    */
   public Bootstrap withExpect(int count) {
-    int least = peers.size() / 2 + 1;
-    if (count < least || count > peers.size()) {
+    return new Bootstrap(peers, secret, requireMajority(count, peers.size()), listen);
+  }
+
+  /** Returns {@code count} if it is valid for {@link #withExpect}. */
+  @PublicApi.Excluded
+  public static int requireMajority(int count, int peers) {
+    int least = peers / 2 + 1;
+    if (count < least || count > peers) {
       throw new IllegalArgumentException(
           "the number of peers that initialize a swarm must be from %d to %d, not %d"
-              .formatted(least, peers.size(), count));
+              .formatted(least, peers, count));
     }
-    return new Bootstrap(peers, secret, count, listen);
+    return count;
   }
 
   /** Sets where this node listens for its peers. The default is port 2378 on all addresses. */

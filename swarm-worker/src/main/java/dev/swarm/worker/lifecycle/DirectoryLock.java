@@ -1,5 +1,6 @@
 package dev.swarm.worker.lifecycle;
 
+import dev.swarm.core.port.CommandLineError;
 import dev.swarm.core.port.Reason;
 import dev.swarm.worker.api.SwarmException;
 import java.io.IOException;
@@ -43,15 +44,19 @@ final class DirectoryLock implements AutoCloseable {
       Files.createDirectories(dataDir);
       lock = tryAcquire(dataDir.toRealPath());
     } catch (IOException e) {
-      throw new IOException(
-          "the data directory " + dataDir + " cannot be used: " + Reason.of(e), e);
+      String problem = dataDir + " cannot be used: " + Reason.of(e);
+      throw new UnusableException("data directory " + problem, "--data-dir " + problem, e);
     }
     return lock.orElseThrow(
         () ->
-            new IOException(
+            new UnusableException(
                 "another node uses "
                     + dataDir
-                    + ": start this node with a different data directory"));
+                    + ": start this node with a different data directory",
+                "another daemon uses "
+                    + dataDir
+                    + ": start this daemon with a different --data-dir",
+                null));
   }
 
   private static Optional<DirectoryLock> tryAcquire(Path directory) throws IOException {
@@ -87,6 +92,22 @@ final class DirectoryLock implements AutoCloseable {
       throw new SwarmException("cannot unlock " + directory + ": " + Reason.of(e), e);
     } finally {
       HELD.remove(directory);
+    }
+  }
+
+  private static final class UnusableException extends IOException implements CommandLineError {
+    private static final long serialVersionUID = 1L;
+
+    private final String commandLine;
+
+    UnusableException(String message, String commandLine, @Nullable Throwable cause) {
+      super(message, cause);
+      this.commandLine = commandLine;
+    }
+
+    @Override
+    public String commandLineMessage() {
+      return commandLine;
     }
   }
 }

@@ -46,9 +46,11 @@ final class BootstrapFlags {
           "--bootstrap-peers needs --bootstrap-secret-file, which the peers use to authenticate"
               + " each other");
     }
-    Bootstrap bootstrap = peers(peers, Path.of(file));
+    int expected = expected(expect, peers.size());
     return Optional.of(
-        expecting(bootstrap, expect).withListen(listen(daemonSettings.text(BOOTSTRAP_ADDR))));
+        peers(peers, Path.of(file))
+            .withExpect(expected)
+            .withListen(listen(daemonSettings.text(BOOTSTRAP_ADDR))));
   }
 
   private static Bootstrap peers(List<String> peers, Path secretFile) {
@@ -62,14 +64,14 @@ final class BootstrapFlags {
     }
   }
 
-  private static Bootstrap expecting(Bootstrap bootstrap, String text) {
+  private static int expected(String text, int peers) {
     if (!text.matches("[0-9]{1,4}")) {
       throw invalid(
           "--bootstrap-expect must be the number of peers that initialize a swarm, not "
               + (text.isEmpty() ? "empty" : text));
     }
     try {
-      return bootstrap.withExpect(Integer.parseInt(text));
+      return Bootstrap.requireMajority(Integer.parseInt(text), peers);
     } catch (IllegalArgumentException e) {
       throw invalid("--bootstrap-expect: " + e.getMessage());
     }
