@@ -10,6 +10,7 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /**
@@ -79,7 +80,7 @@ public final class TaskContext {
 
   /** Whether the spec's templates may read the task's fencing token or run identity. */
   public static boolean usesInstance(ContainerSpec spec) {
-    return isTemplated(spec) && INSTANCE_FIELD.matcher(spec.toByteString().toStringUtf8()).find();
+    return anyField(spec, field -> isTemplate(field) && INSTANCE_FIELD.matcher(field).find());
   }
 
   /** Returns placeholder data for validating a service's templates before a task exists. */
@@ -152,20 +153,26 @@ public final class TaskContext {
   }
 
   public static boolean isTemplated(ContainerSpec spec) {
-    return spec.getHostname().contains("{{")
-        || spec.getEnvList().stream().anyMatch(entry -> entry.contains("{{"))
-        || spec.getMountsList().stream().anyMatch(TaskContext::isTemplated);
+    return anyField(spec, TaskContext::isTemplate);
   }
 
-  private static boolean isTemplated(Mount mount) {
-    return mount.getSource().contains("{{")
-        || mount.getTarget().contains("{{")
-        || hasTemplate(mount.getVolumeOptions().getLabelsMap())
-        || hasTemplate(mount.getVolumeOptions().getDriverConfig().getOptionsMap());
+  private static boolean isTemplate(String text) {
+    return text.contains("{{");
   }
 
-  private static boolean hasTemplate(Map<String, String> map) {
-    return map.values().stream().anyMatch(value -> value.contains("{{"));
+  private static boolean anyField(ContainerSpec spec, Predicate<String> test) {
+    return test.test(spec.getHostname())
+        || (spec.getEnvCount() > 0 && spec.getEnvList().stream().anyMatch(test))
+        || (spec.getMountsCount() > 0
+            && spec.getMountsList().stream().anyMatch(mount -> anyField(mount, test)));
+  }
+
+  private static boolean anyField(Mount mount, Predicate<String> test) {
+    return test.test(mount.getSource())
+        || test.test(mount.getTarget())
+        || mount.getVolumeOptions().getLabelsMap().values().stream().anyMatch(test)
+        || mount.getVolumeOptions().getDriverConfig().getOptionsMap().values().stream()
+            .anyMatch(test);
   }
 
   /**
@@ -189,7 +196,7 @@ public final class TaskContext {
       }
     }
     for (int i = 0; i < spec.getMountsCount(); i++) {
-      if (isTemplated(spec.getMounts(i))) {
+      if (anyField(spec.getMounts(i), TaskContext::isTemplate)) {
         next.setMounts(i, expand(spec.getMounts(i), fields));
       }
     }
