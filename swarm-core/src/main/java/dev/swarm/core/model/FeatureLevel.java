@@ -74,6 +74,7 @@ public final class FeatureLevel {
 
   /** The format version that adds the outcomes of rollouts. */
   public static final int ROLLOUTS = 8;
+
   /** The format version that adds tasks' fencing tokens and run IDs. */
   public static final int TASK_INSTANCES = 8;
 
