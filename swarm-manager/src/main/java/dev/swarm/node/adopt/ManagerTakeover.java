@@ -13,6 +13,7 @@ import dev.swarm.core.store.Snapshot;
 import dev.swarm.manager.ca.ManagerCredentials;
 import dev.swarm.worker.address.NodeAddresses;
 import dev.swarm.worker.api.InvalidRequestException;
+import dev.swarm.worker.lifecycle.AddressDefaults;
 import dev.swarm.worker.network.Places;
 import docker.swarmkit.v1.Task;
 import docker.swarmkit.v1.TaskState;
@@ -138,7 +139,7 @@ final class ManagerTakeover implements PreparedAdoption {
   public void start(Runnable committed) {
     starter.start(
         imported.orElseThrow().identity(),
-        addresses.state(),
+        AddressDefaults.adopted(addresses.state()),
         imported.orElseThrow().state(),
         () -> context.checkpoint().accept("certificate"),
         committed);

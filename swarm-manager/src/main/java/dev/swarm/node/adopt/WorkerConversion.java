@@ -95,7 +95,8 @@ final class WorkerConversion {
     AddressDefaults defaults = context.lifecycle().defaults();
     String listen = AddressDefaults.listenOr(docker.listenAddr(), defaults.listen());
     String advertise = advertise(docker, NodeAddresses.listen(listen), managers.getFirst());
-    return defaults.resolve(listen, advertise, docker.dataPathAddr()).withManagers(managers);
+    return AddressDefaults.adopted(defaults.resolve(listen, advertise, docker.dataPathAddr()))
+        .withManagers(managers);
   }
 
   /** Returns the address that Docker Engine advertised, which it stores only if the user set it. */

@@ -50,8 +50,8 @@ public record AddressDefaults(String listen, String advertise) {
 
   /**
    * Returns {@code before} with new addresses. An empty {@code advertiseAddr} keeps the old value.
-   * So does an empty {@code dataPathAddr}, unless the advertise address changes or the machine has
-   * lost the data path address.
+   * So does an empty {@code dataPathAddr}, unless the data path address is the old advertise
+   * address, or the machine has lost it.
    */
   public static NodeDirectory.State change(
       NodeDirectory.State before, String listenText, String advertiseAddr, String dataPathAddr) {
@@ -66,12 +66,20 @@ public record AddressDefaults(String listen, String advertise) {
         new NodeDirectory.State(
             listenText,
             advertise,
-            dataPathAddr.isEmpty() && advertise.equals(before.advertise())
-                ? monitor.repairedDataPath(before)
+            dataPathAddr.isEmpty()
+                ? monitor.dataPathAfter(before, advertise)
                 : NodeAddresses.dataPath(dataPathAddr, advertise),
             before.managers(),
             before.origins());
     return monitor.changed(after, advertiseAddr, dataPathAddr);
+  }
+
+  /**
+   * Returns the addresses that Docker Engine used, with a record of those that follow their
+   * interface.
+   */
+  public static NodeDirectory.State adopted(NodeDirectory.State state) {
+    return AddressMonitor.now().adopted(state);
   }
 
   static void requireSpecific(String advertiseAddr, String dataPathAddr) {

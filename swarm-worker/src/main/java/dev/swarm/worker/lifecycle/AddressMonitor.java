@@ -52,12 +52,28 @@ final class AddressMonitor {
   }
 
   /**
-   * Returns the data path address; if it is lost, its interface's new one or the advertised one.
+   * Records the origins of addresses from Docker Engine, which does not store how they were chosen.
+   * An interface's only address follows that interface; a further address may be a floating one.
    */
-  String repairedDataPath(State state) {
+  State adopted(State state) {
+    Map<IpAddress, AddressOrigin> origins = new HashMap<>(completed(state).origins());
+    origins.replaceAll(
+        (address, origin) ->
+            new AddressOrigin(origin.device(), origin.successor(address, host).isPresent()));
+    return state.withOrigins(origins);
+  }
+
+  /**
+   * Returns the data path address for a node that now advertises {@code advertise}. A separate
+   * address stays; if it is lost, its interface's new one or the advertised one replaces it.
+   */
+  String dataPathAfter(State state, String advertise) {
+    boolean shared =
+        IpAddress.parse(state.dataPath()).equals(IpAddress.parse(hostOf(state.advertise())));
     State next = followed(state, true);
-    return IpAddress.parse(next.dataPath()).filter(gone(next)::contains).isPresent()
-        ? hostOf(state.advertise())
+    return (shared && !advertise.equals(state.advertise()))
+            || IpAddress.parse(next.dataPath()).filter(gone(next)::contains).isPresent()
+        ? NodeAddresses.dataPath("", advertise)
         : next.dataPath();
   }
 

@@ -76,8 +76,26 @@ class AddressMonitorTest {
     assertEquals(NEW, machine(NEW).followed(named, false).dataPath());
     State literal = machine(OLD).chosen(state, "203.0.113.1", OLD);
     assertEquals(List.of(OLD), lost(machine(NEW), literal));
-    assertEquals(OLD, machine(OLD).repairedDataPath(literal));
-    assertEquals(NEW, machine(NEW).repairedDataPath(literal));
-    assertEquals("203.0.113.1", machine().repairedDataPath(literal));
+    assertEquals(OLD, machine(OLD).dataPathAfter(literal, state.advertise()));
+    assertEquals(NEW, machine(NEW).dataPathAfter(literal, state.advertise()));
+    assertEquals("203.0.113.1", machine().dataPathAfter(literal, state.advertise()));
+  }
+
+  @Test
+  void newAdvertiseAddressReplacesOnlyADataPathAddressThatWasTheSame() {
+    State separate = new State(STATE.listen(), STATE.advertise(), "203.0.113.1", List.of());
+    assertEquals(
+        "203.0.113.1", AddressDefaults.change(separate, STATE.listen(), NEW, "").dataPath());
+    assertEquals(NEW, AddressDefaults.change(STATE, STATE.listen(), NEW, "").dataPath());
+  }
+
+  @Test
+  void adoptedAddressIsFollowedUnlessItMayBeFloating() {
+    State literal = machine(OLD).chosen(STATE, OLD, "");
+    for (State state : List.of(STATE, literal)) {
+      assertEquals(
+          NEW + ":2400", machine(NEW).followed(machine(OLD).adopted(state), false).advertise());
+    }
+    assertEquals(List.of(OLD), lost(machine(NEW), machine(NEW, OLD).adopted(STATE)));
   }
 }
