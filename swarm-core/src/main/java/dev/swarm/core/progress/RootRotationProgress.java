@@ -33,7 +33,13 @@ public record RootRotationProgress(NodeTLSInfo wanted, boolean rotating, List<No
       return waiting(withOldCertificate(), "has no new certificate");
     }
     if (rotating) {
-      return Progresses.waiting("the leader has not replaced the root CA yet");
+      List<Node> down =
+          nodes.stream()
+              .filter(node -> node.getStatus().getState() == NodeStatus.State.DOWN)
+              .toList();
+      return down.isEmpty()
+          ? Progresses.waiting("the leader has not replaced the root CA yet")
+          : waiting(down, "has the old root CA");
     }
     return withOldRoot().isEmpty()
         ? Progresses.done()

@@ -247,4 +247,21 @@ class RootCaRotationTest {
     step();
     assertFalse(root().hasRootRotation());
   }
+
+  @Test
+  void nodeThatGoesDownAfterItsRenewalDelaysTheRotation() throws CredentialException {
+    RootCertificate before = RootCertificate.parse(root().getCaCert().toByteArray());
+    update(config().setForceRotate(1));
+    tells(manager, renew(manager, before));
+    requests.commit(
+        List.of(
+            new Change.PutNode(
+                node(manager).withStatus(new Node.Status(Node.State.DOWN, "", "", NOW)))));
+
+    step();
+    assertTrue(root().hasRootRotation());
+    registers(manager);
+    step();
+    assertFalse(root().hasRootRotation());
+  }
 }

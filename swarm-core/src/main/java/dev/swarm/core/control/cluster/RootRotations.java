@@ -122,7 +122,8 @@ public final class RootRotations {
     RootCertificate root = parse(rotation);
     ByteString issuer = ByteString.copyFrom(root.publicKey());
     List<Node> behind = draft.nodes().stream().filter(node -> !uses(node, issuer)).toList();
-    if (behind.isEmpty()) {
+    // A Down node would miss the new root, and distrust the managers after their next renewal.
+    if (behind.isEmpty() && draft.down().isEmpty()) {
       return Verdict.accept(
           List.of(new Change.PutCluster(finished(cluster, root, secrets))), snapshot -> true);
     }

@@ -1,10 +1,12 @@
 package dev.swarm.core.control.node;
 
+import dev.swarm.core.model.IssuedCertificates;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.pki.PeerCertificate;
 import dev.swarm.core.store.Snapshot;
 import docker.swarmkit.v1.NodeRole;
+import java.util.List;
 
 /**
  * The role that a peer's TLS certificate grants according to the cluster state, or the reason why
@@ -23,8 +25,8 @@ public enum CertificateStanding {
   /** The cluster state has no record of the node. */
   UNKNOWN,
   /**
-   * A manager certificate of a node recorded as a worker: the local state is stale, or the
-   * certificate is forged.
+   * A manager certificate of a node recorded as a worker, or an unrecorded one of a node that was
+   * once demoted: the local state is stale, or the certificate is forged.
    */
   AHEAD;
 
@@ -54,6 +56,19 @@ public enum CertificateStanding {
     if (node.issued().isFromBeforeADemotion(certificate.serial())) {
       return DEMOTED;
     }
-    return node.role() == NodeRole.MANAGER ? MANAGER : AHEAD;
+    return node.role() == NodeRole.MANAGER && !mayPredateADemotion(node, certificate.serial())
+        ? MANAGER
+        : AHEAD;
+  }
+
+  /**
+   * The history lacks the certificates that it had no room for, and those issued after a restored
+   * backup.
+   */
+  private static boolean mayPredateADemotion(Node node, String serial) {
+    List<IssuedCertificates.ManagerCertificate> known = node.issued().asManager();
+    return !serial.isEmpty()
+        && known.stream().anyMatch(IssuedCertificates.ManagerCertificate::demoted)
+        && known.stream().noneMatch(one -> one.serial().equals(serial));
   }
 }

@@ -296,4 +296,20 @@ class CertificateStatusTest {
     assertEquals(IssuedCertificates.NONE, none);
     assertFalse(none.isFromBeforeADemotion("1f"));
   }
+
+  @Test
+  void unrecordedCertificateDoesNotReturnWithAPromotion() {
+    PeerCertificate forgotten = joins(NodeRole.MANAGER);
+    for (int i = 0; i < 64; i++) {
+      renews();
+    }
+    PeerCertificate afterTheBackup = shown(signed(NodeRole.MANAGER));
+    becomes(NodeRole.WORKER);
+    becomes(NodeRole.MANAGER);
+    PeerCertificate fresh = renews();
+
+    assertStands(CertificateStanding.AHEAD, controlApiFixture.snapshot, forgotten);
+    assertStands(CertificateStanding.AHEAD, controlApiFixture.snapshot, afterTheBackup);
+    assertStands(CertificateStanding.MANAGER, controlApiFixture.snapshot, fresh);
+  }
 }
