@@ -7,20 +7,22 @@ import java.util.Optional;
 
 /**
  * The facts that {@code swarm adopt --cluster} cannot observe once it has changed the swarm. The
- * record holds no secrets. Its component names are a stored format.
+ * record holds no keys, tokens or secret data. Its component names are a stored format.
  *
  * @param stage one of the constants of this class
  * @param coordinator the ID of the manager on which the command runs
  * @param machines in the order of their conversion, so the first becomes the first Swarm manager
  * @param constraints by service ID, the constraints from before {@link ServicePins} changed them
  * @param unhealthy the IDs of the nodes and services that were already unhealthy at the start
+ * @param previousSpecs by service ID, the JSON of the rollback spec from before that change
  */
 public record ClusterRecord(
     String stage,
     String coordinator,
     List<Machine> machines,
     Map<String, List<String>> constraints,
-    List<String> unhealthy) {
+    List<String> unhealthy,
+    Map<String, String> previousSpecs) {
   public static final String ADOPTING = "adopting";
   public static final String ADOPTED = "adopted";
   public static final String REVERTING = "reverting";
@@ -31,6 +33,16 @@ public record ClusterRecord(
     machines = List.copyOf(machines);
     constraints = Map.copyOf(constraints);
     unhealthy = List.copyOf(unhealthy);
+    previousSpecs = Map.copyOf(previousSpecs);
+  }
+
+  public ClusterRecord(
+      String stage,
+      String coordinator,
+      List<Machine> machines,
+      Map<String, List<String>> constraints,
+      List<String> unhealthy) {
+    this(stage, coordinator, machines, constraints, unhealthy, Map.of());
   }
 
   /**
@@ -72,16 +84,22 @@ public record ClusterRecord(
   }
 
   public ClusterRecord at(String next) {
-    return new ClusterRecord(next, coordinator, machines, constraints, unhealthy);
+    return new ClusterRecord(next, coordinator, machines, constraints, unhealthy, previousSpecs);
   }
 
   public ClusterRecord withMachines(List<Machine> others) {
-    return new ClusterRecord(stage, coordinator, others, constraints, unhealthy);
+    return new ClusterRecord(stage, coordinator, others, constraints, unhealthy, previousSpecs);
   }
 
   public ClusterRecord withConstraints(String serviceId, List<String> original) {
     Map<String, List<String>> all = new HashMap<>(constraints);
     all.put(serviceId, List.copyOf(original));
-    return new ClusterRecord(stage, coordinator, machines, all, unhealthy);
+    return new ClusterRecord(stage, coordinator, machines, all, unhealthy, previousSpecs);
+  }
+
+  public ClusterRecord withPreviousSpec(String serviceId, String json) {
+    Map<String, String> all = new HashMap<>(previousSpecs);
+    all.put(serviceId, json);
+    return new ClusterRecord(stage, coordinator, machines, constraints, unhealthy, all);
   }
 }

@@ -67,7 +67,8 @@ public final class ClusterSurvey {
         record.coordinator(),
         Stream.concat(known, added).toList(),
         record.constraints(),
-        again ? unhealthy(facts) : record.unhealthy());
+        again ? unhealthy(facts) : record.unhealthy(),
+        record.previousSpecs());
   }
 
   /** Leaves out the workers that ran the Swarm daemon before, so that a revert spares them. */

@@ -33,8 +33,8 @@ public record ServicePins(ClusterRecord record, ClusterFacts facts) {
   private static final String LABELS = "node.labels.";
 
   /**
-   * The constraint of an intermediate update. That update becomes the service's previous spec, so
-   * that a later rollback does not need the removed labels.
+   * The constraint of an intermediate update. Under Docker's managers, that update becomes the
+   * service's previous spec, so that a later rollback does not need the removed labels.
    */
   private static final String ANY_NODE = LABELS + LABEL_PREFIX + "unused!=true";
 

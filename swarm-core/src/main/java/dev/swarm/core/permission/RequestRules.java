@@ -51,6 +51,8 @@ record RequestRules(Scope scope) {
   void require(Message request) throws RejectedException {
     Snapshot state = scope.state();
     switch (request) {
+      case UpdateServiceRequest it when it.hasPreviousSpec() ->
+          throw scope.denial("set a service's previous spec");
       case UpdateServiceRequest it -> service(it.getServiceId());
       case RemoveServiceRequest it -> service(it.getServiceId());
       case RestartServiceRequest it -> service(it.getServiceId());

@@ -401,6 +401,13 @@ class DeployerRulesTest {
     deniedCheck("shop_web", () -> DEPLOYER.requireInside(plain, shop.api.snapshot));
   }
 
+  @Test
+  void deployerCannotChooseThePreviousSpec() {
+    shop.api.create(web(PLAIN));
+    var request = shop.api.updateRequest("shop_web", PLAIN).toBuilder().setPreviousSpec(web(BIND));
+    deniedCheck("previous spec", () -> admit(request.build()));
+  }
+
   private String credentialsAfter(Consumer<ContainerSpec.Builder> edit) throws RejectedException {
     var request = shop.api.updateRequest("shop_web", spec -> edit.accept(container(spec)));
     return admit(request).getSpec().getTask().getContainer().getPullOptions().getRegistryAuth();

@@ -135,6 +135,39 @@ final class ClusterAdoptionIT {
     awaitRows();
   }
 
+  @Test
+  void spareMachineAdoptsWithTheRollbackSpecsAndIsReleasedByARevert() throws IOException {
+    Host spare = node2;
+    Stream.of(node1, spare, node3).parallel().forEach(host -> host.engine().start());
+    node1.docker("swarm", "init", "--autolock", "--advertise-addr", node1.address()).ok();
+    String token = node1.docker("swarm", "join-token", "-q", "manager").line();
+    node3.docker("swarm", "join", "--token", token, DockerHosts.endpoint(node1)).ok();
+    node1.daemon().start();
+    createService(
+        node1, "console", "--constraint=node.role==manager --label=v=1", "exec sleep 100000");
+    node1.docker("service", "update", "--detach", "--label-add=v=2", "console").ok();
+    docker.awaitServices("console 1/1");
+    SshHost.startShared(node3, node1);
+    Path key = SshHost.startShared(spare, node1);
+
+    assertContains(
+        adopt("--yes", "--identity=" + key, "--spare=ssh://root@" + spare.address()).ok(),
+        "Swarm adopted.");
+    String format =
+        "--format={{.PreviousSpec.Labels.v}} {{.PreviousSpec.TaskTemplate.Placement.Constraints}}";
+    soft.check(
+        "the rollback spec is as before",
+        () ->
+            assertEquals(
+                "1 [node.role==manager]",
+                node1.daemon().docker("service", "inspect", format, "console").line()));
+
+    lab.journal().step("revert");
+    adopt("--revert", "--yes").ok();
+    docker.awaitServices("console 1/1");
+    assertEquals("inactive", spare.docker("info", "--format={{.Swarm.LocalNodeState}}").line());
+  }
+
   private void createSwarm() throws IOException {
     lab.journal().step("a Docker swarm whose leader is node2");
     Stream.of(node1, node2, node3, worker).parallel().forEach(host -> host.engine().start());

@@ -3,7 +3,9 @@ package dev.swarm.core.control.service;
 import dev.swarm.core.control.Checks;
 import dev.swarm.core.control.References;
 import dev.swarm.core.control.Refuse;
+import dev.swarm.core.model.Service;
 import dev.swarm.core.plan.Rejection;
+import dev.swarm.core.spec.OnDisconnect;
 import dev.swarm.core.spec.ServiceMode;
 import docker.swarmkit.v1.ServiceSpec;
 import java.util.List;
@@ -16,6 +18,8 @@ final class AdmissionRules {
   private static final List<Function<SpecChange, Optional<Rejection>>> RULES =
       List.of(
           AdmissionRules::identity,
+          RotatedSecrets::keepCurrent,
+          AdmissionRules::applyOnDisconnect,
           change -> References.check(change.spec(), change.state()),
           change ->
               MaintenanceLabelValidator.supported(change.oldId(), change.spec(), change.state()),
@@ -43,6 +47,24 @@ final class AdmissionRules {
                 Refuse.exists(
                     "name conflicts with an existing object: service %s already exists"
                         .formatted(name)));
+  }
+
+  /**
+   * A task keeps the labels that it was created with, so a change of this label needs new tasks.
+   */
+  private static Optional<Rejection> applyOnDisconnect(SpecChange change) {
+    ServiceSpec spec = change.spec();
+    ServiceSpec old = change.old().map(Service::spec).orElse(spec);
+    long restarts = old.getTask().getForceUpdate();
+    if (!change.origin().isRollback()
+        && spec.getTask().getForceUpdate() == restarts
+        && !OnDisconnect.of(spec.getAnnotations()).equals(OnDisconnect.of(old.getAnnotations()))) {
+      change.amend(
+          spec.toBuilder()
+              .setTask(spec.getTask().toBuilder().setForceUpdate(restarts + 1))
+              .build());
+    }
+    return Checks.OK;
   }
 
   /** Rejects changes to the service's name or mode. */

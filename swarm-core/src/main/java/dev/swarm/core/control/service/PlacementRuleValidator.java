@@ -30,6 +30,27 @@ final class PlacementRuleValidator {
         target -> validator.cycle(target).or(() -> validator.contradiction(target)));
   }
 
+  /**
+   * Describes other services' {@code --with} rules that this service's {@code --conflicts}
+   * contradicts. These are only warnings, because a deploy may change those services next.
+   */
+  static List<String> contradictedFollowers(Annotations service, Snapshot snapshot) {
+    if (!service.containsLabels(PlacementRules.CONFLICTS_LABEL)) {
+      return List.of();
+    }
+    PlacementRuleValidator validator = new PlacementRuleValidator(service, snapshot);
+    return snapshot.services().stream()
+        .map(other -> other.spec().getAnnotations())
+        .filter(other -> validator.targetsOf(other).contains(service.getName()))
+        .flatMap(
+            other ->
+                conflict(service, other, service.getName() + " of service " + other.getName())
+                    .stream())
+        .map(Rejection::message)
+        .sorted()
+        .toList();
+  }
+
   private List<String> targetsOf(Annotations follower) {
     PlacementRules rules = PlacementRules.of(follower);
     return rules.with().stream()

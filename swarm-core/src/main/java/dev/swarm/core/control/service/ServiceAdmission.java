@@ -188,7 +188,10 @@ public final class ServiceAdmission {
           ? Optional.of(old.spec())
           : rollouts.behindCanaries();
     }
-    if (change.spec().equals(old.spec()) || change.origin() == Origin.ADOPTION) {
+    if (change.origin() == Origin.ADOPTION) {
+      return change.adoptedPrevious();
+    }
+    if (change.spec().equals(old.spec())) {
       return old.previous();
     }
     return Optional.of(fallback.orElse(old.spec())).filter(spec -> !spec.equals(change.spec()));

@@ -120,16 +120,33 @@ public final class ServiceControl {
       return Verdict.reject(
           Refuse.precondition("service %s does not have a previous spec".formatted(old.name())));
     }
+    SpecChange change;
+    if (rollback) {
+      change = new SpecChange(draft, context, Origin.ROLLBACK, found, old.previous().orElseThrow());
+    } else if (request.hasPreviousSpec()) {
+      change = new SpecChange(draft, context, Origin.ADOPTION, found, spec);
+      adoptPrevious(change, request.getPreviousSpec());
+    } else {
+      change = new SpecChange(draft, context, origin, found, spec);
+    }
     return admit(
-        rollback
-            ? new SpecChange(draft, context, Origin.ROLLBACK, found, old.previous().orElseThrow())
-            : new SpecChange(draft, context, origin, found, spec),
+        change,
         (admitted, stored) ->
             UpdateServiceResponse.newBuilder()
                 .setService(stored)
                 .addAllWarnings(admitted.warnings())
                 .setRollout(Rollouts.idOf(admitted.service()))
                 .build());
+  }
+
+  /** An unsupported previous spec must not keep an adoption from ending. */
+  private static void adoptPrevious(SpecChange change, ServiceSpec previous) {
+    if (previous.hasTask()) {
+      ServiceSpecValidator.check(true, previous, Optional.of(change.spec()))
+          .ifPresentOrElse(
+              wrong -> change.warn("the previous spec is dropped: " + wrong.message()),
+              () -> change.adoptPrevious(previous));
+    }
   }
 
   /** Removes a service immediately; its tasks are shut down afterwards. */

@@ -35,7 +35,23 @@ final class ServiceWarnings {
     MountWarnings.ofStartFirst(spec).ifPresent(warnings::add);
     HostAddressWarning.of(ToWire.service(service), nodes).ifPresent(warnings::add);
     warnings.addAll(SchedulingWarnings.of(spec, nodes, state.servicesByName()::contains));
+    warnings.addAll(PlacementRuleValidator.contradictedFollowers(spec.getAnnotations(), state));
+    if (hostnameHidesVirtualIp(service)) {
+      warnings.add(
+          "hostname %s is also the service's DNS name, so Docker Engine resolves it to tasks and bypasses load balancing: use another hostname"
+              .formatted(spec.getTask().getContainer().getHostname()));
+    }
     return warnings;
+  }
+
+  private static boolean hostnameHidesVirtualIp(Service service) {
+    ServiceSpec spec = service.spec();
+    String hostname = spec.getTask().getContainer().getHostname();
+    return spec.getReplicated().getReplicas() > 1
+        && spec.getTask().getNetworksList().stream()
+            .anyMatch(
+                network ->
+                    hostname.equals(service.name()) || network.getAliasesList().contains(hostname));
   }
 
   private static Optional<RescheduleDelay> rescheduleDefault(Snapshot state) {

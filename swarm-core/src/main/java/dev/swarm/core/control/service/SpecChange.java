@@ -27,7 +27,8 @@ public final class SpecChange {
     /** A secret or config has a new version. */
     ROTATION,
     /**
-     * The spec comes from Docker's managers. Its tasks already run, so a rejection is a warning.
+     * The spec comes from Docker's managers. Its tasks already run, so the import only warns of a
+     * rejection.
      */
     ADOPTION;
 
@@ -48,6 +49,7 @@ public final class SpecChange {
   private final List<Change> changes = new ArrayList<>();
   private final Set<String> warnings = new LinkedHashSet<>();
   private ServiceSpec spec;
+  private Optional<ServiceSpec> adoptedPrevious = Optional.empty();
 
   SpecChange(
       Snapshot state,
@@ -91,6 +93,15 @@ public final class SpecChange {
   /** Replaces the spec that later rules see, and that is stored. */
   void amend(ServiceSpec amended) {
     spec = amended;
+  }
+
+  /** Returns the rollback target that an {@link Origin#ADOPTION} brings from Docker's managers. */
+  Optional<ServiceSpec> adoptedPrevious() {
+    return adoptedPrevious;
+  }
+
+  void adoptPrevious(ServiceSpec previous) {
+    adoptedPrevious = Optional.of(previous);
   }
 
   void warn(String warning) {

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.core.control.ControlApiFixture;
 import dev.swarm.core.control.secret.SecretControl;
+import dev.swarm.core.control.service.ServiceControl;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Secret;
@@ -26,8 +27,12 @@ import docker.swarmkit.v1.CreateSecretRequest;
 import docker.swarmkit.v1.ListSecretsRequest;
 import docker.swarmkit.v1.RemoveSecretRequest;
 import docker.swarmkit.v1.SecretReference;
+import docker.swarmkit.v1.UpdateServiceRequest;
+import docker.swarmkit.v1.UpdateStatus;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class DataVersionControlTest {
   private final StackFixture stack = new StackFixture();
@@ -218,5 +223,27 @@ class DataVersionControlTest {
     stack.removeService("web");
     api.accept(remove);
     assertTrue(api.snapshot.secrets().isEmpty());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"COMPLETED, two, keeps its current value", "PAUSED, one, rotate the secret again"})
+  void serviceRollbackKeepsARotationUnlessItsUpdateFailed(
+      UpdateStatus.UpdateState state, String value, String warning) {
+    createByHand("one");
+    stack.put("web", stack.mount(SECRET, "db"));
+    stack.rotate(SECRET, "db", "two");
+    api.apply(
+        new Change.PutService(
+            api.service("web")
+                .withUpdateStatus(UpdateStatus.newBuilder().setState(state).build())));
+
+    var rollback =
+        api.updateRequest("web", _ -> {}).toBuilder()
+            .setRollback(UpdateServiceRequest.Rollback.PREVIOUS);
+    String warnings =
+        api.accept(ServiceControl.update(rollback.build())).getWarningsList().toString();
+
+    assertEquals(value, stack.mounted(SECRET, "web"));
+    assertTrue(warnings.contains(warning), warnings);
   }
 }

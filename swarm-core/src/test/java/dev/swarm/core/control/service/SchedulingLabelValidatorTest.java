@@ -106,4 +106,16 @@ class SchedulingLabelValidatorTest {
             List::of,
             "cache"::equals));
   }
+
+  @Test
+  void conflictWithAFollowerIsAWarning() {
+    api.create(spec("web", "with", "db"));
+    var created =
+        api.accept(
+            ServiceControl.create(ControlApiFixture.createRequest(spec("db", "conflicts", "w*"))));
+    assertEquals(
+        List.of(
+            "--with db of service web contradicts --conflicts w* of service db: remove one rule"),
+        created.getWarningsList());
+  }
 }

@@ -1,12 +1,14 @@
 package dev.swarm.cli.client.command.adopt;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.cli.client.command.cluster.JoinInstructionsPrinter;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.framework.DaemonPoller;
 import dev.swarm.cli.client.command.framework.VersionedSpec;
 import dev.swarm.cli.client.command.node.NodeUpdateCommand;
 import dev.swarm.cli.http.ApiClient;
+import dev.swarm.cli.http.Json;
 import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.json.DrainJsonMappings;
 import dev.swarm.cli.json.JsonSpecEditor;
@@ -44,6 +46,8 @@ final class ClusterRunner {
 
   /** A second attempt is needed if the first finds that a daemon is locked. */
   private static final int HOST_ATTEMPTS_MAX = 2;
+
+  private static final String PREVIOUS_SPEC = "PreviousSpec";
 
   /** Stores a changed record durably. */
   interface Store {
@@ -247,13 +251,18 @@ final class ClusterRunner {
 
   /** Changes nothing else in the spec, not even the order of a list, so that no task restarts. */
   private void constrain(ClusterStep.Constrain step) throws IOException {
+    CommandContext manager = machines.manager();
+    JsonNode stored = manager.service(step.serviceId());
     if (step.temporary()) {
-      ClusterRecord changed = record.withConstraints(step.serviceId(), step.from());
+      JsonNode previous = stored.path(PREVIOUS_SPEC);
+      ClusterRecord changed =
+          record
+              .withConstraints(step.serviceId(), step.from())
+              .withPreviousSpec(step.serviceId(), previous.isObject() ? Json.text(previous) : "{}");
       store.write(changed);
       record = changed;
     }
-    CommandContext manager = machines.manager();
-    VersionedSpec service = VersionedSpec.of(manager.service(step.serviceId()));
+    VersionedSpec service = VersionedSpec.of(stored);
     JsonNode edited =
         JsonSpecEditor.edit(
             ServiceJsonMappings.SERVICE_SPEC,
@@ -268,7 +277,14 @@ final class ClusterRunner {
                   .clearConstraints()
                   .addAllConstraints(step.to());
             });
-    manager.api().post(service.updateTarget("services"), edited);
+    RequestTarget target = service.updateTarget("services");
+    String original = record.previousSpecs().get(step.serviceId());
+    if (!step.temporary() && original != null) {
+      // Docker's managers ignore both.
+      ((ObjectNode) edited).set(PREVIOUS_SPEC, Json.parse(original));
+      target = target.with("adopted", "1");
+    }
+    manager.api().post(target, edited);
   }
 
   private void show(String line) {

@@ -2,11 +2,13 @@ package dev.swarm.cli.node.engineapi.routes;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.swarm.cli.json.JsonValueWithPath;
 import dev.swarm.cli.json.ServiceJsonMappings;
 import dev.swarm.cli.node.engineapi.http.ApiErrorException;
 import dev.swarm.cli.node.engineapi.http.ApiExchange;
 import dev.swarm.cli.node.engineapi.http.QueryFilters;
 import dev.swarm.cli.node.engineapi.proxy.LocalEngineClient;
+import dev.swarm.core.docker.ImageReference;
 import dev.swarm.core.port.IdSource;
 import dev.swarm.core.spec.ServiceMode;
 import docker.swarmkit.v1.ContainerSpec;
@@ -19,6 +21,7 @@ import docker.swarmkit.v1.NetworkAttachmentConfig;
 import docker.swarmkit.v1.RemoveServiceRequest;
 import docker.swarmkit.v1.Service;
 import docker.swarmkit.v1.ServiceSpec;
+import docker.swarmkit.v1.TaskSpec;
 import docker.swarmkit.v1.UpdateServiceRequest;
 import docker.swarmkit.v1.Version;
 import java.io.IOException;
@@ -122,7 +125,10 @@ final class ServiceRoutes {
   }
 
   void update(ApiExchange apiExchange) throws IOException {
-    ServiceSpec.Builder spec = spec(apiExchange);
+    JsonValueWithPath body = apiExchange.body();
+    ServiceSpec.Builder spec =
+        ServiceJsonMappings.SERVICE_SPEC.readAs(ServiceSpec.class, body).toBuilder();
+    apiExchange.logUnknownFields(body);
     long version = apiExchange.objectVersion("service");
     UpdateServiceRequest.Rollback rollback = rollback(apiExchange);
     boolean authFromPrevious = authFromPrevious(apiExchange);
@@ -135,18 +141,40 @@ final class ServiceRoutes {
         .ifPresentOrElse(
             auth -> authenticate(spec, auth), () -> keepAuth(spec, current, authFromPrevious));
     resolveNetworks(spec);
-    var updated =
-        swarm
-            .control()
-            .updateService(
-                UpdateServiceRequest.newBuilder()
-                    .setServiceId(current.getId())
-                    .setServiceVersion(Version.newBuilder().setIndex(version))
-                    .setSpec(spec)
-                    .setRollback(rollback)
-                    .build());
+    var request =
+        UpdateServiceRequest.newBuilder()
+            .setServiceId(current.getId())
+            .setServiceVersion(Version.newBuilder().setIndex(version))
+            .setSpec(spec)
+            .setRollback(rollback);
+    if (apiExchange.strictFlag("adopted")) {
+      request.setPreviousSpec(adoptedPrevious(body, current));
+    }
+    var updated = swarm.control().updateService(request.build());
     apiExchange.reply(
         200, withWarnings(JsonNodeFactory.instance.objectNode(), updated.getWarningsList()));
+  }
+
+  /**
+   * The API omits credentials, so the previous spec gets the current ones for the same registry.
+   */
+  private static ServiceSpec.Builder adoptedPrevious(JsonValueWithPath body, Service current) {
+    ServiceSpec.Builder previous =
+        body
+            .members()
+            .get("PreviousSpec")
+            .map(json -> ServiceJsonMappings.SERVICE_SPEC.readAs(ServiceSpec.class, json))
+            .orElse(ServiceSpec.getDefaultInstance())
+            .toBuilder();
+    if (previous.getTask().hasContainer()
+        && registry(previous.getTask()).equals(registry(current.getSpec().getTask()))) {
+      keepAuth(previous, current, false);
+    }
+    return previous;
+  }
+
+  private static String registry(TaskSpec task) {
+    return ImageReference.parse(task.getContainer().getImage()).familiar().registry();
   }
 
   private static ObjectNode withWarnings(ObjectNode reply, List<String> warnings) {
