@@ -15,7 +15,9 @@ import dev.swarm.worker.api.UnavailableException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 
 /** Creates backups of a swarm's state, and reads them for a restore. */
 final class BackupCodec {
@@ -47,7 +49,8 @@ final class BackupCodec {
       RestoredCluster restored = RestoredCluster.of(kept, new RandomIds(random), random, now);
       // Lets the generation's second pass, so that even an immediate next restore gets a higher
       // one.
-      Thread.sleep(Generations.RESOLUTION.minusNanos(now.getNano()));
+      Thread.sleep(
+          Duration.between(now, now.truncatedTo(ChronoUnit.SECONDS).plus(Generations.RESOLUTION)));
       return restored;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -3,6 +3,7 @@ package dev.swarm.core.codec;
 import com.google.protobuf.Message;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.log.v1.UserRecord;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -33,6 +34,8 @@ public final class TimeRewind {
   private static final Duration SKEW_MAX = Duration.ofDays(1);
 
   private static final Duration RECENT = Duration.ofHours(1);
+
+  private static final int KEEPS_CREDENTIALS_LEVEL = 8;
 
   private TimeRewind() {}
 
@@ -65,14 +68,23 @@ public final class TimeRewind {
       ImageWriter.records(
           state,
           record ->
-              StoredTimes.map((Message) record, time -> moves.getOrDefault(time, time))
-                  .writeDelimitedTo(image));
+              moved((Message) record, moves, state.featureLevel(), to).writeDelimitedTo(image));
       return ImageReader.read(new ByteArrayInputStream(image.toByteArray()))
           .apply(state.index() + 1, to, List.of())
           .snapshot();
     } catch (IOException e) {
       throw new UncheckedIOException("cannot move the cluster state back in time", e);
     }
+  }
+
+  private static Message moved(Message record, Map<Long, Long> moves, int level, Instant to) {
+    Message moved = StoredTimes.map(record, time -> moves.getOrDefault(time, time));
+    // A credential from before the jump got its expiry from a correct clock.
+    return level >= KEEPS_CREDENTIALS_LEVEL
+            && record instanceof UserRecord user
+            && user.getCreatedEpochMillis() <= to.toEpochMilli()
+        ? ((UserRecord) moved).toBuilder().setUntilEpochMillis(user.getUntilEpochMillis()).build()
+        : moved;
   }
 
   private static NavigableSet<Long> times(Snapshot state) throws IOException {

@@ -3,7 +3,9 @@ package dev.swarm.core.maintenance;
 import dev.swarm.core.drain.DrainRisks;
 import dev.swarm.core.health.HealthProblems;
 import dev.swarm.core.maintenance.MaintenanceStep.Effect;
+import dev.swarm.core.model.Cause;
 import dev.swarm.core.model.Node;
+import dev.swarm.core.model.Task;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.v1.AdvanceMaintenanceRequest;
@@ -234,7 +236,20 @@ record NodeMaintainer(
     return !step().getActivated()
         && step().getAvailabilityBefore() == Availability.PAUSE
         && node.spec().getAvailability() == Availability.PAUSE
-        && !state.waiting().isEmpty();
+        && state.waiting().stream()
+            .flatMap(service -> state.tasksOf(service).unscheduled().stream())
+            .flatMap(id -> state.tasks().find(id).stream())
+            .anyMatch(this::mayHaveRunHere);
+  }
+
+  /** Without a task history, only the cause of a replacement shows that its replica ran. */
+  private boolean mayHaveRunHere(Task waiting) {
+    return state.tasksIn(waiting.serviceId(), waiting.slot()).reversed().stream()
+        .map(Task::node)
+        .filter(id -> !id.isNone())
+        .findFirst()
+        .map(node.id()::equals)
+        .orElseGet(() -> waiting.attempt().cause() != Cause.Plain.ASKED_FOR);
   }
 
   private static String summary(List<String> problems) {

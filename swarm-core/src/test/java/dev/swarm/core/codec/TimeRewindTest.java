@@ -6,16 +6,20 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.IssuedCertificates;
+import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.RestartDelay;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
+import dev.swarm.core.model.User;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.stage.ClusterFixture;
 import dev.swarm.core.stage.ServiceSpecFixtures;
 import dev.swarm.core.store.Change;
+import dev.swarm.core.store.StoredKinds;
+import dev.swarm.v1.UserSpec;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -100,5 +104,30 @@ class TimeRewindTest {
     assertEquals(
         Map.of("gone", revoked),
         cluster.snapshot().cluster().orElseThrow().object().getBlacklistedCertificatesMap());
+  }
+
+  @Test
+  void credentialsKeepTheirLifetimeWhicheverClockIssuedThem() {
+    cluster.cluster(8, 5);
+    Duration lifetime = Duration.ofDays(90);
+    Instant until = cluster.now().plus(lifetime);
+    for (String name : List.of("before", "during")) {
+      cluster.advanceTime(name.equals("during") ? ERROR : Duration.ZERO);
+      cluster.apply(
+          new Change.Put<>(
+              StoredKinds.USERS,
+              new User(
+                  Meta.NONE,
+                  UserSpec.newBuilder().setName(name).build(),
+                  cluster.now().plus(lifetime),
+                  "",
+                  "")));
+    }
+
+    rewind();
+
+    assertEquals(
+        List.of(until, until),
+        cluster.snapshot().table(StoredKinds.USERS).stream().map(User::until).toList());
   }
 }

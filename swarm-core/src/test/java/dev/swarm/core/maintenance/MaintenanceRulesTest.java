@@ -123,6 +123,20 @@ final class MaintenanceRulesTest {
   }
 
   @Test
+  void pausedNodeIsNotActivatedForATaskThatNeverRanThere() throws Exception {
+    cluster.availability(W1, Availability.PAUSE);
+    maintenance.start("w1");
+    maintenance.runCommand(0);
+    cluster.running(cpus(replicated("huge", 1), 1000));
+
+    maintenance.advanceTo(Phase.RECOVERING);
+    maintenance.advance(3);
+
+    assertEquals(Phase.RECOVERING, maintenance.phase());
+    assertEquals(Availability.PAUSE, cluster.node(W1).spec().getAvailability());
+  }
+
+  @Test
   void nodeThatWasDrainedStaysDrained() throws Exception {
     cluster.availability(W1, Availability.DRAIN);
     maintenance.start("w1");

@@ -3,8 +3,11 @@ package dev.swarm.core.orchestrator;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.swarm.core.control.node.NodeControl;
+import dev.swarm.core.control.service.ServiceControl;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.ServiceId;
@@ -15,8 +18,10 @@ import dev.swarm.core.stage.ClusterFixture;
 import dev.swarm.core.stage.ServiceSpecFixtures;
 import docker.swarmkit.v1.Annotations;
 import docker.swarmkit.v1.NodeSpec.Availability;
+import docker.swarmkit.v1.RemoveNodeRequest;
 import docker.swarmkit.v1.ServiceSpec;
 import docker.swarmkit.v1.UpdateConfig.UpdateOrder;
+import docker.swarmkit.v1.UpdateServiceRequest;
 import java.time.Duration;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -147,5 +152,38 @@ class OnDisconnectTest {
 
   private static Annotations labelled(String value) {
     return Annotations.newBuilder().putLabels(OnDisconnect.LABEL, value).build();
+  }
+
+  @Test
+  void nodeIsRemovedWithoutForceOnlyOnceItsTaskMustHaveStopped() {
+    Task lost = clusterFixture.only(clusterFixture.liveTasks(atMostOneService()));
+    clusterFixture.state(lost.node(), Node.State.DOWN);
+    var removal =
+        NodeControl.remove(RemoveNodeRequest.newBuilder().setNodeId(lost.node().value()).build());
+
+    String refusal =
+        assertThrows(AssertionError.class, () -> clusterFixture.accept(removal)).toString();
+    assertTrue(refusal.contains("may still run a task of service alone"), refusal);
+    clusterFixture.advanceTime(ENDED);
+    clusterFixture.accept(removal);
+    assertFalse(clusterFixture.snapshot().nodes().contains(lost.node()));
+  }
+
+  @Test
+  void changingOnlyTheLabelReplacesTheTask() {
+    ServiceId id = atMostOneService();
+    UpdateServiceRequest.Builder update =
+        UpdateServiceRequest.newBuilder()
+            .setServiceId(id.value())
+            .setSpec(
+                ServiceSpecFixtures.label(
+                    clusterFixture.service(id).spec(), OnDisconnect.LABEL, "stop=20s"));
+    update.getServiceVersionBuilder().setIndex(clusterFixture.service(id).meta().version());
+
+    clusterFixture.accept(ServiceControl.update(update.build()));
+    clusterFixture.run();
+
+    Task task = clusterFixture.only(clusterFixture.liveTasks(id));
+    assertEquals("stop=20s", task.template().service().getLabelsOrThrow(OnDisconnect.LABEL));
   }
 }

@@ -12,8 +12,11 @@ import dev.swarm.v1.UpdatesGrpc;
 import dev.swarm.v1.UpdatesGrpc.UpdatesBlockingStub;
 import dev.swarm.worker.api.InvalidRequestException;
 import docker.swarmkit.v1.Service;
+import docker.swarmkit.v1.UpdateStatus;
+import docker.swarmkit.v1.UpdateStatus.UpdateState;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
 
 /**
@@ -110,8 +113,32 @@ public final class Updates {
     Services services = new Services(connection);
     Service service = services.get(nameOrId);
     var request = UpdateActionRequest.newBuilder().setServiceId(service.getId()).build();
-    var _ =
-        connection.callService(UpdatesGrpc::newBlockingStub, stub -> method.apply(stub, request));
+    AtomicBoolean maybeApplied = new AtomicBoolean();
+    try {
+      var _ =
+          connection.retry(
+              UpdatesGrpc::newBlockingStub,
+              stub -> method.apply(stub, request),
+              () -> maybeApplied.set(true));
+    } catch (InvalidRequestException e) {
+      // The update that a lost attempt released may have ended before the retry.
+      if (!maybeApplied.get() || !wasReleased(service, services.get(service.getId()))) {
+        throw e;
+      }
+    }
     return services.rollout(service.getId());
+  }
+
+  private static boolean wasReleased(Service before, Service after) {
+    UpdateStatus held = before.getUpdateStatus();
+    UpdateStatus now = after.getUpdateStatus();
+    boolean waited =
+        held.hasCanary()
+            || held.getState() == UpdateState.PAUSED
+            || held.getState() == UpdateState.ROLLBACK_PAUSED;
+    return waited
+        && !now.hasCanary()
+        && !now.equals(held)
+        && after.getSpec().equals(before.getSpec());
   }
 }

@@ -67,8 +67,7 @@ public final class UpgradeOrderFormatter {
     int others = 0;
     for (JsonNode node : nodes) {
       NodeVersion nodeVersion = NodeVersion.of(node);
-      // The first release reports no level, but its managers count toward the quorum.
-      if (nodeVersion.level > 0 || nodeVersion.role != Role.WORKER) {
+      if (nodeVersion.level > 0 || nodeVersion.role != Role.WORKER || runsFirstRelease(node)) {
         ours.add(nodeVersion);
       } else {
         others++;
@@ -76,6 +75,16 @@ public final class UpgradeOrderFormatter {
     }
     ours.sort(BY_TURN);
     return new UpgradeOrderFormatter(ours).page(others);
+  }
+
+  /** That release reports no feature level, but has plugin entries that Docker Engine lacks. */
+  private static boolean runsFirstRelease(JsonNode node) {
+    return node.at("/Description/Engine/Plugins")
+        .valueStream()
+        .anyMatch(
+            plugin ->
+                plugin.path("Type").asText().equals("Runtime")
+                    || plugin.path("Name").asText().equals("overlay-within-node"));
   }
 
   private String page(int others) {

@@ -1,6 +1,7 @@
 package dev.swarm.cli.client.render;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -101,5 +102,16 @@ class UpgradeOrderFormatterTest {
   /** Collapses column padding, which other tests cover. */
   private static String narrow(String page) {
     return page.replaceAll(" {2,}", "  ");
+  }
+
+  @Test
+  void workerOfTheFirstReleaseIsListed() {
+    ObjectNode old = node("old", "", 0, "ready");
+    old.withArray("/Description/Engine/Plugins")
+        .addObject()
+        .put("Type", "Network")
+        .put("Name", "overlay-within-node");
+    String text = text(manager(node("m1", "0.9.0", 4, "ready"), "reachable", true), old);
+    assertTrue(text.contains("Upgrade old next"), text);
   }
 }

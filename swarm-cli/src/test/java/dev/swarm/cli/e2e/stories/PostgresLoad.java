@@ -91,7 +91,7 @@ final class PostgresLoad {
     }
   }
 
-  private String query(Host server, String sql) {
+  String query(Host server, String sql) {
     List<String> command = List.of(PSQL, "-XqAt", "-c", sql, connection(List.of(server)));
     return ExternalCommands.run(client.inside(command), Map.of(), LIMIT).line();
   }

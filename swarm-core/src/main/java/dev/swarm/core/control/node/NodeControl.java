@@ -10,12 +10,14 @@ import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
+import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.model.TaskStatus;
 import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.store.Change;
+import dev.swarm.core.store.ReplacementPolicy;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.wire.ToWire;
 import docker.swarmkit.v1.NodeRole;
@@ -24,6 +26,7 @@ import docker.swarmkit.v1.RemoveNodeRequest;
 import docker.swarmkit.v1.RemoveNodeResponse;
 import docker.swarmkit.v1.UpdateNodeRequest;
 import docker.swarmkit.v1.UpdateNodeResponse;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -149,6 +152,7 @@ public final class NodeControl {
       Node node = found.get();
       boolean leftOver = RoleDecisions.isUnfinishedJoin(node) && !votes.test(node.id());
       return irremovable(node, request.getForce())
+          .or(() -> request.getForce() ? Checks.OK : mayRunFencedTask(node, draft, context.now()))
           .filter(_ -> !leftOver)
           .map(Verdict::<RemoveNodeResponse>reject)
           .orElseGet(
@@ -189,6 +193,20 @@ public final class NodeControl {
                 "node %s is not down and can't be removed: stop it first, or use --force"
                     .formatted(node.name())))
         : Checks.OK;
+  }
+
+  /** A removal ends the wait of the task's replacement. */
+  private static Optional<Rejection> mayRunFencedTask(Node node, Snapshot draft, Instant now) {
+    return draft
+        .tasksOnInOrder(node.id())
+        .filter(Task::occupiesNode)
+        .filter(task -> ReplacementPolicy.fencedUntil(task, node).filter(now::isBefore).isPresent())
+        .findFirst()
+        .map(
+            task ->
+                Refuse.precondition(
+                    "node %s may still run a task of service %s, which allows only one instance: wait until its --on-disconnect limit has passed, or use --force"
+                        .formatted(node.name(), task.template().service().getName())));
   }
 
   private static List<Change> removal(Node node, Snapshot draft, Decision.Context context) {

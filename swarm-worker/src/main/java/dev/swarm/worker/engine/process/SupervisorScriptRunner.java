@@ -45,14 +45,26 @@ final class SupervisorScriptRunner {
           + resetOomScore("/proc/$$/oom_score_adj")
           + PRINT_IDENTITY
           + " >\"$d/child.tmp\"; @mv@ \"$d/child.tmp\" \"$d/child\" || exit 125; exec \"$@\"";
+  // Fills the segment $1 from standard input. dd counts reads, however short, so it runs until the
+  // bytes that it reports leave little room.
+  private static final String FILL =
+      "fill() { left="
+          + SEGMENT_BYTES_MAX
+          + "; while [ $left -ge "
+          + SEGMENT_BYTES_MAX / 4
+          + " ]; do r=$(@dd@ bs="
+          + READ_BYTES
+          + " count=$((left/"
+          + READ_BYTES
+          + ")) 2>&1 >>\"$1\"); r=${r##*records out?}; r=${r%% *};"
+          + " case $r in ''|0|*[!0-9]*) break;; esac; left=$((left-r)); done; }; ";
+
   // Copies standard input to segments named after $1. At most two exist: the writer waits for the
   // older one to be read, which applies back-pressure to the task.
   private static final String KEEP =
-      "keep() { n=0; while :; do @dd@ bs="
-          + READ_BYTES
-          + " count="
-          + SEGMENT_BYTES_MAX / READ_BYTES
-          + " >\"$d/$1.$n\" 2>/dev/null; [ -s \"$d/$1.$n\" ] || break; n=$((n+1)); i=0;"
+      FILL
+          + "keep() { n=0; while :; do fill \"$d/$1.$n\";"
+          + " [ -s \"$d/$1.$n\" ] || break; n=$((n+1)); i=0;"
           + " while [ -e \"$d/$1.$((n-2))\" ] && [ $i -lt "
           + SEGMENT_WAIT_POLLS
           + " ]; do @sleep@ "

@@ -60,7 +60,7 @@ public final class TarArchive {
     byte[] start = in.readNBytes(GZIP_MAGIC.length);
     PushbackInputStream whole =
         new PushbackInputStream(in, GZIP_MAGIC.length) {
-          /** Makes GZIPInputStream wait for a further member. */
+          // Makes GZIPInputStream wait for a further member.
           @Override
           public int available() {
             return 1;

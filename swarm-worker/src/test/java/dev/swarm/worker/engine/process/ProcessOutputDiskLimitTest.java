@@ -107,6 +107,21 @@ final class ProcessOutputDiskLimitTest {
         40 * (100000 / ProcessLog.LINE_BYTES_MAX + 1) + 1, processTaskDriver.printed(task).size());
   }
 
+  @Test
+  void smallWritesShareOneSegment() throws Exception {
+    Task task =
+        ProcessTaskDriver.shell(
+            "a",
+            "i=0; while [ $i -lt 300 ]; do i=$((i+1)); echo $i; sleep 0.001; done; exec sleep"
+                + " 1000");
+    processTaskDriver.start(task);
+    ProcessTaskDriver.Reader reader = processTaskDriver.follow(task);
+    for (int line = 1; line <= 300; line++) {
+      assertEquals(Integer.toString(line), reader.line());
+    }
+    assertEquals(0, lastSegment());
+  }
+
   private long size() throws IOException {
     long size = 0;
     try (Stream<Path> files = Files.list(directory.resolve("tasks/a"))) {
