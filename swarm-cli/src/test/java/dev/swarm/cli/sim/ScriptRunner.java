@@ -7,6 +7,7 @@ import dev.swarm.core.control.task.TaskViews;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Task;
+import dev.swarm.core.model.TaskState;
 import dev.swarm.core.spec.Schedule;
 import dev.swarm.core.store.Snapshot;
 import java.time.Duration;
@@ -44,7 +45,7 @@ final class ScriptRunner {
       case "idle" -> {
         Operation idle = simulation.history().begin(line, simulation.elapsed());
         simulation.runFor(Duration.ofSeconds(1));
-        Result result = await(() -> simulation.isQuietFor(IDLE)) ? Result.SUCCEEDED : Result.FAILED;
+        Result result = await(this::isIdle) ? Result.SUCCEEDED : Result.FAILED;
         idle.end(result, simulation.elapsed());
       }
       default -> {
@@ -52,6 +53,17 @@ final class ScriptRunner {
         await(() -> line.isBackground() || command.hasEnded());
       }
     }
+  }
+
+  /** A slow start or shutdown writes nothing, but an update continues after it. */
+  private boolean isIdle() {
+    Snapshot state = simulation.invariants().newest();
+    return simulation.isQuietFor(IDLE)
+        && state.tasks().stream()
+            .noneMatch(
+                task ->
+                    task.occupiesNode()
+                        && (!task.isRunnable() || task.state() == TaskState.STARTING));
   }
 
   private boolean await(BooleanSupplier condition) {

@@ -166,7 +166,13 @@ record NoHarmCheck(RunHistory history) {
             .events(Duration.ZERO, at)
             .filter(one -> one.concerns(container.service()))
             .toList()) {
-      if (allowed > 0 && command.is("swarm service promote", "swarm stack promote")) {
+      // Only the reply says which versions a chosen revision has.
+      boolean unseenRevision =
+          command.is("swarm stack rollback")
+              && command.line().operands().size() > 1
+              && command.specs().isEmpty();
+      if (allowed > 0
+          && (unseenRevision || command.is("swarm service promote", "swarm stack promote"))) {
         return Optional.empty();
       }
       // The user chooses no version in a rollback without a revision number.
@@ -187,8 +193,17 @@ record NoHarmCheck(RunHistory history) {
         }
       }
     }
-    long found = running(container, at);
-    return allowed > 0 && found > allowed
+    if (allowed == 0 || allowed == Long.MAX_VALUE) {
+      return Optional.empty();
+    }
+    long found =
+        history
+            .containers(container.service())
+            .filter(one -> one.image().equals(container.image()) && stays(one, at))
+            .map(one -> one.task().getSlot())
+            .distinct()
+            .count();
+    return found > allowed
         ? Optional.of(
             "%d replicas run like %s, which may have %d canaries"
                 .formatted(found, container, allowed))
@@ -219,10 +234,28 @@ record NoHarmCheck(RunHistory history) {
             spec ->
                 dependencies.contains(name(spec))
                     && submitters(name(spec), image(spec), at).equals(submitters))
-        .filter(
-            spec -> limit(spec, deploy, one -> one.service().equals(name(spec))) < Long.MAX_VALUE)
+        .filter(spec -> limit(spec, deploy, one -> isUpdatedTo(one, spec)) < Long.MAX_VALUE)
         .findFirst()
         .map(spec -> "%s starts, although it depends on %s".formatted(container, image(spec)));
+  }
+
+  /** Whether the spec applies to the container's service, and not to a new one with its name. */
+  private boolean isUpdatedTo(Container old, ServiceSpec spec) {
+    return old.service().equals(name(spec))
+        && history
+            .containers(name(spec))
+            .filter(one -> one.image().equals(image(spec)))
+            .limit(1)
+            .allMatch(one -> one.task().getServiceId().equals(old.task().getServiceId()));
+  }
+
+  /** Whether the container runs, and not only because its node has yet to learn of its removal. */
+  private boolean stays(Container container, Duration at) {
+    return container.runsAt(at)
+        && container.runsAt(at.plusSeconds(2))
+        && history
+            .events(at.minusSeconds(10), at.plusSeconds(2))
+            .noneMatch(one -> one.line().isFault() && one.mentions(container.host()));
   }
 
   private List<Operation> submitters(String service, String image, Duration until) {
@@ -240,13 +273,7 @@ record NoHarmCheck(RunHistory history) {
     Map<String, String> labels = spec.getAnnotations().getLabelsMap();
     long canaries = Long.parseLong(labels.getOrDefault(CANARIES, "0"));
     boolean updates =
-        history
-            .containers()
-            .anyMatch(
-                one ->
-                    replaced.test(one)
-                        && one.runsAt(command.began())
-                        && one.runsAt(command.began().plusSeconds(2)));
+        history.containers().anyMatch(one -> replaced.test(one) && stays(one, command.began()));
     boolean manual = labels.getOrDefault("dev.swarm.update-promote-after", "never").equals("never");
     return canaries > 0
             && updates
