@@ -592,6 +592,11 @@ public final class Worker implements AutoCloseable {
     }
 
     @Override
+    public Optional<Duration> disconnectLimit() {
+      return tasks.disconnectLimit();
+    }
+
+    @Override
     public void subscription(SubscriptionMessage message) {
       logs.accept(message);
     }

@@ -131,4 +131,15 @@ class ScriptedSimulationTest {
             """
                 .repeat(2));
   }
+
+  @Test
+  void heartbeatPeriodAboveTheDisconnectLimitStopsNoTask() {
+    passes(
+        """
+        cluster
+        swarm update --dispatcher-heartbeat=20s
+        sleep 17s
+        swarm service create --name=db --replicas=2 --on-disconnect=stop=15s db:0 serve
+        """);
+  }
 }

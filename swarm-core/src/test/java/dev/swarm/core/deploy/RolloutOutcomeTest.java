@@ -24,6 +24,7 @@ import dev.swarm.v1.PromoteStackRequest;
 import dev.swarm.v1.RollBackStackRequest;
 import dev.swarm.v1.ServiceProgressRequest.Goal;
 import dev.swarm.v1.ServiceRollout.Outcome;
+import docker.swarmkit.v1.GlobalService;
 import docker.swarmkit.v1.ServiceSpec;
 import docker.swarmkit.v1.UpdateConfig.FailureAction;
 import java.util.ArrayList;
@@ -174,7 +175,7 @@ class RolloutOutcomeTest {
   void globalServiceWithoutAMatchingNodeEndsWithAWarning() {
     for (String image : List.of("v1", "v2")) {
       ServiceSpec.Builder spec = spec("api", image).toBuilder();
-      spec.setGlobal(spec.getGlobal())
+      spec.setGlobal(GlobalService.getDefaultInstance())
           .getTaskBuilder()
           .getPlacementBuilder()
           .addConstraints("node.labels.gpu==yes");

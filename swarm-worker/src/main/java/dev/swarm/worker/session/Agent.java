@@ -82,6 +82,11 @@ public final class Agent {
      */
     default void answered(long sentNanos, Instant sentAt) {}
 
+    /** Returns the shortest {@code --on-disconnect} limit of this node's tasks. */
+    default Optional<Duration> disconnectLimit() {
+      return Optional.empty();
+    }
+
     void subscription(SubscriptionMessage message);
 
     /** Handles a request from the leader, which must be answered through {@code link}. */
@@ -473,6 +478,11 @@ public final class Agent {
     @Override
     public void answered(long sentNanos, Instant sentAt) {
       work.answered(sentNanos, sentAt);
+    }
+
+    @Override
+    public Optional<Duration> disconnectLimit() {
+      return work.disconnectLimit();
     }
 
     @Override

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -46,6 +47,7 @@ final class HeartbeatSender {
   private Cancellable hedgeTimer = () -> {};
   private Cancellable timer = () -> {};
   private boolean stopped;
+  private Optional<Duration> disconnectLimit = Optional.empty();
 
   @FunctionalInterface
   interface AckListener {
@@ -205,7 +207,26 @@ final class HeartbeatSender {
               + " connections");
       return;
     }
-    timer = loop.schedule(period.minusNanos(now - sentAt), this::beat);
+    awaitBeat();
+  }
+
+  /** Sends three heartbeats per {@code --on-disconnect} limit, even if the period is longer. */
+  void limit(Optional<Duration> shortest) {
+    boolean changed = !shortest.equals(disconnectLimit);
+    disconnectLimit = shortest;
+    if (changed && answered && !stopped) {
+      timer.cancel();
+      awaitBeat();
+    }
+  }
+
+  private void awaitBeat() {
+    Duration interval =
+        disconnectLimit
+            .map(limit -> limit.dividedBy(3))
+            .filter(third -> third.compareTo(period) < 0)
+            .orElse(period);
+    timer = loop.schedule(interval.minusNanos(clock.nanoTime() - sentAt), this::beat);
   }
 
   private void lose(String cause) {

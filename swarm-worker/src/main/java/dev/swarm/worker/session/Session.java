@@ -20,6 +20,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -57,6 +58,8 @@ final class Session {
      * Reports an acknowledged heartbeat, with its first send time by the monotonic and wall clocks.
      */
     void answered(long sentNanos, Instant sentAt);
+
+    Optional<Duration> disconnectLimit();
 
     void lost(Session session, String cause);
   }
@@ -192,7 +195,7 @@ final class Session {
         FollowRequest.newBuilder().setSessionId(id).setAcceptsCompression(true).build();
     receive(
         receiver -> link.follow(request, receiver),
-        (NodeUpdate update) -> failIf(listener.update(update)),
+        (NodeUpdate update) -> applied(listener.update(update)),
         cause -> {
           if (cause.startsWith(AgentLink.UNIMPLEMENTED)) { // a Docker Engine manager
             assignments();
@@ -208,12 +211,14 @@ final class Session {
     stream(
         ASSIGNMENTS_ENDED,
         receiver -> link.assignments(request, receiver),
-        (AssignmentsMessage message) -> failIf(listener.assignments(message)));
+        (AssignmentsMessage message) -> applied(listener.assignments(message)));
   }
 
-  private void failIf(String problem) {
+  private void applied(String problem) {
     if (!problem.isEmpty()) {
       fail(problem);
+    } else if (heartbeats != null) {
+      heartbeats.limit(listener.disconnectLimit());
     }
   }
 

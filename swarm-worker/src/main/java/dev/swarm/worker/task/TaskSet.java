@@ -233,6 +233,16 @@ public final class TaskSet {
     managerContactTracker.answered(sentNanos, sentAt);
   }
 
+  /** Returns the shortest {@code --on-disconnect} limit of the tasks that have not ended. */
+  public Optional<Duration> disconnectLimit() {
+    return watchesLimits
+        ? runners.values().stream()
+            .flatMap(runner -> limit(runner).stream())
+            .map(OnDisconnect::stopAfter)
+            .min(Comparator.naturalOrder())
+        : Optional.empty();
+  }
+
   private void watchLimits() {
     if (!watchesLimits && runners.values().stream().anyMatch(runner -> limit(runner).isPresent())) {
       watchesLimits = true;
