@@ -11,6 +11,9 @@ public sealed interface TaskReason {
   /** The error of an in-process task that ended with its node. */
   String HANDED_OVER_ERROR = "the node's application shut down";
 
+  /** The error for {@link Plain#CONVERTING}. */
+  String CONVERTING_ERROR = "restarting after the node's conversion";
+
   /** The reasons without details. */
   enum Plain implements TaskReason {
     /** The task has no error. */
@@ -19,6 +22,8 @@ public sealed interface TaskReason {
     AWAITS_VOLUME,
     /** One of the task's networks has no free address. */
     NO_ADDRESS,
+    /** The task counts as running, but its new container is not healthy yet. */
+    CONVERTING,
     UNHEALTHY,
     /** Docker Engine could not stop the container, which may still run. */
     STOP_FAILED,
@@ -45,6 +50,9 @@ public sealed interface TaskReason {
   static TaskReason of(String error) {
     if (error.isEmpty()) {
       return Plain.NONE;
+    }
+    if (error.equals(CONVERTING_ERROR)) {
+      return Plain.CONVERTING;
     }
     // The output of a health check can contain any of the other texts.
     if (HealthCheckError.quotesCheck(error)) {

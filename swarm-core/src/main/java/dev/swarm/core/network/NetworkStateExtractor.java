@@ -8,6 +8,7 @@ import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskId;
+import dev.swarm.core.model.TaskReason;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.network.PublishedPort.Transport;
 import dev.swarm.core.store.Snapshot;
@@ -91,7 +92,7 @@ final class NetworkStateExtractor {
         && before.holdsAddresses() == after.holdsAddresses()
         && before.isDispatched() == after.isDispatched()
         && before.isRunnable() == after.isRunnable()
-        && (before.state() == TaskState.RUNNING) == (after.state() == TaskState.RUNNING)
+        && isHealthy(before) == isHealthy(after)
         && before.status().run().containerId().equals(after.status().run().containerId());
   }
 
@@ -137,8 +138,12 @@ final class NetworkStateExtractor {
         names(task, node),
         aliases(snapshot, network, task),
         !task.isRunnable(),
-        // An agent reports RUNNING only after the container's health check, if any, has passed.
-        task.state() == TaskState.RUNNING && isThere(node));
+        isHealthy(task) && isThere(node));
+  }
+
+  /** An agent reports RUNNING only after the container's health check, if any, has passed. */
+  private static boolean isHealthy(Task task) {
+    return task.state() == TaskState.RUNNING && TaskReason.of(task) != TaskReason.Plain.CONVERTING;
   }
 
   private static List<String> names(Task task, Node node) {

@@ -6,10 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.swarm.core.spec.Durations;
 import dev.swarm.testkit.TestCluster;
 import dev.swarm.worker.api.ConflictException;
+import dev.swarm.worker.api.InvalidRequestException;
 import docker.swarmkit.v1.NodeRole;
 import docker.swarmkit.v1.Service;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -19,7 +22,7 @@ import org.junit.jupiter.api.Test;
 class LostResponseTest {
   private static final byte[] DATA = {1, 2, 3};
 
-  @AutoClose private final TestCluster cluster = TestCluster.start(0, _ -> new ImageEngine());
+  @AutoClose private final TestCluster cluster = TestCluster.start(1, _ -> new ImageEngine());
   private final FaultyChannel faults = new FaultyChannel(cluster.channel());
   private final SwarmClient client = SwarmClient.of(faults);
 
@@ -146,5 +149,21 @@ class LostResponseTest {
         "service install --with dev not found",
         assertThrows(NotFoundException.class, () -> client.services().get("install --with dev"))
             .getMessage());
+  }
+
+  @Test
+  void retriedPromoteSucceedsAlthoughTheUpdateHasCompleted() {
+    ServiceBuilder web = container("web", "nginx:1").label("dev.swarm.update-canary", "1");
+    web.spec(spec -> spec.getUpdateBuilder().setMonitor(Durations.toWire(Duration.ofMillis(1))));
+    client.services().create(web).awaitRunning(ImageEngine.TIMEOUT);
+    client.services().update("web", service -> service.image("nginx:2"));
+    client.updates().awaitCanaries("web", ImageEngine.TIMEOUT);
+    faults.loseResponse(
+        "PromoteService",
+        () -> cluster.client().services().rollout("web").awaitRunning(ImageEngine.TIMEOUT));
+
+    client.updates().promote("web");
+
+    assertThrows(InvalidRequestException.class, () -> client.updates().promote("web"));
   }
 }

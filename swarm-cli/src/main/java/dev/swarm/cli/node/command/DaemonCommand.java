@@ -9,10 +9,12 @@ import dev.swarm.cli.config.DaemonOptionValue;
 import dev.swarm.cli.config.DaemonSettings;
 import dev.swarm.cli.node.daemon.ConfigReloader;
 import dev.swarm.cli.node.daemon.Daemon;
+import dev.swarm.cli.node.engineapi.http.TlsCertificateFiles;
 import dev.swarm.cli.node.log.JavaLoggingBridge;
 import dev.swarm.cli.node.log.ProgramLog;
 import dev.swarm.cli.node.options.DaemonOptions;
 import dev.swarm.cli.node.options.DaemonOptionsParser;
+import dev.swarm.cli.node.options.DashboardOptions;
 import dev.swarm.cli.terminal.ExitCode;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.core.port.Reason;
@@ -23,6 +25,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Model.CommandSpec;
@@ -97,10 +100,28 @@ public final class DaemonCommand {
     }
     DaemonSettings.misspelt(environment.keySet()).forEach(DaemonCommand::printMessage);
     if (isOn(line, CommandLineOnlyFlags.CHECK)) {
-      System.out.println("The configuration is valid.");
-      return 0;
+      return validateFiles(options);
     }
     return start(options, new ConfigReloader(sources, daemonSettings));
+  }
+
+  /** Exits as a start would if a TLS file cannot be used. */
+  private static int validateFiles(DaemonOptions options) {
+    List<TlsCertificateFiles> all =
+        Stream.concat(
+                options.listen().tcp().stream().flatMap(address -> address.tls().stream()),
+                options.dashboard().map(DashboardOptions::tls).stream())
+            .toList();
+    try {
+      for (TlsCertificateFiles files : all) {
+        var _ = files.open();
+      }
+    } catch (IOException e) {
+      printMessage(Reason.of(e));
+      return 1;
+    }
+    System.out.println("The configuration is valid.");
+    return 0;
   }
 
   private int start(DaemonOptions options, ConfigReloader configReloader)

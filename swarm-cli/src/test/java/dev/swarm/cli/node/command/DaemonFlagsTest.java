@@ -165,4 +165,23 @@ class DaemonFlagsTest {
     String text = said.toString(StandardCharsets.UTF_8);
     assertTrue(text.startsWith("swarm daemon: --data-dir " + file.resolve("below")), text);
   }
+
+  @Test
+  void validationReadsTheTlsFiles() throws Exception {
+    String file = Files.writeString(directory.resolve("empty.pem"), "").toString();
+    assertEquals(
+        1,
+        run(
+            "--validate",
+            "-H",
+            "tcp://127.0.0.1:2376",
+            "--tlsverify",
+            "--tlscacert",
+            file,
+            "--tlscert",
+            file,
+            "--tlskey",
+            file));
+    assertTrue(said.toString(StandardCharsets.UTF_8).contains(file));
+  }
 }

@@ -118,6 +118,11 @@ public final class NodeDecisions {
               && node.description().equals(description)
               && node.certificate().equals(ready.certificate());
       List<Change> changes = new ArrayList<>(same ? List.of() : List.of(new Change.PutNode(ready)));
+      if (node.carriesOverlaysByGossip()
+          && !ready.carriesOverlaysByGossip()
+          && description.getFeatureLevel() > 0) {
+        changes.addAll(afterConversion(draft, id));
+      }
       String bootId = node.description().getBootId();
       if (node.isDown()
           && !draft.holdsStill()
@@ -128,6 +133,21 @@ public final class NodeDecisions {
       return Verdict.accept(
           changes, snapshot -> Objects.requireNonNullElse(snapshot.nodes().get(id), ready));
     };
+  }
+
+  /**
+   * Takes a former Docker Engine node's tasks out of load balancing, because they get new
+   * containers. A task's state cannot go back, so an error marks it until its next report.
+   */
+  private static List<Change> afterConversion(Snapshot snapshot, NodeId node) {
+    return snapshot
+        .tasksOnInOrder(node)
+        .filter(task -> task.state() == TaskState.RUNNING && task.template().spec().hasContainer())
+        .<Change>map(
+            task ->
+                Change.AdvanceTask.report(
+                    task.id(), task.status().withErr(TaskReason.CONVERTING_ERROR)))
+        .toList();
   }
 
   /**
