@@ -104,8 +104,9 @@ public final class KernelPrograms {
   private ProcessResult run(
       Process process, List<String> command, String input, Function<InputStream, byte[]> read)
       throws IOException {
-    CompletableFuture<Process> end =
-        process.onExit().orTimeout(LIMIT.toMillis(), TimeUnit.MILLISECONDS);
+    // Process.onExit needs the common pool, which an embedding application can occupy.
+    CompletableFuture<Integer> end =
+        new CompletableFuture<Integer>().orTimeout(LIMIT.toMillis(), TimeUnit.MILLISECONDS);
     // Killing the process on timeout also unblocks the threads that read its pipes.
     CompletableFuture<Void> watch =
         end.handle(
@@ -122,6 +123,7 @@ public final class KernelPrograms {
             () -> keep(process.getErrorStream(), MESSAGE_BYTES_MAX), pipes);
     byte[] out = read.apply(process.getInputStream());
     try {
+      end.complete(process.waitFor());
       watch.join();
       written.join();
       ProcessResult processResult =
@@ -138,6 +140,10 @@ public final class KernelPrograms {
             command.get(0) + " printed more output than the swarm daemon accepts");
       }
       return processResult;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      process.destroyForcibly();
+      throw new KernelException(command.get(0) + " was interrupted");
     } catch (CompletionException e) {
       process.destroyForcibly();
       throw new KernelException(command.get(0) + ": " + e.getCause());
