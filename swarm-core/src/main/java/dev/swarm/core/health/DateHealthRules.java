@@ -70,7 +70,7 @@ final class DateHealthRules {
         .forEach(
             (name, until) ->
                 problems.add(
-                    "the credential of user %s expires in %s: run 'swarm user rm %1$s', and create the user again if it is still needed"
+                    "the credential of user %s expires in %s: to remove the user, run 'swarm user rm %1$s', and create the user again if it is still needed"
                         .formatted(
                             name,
                             DurationAndSizeFormatter.time(Duration.between(facts.at(), until)))));
@@ -78,7 +78,7 @@ final class DateHealthRules {
 
   private static String describeRootCa(Duration left) {
     return left.isPositive()
-        ? "the swarm's root CA expires in %s, after which no node can connect: run 'swarm ca --rotate' (with --ca-cert for a CA of your own); the rotation waits until each Down node returns or is removed"
+        ? "the swarm's root CA expires in %s, after which no node can connect: to rotate it, run 'swarm ca --rotate' (with --ca-cert for a CA of your own); the rotation waits until each Down node returns or is removed"
             .formatted(DurationAndSizeFormatter.time(left))
         : "the swarm's root CA has expired, so no node can reconnect: if this manager's clock is"
             + " wrong, correct it; otherwise, create a new swarm";

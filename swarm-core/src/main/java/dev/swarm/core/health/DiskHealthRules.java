@@ -11,7 +11,7 @@ public final class DiskHealthRules {
   private DiskHealthRules() {}
 
   static String describe(NodeCondition lowDisk, String who, String called) {
-    return "the container engine of %s is low on disk space in %s, so the node is the last choice for new tasks: run 'swarm image prune --node %s'; if that frees too little, run 'docker system df' on the node, or enlarge the filesystem"
+    return "the container engine of %s is low on disk space in %s, so the node is the last choice for new tasks: to remove unused images, run 'swarm image prune --node %s'; if that frees too little, run 'docker system df' on the node, or enlarge the filesystem"
         .formatted(who, lowDisk.detail(), called);
   }
 

@@ -28,13 +28,13 @@ public final class HealthRules {
     if (facts.adopting()) {
       problems.add(
           "the swarm is being adopted and orchestration is paused: no task is started, stopped or"
-              + " replaced until the nodes have reconnected or the grace period ends; run 'swarm"
-              + " adopt --status' on the adopting manager");
+              + " replaced until the nodes have reconnected or the grace period ends; for the"
+              + " adoption's status, run 'swarm adopt --status' on the adopting manager");
     } else if (facts.holdsStill()) {
       problems.add(
           "the swarm was restored from a backup and orchestration is paused: no task is started,"
-              + " stopped or replaced; when all surviving nodes have reconnected, run 'swarm"
-              + " restore --finish'");
+              + " stopped or replaced; when all surviving nodes have reconnected, finish the"
+              + " restore: run 'swarm restore --finish'");
     }
     DateHealthRules.judge(facts, problems);
     if (facts.at().isBefore(facts.tasksStayUntil())) {
@@ -93,7 +93,7 @@ public final class HealthRules {
                     node.state() == Node.State.DOWN && !node.drained() && node.beat().isEmpty());
     return missing
         ? Optional.of(
-            "some nodes have not connected since manager %s started at %s: if that address is new, run 'swarm join --rejoin %2$s' on each (Docker Engine must leave and join again); if this manager is a copy of one that still runs, stop its daemon"
+            "some nodes have not connected since manager %s started at %s: if that address is new, reconnect the nodes to it: run 'swarm join --rejoin %2$s' on each (Docker Engine must leave and join again); if this manager is a copy of one that still runs, stop its daemon"
                 .formatted(manager.name(), manager.address()))
         : Optional.empty();
   }
@@ -124,8 +124,8 @@ public final class HealthRules {
           + " tasks:"
           + (silent.size() == 1 ? " start the daemon of " : " start the daemons of ")
           + String.join(", ", silent)
-          + "; if a majority is permanently lost or has new IP addresses, run 'swarm init"
-          + " --force-new-cluster' on a surviving manager";
+          + "; if a majority is permanently lost or has new IP addresses, force a new cluster: run"
+          + " 'swarm init --force-new-cluster' on a surviving manager";
     }
     boolean led = facts.managers().stream().anyMatch(ManagerHealth::leads);
     return led

@@ -25,7 +25,7 @@ final class ManagerHealthRules {
     if (manager.answer().isEmpty()) {
       if (quorum) {
         problems.add(
-            "%s (%s) does not respond: %s. Start its daemon; if the manager is permanently lost, run 'swarm node demote %s' and 'swarm node rm --force %s', then add a new manager"
+            "%s (%s) does not respond: %s. Start its daemon; if the manager is permanently lost, demote and remove it: run 'swarm node demote %s' and 'swarm node rm --force %s', then add a new manager"
                 .formatted(
                     who, manager.address(), manager.silence(), manager.name(), manager.name()));
       }

@@ -21,7 +21,7 @@ final class NodeHealthRules {
     boolean down = node.state() == Node.State.DOWN;
     if (down && !node.drained()) {
       problems.add(
-          "%s has been down for %s: start its daemon; if the node is permanently gone, run 'swarm node rm %s'; if the downtime is planned, drain it"
+          "%s has been down for %s: start its daemon; if the node is permanently gone, remove it: run 'swarm node rm %s'; if the downtime is planned, drain it"
               .formatted(
                   who, DurationAndSizeFormatter.time(Duration.between(node.since(), now)), called));
     }
@@ -32,7 +32,7 @@ final class NodeHealthRules {
     }
     for (String copy : node.beat().map(NodeHealth.Beat::copies).orElse(List.of())) {
       problems.add(
-          "%s at %s has a copy at %s, such as a cloned disk, which the managers refuse: run 'swarm leave --force' on the copy and join it as a new node; to use the copy instead, shut down the original and restart the copy's daemon"
+          "%s at %s has a copy at %s, such as a cloned disk, which the managers refuse: to take it out of the swarm, run 'swarm leave --force' on the copy and join it as a new node; to use the copy instead, shut down the original and restart the copy's daemon"
               .formatted(who, node.address(), copy));
     }
     if (node.engineAway() && !down) {
@@ -59,13 +59,13 @@ final class NodeHealthRules {
   private static String describe(NodeCondition condition, String who, String called) {
     return switch (condition.kind()) {
       case LEGACY_NETWORK ->
-          "%s has a local bridge network, left by an earlier Swarm version, in place of overlay network %s, so traffic on that network does not reach other nodes: run 'swarm node update --availability drain %s', wait until its tasks have stopped, disconnect any other containers from the network, then run 'swarm node update --availability active %s'"
+          "%s has a local bridge network, left by an earlier Swarm version, in place of overlay network %s, so traffic on that network does not reach other nodes: to drain the node and then activate it, run 'swarm node update --availability drain %s', wait until its tasks have stopped, disconnect any other containers from the network, then run 'swarm node update --availability active %s'"
               .formatted(who, condition.detail(), called, called);
       case NETWORK_FAILED ->
           "%s cannot apply its overlay network configuration (%s), so it gets no new tasks that use an overlay network or the routing mesh: fix the cause, which its daemon log shows in full, or drain the node; the node recovers automatically"
               .formatted(who, condition.detail());
       case ADDRESS_GONE ->
-          "%s uses the address %s, which its machine no longer has: run 'swarm update --advertise-addr ADDRESS' on the node, with --listen-addr if it listens on one address"
+          "%s uses the address %s, which its machine no longer has: to change the address, run 'swarm update --advertise-addr ADDRESS' on the node, with --listen-addr if it listens on one address"
               .formatted(who, condition.detail());
       case LOW_DISK -> DiskHealthRules.describe(condition, who, called);
     };
@@ -83,7 +83,8 @@ final class NodeHealthRules {
       String remedy =
           node.needsReadmission(now)
               ? "then run 'swarm node readmit --expired'"
-              : "which renews the certificate; if it cannot, run 'swarm node readmit "
+              : "which renews the certificate; if it cannot, readmit the node: run 'swarm node"
+                  + " readmit "
                   + called
                   + "'";
       problems.add(

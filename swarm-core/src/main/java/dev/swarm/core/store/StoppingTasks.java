@@ -77,7 +77,7 @@ public final class StoppingTasks {
   public static String explain(Snapshot snapshot, Task stopping) {
     String node = snapshot.nodeName(stopping.node());
     return stopping.state().isTerminal()
-        ? "node %s could not stop the previous task %s: remove its container, then run 'swarm service update --force %s'"
+        ? "node %s could not stop the previous task %s: remove its container, then restart the service: run 'swarm service update --force %s'"
             .formatted(node, stopping.id(), stopping.template().service().getName())
         : new TaskReason.AwaitsTask(stopping.id()).error(node);
   }

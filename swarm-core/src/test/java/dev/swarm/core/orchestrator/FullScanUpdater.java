@@ -11,7 +11,6 @@ import dev.swarm.core.plan.Command;
 import dev.swarm.core.plan.Plan;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.spec.UpdatePolicy;
-import dev.swarm.core.store.ReplacementPolicy;
 import dev.swarm.core.store.SlotAttempts;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.UpdateRules;
@@ -170,7 +169,16 @@ final class FullScanUpdater {
   }
 
   private boolean canTakeOver(Task made, Task old) {
-    return ReplacementPolicy.canTakeOver(made)
-        || ReplacementPolicy.mustMakeRoom(service, old, snapshot.nodes().get(old.node()), made);
+    boolean stopsFirst = made.desired() == TaskState.READY;
+    boolean stuck = made.state() == TaskState.PENDING && !made.status().err().isEmpty();
+    boolean onPausedNode =
+        old.occupiesNode()
+            && snapshot
+                .nodes()
+                .find(old.node())
+                .filter(node -> !node.isActive() && !node.isDrained())
+                .isPresent();
+    return made.state() == TaskState.RUNNING
+        || (stopsFirst && (made.state() == TaskState.READY || (stuck && !onPausedNode)));
   }
 }

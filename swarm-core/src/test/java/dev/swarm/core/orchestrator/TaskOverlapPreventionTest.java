@@ -2,6 +2,7 @@ package dev.swarm.core.orchestrator;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNoOverlap;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.core.model.Node;
@@ -156,7 +157,8 @@ class TaskOverlapPreventionTest {
             .apiTask(clusterFixture.only(clusterFixture.liveTasks(id)).id())
             .getStatus()
             .getErr();
-    assertTrue(shown.endsWith("then run 'swarm service update --force web'"), shown);
+    assertTrue(
+        shown.endsWith("restart the service: run 'swarm service update --force web'"), shown);
     clusterFixture.update(
         id,
         ServiceSpecFixtures.with(

@@ -131,4 +131,9 @@ public final class Configs extends SwarmObjects<Config> {
         (control, id) ->
             control.removeConfig(RemoveConfigRequest.newBuilder().setConfigId(id).build()));
   }
+
+  @Override
+  List<?> history(Config config) {
+    return List.of(config.getMeta().getVersion());
+  }
 }

@@ -149,4 +149,9 @@ public final class Secrets extends SwarmObjects<Secret> {
                         .build())
                 .getSecret());
   }
+
+  @Override
+  List<?> history(Secret secret) {
+    return List.of(secret.getMeta().getVersion());
+  }
 }

@@ -10,11 +10,13 @@ import dev.swarm.core.spec.Durations;
 import dev.swarm.testkit.TestCluster;
 import dev.swarm.worker.api.ConflictException;
 import dev.swarm.worker.api.InvalidRequestException;
+import docker.swarmkit.v1.JoinTokens;
 import docker.swarmkit.v1.NodeRole;
 import docker.swarmkit.v1.Service;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -165,5 +167,15 @@ class LostResponseTest {
     client.updates().promote("web");
 
     assertThrows(InvalidRequestException.class, () -> client.updates().promote("web"));
+  }
+
+  @Test
+  void secretUpdateThatAnotherClientUndidIsNotRepeated() {
+    client.secrets().create("key", new byte[] {1});
+    faults.loseResponse(
+        "UpdateSecret", () -> cluster.client().secrets().setLabels("key", Map.of()));
+    assertThrows(
+        ConflictException.class, () -> client.secrets().setLabels("key", Map.of("team", "shop")));
+    assertEquals(Map.of(), client.secrets().get("key").getSpec().getAnnotations().getLabelsMap());
   }
 }
