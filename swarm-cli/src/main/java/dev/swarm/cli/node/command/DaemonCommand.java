@@ -100,13 +100,15 @@ public final class DaemonCommand {
     }
     DaemonSettings.misspelt(environment.keySet()).forEach(DaemonCommand::printMessage);
     if (isOn(line, CommandLineOnlyFlags.CHECK)) {
-      return validateFiles(options);
+      warnOfTlsFiles(options);
+      System.out.println("The configuration is valid.");
+      return 0;
     }
     return start(options, new ConfigReloader(sources, daemonSettings));
   }
 
-  /** Exits as a start would if a TLS file cannot be used. */
-  private static int validateFiles(DaemonOptions options) {
+  /** Only warns, because a script may validate the configuration before it installs the files. */
+  private static void warnOfTlsFiles(DaemonOptions options) {
     List<TlsCertificateFiles> all =
         Stream.concat(
                 options.listen().tcp().stream().flatMap(address -> address.tls().stream()),
@@ -117,11 +119,8 @@ public final class DaemonCommand {
         var _ = files.open();
       }
     } catch (IOException e) {
-      printMessage(Reason.of(e));
-      return 1;
+      printMessage("warning: " + Reason.of(e));
     }
-    System.out.println("The configuration is valid.");
-    return 0;
   }
 
   private int start(DaemonOptions options, ConfigReloader configReloader)

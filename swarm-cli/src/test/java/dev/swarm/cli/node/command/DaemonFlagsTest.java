@@ -167,10 +167,10 @@ class DaemonFlagsTest {
   }
 
   @Test
-  void validationReadsTheTlsFiles() throws Exception {
+  void validationWarnsOfUnusableTlsFiles() throws Exception {
     String file = Files.writeString(directory.resolve("empty.pem"), "").toString();
     assertEquals(
-        1,
+        0,
         run(
             "--validate",
             "-H",
