@@ -2,7 +2,6 @@ package dev.swarm.core.orchestrator;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNoOverlap;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.core.model.Node;

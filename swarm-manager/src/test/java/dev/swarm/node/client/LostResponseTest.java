@@ -10,7 +10,6 @@ import dev.swarm.core.spec.Durations;
 import dev.swarm.testkit.TestCluster;
 import dev.swarm.worker.api.ConflictException;
 import dev.swarm.worker.api.InvalidRequestException;
-import docker.swarmkit.v1.JoinTokens;
 import docker.swarmkit.v1.NodeRole;
 import docker.swarmkit.v1.Service;
 import java.time.Duration;
