@@ -3,6 +3,7 @@ package dev.swarm.cli.json;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.Message;
+import dev.swarm.v1.ComposeContainer;
 import dev.swarm.v1.ListVolumesResponse;
 import dev.swarm.v1.MoveVolumeRequest;
 import dev.swarm.v1.RemoveVolumeResponse;
@@ -52,6 +53,10 @@ public final class VolumeJsonMappings {
       ProtobufJsonMapping.of(ListVolumesResponse.getDefaultInstance())
           .always("Volumes", "copies", COPY)
           .always("Warnings", "warnings")
+          .field(
+              "ComposeContainers",
+              "compose_containers",
+              ProtobufJsonMapping.conventional(ComposeContainer.getDefaultInstance()))
           .build();
 
   public static final ProtobufJsonMapping REMOVED =

@@ -79,6 +79,7 @@ public final class DryRun {
     List<Service> pruned =
         before.values().stream()
             .filter(service -> request.getPrune() && !wanted.containsKey(service.name()))
+            .filter(service -> !request.getKeepList().contains(service.name()))
             .toList();
     List<DeployStep> handovers = handovers();
     List<String> last = removedLast(pruned, handovers);

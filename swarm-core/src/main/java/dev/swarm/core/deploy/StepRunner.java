@@ -2,6 +2,7 @@ package dev.swarm.core.deploy;
 
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.control.service.PortHandover;
+import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Rejection.RejectedException;
@@ -11,9 +12,11 @@ import dev.swarm.v1.DeployStep;
 import dev.swarm.v1.DeployStep.Action;
 import dev.swarm.v1.Deployment;
 import dev.swarm.v1.FinishRevisionRequest;
+import dev.swarm.v1.Progress;
 import dev.swarm.v1.RecordRevisionRequest;
 import dev.swarm.v1.RecordRevisionResponse;
 import dev.swarm.v1.RollBackStackResponse;
+import dev.swarm.v1.ServiceProgressRequest;
 import dev.swarm.v1.ServiceRollout;
 import dev.swarm.v1.StackRevision;
 import dev.swarm.v1.StackSpec;
@@ -177,10 +180,25 @@ record StepRunner(
     ServiceSpec spec =
         new ServiceSpecResolver(cluster).resolve(part(step).getServices(0), old.map(Service::spec));
     if (old.isPresent()) {
-      update(step, old.get(), spec);
+      ServiceSpec.Builder next = spec.toBuilder();
+      if (part(step).getServices(0).getStartExited() && hasExited(old.get())) {
+        next.getTaskBuilder().setForceUpdate(spec.getTask().getForceUpdate() + 1);
+      }
+      update(step, old.get(), next.build());
     } else {
       done(step.toBuilder().setAction(Action.CREATED), cluster.create(spec));
     }
+  }
+
+  private boolean hasExited(Service service) {
+    return cluster.featureLevel() >= FeatureLevel.COMPOSE_PROJECTS
+        && !service.isJob()
+        && cluster
+            .progress(
+                ServiceProgressRequest.newBuilder().setServiceId(service.id().value()).build())
+            .filter(
+                seen -> seen.getExited() || seen.getProgress().getState() == Progress.State.FAILED)
+            .isPresent();
   }
 
   private void releasePorts(DeployStep step) throws RejectedException {

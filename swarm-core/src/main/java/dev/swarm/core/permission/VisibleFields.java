@@ -134,7 +134,8 @@ final class VisibleFields {
           TaskStats: id name service_id node_id usage;
           ImageReport: images warnings;
           NodeImage: id names size_bytes pulled in_use last_used_at node_id node_name kept_for;
-          ListVolumesResponse: copies warnings;
+          ListVolumesResponse: copies warnings compose_containers;
+          ComposeContainer: name node_name service running binds networks;
           VolumeCopy: name node_id node_name state driver services in_use size_bytes data_left_on
             move;
           VolumeMove: id name source_node_id source_node_name destination_node_id

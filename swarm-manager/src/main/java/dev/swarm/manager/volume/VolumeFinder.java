@@ -16,6 +16,7 @@ import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.volume.Volumes;
 import dev.swarm.core.wire.VolumeProtocol;
 import dev.swarm.manager.dispatcher.AgentRequests;
+import dev.swarm.v1.ComposeContainer;
 import dev.swarm.v1.ListVolumesRequest;
 import dev.swarm.v1.ListVolumesResponse;
 import dev.swarm.v1.VolumeCopy;
@@ -24,8 +25,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.Semaphore;
 
@@ -60,6 +63,7 @@ record VolumeFinder(Requests state, AgentRequests agents, Clock clock) {
         clock.nanoTime() + (request.getSizes() ? TIME_LIMIT_WITH_SIZES : TIME_LIMIT).toNanos();
     Map<NodeId, List<VolumeCopy>> reports = new ConcurrentHashMap<>();
     Set<String> warnings = new ConcurrentSkipListSet<>();
+    Queue<ComposeContainer> containers = new ConcurrentLinkedQueue<>();
     Semaphore permits = new Semaphore(CONCURRENT_REQUESTS_MAX);
     for (Node node : snapshot.nodes().values()) {
       if (selected.isNone() || selected.equals(node.id())) {
@@ -71,6 +75,11 @@ record VolumeFinder(Requests state, AgentRequests agents, Clock clock) {
                 (answer, failure) -> {
                   if (failure == null) {
                     reports.put(node.id(), answer.getCopiesList());
+                    answer
+                        .getComposeContainersList()
+                        .forEach(
+                            each ->
+                                containers.add(each.toBuilder().setNodeName(node.name()).build()));
                   } else {
                     warnings.add(
                         "node %s did not report its volumes: %s"
@@ -84,6 +93,7 @@ record VolumeFinder(Requests state, AgentRequests agents, Clock clock) {
     return ListVolumesResponse.newBuilder()
         .addAllCopies(VolumeReport.copies(snapshot, request.getName(), selected, reports))
         .addAllWarnings(warnings)
+        .addAllComposeContainers(containers)
         .build();
   }
 

@@ -1,6 +1,7 @@
 package dev.swarm.worker.engine;
 
 import dev.swarm.core.PublicApi;
+import dev.swarm.v1.ComposeContainer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +27,11 @@ public interface VolumeStore {
   List<Volume> list();
 
   List<Use> uses();
+
+  /** Returns the containers of a Docker Compose project, including stopped ones. */
+  default List<ComposeContainer> composeContainers(String project) {
+    return List.of();
+  }
 
   /** Creates an empty volume with a directory, or returns the volume that has the name. */
   Volume create(String name, Map<String, String> labels);

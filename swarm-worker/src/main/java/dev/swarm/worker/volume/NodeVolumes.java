@@ -54,6 +54,9 @@ final class NodeVolumes {
         }
       }
     }
+    if (!request.getComposeProject().isEmpty()) {
+      response.addAllComposeContainers(store.composeContainers(request.getComposeProject()));
+    }
     return response.build();
   }
 

@@ -2,6 +2,7 @@ package dev.swarm.worker.engine.docker;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.swarm.v1.ComposeContainer;
 import dev.swarm.worker.engine.VolumeStore;
 import docker.swarmkit.v1.Volume;
 import java.nio.file.Files;
@@ -60,6 +61,36 @@ record DockerVolumeStore(EngineApi api) implements VolumeStore {
       }
     }
     return uses;
+  }
+
+  @Override
+  public List<ComposeContainer> composeContainers(String project) {
+    ObjectNode filters = EngineApi.JSON.createObjectNode();
+    // Any container inherits the project label from an image that Compose built, but not the hash.
+    filters
+        .putArray("label")
+        .add("com.docker.compose.project=" + project)
+        .add("com.docker.compose.config-hash");
+    return api.get("/containers/json?all=1&filters=" + EngineApi.escape(filters.toString()))
+        .valueStream()
+        .filter(container -> !container.path("Labels").has(TASK_LABEL))
+        .map(DockerVolumeStore::composeContainer)
+        .toList();
+  }
+
+  private static ComposeContainer composeContainer(JsonNode json) {
+    ComposeContainer.Builder container =
+        ComposeContainer.newBuilder()
+            .setName(json.path("Names").path(0).asText().replaceFirst("^/", ""))
+            .setService(json.path("Labels").path("com.docker.compose.service").asText())
+            .setRunning(json.path("State").asText().matches("running|paused|restarting"));
+    json.at("/NetworkSettings/Networks").fieldNames().forEachRemaining(container::addNetworks);
+    for (JsonNode mount : json.path("Mounts")) {
+      if (mount.path("Type").asText().equals("bind") && mount.path("RW").asBoolean()) {
+        container.putBinds(mount.path("Destination").asText(), mount.path("Source").asText());
+      }
+    }
+    return container.build();
   }
 
   @Override

@@ -50,6 +50,7 @@ final class VolumeRoutes {
             .setName(exchange.parameter("name").orElse(""))
             .setNode(exchange.parameter("node").orElse(""))
             .setSizes(exchange.strictFlag("sizes"))
+            .setComposeProject(exchange.parameter("composeProject").orElse(""))
             .build();
     exchange.reply(200, VolumeJsonMappings.LIST.write(slowVolumes().listVolumes(request)));
   }
