@@ -3,9 +3,13 @@ package dev.swarm.cli.history;
 import dev.swarm.cli.history.ClientCall.Answer;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
@@ -62,7 +66,7 @@ public final class OperationHistory {
   }
 
   public synchronized void listed(long called, long returned, Map<String, VersionedValue> seen) {
-    lists.add(new TimedOperation<>(called, returned, Map.copyOf(seen)));
+    lists.add(new TimedOperation<>(called, returned, new HashMap<>(seen)));
   }
 
   private List<TimedOperation<ClientCall>> of(String name) {
@@ -74,16 +78,15 @@ public final class OperationHistory {
   }
 
   public synchronized List<String> violations() {
-    lists.forEach(list -> list.what().keySet().forEach(this::of));
+    Set<String> listed = new HashSet<>();
+    lists.forEach(list -> listed.addAll(list.what().keySet()));
+    listed.forEach(this::of);
     return calls.keySet().stream().flatMap(name -> violation(name).stream()).toList();
   }
 
   private Optional<String> violation(String name) {
     List<TimedOperation<ClientCall>> all = new ArrayList<>(of(name));
-    for (TimedOperation<Map<String, VersionedValue>> list : lists) {
-      ClientCall read = new ClientCall.Read(Optional.ofNullable(list.what().get(name)));
-      all.add(new TimedOperation<>(list.called(), list.returned(), read));
-    }
+    all.addAll(listReads(name));
     if (LinearizabilityChecker.holds(
         VersionedObjectModel::after, new VersionedObjectModel.Absent(), all)) {
       return Optional.empty();
@@ -94,5 +97,29 @@ public final class OperationHistory {
             .map(TimedOperation::toString)
             .collect(Collectors.joining("\n  "));
     return Optional.of(name + " is not linearizable:\n  " + told);
+  }
+
+  /**
+   * Returns the lists as reads of one object. An object never returns to an earlier version, so a
+   * read that lies between two reads with the same result is left out.
+   */
+  private List<TimedOperation<ClientCall>> listReads(String name) {
+    List<TimedOperation<ClientCall>> reads = new ArrayList<>();
+    for (int from = 0, to = 0; from < lists.size(); from = to) {
+      VersionedValue seen = lists.get(from).what().get(name);
+      while (to < lists.size() && Objects.equals(seen, lists.get(to).what().get(name))) {
+        to++;
+      }
+      long firstReturned = lists.get(from).returned();
+      long lastCalled = lists.get(to - 1).called();
+      for (var list : lists.subList(from, to)) {
+        if (list.called() <= firstReturned || list.returned() >= lastCalled) {
+          reads.add(
+              new TimedOperation<>(
+                  list.called(), list.returned(), new ClientCall.Read(Optional.ofNullable(seen))));
+        }
+      }
+    }
+    return reads;
   }
 }

@@ -6,7 +6,6 @@ import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.network.NetworkStates;
 import dev.swarm.core.network.NetworkView;
-import dev.swarm.core.port.StateMachine;
 import dev.swarm.core.store.Snapshot;
 import docker.swarmkit.v1.NodeRole;
 import java.io.ByteArrayInputStream;
@@ -36,9 +35,12 @@ final class InvariantChecker {
   private final ContainerOverlapInvariant overlaps;
   private final VolumeAffinityInvariant volumes;
   private final ScheduleInvariant schedules;
-  private final Map<Integer, Integer> images = new HashMap<>();
+  private final Map<Integer, Snapshot> checkpoints = new HashMap<>();
+  private final ClusterSnapshotDiffer differ = new ClusterSnapshotDiffer();
   private final Map<Long, Snapshot> history;
   private Snapshot newest;
+  private NetworkStates networks = NetworkStates.of(Snapshot.EMPTY);
+  private long networksIndex;
   private int positions;
   private long lastEntryNanos;
 
@@ -101,7 +103,11 @@ final class InvariantChecker {
 
   NetworkView networksOf(NodeId node, long index) {
     Snapshot at = history.getOrDefault(index, Snapshot.EMPTY);
-    return NetworkStates.of(at).view(node, NetworkStates.partsOf(at, node));
+    if (networksIndex != at.index()) {
+      networks = NetworkStates.of(at);
+      networksIndex = at.index();
+    }
+    return networks.view(node, NetworkStates.partsOf(at, node));
   }
 
   long lastEntryNanos() {
@@ -109,11 +115,11 @@ final class InvariantChecker {
   }
 
   /** Runs the checks after {@code manager} applied the entry at the 1-based {@code position}. */
-  void applied(int manager, int position, StateMachine machine) {
+  void applied(int manager, int position) {
     SimManager.Process process = simulation.manager(manager).process().orElseThrow();
     Snapshot snapshot = process.control().snapshot();
     if (position % COMPARE_EVERY == 0) {
-      compare(manager, position, machine);
+      compare(manager, position, snapshot);
     }
     if (position > positions) {
       positions = position;
@@ -159,16 +165,16 @@ final class InvariantChecker {
     return out.toString();
   }
 
-  private void compare(int manager, int position, StateMachine machine) {
-    try {
-      int hash = Arrays.hashCode(SimReplicatedLog.bytesOf(machine));
-      Integer known = images.putIfAbsent(position, hash);
-      if (known != null && known != hash) {
-        simulation.reportViolation(
-            "m" + manager + " has another state than others after entry " + position);
-      }
-    } catch (IOException e) {
-      simulation.reportException(e);
+  private void compare(int manager, int position, Snapshot state) {
+    Snapshot known = checkpoints.putIfAbsent(position, state);
+    if (known != null && !differ.same(state, known)) {
+      simulation.reportViolation(
+          "m%d has another state than others after entry %d: %s"
+              .formatted(
+                  manager,
+                  position,
+                  ClusterSnapshotDiffer.difference(
+                      ClusterSnapshotDiffer.of(state), ClusterSnapshotDiffer.of(known))));
     }
   }
 
@@ -180,14 +186,13 @@ final class InvariantChecker {
       }
       SimManager.Process process = manager.process().get();
       try {
-        byte[] image = SimReplicatedLog.bytesOf(process.control().stateMachine());
+        byte[] image = SimReplicatedLog.bytesOf(process.control().stateMachine().image());
         if (first.length > 0 && !Arrays.equals(first, image)) {
           throw new AssertionError("m" + manager.index() + " differs from the others at rest");
         }
         first = image;
         Snapshot read = ImageReader.read(new ByteArrayInputStream(image));
-        if (!ClusterSnapshotDiffer.of(read)
-            .equals(ClusterSnapshotDiffer.of(process.control().snapshot()))) {
+        if (!differ.same(read, process.control().snapshot())) {
           throw new AssertionError(
               "an image of m%d reads back as something else: %s"
                   .formatted(

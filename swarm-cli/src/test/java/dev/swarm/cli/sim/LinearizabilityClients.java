@@ -13,10 +13,11 @@ import docker.swarmkit.v1.ConfigSpec;
 import docker.swarmkit.v1.CreateConfigRequest;
 import docker.swarmkit.v1.UpdateConfigRequest;
 import docker.swarmkit.v1.Version;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -41,6 +42,9 @@ final class LinearizabilityClients {
   private final Simulation simulation;
   private final SimRandom simRandom;
   private final OperationHistory operationHistory = new OperationHistory();
+  private final Map<String, String> lastIds = new HashMap<>();
+  private final IdentityHashMap<Config, Map.Entry<String, VersionedValue>> listed =
+      new IdentityHashMap<>();
   private int turns;
   private boolean over;
 
@@ -125,11 +129,14 @@ final class LinearizabilityClients {
     return simulation.time().nanoTime();
   }
 
-  private static Map<String, VersionedValue> all(Snapshot state) {
-    Map<String, VersionedValue> all = new TreeMap<>();
-    state.configs().stream()
-        .filter(config -> config.name().startsWith("config-"))
-        .forEach(config -> all.put(config.name(), seen(config)));
+  private Map<String, VersionedValue> all(Snapshot state) {
+    Map<String, VersionedValue> all = HashMap.newHashMap(state.configs().size());
+    for (Config config : state.configs().values()) {
+      var entry = listed.computeIfAbsent(config, one -> Map.entry(one.name(), seen(one)));
+      if (entry.getKey().startsWith("config-")) {
+        all.put(entry.getKey(), entry.getValue());
+      }
+    }
     return all;
   }
 
@@ -154,7 +161,15 @@ final class LinearizabilityClients {
   private void use(
       Client client, SimManager.Process manager, String name, long called, Snapshot state) {
     Optional<Config> found =
-        state.configs().stream().filter(config -> config.name().equals(name)).findFirst();
+        state
+            .configs()
+            .find(lastIds.getOrDefault(name, ""))
+            .or(
+                () ->
+                    state.configs().stream()
+                        .filter(config -> config.name().equals(name))
+                        .findFirst());
+    found.ifPresent(config -> lastIds.put(name, config.id()));
     operationHistory.read(name, called, now(), found.map(LinearizabilityClients::seen));
     if (simRandom.percent(ONLY_READS_PERCENT)) {
       next(client);

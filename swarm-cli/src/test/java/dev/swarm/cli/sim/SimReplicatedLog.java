@@ -40,7 +40,7 @@ final class SimReplicatedLog implements ReplicatedLog {
   private int applied;
   private int imageAt;
   private int keptFrom; // earlier entries exist only in the snapshot
-  private byte[] image = new byte[0];
+  private StateMachine.Image image = _ -> {}; // serialized only when a manager reads it
   private boolean imaging;
   private boolean hearing;
   private boolean pumping;
@@ -98,8 +98,9 @@ final class SimReplicatedLog implements ReplicatedLog {
     current = false;
     int reached = Math.min(applied, copy.size());
     applied = imageAt;
-    if (image.length > 0) {
-      started.restore(new ByteArrayInputStream(image));
+    byte[] stored = bytesOf(image);
+    if (stored.length > 0) {
+      started.restore(new ByteArrayInputStream(stored));
     }
     // The commit index is not stored on disk; only the entries are.
     commitIndex = imageAt + (reached > imageAt ? simRandom.below(reached - imageAt + 1) : 0);
@@ -129,7 +130,8 @@ final class SimReplicatedLog implements ReplicatedLog {
     commitIndex = 0;
     imageAt = 0;
     keptFrom = 0;
-    image = raft.origin();
+    byte[] origin = raft.origin();
+    image = out -> out.write(origin);
   }
 
   /** Suspends the Raft threads for {@code length}, which delays stepping down. */
@@ -210,7 +212,7 @@ final class SimReplicatedLog implements ReplicatedLog {
     image = leader.image;
     imageAt = leader.imageAt;
     keptFrom = imageAt;
-    running.restore(new ByteArrayInputStream(image));
+    running.restore(new ByteArrayInputStream(bytesOf(image)));
     applied = imageAt;
   }
 
@@ -263,7 +265,7 @@ final class SimReplicatedLog implements ReplicatedLog {
       if (applied - imageAt >= imageEvery && !imaging) {
         takeImage(running);
       }
-    } catch (RuntimeException | IOException | Error fault) {
+    } catch (RuntimeException | Error fault) {
       simulation.reportException(fault);
       return;
     }
@@ -284,7 +286,7 @@ final class SimReplicatedLog implements ReplicatedLog {
       return;
     }
     running.committed(entry.bytes());
-    simulation.invariants().applied(manager, applied, running);
+    simulation.invariants().applied(manager, applied);
     Proposal proposal = awaited.remove(applied);
     if (proposal != null) {
       proposal.reply.complete(null);
@@ -300,8 +302,8 @@ final class SimReplicatedLog implements ReplicatedLog {
     copy.append(new SimRaftStorage.Entry(new byte[0], elected));
   }
 
-  private void takeImage(StateMachine running) throws IOException {
-    byte[] taken = bytesOf(running);
+  private void takeImage(StateMachine running) {
+    StateMachine.Image taken = running.image();
     int at = applied;
     int mine = generation;
     imaging = true;
@@ -321,9 +323,9 @@ final class SimReplicatedLog implements ReplicatedLog {
             });
   }
 
-  static byte[] bytesOf(StateMachine machine) throws IOException {
+  static byte[] bytesOf(StateMachine.Image image) throws IOException {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
-    machine.image().write(out);
+    image.write(out);
     return out.toByteArray();
   }
 
