@@ -68,7 +68,7 @@ class ArchitectureTest {
                   "template",
                   "text",
                   "user")),
-          Map.entry("spec", Set.of("constraint", "net", "text")),
+          Map.entry("spec", Set.of("constraint", "docker", "net", "text")),
           Map.entry("rollout", Set.of("model", "schedule", "spec", "store")),
           Map.entry(
               "progress",
@@ -162,6 +162,7 @@ class ArchitectureTest {
                   "allocator",
                   "codec",
                   "deploy",
+                  "image",
                   "model",
                   "move",
                   "orchestrator",
@@ -229,7 +230,18 @@ class ArchitectureTest {
           Map.entry(
               "maintenance",
               Set.of("drain", "health", "model", "plan", "spec", "store", "whatif", "wire")),
-          Map.entry("image", Set.of("docker", "model", "spec", "store", "text")),
+          Map.entry(
+              "image",
+              Set.of(
+                  "constraint",
+                  "control",
+                  "docker",
+                  "model",
+                  "placement",
+                  "plan",
+                  "spec",
+                  "store",
+                  "text")),
           Map.entry("update", Set.of("control", "model", "orchestrator", "plan", "spec", "store")),
           Map.entry("stats", Set.of("model", "plan", "spec", "store", "text")),
           Map.entry(
@@ -316,6 +328,7 @@ class ArchitectureTest {
           "dev.swarm.manager.raft.RaftExecutors", // the Raft library's threads
           "dev.swarm.worker.engine.docker.DockerEngine", // blocking calls of the engine's client
           "dev.swarm.worker.engine.docker.EngineApi", // aborts calls that hang
+          "dev.swarm.worker.engine.docker.PushedImagePuller", // a password for each pull
           "dev.swarm.worker.engine.process.ProcessEngine", // waits for processes
           "dev.swarm.worker.engine.SimpleEngine", // a thread per task
           "dev.swarm.cli.http.Relay", // blocks on TLS and ssh
@@ -653,6 +666,7 @@ class ArchitectureTest {
                         "dev.swarm.core.text",
                         "dev.swarm.core.wire",
                         "dev.swarm.host.exec",
+                        "dev.swarm.host.image",
                         "dev.swarm.host.net",
                         "dev.swarm.host.registry",
                         "dev.swarm.host.yaml"))

@@ -30,8 +30,10 @@ import dev.swarm.manager.exec.ExecBroker;
 import dev.swarm.manager.exec.ExecService;
 import dev.swarm.manager.health.Checkup;
 import dev.swarm.manager.image.ClusterImages;
+import dev.swarm.manager.image.ImageStorage;
 import dev.swarm.manager.image.ImagesService;
 import dev.swarm.manager.image.OutdatedImages;
+import dev.swarm.manager.image.PushedImagesService;
 import dev.swarm.manager.loop.ControlLoop;
 import dev.swarm.manager.maintenance.LeaderMaintenanceFacts;
 import dev.swarm.manager.maintenance.MaintenanceService;
@@ -45,6 +47,7 @@ import dev.swarm.manager.volume.MoveRunner;
 import dev.swarm.manager.volume.TransferBroker;
 import dev.swarm.manager.volume.VolumesService;
 import dev.swarm.v1.ExecGrpc;
+import dev.swarm.v1.PushedImagesGrpc;
 import dev.swarm.v1.VolumesGrpc;
 import java.security.SecureRandom;
 import java.util.ArrayList;
@@ -66,6 +69,7 @@ record ApiServices(
     TransferBroker transfers,
     MoveRunner volumeMoves,
     ClusterImages images,
+    ImageStorage pushedImages,
     Checkup checkup,
     ClusterSecrets secrets,
     Clock clock,
@@ -124,6 +128,11 @@ record ApiServices(
             .allow(VIEWER, "ListImages")
             .allow(DEPLOYER, "ResolveImage")
             .allowAudited(ADMIN, "PruneImages"),
+        GrpcService.of(new PushedImagesService(pushedImages, control), MANAGER, OF_NODES)
+            .except(PushedImagesGrpc.getGetBlobMethod(), NODE)
+            .allow(VIEWER, "ListPushedImages")
+            .allow(DEPLOYER, "WriteLayer")
+            .allowAudited(DEPLOYER, "BeginPush", "FinishPush", "RemovePushedImage"),
         GrpcService.of(
                 new MaintenanceService(
                     control,

@@ -2,11 +2,14 @@ package dev.swarm.manager;
 
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.port.AgentLink;
+import dev.swarm.core.port.AgentLink.LogPublication;
 import dev.swarm.core.port.Cancellable;
 import dev.swarm.core.port.Promises;
 import dev.swarm.core.port.StreamReceiver;
+import dev.swarm.manager.api.Replies;
 import dev.swarm.manager.dispatcher.Dispatcher;
 import dev.swarm.manager.exec.ExecBroker;
+import dev.swarm.manager.image.ImageStorage;
 import dev.swarm.manager.servicelogs.LogBroker;
 import dev.swarm.manager.volume.TransferBroker;
 import dev.swarm.v1.AgentAnswer;
@@ -33,6 +36,7 @@ import docker.swarmkit.v1.SubscriptionMessage;
 import docker.swarmkit.v1.UpdateTaskStatusRequest;
 import docker.swarmkit.v1.UpdateTaskStatusResponse;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -50,6 +54,7 @@ final class LocalAgentLink implements AgentLink {
   private final LogBroker broker;
   private final ExecBroker execs;
   private final TransferBroker transfers;
+  private final ImageStorage images;
   private final Consumer<LocalAgentLink> onClose;
   private final Promises promises = new Promises();
   private final Set<TrackedStream<?>> open = ConcurrentHashMap.newKeySet();
@@ -62,6 +67,7 @@ final class LocalAgentLink implements AgentLink {
       LogBroker broker,
       ExecBroker execs,
       TransferBroker transfers,
+      ImageStorage images,
       Consumer<LocalAgentLink> onClose) {
     this.node = node;
     this.addr = addr;
@@ -69,6 +75,7 @@ final class LocalAgentLink implements AgentLink {
     this.broker = broker;
     this.execs = execs;
     this.transfers = transfers;
+    this.images = images;
     this.onClose = onClose;
   }
 
@@ -143,6 +150,17 @@ final class LocalAgentLink implements AgentLink {
   @Override
   public StreamReceiver<VolumeFrame> attachVolume(StreamReceiver<VolumeFrame> receiver) {
     return duplex(receiver, own -> transfers.attach(node, own));
+  }
+
+  @Override
+  public BlobReader readBlobs() {
+    return request ->
+        promises.follow(
+            images
+                .read(node, request)
+                .exceptionallyCompose(
+                    failure ->
+                        CompletableFuture.failedFuture(Replies.status(failure).asException())));
   }
 
   private <I, O> StreamReceiver<O> duplex(

@@ -57,6 +57,8 @@ import dev.swarm.manager.health.ManagerCheckupService;
 import dev.swarm.manager.health.OwnCheckup;
 import dev.swarm.manager.image.ClusterImages;
 import dev.swarm.manager.image.ImagePruner;
+import dev.swarm.manager.image.ImageReplicasService;
+import dev.swarm.manager.image.ImageStorage;
 import dev.swarm.manager.loop.ControlLoop;
 import dev.swarm.manager.loop.Faults;
 import dev.swarm.manager.members.LeaderChannel;
@@ -164,6 +166,7 @@ public final class Manager implements AutoCloseable {
   private final MoveRunner volumeMoves;
   private final ClusterImages images;
   private final ImagePruner imagePruner;
+  private final ImageStorage pushedImages;
   private final StateConditionNotifier stateConditionNotifier;
   private final LeaderChannel leader;
   private final LeaderGate gate;
@@ -234,7 +237,28 @@ public final class Manager implements AutoCloseable {
             memberEvents,
             this::stopAfterFatalError);
     control.listen(leadershipHandler);
-    roles = new RoleKeeper(log.log(), control, memberEvents, self, dispatcher::managersChanged);
+    pushedImages =
+        new ImageStorage(
+            new ImageStorage.Host(
+                options.directory().map(directory -> directory.resolve("images")),
+                self,
+                log.log(),
+                log::dialBulk,
+                control,
+                this::upToDate,
+                memberEvents,
+                blocking,
+                clock,
+                ids));
+    control.listen(pushedImages);
+    roles =
+        new RoleKeeper(
+            log.log(),
+            control,
+            memberEvents,
+            self,
+            dispatcher::managersChanged,
+            pushedImages::requireCopiedFrom);
     control.listen(roles);
     control.listen(
         new LevelKeeper(
@@ -382,6 +406,7 @@ public final class Manager implements AutoCloseable {
         GrpcService.of(new ResourceService(control, Caller::currentNode), NODE, OF_NODES),
         // For other managers. Health checks must work without a leader.
         GrpcService.of(health, LOG_MEMBER, OF_NODES).onAnyManager(),
+        GrpcService.of(new ImageReplicasService(pushedImages), LOG_MEMBER, OF_NODES).onAnyManager(),
         GrpcService.of(
                 new ManagerCheckupService(ownCheckup, () -> control.snapshot().index()),
                 LOG_MEMBER,
@@ -406,6 +431,7 @@ public final class Manager implements AutoCloseable {
                 transfers,
                 volumeMoves,
                 images,
+                pushedImages,
                 checkup,
                 secrets,
                 clock,
@@ -586,7 +612,8 @@ public final class Manager implements AutoCloseable {
   public AgentLink link(NodeId id) {
     String host = options.advertise().host();
     LocalAgentLink link =
-        new LocalAgentLink(id, host, dispatcher, broker, execs, transfers, links::remove);
+        new LocalAgentLink(
+            id, host, dispatcher, broker, execs, transfers, pushedImages, links::remove);
     links.add(link);
     if (closed) {
       link.close(CLOSED);
@@ -793,6 +820,7 @@ public final class Manager implements AutoCloseable {
     transferLeadership();
     volumeMoves.leading(false);
     imagePruner.leading(false);
+    pushedImages.close();
     transfers.close();
     leadershipHandler.close();
     links.forEach(link -> link.close(CLOSED));

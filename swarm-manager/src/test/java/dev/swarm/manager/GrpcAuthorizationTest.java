@@ -83,7 +83,7 @@ class GrpcAuthorizationTest {
           """
           Dispatcher/Session Dispatcher/Heartbeat Dispatcher/UpdateTaskStatus Dispatcher/Tasks
           Dispatcher/Assignments Dispatcher/UpdateVolumeStatus
-          AgentRequests/Answer Exec/Attach Volumes/AttachVolume
+          AgentRequests/Answer Exec/Attach Volumes/AttachVolume PushedImages/GetBlob
           LogBroker/ListenSubscriptions LogBroker/PublishLogs
           ResourceAllocator/AttachNetwork ResourceAllocator/DetachNetwork
           NodeUpdates/Follow NodeUpdates/Applied NodeUpdates/TellTasks NodeUpdates/TakeBreak
@@ -96,6 +96,7 @@ class GrpcAuthorizationTest {
           Health/Check ManagerCheckup/CheckManager ManagerCheckup/TellFeatureLevel
           Raft/RequestVote Raft/StartLeaderElection Raft/Heartbeat Raft/AppendEntries
           Raft/InstallSnapshot Raft/ReadSnapshot
+          ImageReplicas/GetStoredBlob ImageReplicas/HoldImage ImageReplicas/ListStoredImages
           """);
 
   private static final Set<String> FOR_VIEWERS =
@@ -108,6 +109,7 @@ class GrpcAuthorizationTest {
           Volumes/ListVolumes Volumes/GetVolumeMove Maintenance/GetMaintenance WhatIf/Predict
           Revisions/ListRevisions Deploys/GetDeploy Deploys/GetServiceProgress
           Drains/GetDrainStatus TaskMoves/ListMoves Jobs/ListRuns Users/GetCaller
+          PushedImages/ListPushedImages
           """);
 
   private static final Set<String> FOR_DEPLOYERS =
@@ -120,6 +122,8 @@ class GrpcAuthorizationTest {
           Revisions/RecordRevision Revisions/FinishRevision Revisions/RemoveRevisions
           Deploys/Deploy Deploys/PlanDeploy Deploys/CancelDeploy TaskMoves/RestartService Jobs/RunJob
           Updates/PromoteService Updates/PromoteStack Updates/PauseUpdate Updates/ResumeUpdate
+          PushedImages/BeginPush PushedImages/WriteLayer PushedImages/FinishPush
+          PushedImages/RemovePushedImage
           """);
 
   private static final Set<String> FOR_ADMINS =

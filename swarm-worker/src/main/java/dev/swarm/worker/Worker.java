@@ -135,6 +135,7 @@ public final class Worker implements AutoCloseable {
       new AtomicReference<>();
   // Templates use the name that the managers know, because they track volumes by it.
   private volatile String describedHostname;
+  private volatile Optional<AgentLink> session = Optional.empty();
   private AssignmentSet assigned = AssignmentSet.EMPTY;
   private CompletableFuture<Void> pendingSeek = new CompletableFuture<>();
 
@@ -205,6 +206,7 @@ public final class Worker implements AutoCloseable {
         UsageSampling.METHOD,
         new UsageSampler(need(b.engine, "engine"), loop, tasks::tasks)::sample);
     ImageHandlers.register(requests, need(b.engine, "engine"));
+    need(b.engine, "engine").images().ifPresent(images -> images.fetchPushedThrough(() -> session));
     ExecHandler execs =
         new ExecHandler(b.exec, need(b.engine, "engine"), tasks::tasks, NodeThreads::start);
     requests.registerWithLink(ExecProtocol.INVITE, execs::accept);
@@ -506,6 +508,7 @@ public final class Worker implements AutoCloseable {
       assigned = assigned.newSession();
       networks.ifPresent(follower -> follower.begin(index -> acknowledge(link, sessionId, index)));
       logs.open(link);
+      session = Optional.of(link);
       tasks.heard();
       tasks.reportAll();
       reporter.open(link, sessionId, failed);
@@ -610,6 +613,7 @@ public final class Worker implements AutoCloseable {
     public void closed() {
       networks.ifPresent(NetworkFollower::disconnected);
       tasks.unheard();
+      session = Optional.empty();
       reporter.close();
       logs.close();
     }

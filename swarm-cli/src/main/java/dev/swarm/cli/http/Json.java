@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
+import java.util.stream.Collectors;
 
 /**
  * Reads and writes JSON as Jackson trees. Preserves field order and numeric precision, so that
@@ -54,6 +55,25 @@ public final class Json {
   /** Reads one value from {@code text}; blank text reads as a missing node. */
   public static JsonNode parse(String text) throws IOException {
     return text.isBlank() ? MissingNode.getInstance() : JsonReader.read(text);
+  }
+
+  /** Parses an object into maps, lists and strings. Other values stay JSON nodes. */
+  public static Map<?, ?> fields(String text) throws IOException {
+    if (plain(parse(text)) instanceof Map<?, ?> fields) {
+      return fields;
+    }
+    throw new IOException("not a JSON object");
+  }
+
+  private static Object plain(JsonNode node) {
+    return switch (node.getNodeType()) {
+      case OBJECT ->
+          node.properties().stream()
+              .collect(Collectors.toMap(Map.Entry::getKey, field -> plain(field.getValue())));
+      case ARRAY -> node.valueStream().map(Json::plain).toList();
+      case STRING -> node.asText();
+      default -> node;
+    };
   }
 
   /** Formats {@code node} on one line. */

@@ -64,6 +64,8 @@ final class OperatorGenerator {
                   name ->
                       choose.of(
                           "swarm network create extra",
+                          "swarm image push app:1",
+                          "swarm image rm app:1",
                           "swarm network rm " + choose.of("extra", "back"),
                           "client task rm " + name));
       case RESTORES -> Optional.of(restore(state));

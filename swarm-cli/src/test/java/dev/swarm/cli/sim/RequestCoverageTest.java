@@ -35,6 +35,8 @@ class RequestCoverageTest {
           "Sent by nodes, not by users",
           "Dispatcher NodeUpdates AgentRequests LogBroker Raft Managers NodeCA/IssueNodeCertificate"
               + " Exec/Attach Volumes/AttachVolume",
+          "Moves only the blobs of pushed images, which are not simulated",
+          "PushedImages/BeginPush PushedImages/WriteLayer ImageReplicas",
           "Always answered with UNIMPLEMENTED",
           "Control/CreateExtension Control/RemoveExtension Control/CreateResource"
               + " Control/UpdateResource Control/RemoveResource Control/CreateVolume"
@@ -73,6 +75,7 @@ class RequestCoverageTest {
     return switch (method.replaceAll(".*\\.|/.*", "")) {
       case "Maintenance" -> Set.of(Feature.MAINTENANCE);
       case "Volumes" -> Set.of(Feature.STACKS, Feature.VOLUMES, Feature.VOLUME_COMMANDS);
+      case "PushedImages" -> Set.of(Feature.STACKS, Feature.OTHER_OBJECTS);
       case "Updates" -> Set.of(Feature.STACKS, Feature.CANARIES);
       case "Revisions" ->
           Set.of(

@@ -72,6 +72,7 @@ final class SimApi {
             new DrainService(control, whatIf, move -> move, clock, direct),
             new RevisionsService(control, direct),
             new UpdatesService(control),
+            new SimPushedImagesService(control),
             new JobsService(control, direct),
             new TaskMovesService(control, clock, direct),
             new MaintenanceService(control, Facts::new, clock, simulation.ids(), direct),

@@ -66,6 +66,7 @@ record SimClient(Simulation simulation, Operation operation) implements ObjectId
       case "service", "task", "rebalance" -> new ServiceCommands(this).run();
       case "stack", "repeat-deploy", "abandon-upload" -> new StackCommands(this).run();
       case "node" -> new NodeCommands(this).run();
+      case "image" -> new ImageCommands(this).run();
       case "volume" -> new VolumeCommands(this).run();
       case "secret", "config", "network" -> new ObjectCommands(this).run();
       default -> new ClusterCommands(this).run();

@@ -210,6 +210,9 @@ public final class LostChanges {
     if (!current.table(StoredKinds.USERS).isEmpty()) {
       add(Kind.CLUSTER, "users", "will be deleted, and their credentials will stop working");
     }
+    if (!current.table(StoredKinds.PUSHED_IMAGES).isEmpty()) {
+      add(Kind.CLUSTER, "pushed images", "will be deleted");
+    }
     if (!current.stackRevisions().isEmpty()) {
       add(Kind.CLUSTER, "stack revisions", "will be deleted");
     }

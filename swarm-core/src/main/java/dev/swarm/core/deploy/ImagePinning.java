@@ -1,6 +1,7 @@
 package dev.swarm.core.deploy;
 
 import dev.swarm.core.docker.ImageReference;
+import dev.swarm.core.docker.PushedReference;
 import dev.swarm.v1.ImageLookup;
 import dev.swarm.v1.StackService;
 import docker.swarmkit.v1.Platform;
@@ -15,9 +16,7 @@ public final class ImagePinning {
   /** Whether the spec has an image that a registry lookup could pin. */
   public static boolean isUnpinned(ServiceSpec spec) {
     String image = spec.getTask().getContainer().getImage();
-    return !image.isEmpty()
-        && !ImageReference.isId(image)
-        && ImageReference.parse(image).digest().isEmpty();
+    return ImageReference.isTagOnly(image) && !PushedReference.isPushed(image);
   }
 
   /** Whether a stack's service was last deployed with the image as it is written now. */

@@ -1,6 +1,10 @@
 package dev.swarm.core.deploy;
 
 import dev.swarm.core.control.Refuse;
+import dev.swarm.core.control.service.PushedImageResolver;
+import dev.swarm.core.docker.ImageReference;
+import dev.swarm.core.docker.PushedReference;
+import dev.swarm.core.model.PushedImage;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.spec.HostAddresses;
 import dev.swarm.core.spec.TaskFiles;
@@ -28,7 +32,7 @@ record ServiceSpecResolver(StackCluster cluster) {
       network.setTarget(networkId(network.getTarget()));
     }
     resolveReferences(task);
-    if (task.hasContainer()) {
+    if (task.hasContainer() && !pinPushed(wanted, stored, spec)) {
       ImagePinning.choose(wanted, stored, spec).ifPresent(cluster::warn);
     }
     ServiceSpec resolved = spec.build();
@@ -36,6 +40,30 @@ record ServiceSpecResolver(StackCluster cluster) {
       resolved = new SpecMeaning(cluster::networkName).inStoredForm(resolved, stored);
     }
     return HostAddresses.explicit(withCredentials(resolved, wanted, stored), stored);
+  }
+
+  /**
+   * Chooses a pushed image ahead of admission, so that the spec can be compared with the stored
+   * one. A shared image does not replace a registry's image.
+   */
+  private boolean pinPushed(StackService wanted, ServiceSpec stored, ServiceSpec.Builder spec) {
+    String image = ImageReference.normalized(wanted.getSpec().getTask().getContainer().getImage());
+    PushedImage pushed = cluster.pushedImage(image).orElse(null);
+    if (pushed == null) {
+      return false;
+    }
+    if (!PushedReference.isPushed(image) && !PushedImageResolver.uses(stored, pushed)) {
+      boolean inRegistry =
+          !wanted.getImageLookup().getDigest().isEmpty()
+              || ImageReference.normalized(stored.getTask().getContainer().getImage())
+                  .startsWith(image + "@");
+      if (inRegistry && pushed.stack().isEmpty()) {
+        return false;
+      }
+      cluster.warn(PushedImageResolver.notice(wanted.getSpec(), pushed));
+    }
+    PushedImageResolver.pin(spec, pushed);
+    return true;
   }
 
   private String networkId(String name) throws RejectedException {

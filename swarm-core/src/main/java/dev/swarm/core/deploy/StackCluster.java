@@ -1,6 +1,7 @@
 package dev.swarm.core.deploy;
 
 import dev.swarm.core.model.Node;
+import dev.swarm.core.model.PushedImage;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.v1.ApplyDataRequest;
@@ -73,4 +74,11 @@ public interface StackCluster {
 
   /** Whether the changes so far must be committed before the next step. */
   boolean isFull();
+
+  /**
+   * Finds a pushed image that the stack may use. Only the leader can, so by default there is none.
+   */
+  default Optional<PushedImage> pushedImage(String image) {
+    return Optional.empty();
+  }
 }

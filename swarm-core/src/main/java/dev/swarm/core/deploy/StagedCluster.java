@@ -11,10 +11,12 @@ import dev.swarm.core.control.revision.DataVersionControl;
 import dev.swarm.core.control.revision.StackMembers;
 import dev.swarm.core.control.revision.StackRevisionControl;
 import dev.swarm.core.control.revision.StagedChanges;
+import dev.swarm.core.control.service.PushedImageResolver;
 import dev.swarm.core.control.service.ServiceControl;
 import dev.swarm.core.model.Network;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.Payload;
+import dev.swarm.core.model.PushedImage;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.permission.Permissions;
@@ -114,6 +116,11 @@ final class StagedCluster implements StackCluster {
     return snapshot()
         .serviceNamed(name)
         .filter(service -> isMember(service.spec().getAnnotations()));
+  }
+
+  @Override
+  public Optional<PushedImage> pushedImage(String image) {
+    return PushedImageResolver.find(snapshot(), stack, image);
   }
 
   @Override

@@ -2,15 +2,20 @@ package dev.swarm.core.image;
 
 import dev.swarm.core.model.DeployPart;
 import dev.swarm.core.model.Node;
+import dev.swarm.core.model.RolloutHistory;
 import dev.swarm.core.model.Service;
+import dev.swarm.core.model.Task;
+import dev.swarm.core.model.TaskTemplate;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
 import dev.swarm.v1.NodeImage;
 import dev.swarm.v1.StackRevision;
 import dev.swarm.v1.StackService;
 import docker.swarmkit.v1.ServiceSpec;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -44,6 +49,18 @@ public final class NeededImages {
     return new NeededImages(now, same ? specs : specs(now));
   }
 
+  /** Returns, by {@linkplain ImageKeys key}, why any node could need an image. */
+  static Map<String, String> ofCluster(Snapshot state) {
+    Map<String, String> needed = specs(state);
+    Set<TaskTemplate> seen = Collections.newSetFromMap(new IdentityHashMap<>());
+    for (Task task : state.tasks().values()) {
+      if (!task.isDead() && seen.add(task.template())) {
+        ImageKeys.of(task.template().spec()).forEach(key -> needed.putIfAbsent(key, "a task"));
+      }
+    }
+    return needed;
+  }
+
   /** A later entry replaces an earlier one, so the most telling reasons come last. */
   private static Map<String, String> specs(Snapshot state) {
     Map<String, String> specs = new HashMap<>();
@@ -59,6 +76,12 @@ public final class NeededImages {
         add(service.getSpec(), why, specs);
         specs.put(service.getImageLookup().getDigest(), why);
       }
+    }
+    for (RolloutHistory history : state.table(StoredKinds.ROLLOUTS).values()) {
+      history
+          .completed()
+          .ifPresent(
+              spec -> add(spec, "rollback of service " + spec.getAnnotations().getName(), specs));
     }
     for (Service service : state.services().values()) {
       service

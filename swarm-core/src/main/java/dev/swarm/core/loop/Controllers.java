@@ -3,6 +3,7 @@ package dev.swarm.core.loop;
 import dev.swarm.core.allocator.AttachmentController;
 import dev.swarm.core.allocator.BootstrapKeyController;
 import dev.swarm.core.deploy.DeployController;
+import dev.swarm.core.image.PushedImageCollector;
 import dev.swarm.core.model.Cluster;
 import dev.swarm.core.move.VolumeMoveController;
 import dev.swarm.core.orchestrator.CanaryController;
@@ -45,6 +46,7 @@ public final class Controllers implements Rules {
               new AutoRebalanceController(),
               new VolumeMoveController(),
               new AttachmentController(),
+              new PushedImageCollector(),
               new DeployController()));
 
   private final List<Controller<?>> list;

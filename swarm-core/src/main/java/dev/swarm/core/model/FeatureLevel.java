@@ -72,6 +72,9 @@ public final class FeatureLevel {
   /** The format version that adds the retried tasks of a scheduled job's run. */
   public static final int RUN_RETRIES = 8;
 
+  /** The format version that adds images that the managers store. */
+  public static final int PUSHED_IMAGES = 8;
+
   /** The format version that adds the outcomes of rollouts. */
   public static final int ROLLOUTS = 8;
 

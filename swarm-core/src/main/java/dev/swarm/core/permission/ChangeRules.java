@@ -5,6 +5,7 @@ import dev.swarm.core.model.Deploy;
 import dev.swarm.core.model.DeployPart;
 import dev.swarm.core.model.Network;
 import dev.swarm.core.model.Payload;
+import dev.swarm.core.model.PushedImage;
 import dev.swarm.core.model.RolloutHistory;
 import dev.swarm.core.model.Secret;
 import dev.swarm.core.model.Service;
@@ -82,6 +83,7 @@ record ChangeRules(Scope scope) {
                   .spec()
                   .getAnnotations());
       case Deploy deploy -> scope.requireStack(deploy.id());
+      case PushedImage image -> scope.requireStack(image.stack());
       default -> throw unlisted();
     }
   }
@@ -107,6 +109,8 @@ record ChangeRules(Scope scope) {
       scope.requireOwn("network", annotations(stored(state.networks().find(remove.id()))));
     } else if (kind.equals(StoredKinds.DEPLOYS)) {
       scope.requireStack(remove.id());
+    } else if (kind.equals(StoredKinds.PUSHED_IMAGES)) {
+      scope.requireStack(stored(state.table(StoredKinds.PUSHED_IMAGES).find(remove.id())).stack());
     } else if (kind.equals(StoredKinds.DEPLOY_PARTS)) {
       Optional<DeployPart> part = state.table(StoredKinds.DEPLOY_PARTS).find(remove.id());
       if (part.isPresent()) {

@@ -10,13 +10,16 @@ import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.Table;
 import dev.swarm.v1.ApplyDataRequest;
+import dev.swarm.v1.BeginPushRequest;
 import dev.swarm.v1.CancelDeployRequest;
 import dev.swarm.v1.DataKind;
 import dev.swarm.v1.DeployRequest;
 import dev.swarm.v1.ExecInput;
+import dev.swarm.v1.FinishPushRequest;
 import dev.swarm.v1.FinishRevisionRequest;
 import dev.swarm.v1.PromoteStackRequest;
 import dev.swarm.v1.RecordRevisionRequest;
+import dev.swarm.v1.RemovePushedImageRequest;
 import dev.swarm.v1.RemoveRevisionsRequest;
 import dev.swarm.v1.ResolveImageRequest;
 import dev.swarm.v1.RestartServiceRequest;
@@ -25,6 +28,7 @@ import dev.swarm.v1.RotateDataRequest;
 import dev.swarm.v1.RunJobRequest;
 import dev.swarm.v1.UpdateActionRequest;
 import dev.swarm.v1.WhatIfRequest;
+import dev.swarm.v1.WriteLayerRequest;
 import docker.swarmkit.v1.Annotations;
 import docker.swarmkit.v1.CreateConfigRequest;
 import docker.swarmkit.v1.CreateNetworkRequest;
@@ -73,6 +77,10 @@ record RequestRules(Scope scope) {
       case FinishRevisionRequest it -> scope.requireStack(it.getStack());
       case RemoveRevisionsRequest it -> scope.requireStack(it.getStack());
       case RollBackStackRequest it -> scope.requireStack(it.getStack());
+      case BeginPushRequest it -> images(it.getStack());
+      case WriteLayerRequest it -> images(it.getStack());
+      case FinishPushRequest it -> images(it.getStack());
+      case RemovePushedImageRequest it -> images(it.getStack());
       case DeployRequest part -> {
         // Only one of a request's parts names the stack, and a request without a stack is invalid.
         if (!part.getStack().isEmpty()) {
@@ -104,6 +112,14 @@ record RequestRules(Scope scope) {
         scope.requireOwn("service", stored.map(Service::spec).orElse(spec).getAnnotations());
       }
     }
+  }
+
+  private void images(String stack) throws RejectedException {
+    if (stack.isEmpty()) {
+      throw scope.denial(
+          "push or remove an image that all stacks share: name one of the user's stacks");
+    }
+    scope.requireStack(stack);
   }
 
   private void service(String id) throws RejectedException {

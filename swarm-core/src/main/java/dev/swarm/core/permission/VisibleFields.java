@@ -132,7 +132,8 @@ final class VisibleFields {
           NodeStats: id name status message tasks sampled_tasks usage reserved capacity;
           ServiceStats: id name tasks sampled_tasks usage reserved limit;
           TaskStats: id name service_id node_id usage;
-          ImageReport: images warnings;
+          ImageReport: images warnings; PushedImageList: images;
+          PushedImageInfo: stack reference platform size_bytes pushed_at current kept_for copies;
           NodeImage: id names size_bytes pulled in_use last_used_at node_id node_name kept_for;
           ListVolumesResponse: copies warnings compose_containers;
           ComposeContainer: name node_name service running binds networks;

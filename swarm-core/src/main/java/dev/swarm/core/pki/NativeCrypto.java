@@ -4,6 +4,7 @@ import java.lang.reflect.InvocationTargetException;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.KeyPairGenerator;
+import java.security.MessageDigest;
 import java.security.Provider;
 import java.security.Signature;
 import java.util.Optional;
@@ -42,6 +43,17 @@ public final class NativeCrypto {
     String name = "AES/GCM/NoPadding";
     Provider provider = LOADED.provider();
     return provider == null ? Cipher.getInstance(name) : Cipher.getInstance(name, provider);
+  }
+
+  public static MessageDigest sha256() {
+    Provider provider = LOADED.provider();
+    try {
+      return provider == null
+          ? MessageDigest.getInstance("SHA-256")
+          : MessageDigest.getInstance("SHA-256", provider);
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("the JVM lacks SHA-256", e);
+    }
   }
 
   static Signature signature(String name) throws GeneralSecurityException {

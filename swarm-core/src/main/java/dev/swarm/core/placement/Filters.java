@@ -7,6 +7,7 @@ import dev.swarm.core.model.Slot;
 import dev.swarm.core.spec.TaskPolicy;
 import dev.swarm.core.store.NodeTasks;
 import dev.swarm.core.store.Snapshot;
+import docker.swarmkit.v1.Platform;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -25,6 +26,7 @@ public final class Filters {
           new ResponsiveEngineFilter(),
           new RuntimeFilter(),
           new PrivilegeFilter(),
+          new PushedImageFilter(),
           new PluginFilter(),
           new ConstraintFilter(),
           new PlatformFilter(),
@@ -84,6 +86,11 @@ public final class Filters {
         .filter(filter -> !filter.selects(node, policy))
         .map(filter -> filter.unmet(node, policy))
         .findFirst();
+  }
+
+  /** Whether a node's platform is the wanted one, whose empty fields match any value. */
+  public static boolean matchesPlatform(Platform node, Platform wanted) {
+    return PlatformFilter.matches(node, wanted);
   }
 
   /** Whether one of {@code nodes} could take a task of the service, ignoring its networks. */

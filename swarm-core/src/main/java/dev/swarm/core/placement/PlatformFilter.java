@@ -17,7 +17,7 @@ final class PlatformFilter implements Filter.OfNode {
     return needs.policy().platforms().stream().anyMatch(wanted -> matches(actual, wanted));
   }
 
-  private static boolean matches(Platform actual, Platform wanted) {
+  static boolean matches(Platform actual, Platform wanted) {
     return (wanted.getOs().isEmpty() || wanted.getOs().equalsIgnoreCase(actual.getOs()))
         && (wanted.getArchitecture().isEmpty()
             || Constraint.architecture(wanted.getArchitecture())

@@ -1,6 +1,7 @@
 package dev.swarm.core.placement;
 
 import dev.swarm.core.model.Node;
+import dev.swarm.core.spec.TaskPolicy;
 import docker.swarmkit.v1.EngineDescription;
 import docker.swarmkit.v1.PluginDescription;
 import java.util.List;
@@ -34,6 +35,9 @@ final class PluginFilter implements Filter.OfNode {
 
   // Volume plugins may carry a tag that specs omit.
   private static boolean has(EngineDescription engine, PluginDescription needed) {
+    if (needed.equals(TaskPolicy.PUSHED_IMAGES)) {
+      return true; // PushedImageFilter decides
+    }
     return engine.getPluginsList().stream()
         .anyMatch(
             has ->

@@ -5,9 +5,11 @@ import dev.swarm.v1.AgentAnswer;
 import dev.swarm.v1.AgentAnswerResponse;
 import dev.swarm.v1.AppliedRequest;
 import dev.swarm.v1.AppliedResponse;
+import dev.swarm.v1.BlobChunk;
 import dev.swarm.v1.ExecInput;
 import dev.swarm.v1.ExecOutput;
 import dev.swarm.v1.FollowRequest;
+import dev.swarm.v1.GetBlobRequest;
 import dev.swarm.v1.NodeUpdate;
 import dev.swarm.v1.TakeBreakRequest;
 import dev.swarm.v1.TakeBreakResponse;
@@ -123,6 +125,15 @@ public interface AgentLink extends AutoCloseable {
     throw new UnsupportedOperationException("the node's connection cannot transfer volumes");
   }
 
+  /**
+   * Opens a connection for pushed images, which must not delay heartbeats. Unsupported by default.
+   */
+  default BlobReader readBlobs() {
+    return _ ->
+        CompletableFuture.failedFuture(
+            new UnsupportedOperationException("the node's connection cannot transfer images"));
+  }
+
   /** Drops the connection; streams are closed, pending calls fail. */
   @Override
   void close();
@@ -140,5 +151,13 @@ public interface AgentLink extends AutoCloseable {
 
     /** Ends the log stream normally. */
     void complete();
+  }
+
+  /** Reads the pushed images of the node's tasks. Thread-safe. */
+  interface BlobReader extends AutoCloseable {
+    CompletionStage<BlobChunk> read(GetBlobRequest request);
+
+    @Override
+    default void close() {}
   }
 }

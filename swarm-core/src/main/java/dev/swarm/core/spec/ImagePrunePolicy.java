@@ -1,5 +1,7 @@
 package dev.swarm.core.spec;
 
+import dev.swarm.core.text.InvalidValueException;
+import dev.swarm.core.text.NumberParser;
 import docker.swarmkit.v1.Annotations;
 import java.time.Duration;
 import java.util.Optional;
@@ -21,7 +23,8 @@ public record ImagePrunePolicy(Optional<Integer> thresholdPercent, Optional<Dura
   /** A setting, with its flag of {@code swarm update} and its label. */
   public enum Setting {
     THRESHOLD("image-prune-threshold", "a percentage from 1 to 99, such as 85"),
-    AFTER("image-prune-after", "a duration from 1m to 8760h, such as 168h");
+    AFTER("image-prune-after", "a duration from 1m to 8760h, such as 168h"),
+    PUSH_LIMIT("image-push-limit", "a size such as 20g");
 
     private final String flag;
     private final String expected;
@@ -48,6 +51,7 @@ public record ImagePrunePolicy(Optional<Integer> thresholdPercent, Optional<Dura
       return switch (this) {
         case THRESHOLD -> percent(value).isPresent();
         case AFTER -> age(value).isPresent();
+        case PUSH_LIMIT -> size(value).isPresent();
       };
     }
 
@@ -66,6 +70,12 @@ public record ImagePrunePolicy(Optional<Integer> thresholdPercent, Optional<Dura
     return new ImagePrunePolicy(
         percent(swarm.getLabelsOrDefault(Setting.THRESHOLD.label(), "")),
         age(swarm.getLabelsOrDefault(Setting.AFTER.label(), "")));
+  }
+
+  /** Returns the most bytes of pushed images that a manager may store. */
+  public static Optional<Long> pushLimit(Annotations swarm) {
+    return Optional.ofNullable(swarm.getLabelsMap().get(Setting.PUSH_LIMIT.label()))
+        .flatMap(ImagePrunePolicy::size);
   }
 
   public boolean isOn() {
@@ -95,5 +105,13 @@ public record ImagePrunePolicy(Optional<Integer> thresholdPercent, Optional<Dura
     return RescheduleDelay.parse(text)
         .flatMap(RescheduleDelay::limit)
         .filter(age -> age.toMinutes() >= 1);
+  }
+
+  private static Optional<Long> size(String text) {
+    try {
+      return Optional.of(NumberParser.bytes(text));
+    } catch (InvalidValueException e) {
+      return Optional.empty();
+    }
   }
 }

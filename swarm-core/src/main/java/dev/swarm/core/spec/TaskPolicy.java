@@ -2,6 +2,7 @@ package dev.swarm.core.spec;
 
 import dev.swarm.core.PublicApi;
 import dev.swarm.core.constraint.Constraint;
+import dev.swarm.core.docker.PushedReference;
 import docker.swarmkit.v1.Endpoint;
 import docker.swarmkit.v1.GenericResource;
 import docker.swarmkit.v1.Mount;
@@ -54,6 +55,11 @@ public record TaskPolicy(
 
   /** The plugin that the Swarm daemon advertises if its engine supports image mounts. */
   public static final PluginDescription IMAGE_MOUNTS = plugin("Mount", "image");
+
+  /**
+   * Marks a task that has a pushed image. A node's feature level shows whether it supports that.
+   */
+  public static final PluginDescription PUSHED_IMAGES = plugin("Image", "pushed");
 
   private static final int GENERIC_MAX = Integer.MAX_VALUE / 2;
 
@@ -227,6 +233,14 @@ public record TaskPolicy(
       if (mount.getType() == Mount.Type.IMAGE) {
         needed.add(IMAGE_MOUNTS);
       }
+    }
+    if (PushedReference.isPushed(spec.getContainer().getImage())
+        || spec.getContainer().getMountsList().stream()
+            .anyMatch(
+                mount ->
+                    mount.getType() == Mount.Type.IMAGE
+                        && PushedReference.isPushed(mount.getSource()))) {
+      needed.add(PUSHED_IMAGES);
     }
     if (SecretVariables.needPlugin(spec)) {
       needed.add(SecretVariables.PLUGIN);

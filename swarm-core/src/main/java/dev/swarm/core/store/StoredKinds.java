@@ -8,6 +8,7 @@ import dev.swarm.core.model.Invitation;
 import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.Network;
 import dev.swarm.core.model.NodeVolume;
+import dev.swarm.core.model.PushedImage;
 import dev.swarm.core.model.RolloutHistory;
 import dev.swarm.core.model.Secret;
 import dev.swarm.core.model.TaskInstance;
@@ -24,6 +25,7 @@ import dev.swarm.log.v1.DeployPartRecord;
 import dev.swarm.log.v1.DeployRecord;
 import dev.swarm.log.v1.ImageHeader;
 import dev.swarm.log.v1.InvitationRecord;
+import dev.swarm.log.v1.PushedImageRecord;
 import dev.swarm.log.v1.RolloutHistoryRecord;
 import dev.swarm.log.v1.TaskInstanceRecord;
 import dev.swarm.log.v1.UserAccessRecord;
@@ -306,6 +308,28 @@ public final class StoredKinds {
                   Change.Builder::setRemoveTaskInstance),
               ImageHeader::getTaskInstances,
               ImageHeader.Builder::setTaskInstances));
+
+  public static final StoredKind<PushedImage> PUSHED_IMAGES =
+      define(
+          PushedImage.class,
+          FeatureLevel.PUSHED_IMAGES,
+          PushedImage::id,
+          PushedImage::meta,
+          PushedImage::withMeta,
+          new KindCodec<>(
+              PushedImageRecord.parser(),
+              PushedImageCodec::encode,
+              PushedImageCodec::decode,
+              new Field<>(
+                  KindCase.PUT_PUSHED_IMAGE,
+                  Change::getPutPushedImage,
+                  Change.Builder::setPutPushedImage),
+              new Field<>(
+                  KindCase.REMOVE_PUSHED_IMAGE,
+                  Change::getRemovePushedImage,
+                  Change.Builder::setRemovePushedImage),
+              ImageHeader::getPushedImages,
+              ImageHeader.Builder::setPushedImages));
 
   private StoredKinds() {}
 

@@ -44,6 +44,13 @@ public record Bounds(int textBytesMax, int elementsMax, Map<String, Limit> speci
               Map.entry(
                   "dev.swarm.v1.VolumeFrame.data", new Limit(VolumeProtocol.CHUNK_BYTES_MAX, 1)),
               Map.entry("dev.swarm.v1.VolumeFrame.started", new Limit(64 << 10, 1)),
+              Map.entry(
+                  "dev.swarm.v1.BeginPushRequest.config",
+                  new Limit(PushProtocol.CONFIG_BYTES_MAX, 1)),
+              Map.entry(
+                  "dev.swarm.v1.WriteLayerRequest.data",
+                  new Limit(PushProtocol.CHUNK_BYTES_MAX, 1)),
+              Map.entry("dev.swarm.v1.HoldImageRequest.content", new Limit(64 << 10, 1)),
               // Stored with every node.
               text("SessionRequest.description", 128 << 10),
               text("NodeDescription.hostname", 255),

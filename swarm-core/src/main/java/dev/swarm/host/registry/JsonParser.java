@@ -7,8 +7,8 @@ import java.util.Map;
 @FunctionalInterface
 public interface JsonParser {
   /**
-   * Returns the fields of a JSON object: strings as {@code String}, objects as {@code Map}. Values
-   * of other types may be omitted.
+   * Returns the fields of a JSON object: strings as {@code String}, objects as {@code Map}, arrays
+   * as {@code List}. Values of other types may be omitted.
    *
    * @throws IOException if {@code text} is not a JSON object; the message is never shown
    */

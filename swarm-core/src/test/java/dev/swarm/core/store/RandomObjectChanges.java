@@ -8,6 +8,7 @@ import dev.swarm.core.model.Invitation;
 import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.NodeVolume;
+import dev.swarm.core.model.PushedImage;
 import dev.swarm.core.model.RolloutHistory;
 import dev.swarm.core.model.Secret;
 import dev.swarm.core.model.TaskInstance;
@@ -20,6 +21,8 @@ import dev.swarm.v1.DataKind;
 import dev.swarm.v1.DataVersion;
 import dev.swarm.v1.DeployStep;
 import dev.swarm.v1.Deployment;
+import dev.swarm.v1.ImageBlob;
+import dev.swarm.v1.ImageContent;
 import dev.swarm.v1.ServiceRollout;
 import dev.swarm.v1.StackRevision;
 import dev.swarm.v1.StackSpec;
@@ -114,6 +117,9 @@ final class RandomObjectChanges {
                 ? new Change.Put<>(StoredKinds.USERS, user(id, dice))
                 : new Change.Remove(StoredKinds.USERS, id),
             put
+                ? new Change.Put<>(StoredKinds.PUSHED_IMAGES, pushedImage(id, dice))
+                : new Change.Remove(StoredKinds.PUSHED_IMAGES, pushedImage(id, dice).id()),
+            put
                 ? new Change.Put<>(
                     StoredKinds.TASK_INSTANCES,
                     new TaskInstance(id, Meta.NONE, InstanceInfo.newBuilder().setRunId(id).build()))
@@ -171,5 +177,17 @@ final class RandomObjectChanges {
         spec.build(),
         ByteString.copyFromUtf8("certificate"),
         ByteString.copyFromUtf8("key"));
+  }
+
+  private static PushedImage pushedImage(String id, Random dice) {
+    return new PushedImage(
+        "shop",
+        id,
+        Meta.NONE,
+        ImageContent.newBuilder()
+            .addLayers(ImageBlob.newBuilder().setSize(dice.nextInt(9)))
+            .build(),
+        dice.nextBoolean(),
+        dice.nextInt(2));
   }
 }

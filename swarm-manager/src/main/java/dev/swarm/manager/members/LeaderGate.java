@@ -3,6 +3,7 @@ package dev.swarm.manager.members;
 import dev.swarm.core.port.EventLoop;
 import dev.swarm.manager.tls.ForwardedCaller;
 import dev.swarm.v1.ExecGrpc;
+import dev.swarm.v1.PushedImagesGrpc;
 import dev.swarm.v1.VolumesGrpc;
 import docker.swarmkit.v1.DispatcherGrpc;
 import io.grpc.Channel;
@@ -45,6 +46,8 @@ public final class LeaderGate implements ServerInterceptor {
       Set.of(
           ExecGrpc.getRunMethod().getFullMethodName(),
           ExecGrpc.getAttachMethod().getFullMethodName(),
+          PushedImagesGrpc.getWriteLayerMethod().getFullMethodName(),
+          PushedImagesGrpc.getGetBlobMethod().getFullMethodName(),
           VolumesGrpc.getExportVolumeMethod().getFullMethodName(),
           VolumesGrpc.getImportVolumeMethod().getFullMethodName(),
           VolumesGrpc.getAttachVolumeMethod().getFullMethodName());

@@ -28,6 +28,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -53,6 +54,7 @@ public final class RoleKeeper implements CommitListener {
   private final EventLoop events;
   private final String self;
   private final Runnable membersChanged;
+  private final Function<NodeId, CompletionStage<?>> mayLeave;
   private final Set<NodeId> toCheck = new TreeSet<>(); // on the event loop
   private final Deque<PendingJoin> entering = new ArrayDeque<>(); // on the event loop
   private final Map<NodeId, Cancellable> joinTimers = new HashMap<>(); // on the event loop
@@ -72,6 +74,18 @@ public final class RoleKeeper implements CommitListener {
       EventLoop events,
       String self,
       Runnable membersChanged) {
+    this(log, requests, events, self, membersChanged, CompletableFuture::completedFuture);
+  }
+
+  /** Creates a reconciler that keeps a voter for as long as {@code mayLeave} fails for it. */
+  public RoleKeeper(
+      ReplicatedLog log,
+      Requests requests,
+      EventLoop events,
+      String self,
+      Runnable membersChanged,
+      Function<NodeId, CompletionStage<?>> mayLeave) {
+    this.mayLeave = mayLeave;
     this.log = log;
     this.requests = requests;
     this.events = events;
@@ -248,7 +262,8 @@ public final class RoleKeeper implements CommitListener {
         yield Optional.of(log.transferLeadership(""));
       }
       case LEAVE_LOG_THEN_RECORD_WORKER ->
-          Optional.of(leave(id).thenCompose(done -> recordWorker(id)));
+          Optional.of(
+              mayLeave.apply(id).thenCompose(_ -> leave(id)).thenCompose(done -> recordWorker(id)));
       case LEAVE_LOG -> Optional.of(leave(id));
     };
   }

@@ -86,6 +86,21 @@ public final class Images {
     set(Setting.AFTER, age);
   }
 
+  /**
+   * Limits the disk space for pushed images on each manager.
+   *
+   * @param size such as {@code 20g}, or {@code off}
+   */
+  public void setPushLimit(String size) {
+    Arguments.notNull("size", size);
+    set(Setting.PUSH_LIMIT, size);
+  }
+
+  /** Returns the operations on the images that the managers store in place of a registry. */
+  public PushedImages pushed() {
+    return new PushedImages(connection, "");
+  }
+
   private void set(Setting setting, String value) {
     var _ = swarm.updateCluster(spec -> setting.apply(value, spec.getAnnotationsBuilder()));
   }

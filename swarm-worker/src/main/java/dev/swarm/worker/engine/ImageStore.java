@@ -1,6 +1,7 @@
 package dev.swarm.worker.engine;
 
 import dev.swarm.core.PublicApi;
+import dev.swarm.core.port.AgentLink;
 import dev.swarm.v1.ImageLookup;
 import dev.swarm.v1.InspectImagesRequest;
 import dev.swarm.v1.InspectImagesResponse;
@@ -8,8 +9,10 @@ import dev.swarm.v1.NodeImages;
 import dev.swarm.v1.RemoveImageRequest;
 import dev.swarm.v1.RemoveImageResponse;
 import dev.swarm.v1.ResolveImageRequest;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 
 /** An engine's container images. No method blocks, and stages may complete on any thread. */
 @PublicApi
@@ -32,4 +35,7 @@ public interface ImageStore {
   default CompletionStage<RemoveImageResponse> removeImage(RemoveImageRequest request) {
     return CompletableFuture.completedStage(RemoveImageResponse.getDefaultInstance());
   }
+
+  /** Receives the source of pushed images: the agent's connection, while it has a session. */
+  default void fetchPushedThrough(Supplier<Optional<AgentLink>> session) {}
 }

@@ -2,6 +2,7 @@ package dev.swarm.worker.session;
 
 import dev.swarm.core.PublicApi;
 import dev.swarm.core.port.AgentLink;
+import dev.swarm.core.port.AgentLink.LogPublication;
 import dev.swarm.core.port.Cancellable;
 import dev.swarm.core.port.StreamReceiver;
 import dev.swarm.host.grpc.GrpcStatusText;
@@ -10,12 +11,15 @@ import dev.swarm.v1.AgentAnswerResponse;
 import dev.swarm.v1.AgentRequestsGrpc;
 import dev.swarm.v1.AppliedRequest;
 import dev.swarm.v1.AppliedResponse;
+import dev.swarm.v1.BlobChunk;
 import dev.swarm.v1.ExecGrpc;
 import dev.swarm.v1.ExecInput;
 import dev.swarm.v1.ExecOutput;
 import dev.swarm.v1.FollowRequest;
+import dev.swarm.v1.GetBlobRequest;
 import dev.swarm.v1.NodeUpdate;
 import dev.swarm.v1.NodeUpdatesGrpc;
+import dev.swarm.v1.PushedImagesGrpc;
 import dev.swarm.v1.TakeBreakRequest;
 import dev.swarm.v1.TakeBreakResponse;
 import dev.swarm.v1.TellTasksRequest;
@@ -63,6 +67,7 @@ import org.jspecify.annotations.Nullable;
 public final class GrpcAgentLink implements AgentLink {
   private static final long BEAT_TIMEOUT_MILLIS = SessionTimeouts.BEAT_TIMEOUT_MAX.toMillis();
   private static final long REPORT_TIMEOUT_MILLIS = 10_000;
+  private static final long BLOB_TIMEOUT_MILLIS = 30_000;
   // A status is acknowledged after its commit, which takes long during a mass deployment. A timeout
   // ends the session, which adds load. Heartbeats detect an unreachable manager much sooner.
   private static final long STATUS_TIMEOUT_MILLIS = 120_000;
@@ -73,7 +78,9 @@ public final class GrpcAgentLink implements AgentLink {
   private final Supplier<ManagedChannel> fresh;
   private final AtomicBoolean closed = new AtomicBoolean();
 
-  /** Ends the exec sessions with the link, so that their commands stop if the leader is lost. */
+  /**
+   * Ends exec sessions and image downloads with the link, so that they stop if the leader is lost.
+   */
   private final Context.CancellableContext execs = Context.ROOT.withCancellation();
 
   /**
@@ -81,7 +88,7 @@ public final class GrpcAgentLink implements AgentLink {
    *
    * @param standing called once for the persistent channel, which is shut down on close
    * @param fresh supplies a single-use channel for each repeat of an unanswered heartbeat, and for
-   *     each exec session and volume transfer
+   *     each exec session, volume transfer and image download
    */
   public GrpcAgentLink(Supplier<ManagedChannel> standing, Supplier<ManagedChannel> fresh) {
     this.standing = standing.get();
@@ -175,6 +182,25 @@ public final class GrpcAgentLink implements AgentLink {
   @Override
   public StreamReceiver<VolumeFrame> attachVolume(StreamReceiver<VolumeFrame> receiver) {
     return bulkStream(VolumesGrpc.getAttachVolumeMethod(), receiver);
+  }
+
+  @Override
+  public BlobReader readBlobs() {
+    ManagedChannel channel = fresh.get();
+    Context.CancellationListener end = _ -> channel.shutdownNow();
+    execs.addListener(end, Runnable::run);
+    return new BlobReader() {
+      @Override
+      public CompletionStage<BlobChunk> read(GetBlobRequest request) {
+        return unary(channel, PushedImagesGrpc.getGetBlobMethod(), request, BLOB_TIMEOUT_MILLIS);
+      }
+
+      @Override
+      public void close() {
+        execs.removeListener(end);
+        channel.shutdownNow();
+      }
+    };
   }
 
   /**

@@ -18,6 +18,7 @@ import dev.swarm.cli.client.command.context.ContextCommands;
 import dev.swarm.cli.client.command.exec.ExecCommand;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.image.ImageCommands;
+import dev.swarm.cli.client.command.image.ImagePushCommand;
 import dev.swarm.cli.client.command.network.NetworkCreateCommand;
 import dev.swarm.cli.client.command.network.NetworkInspectCommand;
 import dev.swarm.cli.client.command.network.NetworkLsCommand;
@@ -174,7 +175,9 @@ final class CommandCatalog {
           "volume import",
           "volume resolve",
           "volume rm",
+          "image push",
           "image ls",
+          "image rm",
           "image prune",
           "stack deploy",
           "stack plan",
@@ -327,6 +330,8 @@ final class CommandCatalog {
           case "volume resolve" -> VolumeResolveCommand.command();
           case "volume rm", "volume remove" -> VolumeRmCommand.command();
           case "image ls", "image list" -> ImageCommands.ls();
+          case "image push" -> ImagePushCommand.command();
+          case "image rm", "image remove" -> ImageCommands.rm();
           case "image prune" -> ImageCommands.prune();
           case "stack deploy", "stack up" -> StackDeployCommand.command();
           case "stack plan" -> StackPlanCommand.command();

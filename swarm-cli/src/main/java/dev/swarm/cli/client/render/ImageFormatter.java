@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.core.docker.ImageReference;
 import dev.swarm.core.text.Printable;
 import dev.swarm.v1.NodeImage;
+import dev.swarm.v1.PushedImageInfo;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +28,55 @@ public final class ImageFormatter {
   public static String table(List<NodeImage> images, String format) {
     return new ListFormatter(COLUMNS + "\t{{.KeptFor}}", HEADERS)
         .render(format, images.stream().map(ImageFormatter::row).toList());
+  }
+
+  /**
+   * Like {@link #table}, for pushed images. A version that its name no longer means has a digest.
+   */
+  public static String pushed(List<PushedImageInfo> images, String format) {
+    return new ListFormatter(
+            "table {{.Stack}}\t{{.Image}}\t{{.Platform}}\t{{.Size}}\t{{.Copies}}\t{{.KeptFor}}",
+            Map.of(
+                "Stack",
+                "STACK",
+                "Image",
+                "IMAGE",
+                "Reference",
+                "REFERENCE",
+                "Platform",
+                "PLATFORM",
+                "Size",
+                "SIZE",
+                "PushedAt",
+                "PUSHED AT",
+                "Copies",
+                "COPIES",
+                "KeptFor",
+                "KEPT FOR"))
+        .render(format, images.stream().map(ImageFormatter::pushedRow).toList());
+  }
+
+  private static JsonNode pushedRow(PushedImageInfo image) {
+    return ListFormatter.row(
+        Map.of(
+            "Stack",
+            image.getStack(),
+            "Image",
+            image.getCurrent()
+                ? ImageReference.parse(image.getReference()).shortened().toString()
+                : shortened(image.getReference()),
+            "Reference",
+            image.getReference(),
+            "Platform",
+            image.getPlatform(),
+            "Size",
+            HumanReadableUnitFormatter.bytes(image.getSizeBytes()),
+            "PushedAt",
+            Instant.ofEpochSecond(image.getPushedAt().getSeconds()),
+            "Copies",
+            image.getCopies(),
+            "KeptFor",
+            image.getKeptFor()));
   }
 
   /** Has no total size, because images share layers. */

@@ -68,6 +68,11 @@ class ApiAuthorizationTest {
           POST /swarm/volumes/{name}/import
           GET /swarm/images
           POST /swarm/images/prune
+          GET /swarm/images/pushed
+          POST /swarm/images/pushed/remove
+          POST /swarm/images/pushes
+          POST /swarm/images/pushes/{id}/finish
+          POST /swarm/images/pushes/{id}/layer
           POST /swarm/backup
           GET /swarm/restore
           POST /swarm/restore/finish

@@ -62,6 +62,11 @@ class BadRequestsTest {
       DELETE /swarm/users/{name} | /swarm/users/%20 | | 400 | user
       GET /swarm/images | /v1.9/swarm/images | | 400 | client version 1.9 is too old
       POST /swarm/images/prune | /swarm/images/prune?dryRun=maybe | | 400 | invalid value for dryRun
+      GET /swarm/images/pushed | /v1.9/swarm/images/pushed | | 400 | client version 1.9 is too old
+      POST /swarm/images/pushed/remove | /v1.9/swarm/images/pushed/remove | | 400 | client version 1.9 is too old
+      POST /swarm/images/pushes | /v1.9/swarm/images/pushes | | 400 | client version 1.9 is too old
+      POST /swarm/images/pushes/{id}/finish | /v1.9/swarm/images/pushes/x/finish | | 400 | client version 1.9 is too old
+      POST /swarm/images/pushes/{id}/layer | /swarm/images/pushes/x/layer?deflate=1 | {"not":"deflate"} | 400 | cannot read the layer
       GET /swarm/join-tokens | /v1.9/swarm/join-tokens | | 400 | client version 1.9 is too old
       POST /swarm/join-tokens | /swarm/join-tokens | {"Availability":"active"} | 400 | Role: must be set
       POST /swarm/join-tokens | /swarm/join-tokens | {"Role":"worker","Availability":"active","UsesMax":-1} | 400 | UsesMax

@@ -21,6 +21,7 @@ public record ScriptLine(List<String> words) {
           "stack",
           "node",
           "volume",
+          "image",
           "secret",
           "config",
           "network",

@@ -18,6 +18,7 @@ final class AdmissionRules {
   private static final List<Function<SpecChange, Optional<Rejection>>> RULES =
       List.of(
           AdmissionRules::identity,
+          PushedImageResolver::admit,
           RotatedSecrets::keepCurrent,
           AdmissionRules::applyOnDisconnect,
           change -> References.check(change.spec(), change.state()),

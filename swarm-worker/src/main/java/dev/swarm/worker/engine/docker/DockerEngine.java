@@ -532,7 +532,8 @@ public final class DockerEngine implements Engine {
 
   @Override
   public Optional<ImageStore> images() {
-    return Optional.of(new DockerImageStore(api, containers, inventory, engineCallRunner));
+    return Optional.of(
+        new DockerImageStore(api, containers, inventory, engineCallRunner, puller::connect));
   }
 
   @Override

@@ -2,6 +2,7 @@ package dev.swarm.worker.engine.docker;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.core.docker.ImageReference;
+import dev.swarm.core.port.AgentLink;
 import dev.swarm.core.wire.AgentMethod;
 import dev.swarm.core.wire.Excerpt;
 import dev.swarm.host.registry.Credentials;
@@ -21,13 +22,19 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Reads facts about images from Docker Engine, and removes images. */
 record DockerImageStore(
-    EngineApi api, TaskContainerClient containers, ImageInventory inventory, EngineCallRunner calls)
+    EngineApi api,
+    TaskContainerClient containers,
+    ImageInventory inventory,
+    EngineCallRunner calls,
+    Consumer<Supplier<Optional<AgentLink>>> connect)
     implements ImageStore {
   private static final Pattern BASE64 = Pattern.compile("[\\w+/=-]*");
 
@@ -87,6 +94,11 @@ record DockerImageStore(
   @Override
   public CompletionStage<RemoveImageResponse> removeImage(RemoveImageRequest request) {
     return calls.run(() -> inventory.remove(request.getId()));
+  }
+
+  @Override
+  public void fetchPushedThrough(Supplier<Optional<AgentLink>> session) {
+    connect.accept(session);
   }
 
   private InspectImagesResponse local(InspectImagesRequest request) {

@@ -1,6 +1,8 @@
 package dev.swarm.worker.engine.docker;
 
 import dev.swarm.core.docker.ImageReference;
+import dev.swarm.core.docker.PushedReference;
+import dev.swarm.core.port.AgentLink;
 import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.Reason;
 import dev.swarm.worker.engine.EngineException;
@@ -16,6 +18,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -48,6 +51,7 @@ final class ImagePuller {
 
   private final ImagePullClient downloads;
   private final LocalImageFinder local;
+  private final PushedImagePuller pushed;
   private final ImageInventory inventory;
   private final Executor executor;
   private final Clock clock;
@@ -67,6 +71,7 @@ final class ImagePuller {
       Optional<NodeCredentials> nodeCredentials) {
     this.downloads = new ImagePullClient(api, executor, clock);
     this.local = new LocalImageFinder(api);
+    this.pushed = new PushedImagePuller(api, inventory, downloads, pulls, executor, clock);
     this.inventory = inventory;
     this.executor = executor;
     this.clock = clock;
@@ -75,14 +80,16 @@ final class ImagePuller {
     this.nodeCredentials = nodeCredentials;
   }
 
+  void connect(Supplier<Optional<AgentLink>> session) {
+    pushed.connect(session);
+  }
+
   /**
    * Pulls the container's image and the images that it mounts. Fails with {@link EngineException}
    * for an unavailable image, or {@link ApiException} for an unavailable engine.
    */
   CompletableFuture<ResolvedTaskImages> pull(Task task) {
-    if (preferLocal) {
-      return CompletableFuture.completedFuture(ResolvedTaskImages.AS_SPECIFIED);
-    }
+
     ContainerSpec spec = task.getSpec().getContainer();
     Map<String, CompletableFuture<Image>> pending = new LinkedHashMap<>();
     pending.put(spec.getImage(), provide(task, spec.getImage()));
@@ -150,6 +157,16 @@ final class ImagePuller {
   }
 
   private Image resolve(Request request) {
+    String image = request.image();
+    if (PushedReference.isPushed(image)) {
+      return new Image(pushed.provide(image), Optional.empty());
+    }
+    Image found = preferLocal ? new Image(image, Optional.empty()) : fromRegistry(request);
+    pushed.requireNotPushed(image, found.reference());
+    return found;
+  }
+
+  private Image fromRegistry(Request request) {
     String image = request.image();
     boolean pinned = ImageReference.parse(image).digest().isPresent();
     if (ImageReference.isId(image) || (pinned && inventory.use(image))) {

@@ -37,7 +37,8 @@ final class DockerImageStoreTest {
             api,
             new TaskContainerClient(api),
             new ImageInventory(api, new EngineDiskMonitor(), new MemoryDisk(), new SystemClock()),
-            new EngineCallRunner(Runnable::run));
+            new EngineCallRunner(Runnable::run),
+            _ -> {});
   }
 
   @AfterEach

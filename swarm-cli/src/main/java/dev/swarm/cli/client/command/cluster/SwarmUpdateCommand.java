@@ -57,6 +57,11 @@ public final class SwarmUpdateCommand {
             "Pin the feature level (the version of the stored data format) so that managers can be"
                 + " downgraded; \"newest\" removes the pin"),
         Flag.value(
+            Setting.PUSH_LIMIT.flag(),
+            "size",
+            "Limit the disk space for pushed images on each manager (\"20g\", or \"off\", the"
+                + " default)"),
+        Flag.value(
             Setting.AFTER.flag(),
             "duration",
             "Remove images that Swarm pulled once they have been unused for this long (\"168h\", or"

@@ -2,18 +2,23 @@ package dev.swarm.cli.client.command.image;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
+import dev.swarm.cli.client.command.flag.UsageError;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.render.ImageFormatter;
 import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.json.ImageJsonMappings;
+import dev.swarm.cli.json.PushedImageJsonMappings;
 import dev.swarm.cli.terminal.Flag;
+import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.v1.ImageReport;
 import dev.swarm.v1.NodeImage;
+import dev.swarm.v1.PushedImageInfo;
+import dev.swarm.v1.PushedImageList;
 import java.io.IOException;
 import java.util.List;
 
-/** Implements {@code swarm image ls} and {@code swarm image prune}. */
+/** Implements {@code swarm image ls}, {@code rm} and {@code prune}. */
 public final class ImageCommands {
   private ImageCommands() {}
 
@@ -26,8 +31,20 @@ public final class ImageCommands {
         "List the images of all nodes, and why they are kept",
         List.of(
             Flag.value("format", "string", "\"table\", \"json\" or a Go template for each line"),
-            Flag.value("node", "node", "Only list this node's images").notEmpty()),
+            Flag.value("node", "node", "Only list this node's images").notEmpty(),
+            Flag.toggle("pushed", "List the pushed images that the managers store")),
         ImageCommands::list);
+  }
+
+  public static Command rm() {
+    return Command.of(
+        "image rm",
+        "IMAGE [IMAGE...]",
+        1,
+        Integer.MAX_VALUE,
+        "Remove the versions of pushed images that no service or rollback needs",
+        List.of(Flag.value("stack", "stack", "Stack for which the images were pushed").notEmpty()),
+        ImageCommands::removePushed);
   }
 
   public static Command prune() {
@@ -45,6 +62,9 @@ public final class ImageCommands {
 
   private static int list(CommandContext context, ParsedFlags flags, List<String> operands)
       throws IOException {
+    if (flags.on("pushed")) {
+      return listPushed(context, flags);
+    }
     JsonNode answer =
         context.api().get(onNode(context, flags, RequestTarget.of("swarm", "images")));
     context.print(ImageFormatter.table(images(answer), flags.text("format")));
@@ -60,6 +80,34 @@ public final class ImageCommands {
     context.print(ImageFormatter.pruned(images(answer), dryRun));
     context.warn(answer);
     return 0;
+  }
+
+  private static int listPushed(CommandContext context, ParsedFlags flags) throws IOException {
+    if (flags.has("node")) {
+      throw UsageError.conflict("--pushed and --node cannot be combined");
+    }
+    context.requireFeatureLevel(FeatureLevel.PUSHED_IMAGES, "list pushed images");
+    context.print(
+        ImageFormatter.pushed(
+            pushed(context.api().get(RequestTarget.of("swarm", "images", "pushed"))),
+            flags.text("format")));
+    return 0;
+  }
+
+  private static int removePushed(CommandContext context, ParsedFlags flags, List<String> operands)
+      throws IOException {
+    context.requireFeatureLevel(FeatureLevel.PUSHED_IMAGES, "remove a pushed image");
+    RequestTarget target =
+        RequestTarget.of("swarm", "images", "pushed", "remove").with("stack", flags.text("stack"));
+    return context.forEach(
+        operands,
+        name ->
+            pushed(context.api().post(target.with("name", name), null))
+                .forEach(image -> context.line(image.getReference())));
+  }
+
+  private static List<PushedImageInfo> pushed(JsonNode answer) {
+    return PushedImageJsonMappings.LIST.readResponse(PushedImageList.class, answer).getImagesList();
   }
 
   private static RequestTarget onNode(

@@ -9,6 +9,7 @@ import dev.swarm.cli.json.ApiViews.Distribution;
 import dev.swarm.cli.json.RecordJson;
 import dev.swarm.core.deploy.ImagePinning;
 import dev.swarm.core.docker.ImageReference;
+import dev.swarm.core.docker.PushedReference;
 import dev.swarm.v1.ImageLookup;
 import docker.swarmkit.v1.ServiceSpec;
 import java.io.IOException;
@@ -38,6 +39,16 @@ public final class ImageDigestResolver {
     return ImagePinning.isUnpinned(spec.build())
         ? ImagePinning.pin(spec, lookUp(commandContext, image, withAuth))
         : Optional.empty();
+  }
+
+  /**
+   * Whether the managers chose a pushed image, so that a failed registry lookup does not matter.
+   */
+  static boolean isPushed(JsonNode answer) {
+    return answer
+        .path("Warnings")
+        .valueStream()
+        .anyMatch(warning -> warning.asText().contains(PushedReference.CHOSEN));
   }
 
   /** Asks the registry about an image, through the daemon's engine. Thread-safe. */

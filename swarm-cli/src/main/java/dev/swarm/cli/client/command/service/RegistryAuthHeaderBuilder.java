@@ -1,11 +1,9 @@
 package dev.swarm.cli.client.command.service;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.http.Json;
 import dev.swarm.host.registry.Credentials;
 import dev.swarm.host.registry.DockerConfig;
 import java.io.IOException;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
@@ -39,20 +37,6 @@ public final class RegistryAuthHeaderBuilder {
   }
 
   private static DockerConfig config(Map<String, String> environment) {
-    return DockerConfig.ofUser(environment, text -> fields(Json.parse(text)));
-  }
-
-  private static Map<String, Object> fields(JsonNode object) throws IOException {
-    if (!object.isObject()) {
-      throw new IOException("not a JSON object");
-    }
-    Map<String, Object> fields = new HashMap<>();
-    for (Map.Entry<String, JsonNode> field : object.properties()) {
-      JsonNode value = field.getValue();
-      if (value.isObject() || value.isTextual()) {
-        fields.put(field.getKey(), value.isObject() ? fields(value) : value.asText());
-      }
-    }
-    return fields;
+    return DockerConfig.ofUser(environment, Json::fields);
   }
 }

@@ -57,7 +57,7 @@ public final class ServiceCreateCommand {
                 ServiceJsonMappings.SERVICE_SPEC.write(spec.build()),
                 headers);
     commandContext.warn(answer);
-    unpinned.ifPresent(commandContext::warn);
+    unpinned.filter(_ -> !ImageDigestResolver.isPushed(answer)).ifPresent(commandContext::warn);
     String id = ApiViews.Named.of(answer).id();
     commandContext.line(id);
     String name = parsedFlags.has("name") ? parsedFlags.text("name") : id;

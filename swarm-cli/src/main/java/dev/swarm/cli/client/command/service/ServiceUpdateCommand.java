@@ -73,7 +73,9 @@ public final class ServiceUpdateCommand {
     OptimisticSpecUpdater.UpdateResult updateResult =
         update.run(commandContext, service, OptimisticSpecUpdater.ConflictPolicy.MERGE);
     commandContext.warn(updateResult.answer());
-    warnings.forEach(commandContext::warn);
+    if (!ImageDigestResolver.isPushed(updateResult.answer())) {
+      warnings.forEach(commandContext::warn);
+    }
     commandContext.line(reference);
     return wait(
         commandContext,

@@ -1,10 +1,12 @@
 package dev.swarm.cli.node.engineapi.routes;
 
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.swarm.cli.node.engineapi.http.ApiErrorException;
 import dev.swarm.cli.node.engineapi.http.ApiExchange;
 import dev.swarm.cli.node.engineapi.proxy.LocalEngineClient;
 import dev.swarm.core.access.Role;
 import dev.swarm.core.docker.ImageReference;
+import dev.swarm.core.docker.PushedReference;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
@@ -16,11 +18,21 @@ record DistributionRoute(Optional<LocalEngineClient> engine) {
   private static final String REGISTRY_AUTH = "X-Registry-Auth";
 
   void inspect(ApiExchange exchange) throws IOException {
+    String image = exchange.variable("image");
+    if (PushedReference.isPushed(image)) {
+      // The digest depends on the service's stack. Without one, Docker's client keeps the name.
+      exchange.reply(
+          200,
+          JsonNodeFactory.instance
+              .objectNode()
+              .set("Descriptor", JsonNodeFactory.instance.objectNode().put("digest", "")));
+      return;
+    }
     if (exchange.caller().role() == Role.ADMIN) {
       exchange.proxyToEngine();
       return;
     }
-    String image = exchange.variable("image");
+
     // A valid reference has no characters that could select another path of the engine.
     Optional<String> flaw = ImageReference.flaw(image);
     if (flaw.isPresent()) {

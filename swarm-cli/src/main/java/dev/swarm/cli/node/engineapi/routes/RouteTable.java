@@ -59,6 +59,7 @@ public final class RouteTable {
     DrainRoutes drains = new DrainRoutes(client);
     VolumeRoutes volumes = new VolumeRoutes(client);
     ImageRoutes images = new ImageRoutes(client);
+    PushedImageRoutes pushed = new PushedImageRoutes(client);
     ServiceRoutes services = new ServiceRoutes(client, ids, engine);
     TaskMoveRoutes moves = new TaskMoveRoutes(client);
     UpdateRoutes updates = new UpdateRoutes(client);
@@ -110,6 +111,11 @@ public final class RouteTable {
         Route.extension("POST", "/swarm/volumes/{name}/import", ADMIN, volumes::importArchive),
         Route.extension("GET", "/swarm/images", VIEWER, images::list),
         Route.extension("POST", "/swarm/images/prune", ADMIN, images::prune),
+        Route.extension("POST", "/swarm/images/pushes", DEPLOYER, pushed::begin),
+        Route.extension("POST", "/swarm/images/pushes/{id}/layer", DEPLOYER, pushed::upload),
+        Route.extension("POST", "/swarm/images/pushes/{id}/finish", DEPLOYER, pushed::finish),
+        Route.extension("GET", "/swarm/images/pushed", VIEWER, pushed::list),
+        Route.extension("POST", "/swarm/images/pushed/remove", DEPLOYER, pushed::remove),
         Route.extension("POST", "/swarm/backup", ADMIN, local(recovery::backup)),
         Route.extension(
             "POST", "/swarm/restore", ADMIN, local(watched(recovery::restore, swarmEventWatcher))),

@@ -1,0 +1,43 @@
+package dev.swarm.cli.sim;
+
+import dev.swarm.core.image.PushControl;
+import dev.swarm.core.plan.Requests;
+import dev.swarm.manager.api.Replies;
+import dev.swarm.v1.FinishPushRequest;
+import dev.swarm.v1.FinishPushResponse;
+import dev.swarm.v1.ImageBlob;
+import dev.swarm.v1.ImageContent;
+import dev.swarm.v1.PushedImageList;
+import dev.swarm.v1.PushedImagesGrpc;
+import dev.swarm.v1.RemovePushedImageRequest;
+import io.grpc.stub.StreamObserver;
+
+/** Stores pushed images without blobs. A push's ID is the image's name, and each push differs. */
+final class SimPushedImagesService extends PushedImagesGrpc.PushedImagesImplBase {
+  private final Requests requests;
+
+  SimPushedImagesService(Requests requests) {
+    this.requests = requests;
+  }
+
+  @Override
+  public void finishPush(FinishPushRequest request, StreamObserver<FinishPushResponse> observer) {
+    ImageContent content =
+        ImageContent.newBuilder()
+            .setManifest(
+                ImageBlob.newBuilder()
+                    .setDigest("sha256:%064x".formatted(requests.snapshot().index())))
+            .build();
+    Replies.answer(
+        requests
+            .submit(PushControl.store("", request.getPushId(), content))
+            .thenApply(image -> FinishPushResponse.newBuilder().setImage(image).build()),
+        observer);
+  }
+
+  @Override
+  public void removePushedImage(
+      RemovePushedImageRequest request, StreamObserver<PushedImageList> observer) {
+    Replies.answer(requests.submit(PushControl.remove(request)), observer);
+  }
+}

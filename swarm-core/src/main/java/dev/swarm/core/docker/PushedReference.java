@@ -1,0 +1,27 @@
+package dev.swarm.core.docker;
+
+import java.util.Locale;
+
+/** Names the images that the managers store: {@code pushed.swarm/NAME:TAG@DIGEST}. */
+public final class PushedReference {
+  /** Takes the place of a registry's host. DNS has no such top-level domain. */
+  public static final String PREFIX = "pushed.swarm/";
+
+  /** Part of the warning that a plain name resolved to a pushed image. Clients match on it. */
+  public static final String CHOSEN = "uses the pushed image";
+
+  private PushedReference() {}
+
+  public static boolean isPushed(String reference) {
+    return reference.startsWith(PREFIX);
+  }
+
+  /** Returns the name and tag under which an image is pushed, without a digest. */
+  public static String of(String image) {
+    ImageReference given = ImageReference.parse(image).familiar();
+    // A path cannot have a host's port or upper-case letters.
+    String host = given.registry().toLowerCase(Locale.ROOT).replace(':', '_');
+    String name = (host.isEmpty() ? "" : host + "/") + given.path();
+    return (isPushed(name) ? name : PREFIX + name) + ":" + given.tag().orElse("latest");
+  }
+}

@@ -1,0 +1,23 @@
+package dev.swarm.core.placement;
+
+import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.core.model.Node;
+import dev.swarm.core.spec.TaskPolicy;
+
+/** Keeps the tasks of a pushed image off the nodes that cannot fetch it from the managers. */
+final class PushedImageFilter implements Filter.OfNode {
+  @Override
+  public boolean concerns(Needs needs) {
+    return needs.policy().plugins().contains(TaskPolicy.PUSHED_IMAGES);
+  }
+
+  @Override
+  public boolean admits(Node node, Needs needs) {
+    return node.description().getFeatureLevel() >= FeatureLevel.PUSHED_IMAGES;
+  }
+
+  @Override
+  public String sentence() {
+    return "pushed images are not supported on %d node%s (Docker Engine or an older Swarm version)";
+  }
+}

@@ -1,0 +1,47 @@
+package dev.swarm.host.image;
+
+import dev.swarm.core.Arguments;
+import dev.swarm.core.PublicApi;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+
+/** A local container image to push. Each push reads it again. */
+@PublicApi
+public abstract class ImageSource {
+  ImageSource() {}
+
+  /** Returns an image of the engine that the program {@code docker} connects to. */
+  public static ImageSource docker(String image) {
+    return docker(image, System.getenv());
+  }
+
+  /** Like {@link #docker(String)}, with the complete environment of {@code docker}. */
+  public static ImageSource docker(String image, Map<String, String> environment) {
+    Arguments.notNull("image", image);
+    Arguments.notNull("environment", environment);
+    return new DockerImageSource(image, Map.copyOf(environment));
+  }
+
+  /** Returns an image in a file or pipe that {@code docker save} wrote, with or without gzip. */
+  public static ImageSource archive(Path file) {
+    Arguments.notNull("file", file);
+    return new ImageSource() {
+      @Override
+      String id() {
+        return "";
+      }
+
+      @Override
+      TarFile open(String id) throws IOException {
+        return TarFile.open(file);
+      }
+    };
+  }
+
+  /** Returns an ID that changes with the image's content; empty if there is none. */
+  abstract String id() throws IOException;
+
+  /** Returns the archive of the image that had this {@link #id}. */
+  abstract TarFile open(String id) throws IOException;
+}

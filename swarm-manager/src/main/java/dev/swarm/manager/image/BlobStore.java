@@ -1,0 +1,278 @@
+package dev.swarm.manager.image;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import dev.swarm.core.image.ImageSpace;
+import dev.swarm.core.pki.NativeCrypto;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.wire.PushProtocol;
+import dev.swarm.host.DurableFiles;
+import dev.swarm.v1.BlobChunk;
+import dev.swarm.v1.GetBlobRequest;
+import dev.swarm.v1.ImageBlob;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryStream;
+import java.nio.file.FileStore;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileTime;
+import java.security.DigestInputStream;
+import java.security.MessageDigest;
+import java.util.HexFormat;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One manager's blobs, as files that are named by their digests. A blob appears only after its
+ * digest is verified and its content is on disk. Thread-safe.
+ */
+final class BlobStore {
+  private static final Logger LOG = LoggerFactory.getLogger(BlobStore.class);
+  private static final String SHA256 = "sha256:";
+
+  private final Path directory;
+  private final Supplier<Snapshot> state;
+  private final FileStore disk;
+  private final AtomicLong usedBytes = new AtomicLong();
+
+  /** The size of each blob. */
+  private final Map<String, Long> sizes = new ConcurrentHashMap<>();
+
+  /** Each file's modification time when this process verified its digest. */
+  private final Map<String, FileTime> verified = new ConcurrentHashMap<>();
+
+  private final ReentrantLock verifying = new ReentrantLock();
+
+  /** Opens or creates the store, and deletes unfinished files. */
+  BlobStore(Path directory, Supplier<Snapshot> state) throws IOException {
+    this.directory = directory;
+    this.state = state;
+    DurableFiles.createDirectory(directory);
+    DurableFiles.force(directory.resolve(".."));
+    disk = Files.getFileStore(directory);
+    try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
+      for (Path file : files) {
+        String digest = SHA256 + file.getFileName();
+        if (PushProtocol.isDigest(digest)) {
+          sizes.put(digest, Files.size(file));
+          usedBytes.addAndGet(Files.size(file));
+        } else if (digest.endsWith(DurableFiles.UNFINISHED)) {
+          Files.delete(file);
+        }
+      }
+    }
+  }
+
+  Set<String> digests() {
+    return Set.copyOf(sizes.keySet());
+  }
+
+  /** Whether the store has the blob, as far as it knows without reading the file. */
+  boolean lists(ImageBlob blob) {
+    return sizes.containsKey(blob.getDigest());
+  }
+
+  /** Returns a blob if it is intact. Deletes a damaged blob, so that it is copied again. */
+  Optional<ImageBlob> find(String digest) throws IOException {
+    Long size = sizes.get(digest);
+    if (size == null) {
+      return Optional.empty();
+    }
+    if (!isIntact(digest)) {
+      LOG.warn("blob {} of a pushed image is damaged or missing on this manager's disk", digest);
+      delete(digest);
+      return Optional.empty();
+    }
+    return Optional.of(ImageBlob.newBuilder().setDigest(digest).setSize(size).build());
+  }
+
+  private boolean isIntact(String digest) throws IOException {
+    try {
+      FileTime modified = Files.getLastModifiedTime(file(digest));
+      return modified.equals(verified.get(digest)) || verify(digest, modified);
+    } catch (NoSuchFileException e) {
+      return false;
+    }
+  }
+
+  /** Runs one at a time, because many nodes ask for the same blob together. */
+  private boolean verify(String digest, FileTime modified) throws IOException {
+    verifying.lock();
+    try (var in =
+        new DigestInputStream(Files.newInputStream(file(digest)), NativeCrypto.sha256())) {
+      if (!modified.equals(verified.get(digest))) {
+        in.transferTo(OutputStream.nullOutputStream());
+        if (!text(in.getMessageDigest().digest()).equals(digest)) {
+          return false;
+        }
+        verified.put(digest, modified);
+      }
+      return true;
+    } finally {
+      verifying.unlock();
+    }
+  }
+
+  Optional<BlobChunk> read(GetBlobRequest request) throws IOException {
+    Optional<ImageBlob> blob = find(request.getDigest());
+    if (blob.isEmpty()) {
+      return Optional.empty();
+    }
+    long size = blob.get().getSize();
+    long offset = Math.clamp(request.getOffset(), 0, size);
+    byte[] data = new byte[(int) Math.min(size - offset, PushProtocol.CHUNK_BYTES_MAX)];
+    try (RandomAccessFile file = new RandomAccessFile(file(request.getDigest()).toFile(), "r")) {
+      file.seek(offset);
+      file.readFully(data);
+    }
+    return Optional.of(
+        BlobChunk.newBuilder()
+            .setData(UnsafeByteOperations.unsafeWrap(data))
+            .setSize(size)
+            .build());
+  }
+
+  /** Returns a config or manifest, if it is intact. */
+  Optional<ByteString> readSmall(String digest) throws IOException {
+    return find(digest).isEmpty()
+        ? Optional.empty()
+        : Optional.of(ByteString.copyFrom(Files.readAllBytes(file(digest))));
+  }
+
+  static ImageBlob describe(ByteString content) {
+    return ImageBlob.newBuilder()
+        .setDigest(text(NativeCrypto.sha256().digest(content.toByteArray())))
+        .setSize(content.size())
+        .build();
+  }
+
+  void put(ByteString content) throws IOException {
+    String digest = describe(content).getDigest();
+    if (find(digest).isEmpty()) {
+      try (Upload upload = new Upload(digest)) {
+        upload.append(content);
+        upload.commit();
+      }
+    }
+  }
+
+  Upload upload(String digest) throws IOException {
+    return new Upload(digest);
+  }
+
+  void requireSpace(long bytes) throws IOException {
+    Optional<String> refusal =
+        new ImageSpace(usedBytes.get(), disk.getUsableSpace(), disk.getTotalSpace())
+            .refusal(state.get(), bytes);
+    if (refusal.isPresent()) {
+      throw new IOException(refusal.get());
+    }
+  }
+
+  private synchronized void reserve(long bytes) throws IOException {
+    requireSpace(bytes);
+    usedBytes.addAndGet(bytes);
+  }
+
+  synchronized void delete(String digest) throws IOException {
+    Files.deleteIfExists(file(digest));
+    verified.remove(digest);
+    usedBytes.addAndGet(-Objects.requireNonNullElse(sizes.remove(digest), 0L));
+  }
+
+  /** Deletes the store's directory. */
+  void destroy() throws IOException {
+    try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
+      for (Path file : files) {
+        Files.deleteIfExists(file);
+      }
+    }
+    Files.delete(directory);
+  }
+
+  private synchronized void publish(Path unfinished, String digest, long size) throws IOException {
+    verified.put(digest, Files.getLastModifiedTime(unfinished));
+    DurableFiles.publish(unfinished, file(digest));
+    usedBytes.addAndGet(-Objects.requireNonNullElse(sizes.put(digest, size), 0L));
+  }
+
+  private Path file(String digest) {
+    return directory.resolve(digest.substring(SHA256.length()));
+  }
+
+  private static String text(byte[] hash) {
+    return SHA256 + HexFormat.of().formatHex(hash);
+  }
+
+  /** A blob that is being written. Closing it before the commit discards it. Not thread-safe. */
+  final class Upload implements Closeable {
+    /** A large flush would delay the Raft log's own flushes. */
+    private static final int UNFLUSHED_BYTES_MAX = 16 << 20;
+
+    private final String digest;
+    private final MessageDigest hash = NativeCrypto.sha256();
+    private final Path unfinished = Files.createTempFile(directory, "", DurableFiles.UNFINISHED);
+    private final FileChannel out = FileChannel.open(unfinished, StandardOpenOption.WRITE);
+    private long size;
+    private long flushed;
+
+    private Upload(String digest) throws IOException {
+      this.digest = digest;
+    }
+
+    String digest() {
+      return digest;
+    }
+
+    long size() {
+      return size;
+    }
+
+    void append(ByteString data) throws IOException {
+      reserve(data.size());
+      size += data.size();
+      ByteBuffer bytes = ByteBuffer.wrap(data.toByteArray());
+      hash.update(bytes.array());
+      while (bytes.hasRemaining()) {
+        out.write(bytes);
+      }
+      if (size - flushed >= UNFLUSHED_BYTES_MAX) {
+        out.force(false);
+        flushed = size;
+      }
+    }
+
+    void commit() throws IOException {
+      String actual = text(hash.digest());
+      if (!actual.equals(digest)) {
+        throw new IOException(
+            "layer " + digest + " is damaged: its content has the digest " + actual);
+      }
+      out.force(true);
+      publish(unfinished, digest, size);
+    }
+
+    @Override
+    public void close() throws IOException {
+      out.close();
+      if (Files.deleteIfExists(unfinished)) {
+        usedBytes.addAndGet(-size);
+      }
+    }
+  }
+}

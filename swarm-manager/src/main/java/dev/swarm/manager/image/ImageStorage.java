@@ -1,0 +1,288 @@
+package dev.swarm.manager.image;
+
+import dev.swarm.core.control.Checks;
+import dev.swarm.core.control.Refuse;
+import dev.swarm.core.image.PushControl;
+import dev.swarm.core.model.NodeId;
+import dev.swarm.core.plan.Rejection;
+import dev.swarm.core.plan.Rejection.RejectedException;
+import dev.swarm.core.plan.Requests;
+import dev.swarm.core.port.Cancellable;
+import dev.swarm.core.port.Clock;
+import dev.swarm.core.port.EventLoop;
+import dev.swarm.core.port.IdSource;
+import dev.swarm.core.port.Reason;
+import dev.swarm.core.port.ReplicatedLog;
+import dev.swarm.core.port.ReplicatedLog.Peer;
+import dev.swarm.core.retry.Backoff;
+import dev.swarm.core.store.Delta;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.StoredKinds;
+import dev.swarm.core.wire.PushProtocol;
+import dev.swarm.manager.loop.CommitListener;
+import dev.swarm.v1.BlobChunk;
+import dev.swarm.v1.GetBlobRequest;
+import dev.swarm.v1.ImageBlob;
+import io.grpc.ManagedChannel;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A manager's storage for pushed images, and its upkeep. It creates no file, timer or connection
+ * until an image is pushed. Thread-safe.
+ */
+public final class ImageStorage implements CommitListener {
+  private static final Logger LOG = LoggerFactory.getLogger(ImageStorage.class);
+  private static final Backoff BACKOFF = new Backoff(Duration.ofSeconds(1), Duration.ofMinutes(1));
+
+  /**
+   * The parts of the manager that the storage uses.
+   *
+   * @param directory for the blobs; if empty, they are temporary files
+   * @param upToDate completes when the manager's state includes every acknowledged change
+   */
+  public record Host(
+      Optional<Path> directory,
+      String nodeId,
+      ReplicatedLog log,
+      Function<Peer, ManagedChannel> dial,
+      Requests requests,
+      Supplier<CompletionStage<Snapshot>> upToDate,
+      EventLoop events,
+      Executor blocking,
+      Clock clock,
+      IdSource ids) {}
+
+  record Parts(
+      BlobStore store,
+      ImagePeers peers,
+      ImageReplica replica,
+      ImageQuorum quorum,
+      PushSessions pushes) {}
+
+  private final Host host;
+  private final Object opening = new Object();
+  private @Nullable Parts parts; // guarded by opening
+  private volatile boolean current;
+  private volatile boolean closed;
+  private volatile Set<String> logged = Set.of();
+  private Cancellable timer = () -> {}; // guarded by this
+  private boolean running; // guarded by this
+  private boolean requested; // guarded by this
+
+  public ImageStorage(Host host) {
+    this.host = host;
+  }
+
+  Parts open() throws IOException {
+    synchronized (opening) {
+      if (closed) {
+        throw new InterruptedIOException("the manager has been shut down");
+      }
+      if (parts == null) {
+        Supplier<Snapshot> state = host.requests()::snapshot;
+        BlobStore store =
+            new BlobStore(
+                host.directory().isPresent()
+                    ? host.directory().get()
+                    : Files.createTempDirectory("swarm-images"),
+                state);
+        ImagePeers peers = new ImagePeers(host.log(), host.nodeId(), host.dial());
+        ImageReplica replica = new ImageReplica(store, peers, state, host.clock());
+        ImageQuorum quorum = new ImageQuorum(replica, peers, state, host.blocking());
+        parts =
+            new Parts(
+                store,
+                peers,
+                replica,
+                quorum,
+                new PushSessions(
+                    store, quorum, host.requests(), host.clock(), host.ids(), this::reconcile));
+      }
+      return parts;
+    }
+  }
+
+  boolean hasImages() {
+    return !host.requests().snapshot().table(StoredKinds.PUSHED_IMAGES).isEmpty();
+  }
+
+  /** Work that blocks. An {@link IOException} has a message for the user. */
+  interface Work<R> {
+    R run() throws IOException, RejectedException;
+  }
+
+  /**
+   * Runs {@code work} on another thread. {@code operation} completes the error message "cannot".
+   */
+  <R> CompletionStage<R> call(String operation, Work<R> work) {
+    return CompletableFuture.completedFuture(work)
+        .thenApplyAsync(
+            _ -> {
+              try {
+                return work.run();
+              } catch (RejectedException e) {
+                throw new CompletionException(e);
+              } catch (IOException e) {
+                throw new CompletionException(
+                    new RejectedException(
+                        new Rejection(
+                            closed
+                                ? Rejection.Kind.UNAVAILABLE
+                                : Rejection.Kind.FAILED_PRECONDITION,
+                            "cannot " + operation + ": " + Reason.of(e))));
+              }
+            },
+            host.blocking());
+  }
+
+  /** Reads a chunk for a node, from another manager if this one lacks the blob. */
+  public CompletionStage<BlobChunk> read(NodeId node, GetBlobRequest request) {
+    return call(
+        "read the pushed image",
+        () -> {
+          Refuse.ifPresent(
+              Checks.refuseIf(
+                  !PushProtocol.isDigest(request.getDigest()), "the blob's digest is invalid"));
+          if (!PushControl.mayRead(host.requests().snapshot(), node, request)) {
+            throw new RejectedException(
+                Refuse.denied("the node has no task that needs this pushed image"));
+          }
+          Optional<BlobChunk> own = readOwn(request);
+          return own.isPresent() ? own.get() : open().peers().read(request);
+        });
+  }
+
+  Optional<BlobChunk> readOwn(GetBlobRequest request) throws IOException {
+    BlobStore store = open().store();
+    boolean listed = store.lists(ImageBlob.newBuilder().setDigest(request.getDigest()).build());
+    Optional<BlobChunk> chunk = store.read(request);
+    if (listed && chunk.isEmpty()) {
+      reconcile(); // replaces the damaged blob
+    }
+    return chunk;
+  }
+
+  /** Fails while the other managers have yet to copy the images of a manager that is demoted. */
+  public CompletionStage<?> requireCopiedFrom(NodeId manager) {
+    return !hasImages()
+        ? CompletableFuture.completedStage(manager)
+        : call(
+            "remove the manager",
+            () -> {
+              if (open().quorum().dependsOn(manager.value())) {
+                throw new IOException(
+                    "the other managers have not copied all of its pushed images");
+              }
+              return manager;
+            });
+  }
+
+  @Override
+  public void committed(Snapshot snapshot, List<Delta> deltas) {
+    for (Delta delta : deltas) {
+      if (!delta.of(StoredKinds.PUSHED_IMAGES).isEmpty()) {
+        reconcile();
+      }
+    }
+  }
+
+  @Override
+  public void restored(Snapshot snapshot) {
+    if (hasImages() || host.directory().filter(Files::isDirectory).isPresent()) {
+      reconcile();
+    }
+  }
+
+  @Override
+  public void current() {
+    current = true;
+    restored(host.requests().snapshot());
+  }
+
+  /** Copies missing blobs and deletes unused ones, in the background. */
+  void reconcile() {
+    start(BACKOFF.first());
+  }
+
+  private synchronized void start(Duration retryAfter) {
+    requested = running;
+    if (current && !closed && !running) {
+      running = true;
+      timer.cancel();
+      host.blocking().execute(() -> ended(runOnce(), retryAfter));
+    }
+  }
+
+  private synchronized void ended(boolean workRemains, Duration retryAfter) {
+    running = false;
+    if (requested) {
+      reconcile();
+    } else if (workRemains && !closed) {
+      timer = host.events().schedule(retryAfter, () -> start(BACKOFF.after(retryAfter)));
+    }
+  }
+
+  /** Returns whether work remains. A lasting problem is logged once. */
+  private boolean runOnce() {
+    Set<String> problems;
+    boolean pushing = false;
+    try {
+      Parts all = open();
+      all.pushes().endIdle();
+      // A manager that is behind would delete the blobs of an acknowledged push.
+      host.upToDate().get().toCompletableFuture().join();
+      pushing = all.replica().deleteUnused();
+      problems = all.replica().copyMissing();
+      if (!pushing && !hasImages()) {
+        all.peers().disconnect();
+      }
+    } catch (CompletionException noLeader) {
+      return true;
+    } catch (IOException | RuntimeException e) {
+      problems = Set.of("cannot update this manager's pushed images: " + Reason.of(e));
+    }
+    problems.stream()
+        .filter(problem -> !closed && !logged.contains(problem))
+        .forEach(problem -> LOG.warn("{}", problem));
+    logged = problems;
+    return pushing || !problems.isEmpty();
+  }
+
+  /** Must be called before the executor is shut down. */
+  public void close() {
+    synchronized (this) {
+      closed = true;
+      timer.cancel();
+    }
+    synchronized (opening) {
+      if (parts != null) {
+        parts.peers().close();
+        try {
+          parts.pushes().endAll();
+          if (host.directory().isEmpty()) {
+            parts.store().destroy();
+          }
+        } catch (IOException e) {
+          LOG.warn("cannot delete the temporary files of pushed images: {}", Reason.of(e));
+        }
+        parts = null;
+      }
+    }
+  }
+}

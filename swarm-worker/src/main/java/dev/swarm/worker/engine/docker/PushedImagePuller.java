@@ -1,0 +1,125 @@
+package dev.swarm.worker.engine.docker;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.swarm.core.docker.ImageReference;
+import dev.swarm.core.docker.PushedReference;
+import dev.swarm.core.port.AgentLink;
+import dev.swarm.core.port.Clock;
+import dev.swarm.core.port.Reason;
+import dev.swarm.worker.engine.EngineException;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Brings pushed images from the managers to the engine. The engine pulls them, because only a pull
+ * verifies every digest and skips present layers with both of Docker's image stores. Thread-safe.
+ */
+final class PushedImagePuller {
+  private static final Pattern ID_PREFIX = Pattern.compile("(sha256:)?[0-9a-f]+");
+  private static final Pattern LOCAL_NAME =
+      Pattern.compile("127\\.0\\.0\\.1:\\d+/" + Pattern.quote(PushedReference.PREFIX) + ".*");
+
+  private final EngineApi api;
+  private final ImageInventory inventory;
+  private final ImagePullClient downloads;
+  private final ImagePulls pulls;
+  private final Executor executor;
+  private final Clock clock;
+  private volatile Supplier<Optional<AgentLink>> session = Optional::empty;
+
+  PushedImagePuller(
+      EngineApi api,
+      ImageInventory inventory,
+      ImagePullClient downloads,
+      ImagePulls pulls,
+      Executor executor,
+      Clock clock) {
+    this.api = api;
+    this.inventory = inventory;
+    this.downloads = downloads;
+    this.pulls = pulls;
+    this.executor = executor;
+    this.clock = clock;
+  }
+
+  void connect(Supplier<Optional<AgentLink>> agent) {
+    session = agent;
+  }
+
+  /** Returns the engine's name for a pushed image, after a pull if the engine lacks the image. */
+  String provide(String image) {
+    String digest =
+        ImageReference.parse(image)
+            .digest()
+            .orElseThrow(() -> failed(image, "the managers do not support pushed images"));
+    return new LocalImageFinder(api)
+        .withDigest(digest)
+        .filter(inventory::use)
+        .orElseGet(() -> pull(image, digest));
+  }
+
+  private String pull(String image, String digest) {
+    long start = clock.nanoTime();
+    boolean succeeded = false;
+    try (ManagerBlobs blobs = new ManagerBlobs(session, digest, clock);
+        LoopbackRegistry registry =
+            new LoopbackRegistry(blobs::read, UUID.randomUUID().toString(), executor)) {
+      registry.start();
+      String local = registry.address() + "/" + ImageReference.parse(image).name() + "@" + digest;
+      Optional<PullFailure> failure =
+          inventory.track(local, () -> downloads.pull(local, registry.credentials().encoded()));
+      if (failure.isPresent()) {
+        throw failed(
+            image,
+            registry
+                .failure()
+                .orElse(
+                    failure.get().reason()
+                        + (failure.get().unreachable()
+                            ? "; a pushed image needs an engine in the swarm daemon's network"
+                                + " namespace"
+                            : "")));
+      }
+      succeeded = true;
+      return local;
+    } catch (IOException e) {
+      throw failed(image, Reason.of(e));
+    } finally {
+      pulls.pulled(succeeded, clock.nanoTime() - start);
+    }
+  }
+
+  /**
+   * Rejects a pushed image that a spec reaches by its ID, digest or local name. The managers check
+   * a stack's access only for the pushed name.
+   *
+   * @param local the engine's name for the spec's {@code image}
+   */
+  void requireNotPushed(String image, String local) {
+    List<String> names =
+        !ID_PREFIX.matcher(local).matches()
+            ? List.of(local)
+            : api.find("/images/" + local + "/json").stream()
+                .flatMap(
+                    found ->
+                        Stream.concat(
+                            found.path("RepoTags").valueStream(),
+                            found.path("RepoDigests").valueStream()))
+                .map(JsonNode::asText)
+                .toList();
+    if (names.stream().anyMatch(LOCAL_NAME.asMatchPredicate())) {
+      throw failed(
+          image, "a service must name a pushed image as " + PushedReference.PREFIX + "NAME:TAG");
+    }
+  }
+
+  private static EngineException failed(String image, String reason) {
+    return new EngineException("pull failed: " + reason + " (image " + image + ")");
+  }
+}
