@@ -68,7 +68,7 @@ class ArchitectureTest {
                   "template",
                   "text",
                   "user")),
-          Map.entry("spec", Set.of("constraint", "docker", "net", "text")),
+          Map.entry("spec", Set.of("constraint", "docker", "net", "template", "text")),
           Map.entry("rollout", Set.of("model", "schedule", "spec", "store")),
           Map.entry(
               "progress",
@@ -338,6 +338,7 @@ class ArchitectureTest {
           "dev.swarm.cli.client.command.exec.ExecStreams", // blocks on standard input
           "dev.swarm.node.client.Stacks", // the IDs of requests
           "dev.swarm.node.client.Users", // the same
+          "dev.swarm.manager.tls.RequestIds", // the same
           "dev.swarm.node.client.Jobs", // the same
           "dev.swarm.cli.client.command.stack.DeployPreloader", // loads classes
           "dev.swarm.testkit.ClusterTime", // runs at real speed

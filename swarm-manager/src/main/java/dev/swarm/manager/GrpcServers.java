@@ -16,6 +16,7 @@ import dev.swarm.manager.tls.ManagerPort;
 import dev.swarm.manager.tls.OpenCalls;
 import dev.swarm.manager.tls.P521NodeDetector;
 import dev.swarm.manager.tls.PortLoops;
+import dev.swarm.manager.tls.RequestIds;
 import io.grpc.MethodDescriptor;
 import io.grpc.Server;
 import io.grpc.ServerBuilder;
@@ -124,7 +125,7 @@ final class GrpcServers implements AutoCloseable {
       // The last interceptor runs first.
       List<ServerInterceptor> interceptors =
           switch (service.routing()) {
-            case LEADER -> List.of(roles, calls, gate, program, address);
+            case LEADER -> List.of(new RequestIds(), roles, calls, gate, program, address);
             case ANY_MANAGER -> List.of(roles, calls, program, address);
             case RAFT -> List.of(roles);
           };

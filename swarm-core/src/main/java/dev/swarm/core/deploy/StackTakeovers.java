@@ -44,7 +44,7 @@ public final class StackTakeovers {
     return rollBack(request, Optional.empty());
   }
 
-  static Decision<RollBackStackResponse> rollBack(
+  public static Decision<RollBackStackResponse> rollBack(
       RollBackStackRequest request, Optional<String> deployId) {
     return (draft, context) -> {
       StagedChanges staged = new StagedChanges(draft, context);

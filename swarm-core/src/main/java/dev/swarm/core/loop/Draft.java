@@ -59,6 +59,14 @@ public final class Draft {
     return bytes;
   }
 
+  /**
+   * Whether the entry raises the feature level. It has the old format, so later changes must wait
+   * for the next entry.
+   */
+  public boolean raisesLevel() {
+    return snapshot.featureLevel() != base.featureLevel();
+  }
+
   public EntryCodec.Encoded encode(List<Change> more) {
     return EntryCodec.encode(base.featureLevel(), more);
   }

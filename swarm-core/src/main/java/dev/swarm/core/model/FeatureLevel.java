@@ -81,6 +81,9 @@ public final class FeatureLevel {
   /** The format version that adds tasks' fencing tokens and run IDs. */
   public static final int TASK_INSTANCES = 8;
 
+  /** The format version that adds the IDs of applied requests. */
+  public static final int REQUEST_RECEIPTS = 8;
+
   /** A deploy can spare services from pruning, and start exited services again. */
   public static final int COMPOSE_PROJECTS = 8;
 

@@ -9,6 +9,7 @@ import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.Network;
 import dev.swarm.core.model.NodeVolume;
 import dev.swarm.core.model.PushedImage;
+import dev.swarm.core.model.RequestReceipt;
 import dev.swarm.core.model.RolloutHistory;
 import dev.swarm.core.model.Secret;
 import dev.swarm.core.model.TaskInstance;
@@ -26,6 +27,7 @@ import dev.swarm.log.v1.DeployRecord;
 import dev.swarm.log.v1.ImageHeader;
 import dev.swarm.log.v1.InvitationRecord;
 import dev.swarm.log.v1.PushedImageRecord;
+import dev.swarm.log.v1.RequestReceiptRecord;
 import dev.swarm.log.v1.RolloutHistoryRecord;
 import dev.swarm.log.v1.TaskInstanceRecord;
 import dev.swarm.log.v1.UserAccessRecord;
@@ -330,6 +332,27 @@ public final class StoredKinds {
                   Change.Builder::setRemovePushedImage),
               ImageHeader::getPushedImages,
               ImageHeader.Builder::setPushedImages));
+  public static final StoredKind<RequestReceipt> REQUEST_RECEIPTS =
+      define(
+          RequestReceipt.class,
+          FeatureLevel.REQUEST_RECEIPTS,
+          RequestReceipt::id,
+          RequestReceipt::meta,
+          RequestReceipt::withMeta,
+          new KindCodec<>(
+              RequestReceiptRecord.parser(),
+              RequestReceiptCodec::encode,
+              RequestReceiptCodec::decode,
+              new Field<>(
+                  KindCase.PUT_REQUEST_RECEIPT,
+                  Change::getPutRequestReceipt,
+                  Change.Builder::setPutRequestReceipt),
+              new Field<>(
+                  KindCase.REMOVE_REQUEST_RECEIPT,
+                  Change::getRemoveRequestReceipt,
+                  Change.Builder::setRemoveRequestReceipt),
+              ImageHeader::getRequestReceipts,
+              ImageHeader.Builder::setRequestReceipts));
 
   private StoredKinds() {}
 

@@ -9,6 +9,7 @@ import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.NodeVolume;
 import dev.swarm.core.model.PushedImage;
+import dev.swarm.core.model.RequestReceipt;
 import dev.swarm.core.model.RolloutHistory;
 import dev.swarm.core.model.Secret;
 import dev.swarm.core.model.TaskInstance;
@@ -124,6 +125,9 @@ final class RandomObjectChanges {
                     StoredKinds.TASK_INSTANCES,
                     new TaskInstance(id, Meta.NONE, InstanceInfo.newBuilder().setRunId(id).build()))
                 : new Change.Remove(StoredKinds.TASK_INSTANCES, id),
+            put
+                ? new Change.Put<>(StoredKinds.REQUEST_RECEIPTS, new RequestReceipt(id, Meta.NONE))
+                : new Change.Remove(StoredKinds.REQUEST_RECEIPTS, id),
             put
                 ? new Change.Put<>(StoredKinds.USER_ACCESS, userAccess(dice))
                 : new Change.Remove(StoredKinds.USER_ACCESS, UserAccess.ID),

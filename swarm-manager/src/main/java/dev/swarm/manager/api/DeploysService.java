@@ -1,6 +1,7 @@
 package dev.swarm.manager.api;
 
 import dev.swarm.core.control.Refuse;
+import dev.swarm.core.control.RetriedRequest;
 import dev.swarm.core.deploy.DeployCancellation;
 import dev.swarm.core.deploy.DeployControl;
 import dev.swarm.core.deploy.DeployRequests;
@@ -12,7 +13,9 @@ import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.IdSource;
 import dev.swarm.core.progress.ServiceConvergence;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.StoredKinds;
 import dev.swarm.core.whatif.WhatIf;
+import dev.swarm.manager.tls.RequestIds;
 import dev.swarm.v1.CancelDeployRequest;
 import dev.swarm.v1.DeployRequest;
 import dev.swarm.v1.DeployResponse;
@@ -68,18 +71,26 @@ public final class DeploysService extends DeploysGrpc.DeploysImplBase {
 
   @Override
   public StreamObserver<DeployRequest> deploy(StreamObserver<DeployResponse> observer) {
+    RetriedRequest retried = RequestIds.current();
     Permissions caller = Replies.caller();
     return new Receiver<>(
         observer,
         request ->
             deploy(
                 request.getId().isEmpty() ? request.toBuilder().setId(ids.next()).build() : request,
-                caller));
+                caller,
+                retried));
   }
 
-  private CompletionStage<DeployResponse> deploy(DeployRequest request, Permissions caller) {
+  private CompletionStage<DeployResponse> deploy(
+      DeployRequest request, Permissions caller, RetriedRequest retried) {
     return upload(request, caller)
-        .thenCompose(_ -> requests.submit(DeployControl.start(request, caller)))
+        .thenCompose(
+            _ ->
+                requests.submit(
+                    retried.whileExists(
+                        state -> state.table(StoredKinds.DEPLOYS).contains(request.getStack()),
+                        DeployControl.start(request, caller))))
         .thenComposeAsync(
             started ->
                 images

@@ -1,6 +1,7 @@
 package dev.swarm.manager.api;
 
 import dev.swarm.core.control.Refuse;
+import dev.swarm.core.control.RetriedRequest;
 import dev.swarm.core.drain.DrainControl;
 import dev.swarm.core.drain.DrainReport;
 import dev.swarm.core.drain.DrainRisks;
@@ -11,6 +12,7 @@ import dev.swarm.core.plan.Requests;
 import dev.swarm.core.port.Clock;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.whatif.WhatIf;
+import dev.swarm.manager.tls.RequestIds;
 import dev.swarm.v1.DrainNodeRequest;
 import dev.swarm.v1.DrainStatus;
 import dev.swarm.v1.DrainsGrpc;
@@ -63,9 +65,10 @@ public final class DrainService extends DrainsGrpc.DrainsImplBase {
 
   private void drainNode(
       Snapshot snapshot, DrainNodeRequest request, StreamObserver<DrainStatus> observer) {
+    RetriedRequest retried = RequestIds.current();
     Optional<Rejection> invalid = DrainControl.check(snapshot, request);
     if (invalid.isPresent() || DrainRisks.areAccepted(request)) {
-      startUnless(invalid, request, observer);
+      startUnless(invalid, retried, request, observer);
       return;
     }
     var _ =
@@ -82,7 +85,7 @@ public final class DrainService extends DrainsGrpc.DrainsImplBase {
             .whenComplete(
                 (refusal, failure) -> {
                   if (failure == null) {
-                    startUnless(refusal, request, observer);
+                    startUnless(refusal, retried, request, observer);
                   } else {
                     observer.onError(Replies.status(failure).asRuntimeException());
                   }
@@ -90,11 +93,17 @@ public final class DrainService extends DrainsGrpc.DrainsImplBase {
   }
 
   private void startUnless(
-      Optional<Rejection> refusal, DrainNodeRequest request, StreamObserver<DrainStatus> observer) {
+      Optional<Rejection> refusal,
+      RetriedRequest retried,
+      DrainNodeRequest request,
+      StreamObserver<DrainStatus> observer) {
     if (refusal.isPresent()) {
       observer.onError(Replies.status(refusal.get()).asRuntimeException());
     } else {
-      report(requests.submit(DrainControl.start(request)), request.getNodeId(), observer);
+      report(
+          requests.submit(retried.once(DrainControl.start(request))),
+          request.getNodeId(),
+          observer);
     }
   }
 

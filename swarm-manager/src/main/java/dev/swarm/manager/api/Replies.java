@@ -5,6 +5,7 @@ import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Requests;
 import dev.swarm.manager.tls.CallingUser;
+import dev.swarm.manager.tls.RequestIds;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.util.concurrent.CompletionException;
@@ -60,9 +61,10 @@ public final class Replies {
     return new Permissions(CallingUser.current());
   }
 
-  /** Submits a request with the permissions of the current call. */
-  static <R> void submit(Requests requests, Decision<R> decision, StreamObserver<R> observer) {
-    answer(requests.submit(caller().guard(decision)), observer);
+  /** Submits a request, at most once, with the permissions of the current call. */
+  public static <R> void submit(
+      Requests requests, Decision<R> decision, StreamObserver<R> observer) {
+    answer(requests.submit(RequestIds.current().once(caller().guard(decision))), observer);
   }
 
   public static <R> void answer(CompletionStage<R> stage, StreamObserver<R> observer) {

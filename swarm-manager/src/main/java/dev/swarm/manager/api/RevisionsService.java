@@ -5,6 +5,7 @@ import dev.swarm.core.control.revision.StackRevisionControl;
 import dev.swarm.core.deploy.StackTakeovers;
 import dev.swarm.core.permission.Permissions;
 import dev.swarm.core.plan.Requests;
+import dev.swarm.manager.tls.RequestIds;
 import dev.swarm.v1.ApplyDataRequest;
 import dev.swarm.v1.ApplyDataResponse;
 import dev.swarm.v1.FinishRevisionRequest;
@@ -21,6 +22,7 @@ import dev.swarm.v1.RotateDataRequest;
 import dev.swarm.v1.RotateDataResponse;
 import dev.swarm.v1.StackRevision;
 import io.grpc.stub.StreamObserver;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -86,6 +88,8 @@ public final class RevisionsService extends RevisionsGrpc.RevisionsImplBase {
   @Override
   public void rollBackStack(
       RollBackStackRequest request, StreamObserver<RollBackStackResponse> observer) {
-    Replies.submit(requests, StackTakeovers.rollBack(request), observer);
+    // The answer to a repeated request must name the first attempt's deploy.
+    Optional<String> deployId = Optional.of(RequestIds.current().id()).filter(id -> !id.isEmpty());
+    Replies.submit(requests, StackTakeovers.rollBack(request, deployId), observer);
   }
 }

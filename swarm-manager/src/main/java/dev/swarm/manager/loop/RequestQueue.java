@@ -77,7 +77,9 @@ final class RequestQueue {
    * until it reaches {@code bytesMax}.
    */
   void decide(ControlLoopIteration controlLoopIteration, int bytesMax) {
-    while (!waiting.isEmpty() && controlLoopIteration.draft().bytes() < bytesMax) {
+    while (!waiting.isEmpty()
+        && controlLoopIteration.draft().bytes() < bytesMax
+        && !controlLoopIteration.draft().raisesLevel()) {
       PendingRequest<?> pendingRequest = waiting.poll();
       count.decrementAndGet();
       decide(pendingRequest, controlLoopIteration);

@@ -9,12 +9,14 @@ import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.ReplicatedLog.Peer;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.StoredKinds;
 import dev.swarm.core.user.UserAccessControl;
 import dev.swarm.core.user.UserControl;
 import dev.swarm.core.user.UserSpecs;
 import dev.swarm.host.tls.UserCredential;
 import dev.swarm.manager.api.Replies;
 import dev.swarm.manager.tls.CallingUser;
+import dev.swarm.manager.tls.RequestIds;
 import dev.swarm.v1.CreateUserRequest;
 import dev.swarm.v1.CreateUserResponse;
 import dev.swarm.v1.GetCallerRequest;
@@ -66,8 +68,8 @@ public final class UsersService extends UsersGrpc.UsersImplBase {
 
   @Override
   public void setUserAccess(UserAccessSpec request, StreamObserver<UserAccessSpec> observer) {
-    Replies.answer(
-        requests.submit(UserAccessControl.set(request, UserAuthority.create(random))), observer);
+    Replies.submit(
+        requests, UserAccessControl.set(request, UserAuthority.create(random)), observer);
   }
 
   @Override
@@ -75,7 +77,12 @@ public final class UsersService extends UsersGrpc.UsersImplBase {
     KeyPair keys = PrivateKeys.generate(random);
     Replies.answer(
         requests
-            .submit(UserControl.create(request, UserCertificate.digest(keys.getPublic())))
+            .submit(
+                RequestIds.current()
+                    .whileExists(
+                        state ->
+                            state.table(StoredKinds.USERS).contains(request.getSpec().getName()),
+                        UserControl.create(request, UserCertificate.digest(keys.getPublic()))))
             .thenApplyAsync(created -> withCredential(created, keys), replies),
         observer);
   }
@@ -106,12 +113,12 @@ public final class UsersService extends UsersGrpc.UsersImplBase {
 
   @Override
   public void updateUser(UpdateUserRequest request, StreamObserver<UserInfo> observer) {
-    Replies.answer(requests.submit(UserControl.update(request)), observer);
+    Replies.submit(requests, UserControl.update(request), observer);
   }
 
   @Override
   public void removeUser(RemoveUserRequest request, StreamObserver<RemoveUserResponse> observer) {
-    Replies.answer(requests.submit(UserControl.remove(request)), observer);
+    Replies.submit(requests, UserControl.remove(request), observer);
   }
 
   @Override

@@ -3,6 +3,7 @@ package dev.swarm.node.client;
 import dev.swarm.core.retry.Backoff;
 import dev.swarm.host.grpc.GrpcStatusText;
 import dev.swarm.manager.tls.CallingUser;
+import dev.swarm.manager.tls.RequestIds;
 import dev.swarm.worker.api.ConflictException;
 import dev.swarm.worker.api.InvalidRequestException;
 import dev.swarm.worker.api.PermissionDeniedException;
@@ -88,6 +89,7 @@ final class RetryingManagerConnection {
   <S extends AbstractStub<S>, R> R retry(
       Function<Channel, S> factory, Function<S, R> request, Runnable outcomeUnknown) {
     Deadline deadline = deadline();
+    var requestId = RequestIds.next();
     Duration attemptTimeout = FIRST_ATTEMPT_TIMEOUT;
     Status failure = Status.DEADLINE_EXCEEDED;
     for (Duration pause = BACKOFF.first(); ; pause = BACKOFF.after(pause)) {
@@ -96,7 +98,10 @@ final class RetryingManagerConnection {
       Context callers = detached.attach();
       try {
         return request.apply(
-            factory.apply(channel()).withDeadline(deadline.minimum(after(attemptTimeout))));
+            factory
+                .apply(channel())
+                .withInterceptors(requestId)
+                .withDeadline(deadline.minimum(after(attemptTimeout))));
       } catch (StatusRuntimeException e) {
         if (!isTransient(e.getStatus())) {
           throw translate(e.getStatus());

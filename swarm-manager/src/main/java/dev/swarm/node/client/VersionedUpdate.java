@@ -34,16 +34,22 @@ record VersionedUpdate<T, S>(
       try {
         return connection.call(
             control -> write.send(control, base, spec), () -> maybeApplied.set(true));
-      } catch (ConflictException conflict) {
+      } catch (ConflictException | AlreadyExistsException conflict) {
+        // From feature level 8, the leader reports that it has applied an earlier attempt.
+        boolean applied = conflict instanceof AlreadyExistsException;
+        if (applied && !maybeApplied.get()) {
+          throw conflict;
+        }
         current = read.get();
         S stored = specOf.apply(current);
-        if (maybeApplied.get() && !traceOf.apply(current).equals(traceOf.apply(base))) {
+        if (applied
+            || (maybeApplied.get() && !traceOf.apply(current).equals(traceOf.apply(base)))) {
           // The conflict may be with an earlier attempt of this very update.
           if (stored.equals(spec) || stored.equals(edit.apply(current))) {
             return current;
           }
           throw new ConflictException(
-              ("cannot tell whether the update of %s took effect: the response was lost, and"
+              ("cannot tell whether the update of %s is in effect: the response was lost, and"
                    + " another client changed the same object; inspect the object before you retry")
                   .formatted(subject),
               conflict);

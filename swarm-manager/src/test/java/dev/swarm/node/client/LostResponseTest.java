@@ -11,6 +11,7 @@ import dev.swarm.testkit.TestCluster;
 import dev.swarm.worker.api.ConflictException;
 import dev.swarm.worker.api.InvalidRequestException;
 import docker.swarmkit.v1.NodeRole;
+import docker.swarmkit.v1.NodeSpec.Availability;
 import docker.swarmkit.v1.Service;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -176,5 +177,37 @@ class LostResponseTest {
     assertThrows(
         ConflictException.class, () -> client.secrets().setLabels("key", Map.of("team", "shop")));
     assertEquals(Map.of(), client.secrets().get("key").getSpec().getAnnotations().getLabelsMap());
+  }
+
+  @Test
+  void createThatAnotherClientUndidIsNotRepeated() {
+    faults.loseResponse("CreateService", () -> cluster.client().services().remove("web"));
+    faults.loseResponse("CreateSecret", () -> cluster.client().secrets().remove("key"));
+    assertThrows(
+        ConflictException.class, () -> client.services().create(container("web", "nginx")));
+    assertThrows(ConflictException.class, () -> client.secrets().create("key", DATA));
+    assertEquals(List.of(), client.services().list());
+    assertEquals(List.of(), client.secrets().list());
+  }
+
+  @Test
+  void nodeUpdateOrDrainThatAnotherClientUndidIsNotRepeated() {
+    String node = client.nodes().list().getFirst().getId();
+    Runnable undo = () -> cluster.client().nodes().setAvailability(node, Availability.ACTIVE);
+    faults.loseResponse("UpdateNode", undo);
+    assertThrows(
+        ConflictException.class, () -> client.nodes().setAvailability(node, Availability.PAUSE));
+    faults.loseResponse("DrainNode", undo);
+    var _ = client.drains().start(node, DrainOptions.defaults());
+    assertEquals(Availability.ACTIVE, client.nodes().get(node).getSpec().getAvailability());
+  }
+
+  @Test
+  void rotationThatAnotherClientReplacedIsNotRepeated() {
+    client.secrets().create("key", DATA);
+    faults.loseResponse(
+        "RotateData", () -> cluster.client().secrets().rotate("key", new byte[] {5}, false));
+    assertThrows(
+        ConflictException.class, () -> client.secrets().rotate("key", new byte[] {4}, false));
   }
 }

@@ -1,0 +1,109 @@
+package dev.swarm.core.control;
+
+import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.core.model.Meta;
+import dev.swarm.core.model.RequestReceipt;
+import dev.swarm.core.plan.Decision;
+import dev.swarm.core.plan.Rejection;
+import dev.swarm.core.plan.Verdict;
+import dev.swarm.core.store.Change;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.StoredKinds;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Predicate;
+
+/**
+ * Applies a request at most once, however often its client sends it. The Raft entry that applies
+ * the request also stores a {@link RequestReceipt}.
+ *
+ * @param id equal for all attempts; empty if the client does not retry
+ */
+public record RetriedRequest(String id) {
+  static final int RECEIPTS_MAX = 10_000;
+  private static final int ID_CHARS_MAX = 64;
+  private static final String APPLIED =
+      "the request was applied, but its response was lost: inspect the current state before you"
+          + " repeat the request";
+
+  /**
+   * Returns a handler that changes nothing for a repeated request. A repetition that would create
+   * an object is rejected as STALE, and one with an outdated version as ALREADY_EXISTS. Any other
+   * gets the handler's answer.
+   */
+  public <R> Decision<R> once(Decision<R> decision) {
+    if (id.isEmpty()) {
+      return decision;
+    }
+    return Refuse.unless(
+        Checks.range(id.length(), 1, ID_CHARS_MAX, "the length of the request ID"),
+        () ->
+            (draft, context) ->
+                wasApplied(draft)
+                    ? repeat(decision, draft, context)
+                    : withReceipt(decision.decide(draft, context), draft));
+  }
+
+  /**
+   * For a handler that answers a repetition itself, as long as the object that it created exists.
+   */
+  public <R> Decision<R> whileExists(Predicate<Snapshot> exists, Decision<R> decision) {
+    return (draft, context) -> {
+      if (!wasApplied(draft)) {
+        return once(decision).decide(draft, context);
+      }
+      return exists.test(draft) ? decision.decide(draft, context) : conflict();
+    };
+  }
+
+  private boolean wasApplied(Snapshot state) {
+    return state.table(StoredKinds.REQUEST_RECEIPTS).contains(id);
+  }
+
+  private static <R> Verdict<R> repeat(
+      Decision<R> decision, Snapshot draft, Decision.Context context) {
+    List<String> created = new ArrayList<>();
+    var recording =
+        new Decision.Context(
+            context.now(),
+            context.index(),
+            () -> {
+              created.add(context.ids().next());
+              return created.getLast();
+            });
+    return switch (decision.decide(draft, recording)) {
+      case Verdict.Accepted<R> accepted ->
+          created.isEmpty() ? Verdict.accept(List.of(), accepted.reply()) : conflict();
+      case Verdict.Rejected<R> rejected ->
+          rejected.rejection().kind() == Rejection.Kind.STALE
+              ? Verdict.reject(Refuse.exists(APPLIED))
+              : rejected;
+    };
+  }
+
+  private static <R> Verdict<R> conflict() {
+    return Verdict.reject(new Rejection(Rejection.Kind.STALE, APPLIED));
+  }
+
+  private <R> Verdict<R> withReceipt(Verdict<R> verdict, Snapshot draft) {
+    if (!(verdict instanceof Verdict.Accepted<R> accepted)
+        || accepted.changes().isEmpty()
+        || draft.featureLevel() < FeatureLevel.REQUEST_RECEIPTS) {
+      return verdict;
+    }
+    List<Change> changes = new ArrayList<>(accepted.changes());
+    changes.add(new Change.Put<>(StoredKinds.REQUEST_RECEIPTS, new RequestReceipt(id, Meta.NONE)));
+    var receipts = draft.table(StoredKinds.REQUEST_RECEIPTS);
+    if (receipts.size() >= RECEIPTS_MAX) {
+      receipts.stream()
+          .sorted(
+              Comparator.comparingLong((RequestReceipt each) -> each.meta().version())
+                  .thenComparing(RequestReceipt::id))
+          .limit(RECEIPTS_MAX / 10)
+          .forEach(
+              oldest -> changes.add(new Change.Remove(StoredKinds.REQUEST_RECEIPTS, oldest.id())));
+    }
+    return Verdict.accept(changes, accepted.reply());
+  }
+}
