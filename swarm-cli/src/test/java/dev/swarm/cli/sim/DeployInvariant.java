@@ -5,10 +5,11 @@ import dev.swarm.core.control.revision.StackMembers;
 import dev.swarm.core.control.task.TaskViews;
 import dev.swarm.core.deploy.DeployReport;
 import dev.swarm.core.model.Deploy;
+import dev.swarm.core.model.RolloutHistory;
 import dev.swarm.core.model.Service;
+import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.progress.ServiceConvergence;
-import dev.swarm.core.rollout.Rollouts;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
@@ -30,6 +31,7 @@ import docker.swarmkit.v1.ServiceSpec;
 import docker.swarmkit.v1.TaskSpec;
 import docker.swarmkit.v1.UpdateServiceRequest;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -49,6 +51,8 @@ final class DeployInvariant implements InvariantChecker.Invariant {
   static final String STALE_WRITE = "was written by a deploy that is over";
   static final String WRONG_RESULT = "succeeded, but its services differ from the request";
   static final String WRONG_ROLLBACK = "was rolled back, but its services differ from those before";
+
+  private static final Duration MONITOR_MAX = Duration.ofSeconds(5);
 
   private final Simulation simulation;
 
@@ -283,11 +287,34 @@ final class DeployInvariant implements InvariantChecker.Invariant {
     }
     TaskSpec task = withoutIds(restored).getTask();
     return withoutIds(old.stable().orElse(old).spec()).equals(withoutIds(restored))
-        || Stream.concat(
-                new Rollouts(baseline, old, baseline.at()).fallback().stream(),
-                old.previous().filter(_ -> old.updateStatus().isPresent()).stream())
-            .anyMatch(
-                spec ->
-                    build(spec).equals(build(restored)) && withoutIds(spec).getTask().equals(task));
+        || (!hasProvenItself(old, baseline)
+            && Stream.concat(
+                    old.previous().stream(),
+                    baseline
+                        .table(StoredKinds.ROLLOUTS)
+                        .find(old.id().value())
+                        .flatMap(RolloutHistory::completed)
+                        .stream())
+                .anyMatch(
+                    spec ->
+                        build(spec).equals(build(restored))
+                            && withoutIds(spec).getTask().equals(task)));
+  }
+
+  /**
+   * Whether no update is open, and every task has run the service's spec for the monitor period.
+   */
+  private static boolean hasProvenItself(Service service, Snapshot state) {
+    Instant monitored = state.at().minus(MONITOR_MAX);
+    List<Task> tasks = TaskViews.of(state, service.id()).filter(Task::isRunnable).toList();
+    return !service.isUpdating()
+        && !ConvergenceChecker.isPaused(service)
+        && !tasks.isEmpty()
+        && tasks.stream()
+            .allMatch(
+                task ->
+                    task.state() == TaskState.RUNNING
+                        && task.runningSince().isBefore(monitored)
+                        && task.template().spec().equals(service.spec().getTask()));
   }
 }

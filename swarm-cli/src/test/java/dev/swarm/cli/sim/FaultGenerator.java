@@ -22,6 +22,7 @@ record FaultGenerator(Choices choose) {
                   + choose.maybe(35, mostlyLeader));
       case DAEMON_CRASHES -> fault("crash", choose.host(), 50, 15_000);
       case POWER_LOSSES -> fault("power-off", choose.host(), 1000, 30_000);
+      case HANDOVERS -> fault("shut-down", choose.host(), 1000, 30_000);
       case PARTITIONS -> partition();
       case MANAGER_CRASHES -> fault(choose.of("crash", "power-off"), choose.manager(), 200, 12_000);
       case ELECTIONS -> "fault election managers";

@@ -68,6 +68,7 @@ final class FaultInjector {
       case "crash" -> stop(host, host::killAgent, length);
       case "restart" -> stop(host, host::stopAgent, length);
       case "power-off" -> stop(host, host::crash, length);
+      case "shut-down" -> stop(host, host::shutDown, length);
       case "pause" -> host.stall(length);
       case "starve" -> CpuStarvationInjector.begin(simulation, random, host::stall);
       case "partition" ->

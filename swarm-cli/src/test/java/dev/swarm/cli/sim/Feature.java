@@ -64,7 +64,8 @@ enum Feature {
   STARVATION,
   FULL_DISKS,
   CLOCK_JUMPS,
-  REPLACED_MACHINES;
+  REPLACED_MACHINES,
+  HANDOVERS;
 
   /** The features that are flags of a script's {@code cluster} line. */
   static final Set<Feature> CONDITIONS =

@@ -3,7 +3,9 @@ package dev.swarm.cli.sim;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.swarm.cli.sim.outcome.Operation;
+import dev.swarm.cli.sim.outcome.OutcomeRule;
 import dev.swarm.testing.TestSuite;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -20,7 +22,9 @@ class ScriptedSimulationTest {
   private static void passes(String text) {
     for (int seed = 1; seed <= SEEDS; seed++) {
       Script script = Script.of(text.replaceFirst("cluster", "cluster --seed=" + seed));
-      Simulation simulation = new Simulation(script.setup());
+      Simulation simulation =
+          new Simulation(script.setup())
+              .judgedBy(EnumSet.range(OutcomeRule.TRUTH, OutcomeRule.ONCE));
       simulation.simulate(script);
       assertEquals(
           List.of(),
@@ -140,6 +144,44 @@ class ScriptedSimulationTest {
         swarm update --dispatcher-heartbeat=20s
         sleep 17s
         swarm service create --name=db --replicas=2 --on-disconnect=stop=15s db:0 serve
+        """);
+  }
+
+  @Test
+  void requestsBesideTheRaiseOfTheFeatureLevelSucceed() {
+    passes(
+        """
+        cluster --feature-level=7
+        swarm service create --name=web web:0 serve
+        swarm service create --name=api api:0 serve
+        swarm service update --replicas=2 api &
+        upgrade &
+        swarm service update --image=web:1 web
+        """);
+  }
+
+  @Test
+  void gracefulShutdownRepeatsNoJobThatCompleted() {
+    passes(
+        """
+        cluster --workers=2
+        swarm service create --name=job --mode=replicated-job --replicas=30 --max-concurrent=10 job:0 finish &
+        """
+            + "sleep 4s\nfault shut-down --for=2s host-0\n".repeat(3));
+  }
+
+  @Test
+  void waitDoesNotTrustTheTasksOfABackup() {
+    passes(
+        """
+        cluster --workers=1 --task-history-limit=1
+        swarm service create --name=web web:0 serve
+        swarm backup swarm.backup
+        swarm service update --image=web:1 web
+        swarm restore swarm.backup
+        sleep 15s
+        swarm service update --update-delay=1s web
+        swarm restore --finish
         """);
   }
 }

@@ -152,6 +152,13 @@ final class SimEngine implements Engine {
     return ids;
   }
 
+  List<String> completed() {
+    return containers.values().stream()
+        .filter(one -> one.phase == Phase.EXITED && one.exitCode == 0)
+        .map(one -> one.task.getId())
+        .toList();
+  }
+
   Optional<Task> inSlotOf(Task task) {
     return containers.values().stream()
         .filter(container -> container.phase == Phase.RUNNING)

@@ -5,6 +5,7 @@ import dev.swarm.core.control.node.NodeAdmission;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.port.AgentLink;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.v1.TakeBreakRequest;
 import dev.swarm.worker.Worker;
 import dev.swarm.worker.session.AgentListener;
 import docker.swarmkit.v1.NodeRole;
@@ -262,6 +263,10 @@ final class SimWorkerHost {
 
   /** Stops the agent gracefully: it first tells the managers that it will restart. */
   void stopAgent() {
+    stopAgent(() -> {});
+  }
+
+  private void stopAgent(Runnable then) {
     Optional<Worker> stopping = agent;
     stopping.ifPresent(Worker::takeBreak);
     simulation
@@ -271,22 +276,55 @@ final class SimWorkerHost {
             () -> {
               if (agent.equals(stopping)) {
                 killAgent();
+                then.run();
               }
             });
+  }
+
+  /** Stops the node like an application that embeds it: its tasks end, and it hands them over. */
+  void shutDown() {
+    stopAgent(
+        () -> {
+          var request = TakeBreakRequest.newBuilder();
+          request
+              .getEndedBuilder()
+              .setRuntime("container")
+              .addAllCompletedTaskIds(engine.completed());
+          engine.crash();
+          if (engine.isNative()) {
+            handOver(request.build(), knownManagers);
+          }
+        });
+  }
+
+  private void handOver(TakeBreakRequest request, List<String> managers) {
+    if (!managers.isEmpty() && !isUp()) {
+      AgentLink link = connect(managers.getFirst());
+      link.takeBreak(request)
+          .whenComplete(
+              (_, error) -> {
+                simulation.note(
+                    this + " hands over its tasks: " + (error == null ? "done" : "failed"));
+                link.close();
+                if (error != null) {
+                  handOver(request, managers.subList(1, managers.size()));
+                }
+              });
+    }
   }
 
   /** Kills the agent's process; its tasks keep running. */
   void killAgent() {
     simulation.note(this + ": its agent dies");
     stop();
-    links.forEach(SimAgentLink::close);
+    List.copyOf(links).forEach(SimAgentLink::close);
     links.clear();
   }
 
   void crash() {
     simulation.note(this + " loses its power");
     stop();
-    links.forEach(SimAgentLink::drop);
+    List.copyOf(links).forEach(SimAgentLink::drop);
     links.clear();
 
     boots++;

@@ -68,7 +68,7 @@ public final class KeyQueue {
   public void reconcile(Draft draft, int bytesMax) {
     reconcileTimers.due(draft.now()).forEach(pending::add);
     for (int looked = 0; looked < KEYS_PER_ITERATION && !pending.isEmpty(); looked++) {
-      if (looked > 0 && draft.bytes() >= bytesMax) {
+      if (draft.raisesLevel() || (looked > 0 && draft.bytes() >= bytesMax)) {
         return;
       }
       Key key = pending.poll();

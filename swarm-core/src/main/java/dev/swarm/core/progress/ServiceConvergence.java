@@ -90,8 +90,14 @@ public final class ServiceConvergence {
         .setRollout(new Rollouts(snapshot, service, now).find(awaited))
         .setReplaced(isReplaced(service, awaited));
     ServiceProgress progress = convergence.progress();
+    Progress.State state = progress.getProgress().getState();
+    // Until a restore is finished, a task that the backup lists as running may be gone.
+    boolean reliesOnTasks = state == Progress.State.DONE && progress.getDone() > 0;
     return OrchestrationPause.of(snapshot)
-        .filter(_ -> progress.getProgress().getState() == Progress.State.WAITING)
+        .filter(
+            pause ->
+                state == Progress.State.WAITING
+                    || (reliesOnTasks && pause == OrchestrationPause.RESTORE))
         .map(
             pause ->
                 progress.toBuilder()

@@ -42,6 +42,7 @@ record NoHarmCheck(RunHistory history) {
             .filter(
                 one ->
                     !one.isJob()
+                        && !isDrained(one)
                         && one.runsAt(command.began())
                         && one.ended(End.STOPPED, command.began(), until));
     if (command.result() == Result.REFUSED) {
@@ -68,12 +69,15 @@ record NoHarmCheck(RunHistory history) {
         before.stream().anyMatch(one -> !one.task().getSpec().equals(stopped.task().getSpec()));
     long wanted = running(stopped, command.began());
     if (mixed) {
-      wanted =
-          history
-              .specs(name, command.began())
-              .filter(ServiceSpec::hasReplicated)
-              .mapToLong(spec -> spec.getReplicated().getReplicas())
-              .reduce(wanted, Math::min);
+      long canaries =
+          before.stream()
+              .mapToLong(
+                  one ->
+                      Long.parseLong(
+                          one.task().getServiceAnnotations().getLabelsOrDefault(CANARIES, "0")))
+              .max()
+              .orElse(0);
+      wanted = Math.min(wanted, Math.max(1, before.size() - canaries));
     }
     List<ServiceSpec> asked = rollsBack ? List.of() : asked(name, command);
     // Without a rollback, the user asked for the new replica count, and for stop-first's gap.
@@ -86,7 +90,9 @@ record NoHarmCheck(RunHistory history) {
     long after =
         history
             .containers(name)
-            .filter(one -> !rollsBack || mixed || one.image().equals(stopped.image()))
+            .filter(
+                one ->
+                    !rollsBack || before.stream().anyMatch(old -> old.image().equals(one.image())))
             .filter(
                 one ->
                     one.runsAt(until)
@@ -95,15 +101,13 @@ record NoHarmCheck(RunHistory history) {
                                 || asked.stream().anyMatch(spec -> wasAccepted(one, spec)))))
             .count();
     // A task of the old version that fails by itself is not the command's doing.
-    return after >= wanted
-        || before.stream().anyMatch(one -> isPaused(one.host(), until))
-        || history.operations().anyMatch(one -> one.line().has("tasks-fail"));
+    return after >= wanted;
   }
 
   /** Returns the specs that the command rolls out. Some commands continue an earlier update. */
   private List<ServiceSpec> asked(String service, Operation command) {
     return (command.is("swarm service promote", "swarm service resume")
-            ? history.specs(service, command.began())
+            ? history.specs(service, command.began()).reduce((_, last) -> last).stream()
             : command.specs().stream().filter(spec -> name(spec).equals(service)))
         .toList();
   }
@@ -131,15 +135,15 @@ record NoHarmCheck(RunHistory history) {
     return crashed.healthy().plus(required.minusMillis(100)).compareTo(crashed.ended()) <= 0;
   }
 
-  /** The user has forbidden new tasks on a paused node, also those of a rollback. */
-  private boolean isPaused(String host, Duration at) {
+  /** A drain whose client has left stops the node's tasks at its deadline. */
+  private boolean isDrained(Container container) {
     return history
-        .events(Duration.ZERO, at)
-        .filter(one -> one.mentions(host))
-        .flatMap(one -> one.line().value("availability").stream())
-        .reduce((_, last) -> last)
-        .filter("pause"::equals)
-        .isPresent();
+        .events(container.created(), container.ended())
+        .anyMatch(
+            one ->
+                one.is("swarm node drain")
+                    && one.mentions(container.host())
+                    && (one.result() == Result.UNKNOWN || one.result() == Result.ACCEPTED));
   }
 
   /** Counts the replicas that run the same version of the same service. */

@@ -9,11 +9,9 @@ import docker.swarmkit.v1.ListServicesResponse;
 import docker.swarmkit.v1.Service;
 import docker.swarmkit.v1.ServiceSpec;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BinaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -55,16 +53,14 @@ record TruthCheck(RunHistory history) {
         || history
             .events(at.minusSeconds(2), at)
             .anyMatch(
-                other -> other != report && other.began().compareTo(at.minusSeconds(2)) > 0)) {
+                other ->
+                    other != report
+                        && !other.line().isFault()
+                        && (other.concerns(name)
+                            || history.containers(name).anyMatch(other::concerns))
+                        && other.began().compareTo(at.minusSeconds(2)) > 0)) {
       return Optional.empty();
     }
-    boolean disturbed = isDisturbed(report);
-    // A node reports nothing during its outage, which may be older than the command.
-    Duration unreported =
-        faults(report)
-            .map(Operation::began)
-            .reduce(report.began(), BinaryOperator.minBy(Comparator.naturalOrder()))
-            .minus(NEWS);
     List<Container> serving =
         history
             .containers(name)
@@ -73,8 +69,8 @@ record TruthCheck(RunHistory history) {
                 one ->
                     (one.runsAt(at) && !one.isJob())
                         || one.ended(End.COMPLETED, Duration.ZERO, at)
-                        || (disturbed && one.ended().compareTo(unreported) >= 0)
-                        || one.ended(End.CRASHED, at.minusSeconds(2), at))
+                        || endedUnreported(one, report)
+                        || one.ended(End.CRASHED, at.minus(reportDelay()), at))
             .toList();
     long found =
         serving.stream()
@@ -87,7 +83,7 @@ record TruthCheck(RunHistory history) {
       return Optional.of("%s has %d of %d replicas of %s".formatted(name, found, wanted, image));
     }
     return serving.stream()
-        .filter(one -> !disturbed && spec.hasReplicated())
+        .filter(one -> !isDisturbed(one, report) && spec.hasReplicated())
         .filter(one -> one.runsAt(at.plusSeconds(2)) && !one.image().equals(image))
         .findFirst()
         .map(one -> one + " still runs");
@@ -101,7 +97,10 @@ record TruthCheck(RunHistory history) {
     return history
         .events(Duration.ZERO, report.ended())
         .filter(other -> other != report && other.concerns(name))
-        .filter(other -> other.overlaps(report.began(), report.ended()) || other.mayContinue())
+        .filter(
+            other ->
+                other.overlaps(report.began(), report.ended())
+                    || (other.mayContinue() && !report.is("swarm stack deploy")))
         .flatMap(
             other ->
                 other.mayRestore()
@@ -112,18 +111,33 @@ record TruthCheck(RunHistory history) {
         .reduce(replicas(spec), Math::min);
   }
 
+  /** A report counts once it is committed, and the client then polls. */
+  private Duration reportDelay() {
+    return history
+            .operations()
+            .map(Operation::line)
+            .anyMatch(line -> line.has("slow-disks") || line.has("unknown-outcomes"))
+        ? NEWS
+        : Duration.ofSeconds(2);
+  }
+
   private static long replicas(ServiceSpec spec) {
     return spec.getReplicated().getReplicas() + spec.getReplicatedJob().getTotalCompletions();
   }
 
-  private boolean isDisturbed(Operation report) {
-    return faults(report).findAny().isPresent();
+  private boolean isDisturbed(Container container, Operation report) {
+    return outages(container, report).findAny().isPresent();
   }
 
-  private Stream<Operation> faults(Operation report) {
-    return history
-        .events(report.ended().minus(NEWS), report.ended())
-        .filter(one -> one.line().isFault());
+  /** A node reports nothing during its outage, which may be older than the command. */
+  private boolean endedUnreported(Container container, Operation report) {
+    return outages(container, report)
+        .anyMatch(outage -> container.ended().compareTo(outage.from().minus(NEWS)) >= 0);
+  }
+
+  private Stream<Outage> outages(Container container, Operation report) {
+    return Outage.of(history, container.host()).stream()
+        .filter(outage -> outage.overlaps(report.ended().minus(NEWS), report.ended()));
   }
 
   private Stream<String> drain(Operation drain) {
@@ -134,7 +148,7 @@ record TruthCheck(RunHistory history) {
                 drain.mentions(one.host())
                     && one.runsAt(drain.ended())
                     && !history.isGlobal(one)
-                    && !isDisturbed(drain))
+                    && !isDisturbed(one, drain))
         .map(
             one ->
                 "a drain is reported complete too early: %s still runs after %s"
