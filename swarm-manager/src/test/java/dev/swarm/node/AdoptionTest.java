@@ -428,6 +428,23 @@ class AdoptionTest {
   }
 
   @Test
+  void addressThatAnEarlierReleaseAdoptedFollowsItsInterface() throws Exception {
+    writeDockerState();
+    try (SwarmNode node = nodes.start("new")) {
+      node.adoption().adopt(request);
+      awaitPhase(node.adoption(), Phase.ADOPTED);
+    }
+    var directory = new NodeDirectory(nodes.dataDir("new"), new SecureRandom());
+    NodeDirectory.State adopted = directory.state().orElseThrow();
+    assertTrue(adopted.origins().values().stream().anyMatch(origin -> origin.follows()));
+    directory.store(adopted.withOrigins(Map.of()));
+    Path journal = nodes.dataDir("new").resolve("adoption.json");
+    Files.writeString(journal, Files.readString(journal).replaceAll(".*follows_addresses.*", ""));
+    nodes.start("new");
+    assertEquals(adopted.origins(), directory.state().orElseThrow().origins());
+  }
+
+  @Test
   void damagedJournalIsReportedButDoesNotKeepTheNodeFromStarting() throws Exception {
     Files.createDirectories(nodes.dataDir("new"));
     Files.writeString(nodes.dataDir("new").resolve("adoption.json"), "{\"step\":");

@@ -9,6 +9,7 @@ import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
+import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.spec.ContainerOption;
 import dev.swarm.core.spec.Privilege;
 import dev.swarm.core.spec.ReadOnlySocket;
@@ -177,14 +178,23 @@ final class AdoptionWarnings {
               .formatted(ReadOnlySocket.LABEL),
           "After the adoption, run 'swarm service update --force' for the service.");
     }
-    ServiceAdmission.refusalOfAdopted(scope.state(), service)
-        .ifPresent(
-            rejection ->
-                add(
-                    "update-rejected",
-                    subject,
-                    "it keeps running, but updates are rejected: " + rejection.message(),
-                    "Correct the spec in the next update."));
+    try {
+      List<String> warnings = new ArrayList<>(ServiceAdmission.adopt(scope.state(), service));
+      warnings.removeAll(NetworkSettingsCheck.attachments(scope.state(), service));
+      if (!warnings.isEmpty()) {
+        add(
+            "service-spec",
+            subject,
+            String.join("; ", warnings),
+            "Review the service after the adoption.");
+      }
+    } catch (RejectedException e) {
+      add(
+          "update-rejected",
+          subject,
+          "it keeps running, but updates are rejected: " + e.rejection().message(),
+          "Correct the spec in the next update.");
+    }
   }
 
   private void previousSpecs() {

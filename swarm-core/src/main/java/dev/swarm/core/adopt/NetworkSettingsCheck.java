@@ -35,7 +35,7 @@ final class NetworkSettingsCheck {
     }
     state.services().stream()
         .sorted(Comparator.comparing(Service::name))
-        .forEach(service -> attachments(state, service));
+        .forEach(service -> ignored("service " + service.name(), attachments(state, service)));
   }
 
   List<Finding> blockers() {
@@ -110,7 +110,7 @@ final class NetworkSettingsCheck {
     }
   }
 
-  private void attachments(Snapshot state, Service service) {
+  static List<String> attachments(Snapshot state, Service service) {
     Map<String, docker.swarmkit.v1.Network> networks = new HashMap<>();
     for (var attachment : service.spec().getTask().getNetworksList()) {
       state
@@ -118,7 +118,7 @@ final class NetworkSettingsCheck {
           .find(attachment.getTarget())
           .ifPresent(network -> networks.put(network.id(), network.object()));
     }
-    ignored("service " + service.name(), AttachmentWarnings.of(service.spec(), networks));
+    return AttachmentWarnings.of(service.spec(), networks);
   }
 
   private void ignored(String subject, List<String> messages) {

@@ -3,6 +3,7 @@ package dev.swarm.core.deploy;
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.plan.Rejection.RejectedException;
+import dev.swarm.core.progress.Progresses;
 import dev.swarm.core.progress.ServiceConvergence;
 import dev.swarm.core.rollout.Rollouts;
 import dev.swarm.core.store.UpdateRules;
@@ -17,17 +18,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /** Finds what other clients have changed since a deploy started, which it must not undo. */
 record ConcurrentChanges(StackCluster cluster, DeploymentOrBuilder deploy) {
   /** A step that had to wait must not undo a change that is newer than the deploy. */
   void requireUntouched(DeployStep step) throws RejectedException {
-    if (isStored()
-        && DeploySteps.noun(step).equals("service")
-        && cluster
-            .service(step.getName())
-            .filter(service -> hasForeignTasks(service) && !wasAbandoned(service))
-            .isPresent()) {
+    if (DeploySteps.noun(step).equals("service")
+        && foreign(step.getName()).anyMatch(service -> !wasAbandoned(service))) {
       throw new RejectedException(
           Refuse.precondition("another client changed it during the deploy; deploy again"));
     }
@@ -38,7 +36,13 @@ record ConcurrentChanges(StackCluster cluster, DeploymentOrBuilder deploy) {
    */
   List<ServiceProgress> replacedRollouts() {
     if (!isStored()) {
-      return List.of();
+      return cluster.changedByOthers().stream()
+          .filter(
+              service ->
+                  submission(service).isPresent()
+                      && service.updateStatus().filter(ServiceConvergence::isRollback).isEmpty())
+          .map(ConcurrentChanges::superseded)
+          .toList();
     }
     Map<String, ServiceProgressRequest> submitted = DeployReport.submitted(deploy);
     submitted
@@ -81,13 +85,31 @@ record ConcurrentChanges(StackCluster cluster, DeploymentOrBuilder deploy) {
         expected.remove(step.getName());
       }
     }
+    List<String> changed = cluster.changedByOthers().stream().map(Service::name).toList();
     for (Service service : cluster.services()) {
       expected.remove(service.name());
-      if (hasForeignTasks(service) && !(wasAbandoned(service) && submission(service).isPresent())) {
+      if ((hasForeignTasks(service) || changed.contains(service.name()))
+          && !(wasAbandoned(service) && submission(service).isPresent())) {
         return Optional.of(service.name());
       }
     }
     return expected.stream().findFirst();
+  }
+
+  private Stream<Service> foreign(String name) {
+    return isStored()
+        ? cluster.service(name).filter(this::hasForeignTasks).stream()
+        : cluster.changedByOthers().stream().filter(service -> service.name().equals(name));
+  }
+
+  private static ServiceProgress superseded(Service service) {
+    return ServiceProgress.newBuilder()
+        .setServiceId(service.id().value())
+        .setName(service.name())
+        .setProgress(
+            Progresses.failed(
+                "another client changed service " + service.name() + " during the deploy"))
+        .build();
   }
 
   /** Whether the managers run the deploy. A client cannot see the versions of task specs. */

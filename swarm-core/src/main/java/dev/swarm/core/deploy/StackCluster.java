@@ -34,6 +34,14 @@ public interface StackCluster {
   /** Returns the stack's service of that name. */
   Optional<Service> service(String name);
 
+  /**
+   * For a deploy that a client runs, returns the stack's services whose task spec is neither the
+   * one from before the deploy nor the deploy's own. The leader compares versions instead.
+   */
+  default List<Service> changedByOthers() {
+    return List.of();
+  }
+
   /** Whether the stack has a network of that name. */
   boolean hasNetwork(String name);
 

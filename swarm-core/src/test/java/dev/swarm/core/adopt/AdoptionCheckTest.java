@@ -25,6 +25,7 @@ import dev.swarm.core.adopt.AdoptionReport.Finding;
 import dev.swarm.core.adopt.AdoptionReport.Imported;
 import dev.swarm.core.adopt.AdoptionReport.Procedure;
 import dev.swarm.core.spec.Privilege;
+import dev.swarm.core.stage.ServiceSpecFixtures;
 import docker.swarmkit.v1.Extension;
 import docker.swarmkit.v1.Mount;
 import docker.swarmkit.v1.NodeRole;
@@ -34,6 +35,7 @@ import docker.swarmkit.v1.RestartPolicy.RestartCondition;
 import docker.swarmkit.v1.Secret;
 import docker.swarmkit.v1.ServiceSpec;
 import docker.swarmkit.v1.TaskState;
+import docker.swarmkit.v1.UpdateConfig.UpdateOrder;
 import docker.swarmkit.v1.UpdateStatus.UpdateState;
 import docker.swarmkit.v1.Volume;
 import java.time.Duration;
@@ -195,6 +197,13 @@ class AdoptionCheckTest {
         swarm -> swarm.service(web).getUpdateStatusBuilder().setState(UpdateState.PAUSED));
     assertWarned("swarm-labels", swarm -> swarm.service(label(web, "dev.swarm.system", "true")));
     assertWarned(
+        "service-spec",
+        swarm ->
+            swarm.service(
+                with(
+                    ServiceSpecFixtures.bind(web, "/srv"),
+                    s -> s.getUpdateBuilder().setOrder(UpdateOrder.START_FIRST))));
+    assertWarned(
         "update-rejected",
         swarm -> swarm.service(with(job("job", 1, 1), s -> s.getRollbackBuilder())));
     assertWarned(
@@ -233,10 +242,11 @@ class AdoptionCheckTest {
     var allowing = new AdoptionFacts("/d", true, true, true, Set.of(Privilege.PRIVILEGED));
     var withoutEngine = new AdoptionFacts("/d", true, true, false, Set.of());
 
-    assertEquals(List.of("swarm-labels", "privilege"), codes(swarm.report().warnings()));
-    assertEquals(List.of("swarm-labels"), codes(swarm.report(allowing).warnings()));
     assertEquals(
-        List.of("swarm-labels", "volume-left-behind"),
+        List.of("swarm-labels", "service-spec", "privilege"), codes(swarm.report().warnings()));
+    assertEquals(List.of("swarm-labels", "service-spec"), codes(swarm.report(allowing).warnings()));
+    assertEquals(
+        List.of("swarm-labels", "service-spec", "volume-left-behind"),
         codes(swarm.report(withoutEngine).warnings()));
   }
 

@@ -24,6 +24,7 @@ import java.util.function.UnaryOperator;
 final class AdoptionJournal {
   private final Path file;
   private boolean loaded;
+  private boolean literalAddresses;
   private Optional<JournalEntry> current = Optional.empty();
 
   AdoptionJournal(Path dataDir) {
@@ -33,16 +34,23 @@ final class AdoptionJournal {
   synchronized Optional<JournalEntry> read() {
     if (!loaded) {
       try {
-        current =
+        Optional<JsonNode> json =
             Files.exists(file)
-                ? Optional.of(decode(new ObjectMapper().readTree(Files.readAllBytes(file))))
+                ? Optional.of(new ObjectMapper().readTree(Files.readAllBytes(file)))
                 : Optional.empty();
+        current = json.map(AdoptionJournal::decode);
+        literalAddresses = json.filter(stored -> !stored.has("follows_addresses")).isPresent();
       } catch (IOException | IllegalArgumentException | DateTimeException e) {
         throw failure("read", e);
       }
       loaded = true;
     }
     return current;
+  }
+
+  /** Whether the entry is from a release that recorded each adopted address as a literal. */
+  synchronized boolean hasLiteralAddresses() {
+    return read().isPresent() && literalAddresses;
   }
 
   synchronized void write(JournalEntry entry) {
@@ -53,6 +61,7 @@ final class AdoptionJournal {
       throw failure("write", e);
     }
     current = Optional.of(entry);
+    literalAddresses = false;
     loaded = true;
   }
 
@@ -90,6 +99,7 @@ final class AdoptionJournal {
             .put("node_id", source.nodeId())
             .put("address", source.address())
             .put("started_at", source.startedAt().toString())
+            .put("follows_addresses", true)
             .put("grace", entry.grace().toString());
     entry.awaited().forEach(json.putArray("awaited")::add);
     return mapper.writerWithDefaultPrettyPrinter().writeValueAsBytes(json);

@@ -18,6 +18,7 @@ import dev.swarm.worker.api.NodePhase;
 import dev.swarm.worker.api.NodeStateException;
 import dev.swarm.worker.api.SwarmException;
 import dev.swarm.worker.engine.Engine;
+import dev.swarm.worker.lifecycle.AddressDefaults;
 import dev.swarm.worker.lifecycle.Membership;
 import dev.swarm.worker.lifecycle.NodeLifecycle;
 import dev.swarm.worker.runtime.EngineHost;
@@ -115,6 +116,9 @@ public final class AdoptionWorkflow implements Adoption, AutoCloseable {
     if (entry.isEmpty() || lifecycle.phase() != NodePhase.OPENED) {
       return;
     }
+    if (journal.hasLiteralAddresses() && context.isAdoptedNode(entry.get())) {
+      followAddresses(entry.get());
+    }
     switch (entry.get().step()) {
       case STARTED, REVERTING -> {
         // These files are incomplete, or Docker's manager may already lead again.
@@ -125,6 +129,19 @@ public final class AdoptionWorkflow implements Adoption, AutoCloseable {
       }
       case IMPORTED -> hold.watch();
       case RESUMED, FINISHING, FINISHED -> {}
+    }
+  }
+
+  /** Lets the adopted addresses follow their interface, unless the user has chosen others since. */
+  private void followAddresses(JournalEntry entry) {
+    try {
+      var state = lifecycle.directory().state();
+      if (state.isPresent() && state.get().advertise().equals(entry.source().address())) {
+        lifecycle.directory().store(AddressDefaults.adopted(state.get()));
+      }
+      journal.write(entry);
+    } catch (IOException | SwarmException e) {
+      LOG.warn("cannot record the interfaces of this node's addresses: {}", Reason.of(e));
     }
   }
 

@@ -59,7 +59,9 @@ final class AddressMonitor {
     Map<IpAddress, AddressOrigin> origins = new HashMap<>(completed(state).origins());
     origins.replaceAll(
         (address, origin) ->
-            new AddressOrigin(origin.device(), origin.successor(address, host).isPresent()));
+            new AddressOrigin(
+                origin.device(),
+                origin.follows() || origin.successor(address, host).equals(Optional.of(address))));
     return state.withOrigins(origins);
   }
 

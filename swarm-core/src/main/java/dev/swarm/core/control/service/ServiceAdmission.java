@@ -1,12 +1,10 @@
 package dev.swarm.core.control.service;
 
-import dev.swarm.core.control.Checks;
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.control.service.SpecChange.Origin;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.plan.Decision;
-import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.rollout.Rollouts;
 import dev.swarm.core.schedule.JobRuns;
@@ -87,16 +85,15 @@ public final class ServiceAdmission {
         new Rollouts(state, service, now).fallback());
   }
 
-  /** Returns why a service that was imported into {@code state} would not be admitted. */
-  public static Optional<Rejection> refusalOfAdopted(Snapshot state, Service service) {
-    try {
-      Refuse.ifPresent(
-          ServiceSpecValidator.check(true, service.spec(), Optional.of(service.spec())));
-      var _ = admit(unrequested(state, service, Origin.ADOPTION, service.spec(), state.at()));
-      return Checks.OK;
-    } catch (RejectedException e) {
-      return Optional.of(e.rejection());
-    }
+  /**
+   * Admits a service that was imported into {@code state}, and returns its warnings. The service
+   * keeps Docker's version, ports and update status, because a new rollout would replace its tasks.
+   */
+  public static List<String> adopt(Snapshot state, Service service) throws RejectedException {
+    Refuse.ifPresent(ServiceSpecValidator.check(true, service.spec(), Optional.of(service.spec())));
+    SpecChange change = unrequested(state, service, Origin.ADOPTION, service.spec(), state.at());
+    ServiceWarnings.of(state, service).forEach(change::warn);
+    return admit(change).warnings();
   }
 
   private static SpecChange unrequested(

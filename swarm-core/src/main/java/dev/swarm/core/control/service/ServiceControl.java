@@ -50,6 +50,7 @@ public final class ServiceControl {
         new SpecChange(draft, context, Origin.REQUEST, Optional.empty(), spec),
         (admitted, stored) ->
             CreateServiceResponse.newBuilder()
+                .setRollout(admitted.service().specVersion())
                 .setService(stored)
                 .addAllWarnings(admitted.warnings())
                 .build());

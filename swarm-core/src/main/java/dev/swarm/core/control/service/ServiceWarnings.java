@@ -17,10 +17,10 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /** Collects the warnings about a service that is created or updated. */
-final class ServiceWarnings {
+public final class ServiceWarnings {
   private ServiceWarnings() {}
 
-  static List<String> of(Snapshot state, Service service) {
+  public static List<String> of(Snapshot state, Service service) {
     ServiceSpec spec = service.spec();
     Supplier<List<Node>> nodes =
         () -> state.nodes().stream().sorted(Comparator.comparing(Node::id)).toList();

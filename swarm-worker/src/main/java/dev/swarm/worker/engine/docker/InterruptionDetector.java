@@ -5,6 +5,7 @@ import dev.swarm.core.model.Interruption;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
@@ -21,6 +22,9 @@ import java.util.stream.Stream;
 record InterruptionDetector(EngineApi api) {
   private static final int EVENTS_KEPT = 256;
   private static final int CLOCK_READS_MAX = 20;
+  private static final int NEIGHBORS_MAX = 20;
+  private static final int DEFAULT_STOP_SECONDS = 10;
+  private static final Duration SHUTDOWN_MARGIN = Duration.ofSeconds(30);
 
   /** By number, the signals that do not ask a program to exit, unless one is its stop signal. */
   private static final Map<String, String> CONTROL_SIGNALS =
@@ -51,13 +55,42 @@ record InterruptionDetector(EngineApi api) {
     if (history.has(container, "die") || history.has(container, "start")) {
       return Optional.empty();
     }
-    if (container.finishedAt().filter(InterruptionDetector::precedesBoot).isPresent()) {
-      return Optional.of(Interruption.HOST_SHUTDOWN);
-    }
+    boolean rebooted =
+        container.finishedAt().filter(InterruptionDetector::precedesBoot).isPresent();
+    boolean stopsContainers = docker && !info.path("LiveRestoreEnabled").asBoolean();
     // An engine closes its API before it stops its containers, so only its successor reports them.
-    return history.complete() && !info.path("LiveRestoreEnabled").asBoolean()
-        ? Optional.of(Interruption.ENGINE_SHUTDOWN)
-        : Optional.empty();
+    if (!(rebooted || (stopsContainers && history.complete()))
+        || (stopsContainers && container.finishedAt().filter(this::wasOutlived).isPresent())) {
+      return Optional.empty();
+    }
+    return Optional.of(rebooted ? Interruption.HOST_SHUTDOWN : Interruption.ENGINE_SHUTDOWN);
+  }
+
+  /**
+   * A shutdown stops all containers together, so none took place if another container kept running.
+   */
+  private boolean wasOutlived(Instant exit) {
+    return api.find("/containers/json?all=1").stream()
+        .flatMap(JsonNode::valueStream)
+        .filter(
+            other ->
+                other.path("State").asText().equals("exited")
+                    && other.path("Created").asLong() <= exit.getEpochSecond())
+        .limit(NEIGHBORS_MAX)
+        .flatMap(other -> api.find("/containers/" + other.path("Id").asText() + "/json").stream())
+        .anyMatch(other -> outlived(other, exit));
+  }
+
+  private static boolean outlived(JsonNode other, Instant exit) {
+    int grace = other.at("/Config/StopTimeout").asInt(DEFAULT_STOP_SECONDS);
+    Instant killed = exit.plusSeconds(grace).plus(SHUTDOWN_MARGIN);
+    // With 255, the time is that of the engine's next start, which found the container dead.
+    return grace >= 0
+        && other.at("/State/ExitCode").asInt() != 255
+        && InspectedContainer.time(other.at("/State/StartedAt")).filter(exit::isAfter).isPresent()
+        && InspectedContainer.time(other.at("/State/FinishedAt"))
+            .filter(killed::isBefore)
+            .isPresent();
   }
 
   /**

@@ -35,6 +35,25 @@ final class InterruptionDetectorTest {
   /** How many requests for /info get the same answer, from before the exit. */
   private int sharedAnswers;
 
+  private final ObjectNode neighbor = EngineApi.JSON.createObjectNode();
+
+  @ParameterizedTest
+  @CsvSource({
+    "2998, 05:00, 0,",
+    "2998, 00:11, 137, ENGINE_SHUTDOWN",
+    "2998, 05:00, 255, ENGINE_SHUTDOWN",
+    "2999, 05:00, 0, ENGINE_SHUTDOWN"
+  })
+  void exitBeforeAnEngineRestartIsACompletionIfAnotherContainerKeptRunning(
+      int startYear, String end, int code, @Nullable Interruption expected) throws IOException {
+    neighbor
+        .putObject("State")
+        .put("StartedAt", startYear + "-01-01T00:01:00Z")
+        .put("FinishedAt", "2999-01-01T00:" + end + "Z")
+        .put("ExitCode", code);
+    assertEquals(Optional.ofNullable(expected), explain(2999, "overlay", _ -> ""));
+  }
+
   @ParameterizedTest
   @CsvSource({
     "2999, overlay, false, 255, ENGINE_SHUTDOWN",
@@ -118,7 +137,11 @@ final class InterruptionDetectorTest {
                   Reply.ok(
                       request.is("GET", "/info")
                           ? nextInfo()
-                          : eventsByPath.apply(request.target())));
+                          : request.target().contains("/containers/json")
+                              ? "[{\"Id\":\"c2\",\"State\":\"exited\"}]"
+                              : request.target().contains("/containers/c2")
+                                  ? neighbor.toString()
+                                  : eventsByPath.apply(request.target())));
       return new InterruptionDetector(api)
           .explain(new InspectedContainer(container))
           .interruption();

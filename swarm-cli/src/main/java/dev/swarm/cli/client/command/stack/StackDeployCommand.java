@@ -45,9 +45,10 @@ public final class StackDeployCommand {
     }
     try {
       Set<String> warned = new HashSet<>();
-      DryRun steps = DryRun.of(request, new RemoteStackPreview(context, stack, warned));
-      return watcher.run(
-          steps.start(Instant.EPOCH), new RemoteStackCluster(context, stack, warned), steps::part);
+      var preview = new RemoteStackPreview(context, stack, warned);
+      var cluster = new ChangeTrackingStackCluster(context, stack, warned, preview.services());
+      DryRun steps = DryRun.of(request, preview);
+      return watcher.run(steps.start(Instant.EPOCH), cluster, steps::part);
     } catch (RejectedException e) {
       throw new IOException(e.getMessage(), e);
     }

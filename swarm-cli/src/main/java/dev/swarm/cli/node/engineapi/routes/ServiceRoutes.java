@@ -121,7 +121,13 @@ final class ServiceRoutes {
         swarm.control().createService(CreateServiceRequest.newBuilder().setSpec(spec).build());
     ObjectNode out = JsonNodeFactory.instance.objectNode();
     out.put("ID", created.getService().getId());
-    apiExchange.reply(201, withWarnings(out, created.getWarningsList()));
+    apiExchange.reply(
+        201,
+        withWarnings(
+            out,
+            created.getRollout() == 0 && created.getWarningsCount() == 0
+                ? new OlderLeaderWarnings(swarm.control()).of(created.getService())
+                : created.getWarningsList()));
   }
 
   void update(ApiExchange apiExchange) throws IOException {
@@ -152,7 +158,12 @@ final class ServiceRoutes {
     }
     var updated = swarm.control().updateService(request.build());
     apiExchange.reply(
-        200, withWarnings(JsonNodeFactory.instance.objectNode(), updated.getWarningsList()));
+        200,
+        withWarnings(
+            JsonNodeFactory.instance.objectNode(),
+            updated.getRollout() == 0 && updated.getWarningsCount() == 0
+                ? new OlderLeaderWarnings(swarm.control()).of(updated.getService())
+                : updated.getWarningsList()));
   }
 
   /**

@@ -11,16 +11,20 @@ import dev.swarm.cli.client.command.CommandRunner.Outcome;
 import dev.swarm.cli.client.command.framework.VersionedSpec;
 import dev.swarm.cli.http.ApiClient;
 import dev.swarm.cli.http.Json;
+import io.grpc.Status;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs {@code stack plan} and {@code stack deploy} against an in-process cluster. */
 class StackDeployTest {
@@ -438,5 +442,48 @@ class StackDeployTest {
     cluster.deploy("again", file.formatted("a"));
     assertEquals(1, cluster.stack("deploy", "again", file.formatted("crash")).code());
     cluster.deploy("again", file.formatted("a"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"db", "app"})
+  void deployThatTheClientRunsStopsAtAnotherClientsChange(String changed) throws IOException {
+    String stack = "race" + changed;
+    String file =
+        FAST
+            + "services: {db: {image: 'db:1', deploy: *fast}, app: {image: 'app:1', depends_on:"
+            + " [db], deploy: *fast}}";
+    cluster.deploy(stack, file);
+    AtomicBoolean waited = new AtomicBoolean();
+    cluster.beforeCall =
+        method -> {
+          if (method.endsWith("/Deploy")) {
+            throw Status.UNIMPLEMENTED.asRuntimeException();
+          }
+          if (method.endsWith("/GetServiceProgress") && !waited.getAndSet(true)) {
+            cluster.run(
+                "",
+                "service",
+                "update",
+                "-d",
+                "--no-resolve-image",
+                "--image=hotfix",
+                stack + "_" + changed);
+          }
+        };
+    try {
+      Outcome deploy = cluster.stack("deploy", stack, file.replace(":1", ":2"), "--ordered");
+      assertEquals(1, deploy.code(), deploy.err());
+      assertTrue(deploy.err().contains("another client changed"), deploy.err());
+      assertEquals(
+          changed.equals("app") ? "hotfix" : "app:1",
+          cluster
+              .get("services", stack + "_app")
+              .at("/Spec/TaskTemplate/ContainerSpec/Image")
+              .asText()
+              .replace(":latest", ""));
+      cluster.deploy(stack, file.replace(":1", ":3"), "--ordered");
+    } finally {
+      cluster.beforeCall = _ -> {};
+    }
   }
 }

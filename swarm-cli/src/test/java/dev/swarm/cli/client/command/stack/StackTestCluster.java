@@ -23,6 +23,12 @@ import dev.swarm.testing.FreePorts;
 import dev.swarm.worker.engine.EngineOffer;
 import dev.swarm.worker.engine.SimpleEngine;
 import dev.swarm.worker.engine.TaskContext;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.ClientInterceptors;
+import io.grpc.MethodDescriptor;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -40,6 +46,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.function.Consumer;
 
 /**
  * A manager and a worker in this JVM, for running stack commands. The image name selects what a
@@ -52,6 +59,9 @@ final class StackTestCluster implements AutoCloseable {
 
   /** Entries such as "app_web started" and "app_migrate completed", in order. */
   final List<String> events = new CopyOnWriteArrayList<>();
+
+  /** Receives the name of each gRPC method before the daemon calls it. */
+  volatile Consumer<String> beforeCall = _ -> {};
 
   private final List<SimpleEngine> engines = new ArrayList<>();
   private final SwarmNode manager;
@@ -75,7 +85,17 @@ final class StackTestCluster implements AutoCloseable {
             new DaemonVersionAndHostInfo(
                 "0.1.0", 24, 47, "amd64", () -> new HostFacts("host", 2, 1 << 30)),
             adapter,
-            adapter::leader,
+            () ->
+                ClientInterceptors.intercept(
+                    adapter.leader(),
+                    new ClientInterceptor() {
+                      @Override
+                      public <Q, R> ClientCall<Q, R> interceptCall(
+                          MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
+                        beforeCall.accept(method.getFullMethodName());
+                        return next.newCall(method, options);
+                      }
+                    }),
             new RandomIds(new SecureRandom()),
             new SystemClock(),
             Optional.empty());
