@@ -56,8 +56,8 @@ class InProcessTasksTest {
   }
 
   @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void tasksThatEndWithTheirNodeOrEngineAreReplacedImmediately(boolean shutdown) throws Exception {
+  @ValueSource(strings = {"shutdown", "node first", "engine first", "engine only"})
+  void tasksThatEndWithTheirNodeOrEngineAreReplacedImmediately(String order) throws Exception {
     try (var nodes = new EmbeddedNodes(directory)) {
       SwarmClient swarm = nodes.initialized("m").client();
       WorkerNode old = nodes.startWorker("a", first);
@@ -70,11 +70,17 @@ class InProcessTasksTest {
                       docker.swarmkit.v1.RestartPolicy.RestartCondition.ANY, Duration.ofHours(1)));
       long token = next().fencingToken();
       nodes.startWorker("b", second).join(swarm.joinTokens().worker(), nodes.address("m"));
-      if (shutdown) {
-        old.shutdown();
-      } else {
-        old.close();
-        first.close();
+      switch (order) {
+        case "shutdown" -> old.shutdown();
+        case "node first" -> {
+          old.close();
+          first.close();
+        }
+        case "engine first" -> {
+          first.close();
+          old.close();
+        }
+        default -> first.close();
       }
       assertTrue(next().fencingToken() > token);
     }

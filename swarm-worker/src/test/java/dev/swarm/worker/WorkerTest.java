@@ -389,6 +389,16 @@ final class WorkerTest {
   }
 
   @Test
+  void gracefulStopDuringANewRegistrationNotifiesManager() {
+    loop.passMillis(1000);
+    worker.reconnect("the description changed");
+    CompletionStage<Void> taken = worker.takeBreak();
+    loop.passMillis(500);
+    assertTrue(taken.toCompletableFuture().isDone());
+    assertEquals(1, manager.breaks);
+  }
+
+  @Test
   void gracefulStopCompletesEvenIfManagerDoesNotReply() {
     manager.standingSilent = true;
     CompletionStage<Void> taken = worker.takeBreak();

@@ -8,7 +8,7 @@ public sealed interface TaskReason {
   /** The start of the error for {@link Plain#AWAITS_VOLUME}. */
   String AWAITS_VOLUME_PREFIX = "waiting for node ";
 
-  /** The error of an in-process task that ended with its node. */
+  /** The error for {@link Plain#HANDED_OVER}. */
   String HANDED_OVER_ERROR = "the node's application shut down";
 
   /** The error for {@link Plain#CONVERTING}. */
@@ -29,6 +29,8 @@ public sealed interface TaskReason {
     STOP_FAILED,
     /** The task's host or engine shut down. */
     NODE_STOPPED,
+    /** The in-process task ended with its node or engine. */
+    HANDED_OVER,
     OTHER
   }
 
@@ -67,8 +69,10 @@ public sealed interface TaskReason {
           ? Plain.OTHER
           : new AwaitsTask(new TaskId(error.substring(AwaitsTask.BEFORE.length(), end)));
     }
-    if (error.equals(HANDED_OVER_ERROR)
-        || error.startsWith(Interruption.HOST_SHUTDOWN.error())
+    if (error.equals(HANDED_OVER_ERROR)) {
+      return Plain.HANDED_OVER;
+    }
+    if (error.startsWith(Interruption.HOST_SHUTDOWN.error())
         || error.startsWith(Interruption.ENGINE_SHUTDOWN.error())) {
       return Plain.NODE_STOPPED;
     }

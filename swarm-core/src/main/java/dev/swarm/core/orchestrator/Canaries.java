@@ -80,7 +80,8 @@ public record Canaries(Snapshot snapshot, Service service) {
 
   /** Such a canary is replaced whatever its restart policy, or it would block the promotion. */
   static boolean wasInterrupted(Task task) {
-    return TaskReason.of(task) == TaskReason.Plain.NODE_STOPPED;
+    TaskReason reason = TaskReason.of(task);
+    return reason == TaskReason.Plain.NODE_STOPPED || reason == TaskReason.Plain.HANDED_OVER;
   }
 
   /** Returns the changes by which the canaries replace old tasks and the rolling update starts. */

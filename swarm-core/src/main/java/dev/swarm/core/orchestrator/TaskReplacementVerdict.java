@@ -57,8 +57,7 @@ sealed interface TaskReplacementVerdict {
       boolean removed = snapshot.nodes().get(task.node()) == null;
       return new Evicted(removed ? new Cause.NodeRemoved(task.node()) : end(task));
     }
-    if (task.state() == TaskState.SHUTDOWN
-        && TaskReason.of(task) == TaskReason.Plain.NODE_STOPPED) {
+    if (task.state() == TaskState.SHUTDOWN && TaskReason.of(task) == TaskReason.Plain.HANDED_OVER) {
       return new Evicted(end(task)); // handed over, so the restart policy does not apply
     }
     if (task.state().isTerminal()) {

@@ -3,6 +3,7 @@ package dev.swarm.core.spec;
 import dev.swarm.core.PublicApi;
 import dev.swarm.core.constraint.Constraint;
 import dev.swarm.core.docker.PushedReference;
+import dev.swarm.core.template.TaskContext;
 import docker.swarmkit.v1.Endpoint;
 import docker.swarmkit.v1.GenericResource;
 import docker.swarmkit.v1.Mount;
@@ -244,6 +245,9 @@ public record TaskPolicy(
     }
     if (SecretVariables.needPlugin(spec)) {
       needed.add(SecretVariables.PLUGIN);
+    }
+    if (TaskContext.needsInstance(spec.getContainer())) {
+      needed.add(TaskContext.INSTANCE_PLUGIN);
     }
     String logDriver = spec.getLogDriver().getName();
     if (!logDriver.isEmpty() && !logDriver.equals("none")) {

@@ -5,6 +5,7 @@ import docker.swarmkit.v1.ContainerSpec;
 import docker.swarmkit.v1.InstanceInfo;
 import docker.swarmkit.v1.Mount;
 import docker.swarmkit.v1.Platform;
+import docker.swarmkit.v1.PluginDescription;
 import docker.swarmkit.v1.Task;
 import java.time.Instant;
 import java.util.HashMap;
@@ -21,6 +22,16 @@ public final class TaskContext {
   private static final Map<String, Template.Function> JOIN = Map.of("join", TaskContext::join);
   private static final Pattern INSTANCE_FIELD =
       Pattern.compile("FencingToken|RunID|Attempt|ScheduledTime");
+
+  /**
+   * Stricter than {@link #INSTANCE_FIELD}, so that it matches no spec that an older node accepts.
+   */
+  private static final Pattern INSTANCE_REFERENCE =
+      Pattern.compile("[{(|\\s$]\\.Task\\.(" + INSTANCE_FIELD + ")\\b");
+
+  /** The plugin that a node advertises if it renders a task's fencing token and run identity. */
+  public static final PluginDescription INSTANCE_PLUGIN =
+      PluginDescription.newBuilder().setType("Template").setName("task-instance").build();
 
   /** Renders the fields of one spec, and limits the characters that they add in total. */
   private final class FieldExpander {
@@ -81,6 +92,11 @@ public final class TaskContext {
   /** Whether the spec's templates may read the task's fencing token or run identity. */
   public static boolean usesInstance(ContainerSpec spec) {
     return anyField(spec, field -> isTemplate(field) && INSTANCE_FIELD.matcher(field).find());
+  }
+
+  /** Whether a node without {@link #INSTANCE_PLUGIN} rejects the spec's templates. */
+  public static boolean needsInstance(ContainerSpec spec) {
+    return anyField(spec, field -> isTemplate(field) && INSTANCE_REFERENCE.matcher(field).find());
   }
 
   /** Returns placeholder data for validating a service's templates before a task exists. */

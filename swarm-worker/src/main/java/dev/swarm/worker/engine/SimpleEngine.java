@@ -3,6 +3,7 @@ package dev.swarm.worker.engine;
 import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
 import dev.swarm.core.control.NameRules;
+import dev.swarm.core.model.TaskReason;
 import dev.swarm.core.spec.SecretVariables;
 import dev.swarm.core.spec.TaskFiles;
 import dev.swarm.host.SystemClock;
@@ -77,7 +78,8 @@ public abstract class SimpleEngine implements Engine {
   private final String runtime;
   private final Map<String, Run> runs = new ConcurrentHashMap<>();
   private final Map<String, PreparedFiles> prepared = new ConcurrentHashMap<>();
-  private boolean closed;
+  private volatile boolean closed;
+  private volatile Runnable offerChanged = () -> {};
   private Consumer<EndedTasks> endReceiver = _ -> {};
   private @Nullable EndedTasks endAtClose;
   private volatile CompletableFuture<Void> resumed = CompletableFuture.completedFuture(null);
@@ -133,12 +135,18 @@ public abstract class SimpleEngine implements Engine {
   @Override
   public CompletionStage<EngineOffer> describe() {
     EngineDescription.Builder engine = EngineDescription.newBuilder();
-    engine.addPluginsBuilder().setType(EngineOffer.RUNTIME).setName(runtime);
+    // Without any runtime entry, the scheduler would assume that containers can run.
+    engine.addPluginsBuilder().setType(EngineOffer.RUNTIME).setName(closed ? "none" : runtime);
     if (runtime.equals(CONTAINER)) {
       engine.addPlugins(SecretVariables.PLUGIN);
     }
     return CompletableFuture.completedFuture(
         new EngineOffer(Machine.platform(), Machine.resources(), engine.build()));
+  }
+
+  @Override
+  public void whenOfferChanges(Runnable changed) {
+    offerChanged = changed;
   }
 
   @Override
@@ -154,8 +162,7 @@ public abstract class SimpleEngine implements Engine {
   @Override
   public final synchronized CompletionStage<Unit> start(Task task) {
     if (closed) {
-      return CompletableFuture.failedFuture(
-          new EngineException("cannot start the task: this node's task engine has been shut down"));
+      return CompletableFuture.failedFuture(new EngineException(TaskReason.HANDED_OVER_ERROR));
     }
     PreparedFiles files = prepared.remove(task.getId());
     if (files == null && TaskFiles.any(task.getSpec()) && !runs.containsKey(task.getId())) {
@@ -205,14 +212,15 @@ public abstract class SimpleEngine implements Engine {
   }
 
   /**
-   * Interrupts all tasks, and waits up to 10 s for their threads to end. If the node has stopped,
-   * the managers then replace the tasks immediately. An override must call this method.
+   * Interrupts all tasks, and waits up to 10 s for their threads to end. The managers replace the
+   * tasks immediately. An override must call this method.
    */
   @Override
   public void close() {
     synchronized (this) {
       closed = true;
     }
+    offerChanged.run();
     stopTasks();
   }
 
@@ -293,6 +301,7 @@ public abstract class SimpleEngine implements Engine {
   private Run launch(Task task, PreparedFiles files) {
     MemoryTaskLog log = new MemoryTaskLog(new SystemClock());
     CompletableFuture<Exit> exit = new CompletableFuture<>();
+    AtomicBoolean interrupted = new AtomicBoolean();
     Runnable body =
         () -> {
           String failure = "";
@@ -306,14 +315,17 @@ public abstract class SimpleEngine implements Engine {
             LOG.warn("task {} failed", task.getId(), e);
           } finally {
             log.end();
-            exit.complete(new Exit(Unit.NONE, failure));
+            exit.complete(
+                new Exit(
+                    Unit.NONE,
+                    closed && interrupted.get() ? TaskReason.HANDED_OVER_ERROR : failure));
           }
         };
     return new Run(
         Thread.ofPlatform().daemon().name("swarm-task-" + task.getId()).start(body),
         log,
         exit,
-        new AtomicBoolean());
+        interrupted);
   }
 
   private CompletionStage<?> interrupt(String taskId) {

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -127,6 +128,10 @@ public final class Agent {
   private long attempt;
   private boolean refusedAsCopy;
   private boolean closed;
+  private boolean descriptionOutdated;
+
+  /** Incomplete while the agent replaces a working session by its own choice. */
+  private CompletableFuture<Void> restarted = CompletableFuture.completedFuture(null);
 
   /**
    * Creates an agent.
@@ -167,6 +172,9 @@ public final class Agent {
       return;
     }
     LOG.info("this node is registering again with a manager: {}", why);
+    if (current.isRegistered()) {
+      restarted = new CompletableFuture<>();
+    }
     end(current);
     connect();
   }
@@ -190,6 +198,8 @@ public final class Agent {
   public void describeAgain() {
     if (session != null && session.isRegistered()) {
       checkDescription(session);
+    } else {
+      descriptionOutdated = true;
     }
   }
 
@@ -199,6 +209,12 @@ public final class Agent {
    * @param ended runs when the session has ended, even if no manager replied; may run twice
    */
   public void takeBreak(Runnable ended) {
+    if (!closed && !restarted.isDone()) {
+      // The notice needs the new session.
+      var _ = restarted.thenRun(() -> takeBreak(ended));
+      loop.schedule(SessionTimeouts.SHUTDOWN_NOTICE_TIMEOUT, () -> restarted.complete(null));
+      return;
+    }
     Session current = session;
     if (closed || current == null || !current.isRegistered()) {
       close();
@@ -246,6 +262,7 @@ public final class Agent {
   }
 
   private void connect() {
+    descriptionOutdated = false;
     long mine = ++attempt;
     timer.cancel();
     timer =
@@ -332,6 +349,7 @@ public final class Agent {
     work.refused(cause);
     listener.sessionLost(cause, wait);
     timer = loop.schedule(wait, this::connect);
+    restarted.complete(null);
   }
 
   private void fault(RuntimeException fault) {
@@ -432,6 +450,10 @@ public final class Agent {
       work.opened(current.link(), current.id(), current::fail);
       timer = loop.schedule(SessionTimeouts.DESCRIPTION_CHECK, () -> recheck(current));
       listener.registered(current.id());
+      restarted.complete(null);
+      if (descriptionOutdated && !closed) {
+        checkDescription(current);
+      }
     }
 
     @Override

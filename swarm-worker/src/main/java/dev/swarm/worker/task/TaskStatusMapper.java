@@ -1,5 +1,6 @@
 package dev.swarm.worker.task;
 
+import dev.swarm.core.model.TaskReason;
 import dev.swarm.core.port.Reason;
 import dev.swarm.core.text.StatusWarnings;
 import dev.swarm.worker.engine.EngineException;
@@ -42,7 +43,7 @@ final class TaskStatusMapper {
   static TaskStatus.Builder exited(TaskStatus status, Exit exit) {
     return exit.failure().isEmpty()
         ? reached(status, TaskState.COMPLETE, "finished", exit.unit())
-        : reached(status, TaskState.FAILED, status.getMessage(), exit.unit())
+        : reached(status, stateAfter(exit.failure()), status.getMessage(), exit.unit())
             .setErr(bounded(exit.failure()));
   }
 
@@ -53,13 +54,20 @@ final class TaskStatusMapper {
     boolean started = status.getState().getNumber() >= TaskState.STARTING_VALUE;
     TaskStatus.Builder next =
         status.toBuilder()
-            .setState(started ? TaskState.FAILED : TaskState.REJECTED)
+            .setState(started ? stateAfter(text(error)) : TaskState.REJECTED)
             .setErr(bounded(text(error)));
     if (cause(error) instanceof EngineException known
         && !known.container().equals(ContainerStatus.getDefaultInstance())) {
       next.setContainer(known.container());
     }
     return next;
+  }
+
+  /** A task that ends with its in-process engine has not failed, so no restart policy applies. */
+  private static TaskState stateAfter(String error) {
+    return TaskReason.of(error) == TaskReason.Plain.HANDED_OVER
+        ? TaskState.SHUTDOWN
+        : TaskState.FAILED;
   }
 
   static boolean isAway(Throwable error) {

@@ -79,4 +79,15 @@ public final class TemplatingEngine extends ForwardingEngine {
 
   @Override
   public void close() {}
+
+  @Override
+  public CompletionStage<EngineOffer> describe() {
+    return super.describe()
+        .thenApply(
+            offer ->
+                new EngineOffer(
+                    offer.platform(),
+                    offer.resources(),
+                    offer.engine().toBuilder().addPlugins(TaskContext.INSTANCE_PLUGIN).build()));
+  }
 }

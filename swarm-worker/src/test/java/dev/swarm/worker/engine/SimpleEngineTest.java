@@ -98,7 +98,7 @@ class SimpleEngineTest {
     Engine engine = SimpleEngine.of("demo", _ -> new CountDownLatch(1).await());
     join(engine.start(TASK));
     engine.close();
-    assertEquals("the task was interrupted", join(engine.await(TASK)).failure());
+    assertEquals("the node's application shut down", join(engine.await(TASK)).failure());
     assertTrue(engine.start(TASK).toCompletableFuture().isCompletedExceptionally());
   }
 

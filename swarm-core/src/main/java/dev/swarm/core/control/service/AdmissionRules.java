@@ -3,10 +3,12 @@ package dev.swarm.core.control.service;
 import dev.swarm.core.control.Checks;
 import dev.swarm.core.control.References;
 import dev.swarm.core.control.Refuse;
+import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.spec.OnDisconnect;
 import dev.swarm.core.spec.ServiceMode;
+import dev.swarm.core.template.TaskContext;
 import docker.swarmkit.v1.ServiceSpec;
 import java.util.List;
 import java.util.Optional;
@@ -19,6 +21,7 @@ final class AdmissionRules {
       List.of(
           AdmissionRules::identity,
           PushedImageResolver::admit,
+          AdmissionRules::instanceTemplates,
           RotatedSecrets::keepCurrent,
           AdmissionRules::applyOnDisconnect,
           change -> References.check(change.spec(), change.state()),
@@ -66,6 +69,16 @@ final class AdmissionRules {
               .build());
     }
     return Checks.OK;
+  }
+
+  private static Optional<Rejection> instanceTemplates(SpecChange change) {
+    return change.state().featureLevel() < FeatureLevel.TASK_INSTANCES
+            && TaskContext.needsInstance(change.spec().getTask().getContainer())
+        ? Optional.of(
+            Refuse.precondition(
+                "the templates for a task's fencing token and run require feature level %d: upgrade all managers first"
+                    .formatted(FeatureLevel.TASK_INSTANCES)))
+        : Checks.OK;
   }
 
   /** Rejects changes to the service's name or mode. */

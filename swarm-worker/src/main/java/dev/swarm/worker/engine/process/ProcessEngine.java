@@ -24,11 +24,11 @@ import docker.swarmkit.v1.TaskSpec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
@@ -120,18 +120,19 @@ public final class ProcessEngine implements Engine {
       return CompletableFuture.failedFuture(
           new EngineException("the task's process no longer exists"));
     }
-    return shim.get()
-        .gone()
-        .thenApplyAsync(
-            gone -> {
-              if (closed) {
-                throw new CompletionException(
-                    new EngineException(
-                        "the process runtime was shut down while waiting for the task to exit"));
-              }
+    return CompletableFuture.supplyAsync(
+        () -> {
+          try {
+            if (shim.get().awaitExit(ChronoUnit.FOREVER.getDuration()) && !closed) {
               return settle(task, process);
-            },
-            executor);
+            }
+          } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+          }
+          throw new EngineException(
+              "the process runtime was shut down while waiting for the task to exit");
+        },
+        executor);
   }
 
   private static Exit settle(Task task, TaskProcessController process) {

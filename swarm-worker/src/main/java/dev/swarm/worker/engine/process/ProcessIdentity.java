@@ -6,9 +6,11 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Identifies a process across daemon restarts by its PID, start time and the host's boot ID,
@@ -17,6 +19,8 @@ import java.util.concurrent.CompletableFuture;
  * @param startStamp the boot ID and start time; empty if the system does not provide them
  */
 record ProcessIdentity(long pid, String startStamp) {
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+
   /** Parses a PID file that holds a PID, the boot ID and the {@code /proc/pid/stat} line. */
   static Optional<ProcessIdentity> read(Path file) {
     try {
@@ -51,13 +55,24 @@ record ProcessIdentity(long pid, String startStamp) {
     return sameBoot && (isAlive() || ProcessHandle.of(pid).isEmpty());
   }
 
-  CompletableFuture<Void> gone() {
-    if (!isAlive()) {
-      return CompletableFuture.completedFuture(null);
+  /**
+   * Returns whether the process exits in time. Also polls, because the JDK reports an exit through
+   * the common pool, which the application may occupy.
+   */
+  boolean awaitExit(Duration within) throws InterruptedException {
+    CountDownLatch exit = new CountDownLatch(1);
+    var _ = ProcessHandle.of(pid).map(handle -> handle.onExit().thenRun(exit::countDown));
+    for (Duration left = within; isAlive(); left = left.minus(POLL_INTERVAL)) {
+      if (!left.isPositive()) {
+        return false;
+      }
+      if (exit.await(
+          Math.min(TimeUnit.NANOSECONDS.convert(left), POLL_INTERVAL.toNanos()),
+          TimeUnit.NANOSECONDS)) {
+        break;
+      }
     }
-    return ProcessHandle.of(pid)
-        .map(handle -> handle.onExit().<Void>thenApply(ended -> null))
-        .orElseGet(() -> CompletableFuture.completedFuture(null));
+    return true;
   }
 
   private String currentStartStamp() {

@@ -8,9 +8,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -149,7 +146,7 @@ final class TaskProcessController {
    */
   private void killStuckSupervisor() throws IOException, InterruptedException {
     Optional<ProcessIdentity> shim = directory.shim().filter(ProcessIdentity::isAlive);
-    if (shim.isPresent() && !gone(shim.get(), FLUSH_MAX) && directory.exitCode().isPresent()) {
+    if (shim.isPresent() && !shim.get().awaitExit(FLUSH_MAX) && directory.exitCode().isPresent()) {
       host.supervisor().signal("KILL", -shim.get().pid());
     }
   }
@@ -187,24 +184,12 @@ final class TaskProcessController {
     Optional<ProcessIdentity> child = directory.child().filter(ProcessIdentity::isAlive);
     if (shim.isPresent() && child.isPresent()) {
       host.supervisor().signal(signal, child.get().pid());
-      gone(shim.get(), grace);
+      shim.get().awaitExit(grace);
     }
     host.leftoverKiller().end(directory);
     killStuckSupervisor();
-    if (shim.isPresent() && !gone(shim.get(), KILL_MAX)) {
+    if (shim.isPresent() && !shim.get().awaitExit(KILL_MAX)) {
       throw new EngineException("the task's process did not exit after being killed");
-    }
-  }
-
-  private static boolean gone(ProcessIdentity process, Duration within)
-      throws InterruptedException {
-    try {
-      process.gone().get(within.toNanos(), TimeUnit.NANOSECONDS);
-      return true;
-    } catch (TimeoutException e) {
-      return false;
-    } catch (ExecutionException e) {
-      throw new EngineException("cannot wait for the task's process to exit", e);
     }
   }
 
