@@ -46,7 +46,7 @@ final class ClusterSnapshotDiffer {
                   entry -> same(entry.getValue(), ((Table<Object, ?>) right).get(entry.getKey())));
     }
     List<RecordComponent> components = COMPONENTS.get(a.getClass());
-    return components.isEmpty() || a.getClass() != b.getClass()
+    return (components.isEmpty() || a.getClass() != b.getClass())
         ? a.equals(b)
         : components.stream().allMatch(one -> same(read(one, a), read(one, b)));
   }

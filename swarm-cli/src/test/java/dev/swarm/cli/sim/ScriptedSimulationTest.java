@@ -184,4 +184,22 @@ class ScriptedSimulationTest {
         swarm restore --finish
         """);
   }
+
+  @Test
+  void backupFromAClockThatWasAheadCanBeRestoredTwice() {
+    passes(
+        """
+        cluster --networks --managers=1
+        fault set-clock --ahead=3000s manager-0
+        swarm service create --name=web --replicas=3 --network=front web:0 serve
+        swarm backup swarm.backup
+        """
+            + """
+            swarm restore swarm.backup
+            sleep 8s
+            swarm restore --finish
+            swarm service update --image=web:1 web
+            """
+                .repeat(2));
+  }
 }

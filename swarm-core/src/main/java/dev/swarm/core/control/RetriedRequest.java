@@ -3,6 +3,7 @@ package dev.swarm.core.control;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.RequestReceipt;
+import dev.swarm.core.model.Service;
 import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Verdict;
@@ -29,8 +30,8 @@ public record RetriedRequest(String id) {
 
   /**
    * Returns a handler that changes nothing for a repeated request. A repetition that would create
-   * an object is rejected as STALE, and one with an outdated version as ALREADY_EXISTS. Any other
-   * gets the handler's answer.
+   * an object or change a service's spec is rejected as STALE, and one with an outdated version as
+   * ALREADY_EXISTS. Any other gets the handler's answer.
    */
   public <R> Decision<R> once(Decision<R> decision) {
     if (id.isEmpty()) {
@@ -74,12 +75,26 @@ public record RetriedRequest(String id) {
             });
     return switch (decision.decide(draft, recording)) {
       case Verdict.Accepted<R> accepted ->
-          created.isEmpty() ? Verdict.accept(List.of(), accepted.reply()) : conflict();
+          created.isEmpty() && !changesASpec(accepted.changes(), draft)
+              ? Verdict.accept(List.of(), accepted.reply())
+              : conflict();
       case Verdict.Rejected<R> rejected ->
           rejected.rejection().kind() == Rejection.Kind.STALE
               ? Verdict.reject(Refuse.exists(APPLIED))
               : rejected;
     };
+  }
+
+  private static boolean changesASpec(List<Change> changes, Snapshot draft) {
+    return changes.stream()
+        .anyMatch(
+            change ->
+                change instanceof Change.PutService(Service made)
+                    && draft
+                        .services()
+                        .find(made.id())
+                        .filter(old -> old.spec().equals(made.spec()))
+                        .isEmpty());
   }
 
   private static <R> Verdict<R> conflict() {

@@ -36,7 +36,8 @@ public final class Restoration {
    */
   public static Snapshot begin(Snapshot kept, Node manager, Instant now) {
     Instant at = now.isAfter(kept.at()) ? now : kept.at();
-    Generations.Start start = Generations.after(kept, at);
+    // A backup's time may be in the future, and would then be equal for all of its restores.
+    Generations.Start start = Generations.after(kept, now);
     List<Change> changes = new ArrayList<>();
     kept.cluster()
         .ifPresent(
