@@ -43,7 +43,7 @@ class StoredKindsTest {
   private static List<Change> generate() {
     List<Change> changes = new ArrayList<>();
     RandomChangeGenerator generator = new RandomChangeGenerator();
-    for (int seed : new Random(1).ints(1000).toArray()) {
+    for (int seed : new Random(1).ints(2500).toArray()) {
       RandomChangeGenerator.Entry entry = generator.next(seed);
       generator.play(entry);
       entry
