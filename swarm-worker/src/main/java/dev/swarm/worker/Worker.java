@@ -45,6 +45,7 @@ import dev.swarm.worker.stats.UsageSampler;
 import dev.swarm.worker.task.TaskSet;
 import dev.swarm.worker.task.ToldTasks;
 import dev.swarm.worker.template.TemplatingEngine;
+import dev.swarm.worker.volume.NodeMarks;
 import dev.swarm.worker.volume.VolumeHandler;
 import docker.swarmkit.v1.AssignmentsMessage;
 import docker.swarmkit.v1.NodeDescription;
@@ -64,6 +65,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -156,9 +158,18 @@ public final class Worker implements AutoCloseable {
     }
     hostname = need(b.hostname, "hostname");
     describedHostname = hostname.get();
+    reporter = new StatusReporter(loop);
+    Engine given = need(b.engine, "engine");
+    volumes =
+        new VolumeHandler(
+            given,
+            b.marks.or(() -> VolumeHandler.marksOf(given)),
+            requests,
+            b.volumeThreads,
+            inventory -> loop.execute(() -> reporter.report(inventory)));
     Engine plain =
         new TemplatingEngine(
-            new GuardedEngine(need(b.engine, "engine"), loop), () -> describedHostname);
+            volumes.guard(new GuardedEngine(given, loop), loop), () -> describedHostname);
     Supplier<String> nodeId = need(b.nodeId, "nodeId");
     networks =
         Optional.ofNullable(b.dataPlane)
@@ -186,7 +197,6 @@ public final class Worker implements AutoCloseable {
     networkFailureMonitor =
         new NetworkFailureMonitor(b.dataPlane == null ? () -> "" : b.dataPlane::problem, clock);
 
-    reporter = new StatusReporter(loop);
     tasks = new TaskSet(engine, b.disk, loop, clock, () -> assigned, new TaskEvents());
     generation = new Generation(b.disk);
     gossiped =
@@ -210,12 +220,7 @@ public final class Worker implements AutoCloseable {
     ExecHandler execs =
         new ExecHandler(b.exec, need(b.engine, "engine"), tasks::tasks, NodeThreads::start);
     requests.registerWithLink(ExecProtocol.INVITE, execs::accept);
-    // File system calls would block the few carrier threads that all virtual threads share.
-    volumes =
-        new VolumeHandler(
-            need(b.engine, "engine"),
-            requests,
-            work -> Thread.ofPlatform().daemon().name("swarm-volume").start(work));
+
     agent =
         new Agent(
             loop,
@@ -391,6 +396,7 @@ public final class Worker implements AutoCloseable {
   }
 
   private CompletionStage<NodeDescription> describe() {
+    volumes.scan();
     return engine.describe().thenApply(this::describe);
   }
 
@@ -643,6 +649,10 @@ public final class Worker implements AutoCloseable {
     private String instance = "";
     private String program = "";
     private boolean exec = true;
+    private Optional<NodeMarks> marks = Optional.empty();
+    // File system calls would block the few carrier threads that all virtual threads share.
+    private Executor volumeThreads =
+        work -> Thread.ofPlatform().daemon().name("swarm-volume").start(work);
 
     private Builder() {}
 
@@ -788,6 +798,14 @@ public final class Worker implements AutoCloseable {
     /** Sets an optional listener for session, manager and certificate events. */
     public Builder listener(AgentListener listener) {
       this.listener = listener;
+      return this;
+    }
+
+    /** Replaces the files that identify the engine's volumes, and the threads that access them. */
+    @PublicApi.Excluded
+    public Builder volumeMarks(NodeMarks marks, Executor threads) {
+      this.marks = Optional.of(marks);
+      volumeThreads = threads;
       return this;
     }
 

@@ -45,6 +45,7 @@ public final class VolumeJsonMappings {
           .always("Services", "services")
           .always("InUse", "in_use")
           .member(new MeasuredSize())
+          .field("Kind", "kind")
           .field("DataLeftOn", "data_left_on")
           .field("Move", "move", MOVE)
           .build();

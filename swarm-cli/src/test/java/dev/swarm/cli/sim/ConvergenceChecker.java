@@ -117,7 +117,13 @@ final class ConvergenceChecker {
     }
     Node node = now.nodes().get(task.node());
     boolean drained = node != null && node.spec().getAvailability() == Availability.DRAIN;
-    return drained && NodeCapacityInvariant.reservesResources(task)
+    // A failed move leaves its tasks running on the source.
+    boolean stays =
+        VolumeOperations.all(now)
+                .anyMatch(move -> move.source().equals(task.node()) && move.isUnsuccessful())
+            && (PlacementInvariant.staysWithData(now, task)
+                || Neighbors.targets(now, task.serviceId()).findAny().isPresent());
+    return drained && !stays && NodeCapacityInvariant.reservesResources(task)
         ? "is still on drained node " + task.node()
         : "";
   }
@@ -284,7 +290,13 @@ final class ConvergenceChecker {
                         && task.status().err().contains(holder.name())
                         && hasCopy(now, task, holder))
             .filter(
-                holder -> PlacementInvariant.meets(holder, service.spec().getTask().getPlacement()))
+                holder ->
+                    listedCopies(now, task, holder)
+                            .noneMatch(
+                                copy ->
+                                    copy.departs(service.name(), NodeVolume.Departure.WITHOUT_DATA))
+                        || PlacementInvariant.meets(
+                            holder, service.spec().getTask().getPlacement()))
             .allMatch(
                 holder ->
                     holder.drain().filter(Drain::keepVolumes).isEmpty()
@@ -304,7 +316,10 @@ final class ConvergenceChecker {
 
   private static boolean isIncomplete(Snapshot now, Task task, Node node) {
     return listedCopies(now, task, node)
-        .anyMatch(copy -> copy.state() == NodeVolume.State.INCOMPLETE);
+        .anyMatch(
+            copy ->
+                copy.state() == NodeVolume.State.INCOMPLETE
+                    || copy.state() == NodeVolume.State.MISSING);
   }
 
   private static Stream<NodeVolume> listedCopies(Snapshot now, Task task, Node node) {
@@ -325,7 +340,23 @@ final class ConvergenceChecker {
         || cause.equals(new Cause.DrainDeadline(holder.id()))
         || (isPaused(service) && task.status().err().contains("previous task"))
         || task.status().err().contains("bring them together")
+        || !PlacementInvariant.meets(holder, service.spec().getTask().getPlacement())
+        || !Mounts.Kind.of(task.template().spec()).isLocal()
+        || sharesVolume(now, service, task, holder)
         || isIncomplete(now, task, holder);
+  }
+
+  /** Whether another replica writes one of the task's volumes, so that a timeout would split it. */
+  private static boolean sharesVolume(Snapshot now, Service service, Task task, Node holder) {
+    return now.services().stream()
+        .anyMatch(
+            other ->
+                Mounts.written(other.spec().getTask())
+                    .filter(
+                        mount ->
+                            !other.id().equals(service.id())
+                                || mount.getVolumeOptions().getLabelsCount() > 0)
+                    .anyMatch(mount -> volumes(task, holder).anyMatch(mount.getSource()::equals)));
   }
 
   static boolean hasRoom(Snapshot now, Service service, Task waiting, Node node) {

@@ -1,10 +1,13 @@
 package dev.swarm.cli.sim;
 
+import dev.swarm.core.model.Drain;
 import dev.swarm.core.model.Node;
+import dev.swarm.core.model.NodeVolume;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.StoredKinds;
 import docker.swarmkit.v1.NodeSpec.Availability;
 import docker.swarmkit.v1.Placement;
 import java.util.stream.Stream;
@@ -48,7 +51,7 @@ final class PlacementInvariant implements InvariantChecker.Invariant {
                                 fits(
                                     nodes.nodes().get(task.node()),
                                     services.services().get(task.serviceId()))));
-    if (!fits) {
+    if (!fits && !staysWithData(before, task) && !staysWithData(after, task)) {
       simulation.reportViolation(
           "task %s was given to node %s, unfit for it".formatted(task.id(), task.node()));
     }
@@ -79,6 +82,21 @@ final class PlacementInvariant implements InvariantChecker.Invariant {
           "node %s has %d tasks of service %s, at most %d are allowed"
               .formatted(task.node(), here, task.serviceId(), limit));
     }
+  }
+
+  /** Whether the operator asked to move one of the task's volumes, which is still on its node. */
+  static boolean staysWithData(Snapshot state, Task task) {
+    boolean drained =
+        state.nodes().find(task.node()).flatMap(Node::drain).filter(Drain::moveVolumes).isPresent();
+    return Mounts.localVolumes(task.template().spec())
+        .map(mount -> NodeVolume.id(Mounts.source(mount, task, task.node()), task.node()))
+        .flatMap(id -> state.table(StoredKinds.VOLUMES).find(id).stream())
+        .anyMatch(
+            copy ->
+                copy.state() != NodeVolume.State.LEFT_BEHIND
+                    && (drained
+                        || copy.departs(
+                            task.template().service().getName(), NodeVolume.Departure.WITH_DATA)));
   }
 
   static boolean fits(@Nullable Node node, @Nullable Service service) {

@@ -166,6 +166,7 @@ final class ServiceGenerator {
           case 3 ->
               removing("constraint", task.getPlacement().getConstraintsList().stream())
                   + choose.maybe(Feature.PLACEMENT, 70, "--constraint-add=" + constraint())
+                  + choose.maybe(Feature.VOLUMES, 50, "--move-volumes")
                   + choose.maybe(
                       Feature.PLACEMENT,
                       service.mode().isGlobal() ? 0 : 20,
@@ -184,7 +185,8 @@ final class ServiceGenerator {
                       ? removing(
                           "mount",
                           task.getContainer().getMountsList().stream().map(Mount::getTarget))
-                      : mounts("mount-add", service.name()));
+                      : mounts("mount-add", service.name())
+                          + choose.maybe(Feature.VOLUMES, 30, "--move-volumes"));
           case 8 -> choose.maybe(Feature.VOLUMES, 100, rescheduleAfter());
           case 9 ->
               choose.maybe(
@@ -279,6 +281,7 @@ final class ServiceGenerator {
             own + " --" + flag + "=target=/second,source=common",
             "source=common",
             "source=common,readonly",
+            "source=shared,volume-label=dev.swarm.volume.kind=single",
             "type=bind,source=/var/run/docker.sock",
             "type=bind,source=/srv/data",
             "source=nfs,volume-driver=local,volume-opt=type=nfs");

@@ -2,6 +2,7 @@ package dev.swarm.cli.sim;
 
 import dev.swarm.cli.sim.outcome.Container;
 import dev.swarm.core.model.Node;
+import dev.swarm.v1.VolumeMark;
 import dev.swarm.worker.engine.Dependencies;
 import dev.swarm.worker.engine.Engine;
 import dev.swarm.worker.engine.EngineException;
@@ -47,11 +48,14 @@ final class SimEngine implements Engine {
   private final SimWorkerHost host;
   private final SimRandom simRandom;
   private final Resources resources;
-  private final boolean namesRuntime;
+  private boolean namesRuntime;
   private final TreeMap<String, Instance> containers = new TreeMap<>();
 
   /** What the tasks have written to each node-local volume. */
   private final Map<String, Set<Container.Write>> volumes = new HashMap<>();
+
+  private final SimVolumeMarks marks = new SimVolumeMarks(volumes, new HashMap<>());
+  private Runnable changed = () -> {};
 
   private enum Phase {
     MAKING,
@@ -170,6 +174,29 @@ final class SimEngine implements Engine {
 
   Map<String, Set<Container.Write>> data() {
     return volumes;
+  }
+
+  /** Continues on the disk of a machine that joins again, with the same software. */
+  void keepVolumesOf(SimEngine old) {
+    volumes.putAll(old.volumes);
+    marks.marks().putAll(old.marks.marks());
+    namesRuntime = old.namesRuntime;
+  }
+
+  SimVolumeMarks marks() {
+    return marks;
+  }
+
+  /** Replaces or removes a volume and its mark, and makes the agent look at the volumes. */
+  void setVolume(String name, @Nullable Set<Container.Write> writes, @Nullable VolumeMark mark) {
+    volumes.compute(name, (_, _) -> writes);
+    marks.marks().compute(name, (_, _) -> mark);
+    changed.run();
+  }
+
+  @Override
+  public void whenOfferChanges(Runnable listener) {
+    changed = listener;
   }
 
   boolean hasData(String volume) {
@@ -300,6 +327,7 @@ final class SimEngine implements Engine {
             throw new EngineException("no such image");
           }
           made.phase = Phase.CREATED;
+          mounted(task).forEach(name -> volumes.putIfAbsent(name, new HashSet<>()));
           return Unit.NONE;
         });
   }

@@ -2,6 +2,7 @@ package dev.swarm.cli.sim;
 
 import dev.swarm.core.allocator.NetworkPlan;
 import dev.swarm.core.control.node.NodeAdmission;
+import dev.swarm.core.control.node.NodeControl;
 import dev.swarm.core.control.node.Restoration;
 import dev.swarm.core.model.Cluster;
 import dev.swarm.core.model.Meta;
@@ -19,7 +20,9 @@ import docker.swarmkit.v1.NodeDescription;
 import docker.swarmkit.v1.NodeRole;
 import docker.swarmkit.v1.NodeSpec;
 import docker.swarmkit.v1.NodeSpec.Availability;
+import docker.swarmkit.v1.RemoveNodeRequest;
 import docker.swarmkit.v1.RootCA;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -114,17 +117,41 @@ final class SimMembership {
   void replace(SimWorkerHost host, boolean keepsVolumes) {
     if (!host.isRetired()) {
       host.retire();
-      join(host, new NodeId(simulation.ids().next()), keepsVolumes);
+      join(
+          host,
+          new NodeId(simulation.ids().next()),
+          keepsVolumes,
+          !keepsVolumes || !host.engine().isNative() || random.oneIn(3));
     }
   }
 
-  private void join(SimWorkerHost host, NodeId id, boolean keepsVolumes) {
+  /** Removes a machine's former node, once the machine has been back for a while. */
+  private void removeFormer(SimWorkerHost host, NodeId former, int readySeconds) {
+    if (!state().nodes().contains(former)) {
+      return;
+    }
+    if (readySeconds > 5) {
+      simulation.submit(
+          NodeControl.remove(
+              RemoveNodeRequest.newBuilder().setNodeId(former.value()).setForce(true).build(),
+              _ -> false));
+    }
+    boolean ready = state().nodes().find(host.nodeId()).filter(Node::isReady).isPresent();
+    simulation
+        .time()
+        .after(
+            Duration.ofSeconds(1), () -> removeFormer(host, former, ready ? readySeconds + 1 : 0));
+  }
+
+  private void join(SimWorkerHost host, NodeId id, boolean keepsVolumes, boolean removesFirst) {
     RootCA root = state().cluster().orElseThrow().object().getRootCa();
-    if (state().nodes().contains(host.nodeId())) {
+    if (removesFirst && state().nodes().contains(host.nodeId())) {
       simulation.start("swarm node rm --force " + host);
     } else if (state().nodes().contains(id)) {
       simulation.note(id + " joins as " + host);
+      NodeId former = host.nodeId();
       host.begin(id, root, keepsVolumes);
+      removeFormer(host, former, 0);
       return;
     } else {
       Decision<NodeId> joins =
@@ -137,7 +164,9 @@ final class SimMembership {
                       ? Verdict.accept(List.of(), _ -> id)
                       : joins.decide(draft, context));
     }
-    simulation.time().after(random.millis(100, 3000), () -> join(host, id, keepsVolumes));
+    simulation
+        .time()
+        .after(random.millis(100, 3000), () -> join(host, id, keepsVolumes, removesFirst));
   }
 
   void backUp() {

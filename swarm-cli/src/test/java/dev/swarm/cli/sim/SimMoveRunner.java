@@ -1,6 +1,7 @@
 package dev.swarm.cli.sim;
 
 import dev.swarm.cli.sim.outcome.Container;
+import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.VolumeOperation;
 import dev.swarm.core.move.MoveSteps;
@@ -8,7 +9,9 @@ import dev.swarm.core.move.VolumeOperations;
 import dev.swarm.core.plan.Decision;
 import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.volume.VolumeMarks;
 import dev.swarm.manager.loop.CommitListener;
+import dev.swarm.v1.VolumeMark;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -73,6 +76,17 @@ final class SimMoveRunner implements CommitListener {
     }
 
     void copy() {
+      SimEngine destination = engine(move.destination());
+      for (String name : move.volumes()) {
+        if (destination != null
+            && !destination.isInUse(name)
+            && VolumeOperations.overwritten(
+                    process.control().snapshot(), name, move.source(), move.destination())
+                .filter(mark -> mark.equals(destination.marks().marks().get(name)))
+                .isPresent()) {
+          destination.setVolume(name, new HashSet<>(), null);
+        }
+      }
       if (pass(false)) {
         after(4000, () -> submit(steps.freeze(), _ -> whenQuiet(this::finish)));
       }
@@ -106,13 +120,25 @@ final class SimMoveRunner implements CommitListener {
     }
 
     private void install() {
+      SimEngine source = engine(move.source());
       SimEngine destination = engine(move.destination());
-      if (destination == null
+      if (source == null
+          || destination == null
           || move.volumes().stream().anyMatch(name -> isTaken(destination, name))) {
         end();
         return;
       }
-      destination.data().putAll(staged);
+      Snapshot state = process.control().snapshot();
+      for (String name : move.volumes()) {
+        VolumeMark mark = source.marks().marks().get(name);
+        VolumeMark sent =
+            mark == null || state.featureLevel() < FeatureLevel.VOLUME_MARKS
+                ? null
+                : VolumeMarks.sent(mark, state.index());
+        source.setVolume(name, source.data().get(name), sent == null ? mark : sent);
+        destination.setVolume(
+            name, staged.get(name), sent == null ? null : VolumeMarks.received(sent));
+      }
       after(200, () -> submit(steps.commit(), _ -> end()));
     }
 

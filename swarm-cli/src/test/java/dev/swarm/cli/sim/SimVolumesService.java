@@ -89,7 +89,7 @@ final class SimVolumesService extends VolumesGrpc.VolumesImplBase {
         onEngine(
             copy,
             draft -> copy.refusalOfRemoval(draft, request.getForce()),
-            engine -> engine.data().remove(copy.name()),
+            engine -> engine.setVolume(copy.name(), null, null),
             copy.removed()),
         _ -> RemoveVolumeResponse.getDefaultInstance(),
         out);
@@ -119,7 +119,7 @@ final class SimVolumesService extends VolumesGrpc.VolumesImplBase {
                       .filter(host -> host.engine().hasData(copy.name()))
                       .map(_ -> Refuse.precondition("the volume is not empty"))
                       .or(() -> copy.refusalOfImport(draft)),
-              engine -> engine.data().put(copy.name(), new HashSet<>()),
+              engine -> engine.setVolume(copy.name(), new HashSet<>(), null),
               copy.imported());
         });
   }

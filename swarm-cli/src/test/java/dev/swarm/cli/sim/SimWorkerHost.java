@@ -8,6 +8,7 @@ import dev.swarm.core.store.Snapshot;
 import dev.swarm.v1.TakeBreakRequest;
 import dev.swarm.worker.Worker;
 import dev.swarm.worker.session.AgentListener;
+import dev.swarm.worker.volume.NodeMarks;
 import docker.swarmkit.v1.NodeRole;
 import docker.swarmkit.v1.RootCA;
 import docker.swarmkit.v1.WeightedPeer;
@@ -196,6 +197,10 @@ final class SimWorkerHost {
     if (simulation.has(Feature.NETWORKS)) {
       builder.dataPlane(dataPlane);
     }
+    if (engine.isNative()) {
+      builder.volumeMarks(
+          new NodeMarks(engine.marks(), simRandom.split().generator()), started::execute);
+    }
     Worker built = builder.build();
     agent = Optional.of(built);
     built
@@ -256,7 +261,7 @@ final class SimWorkerHost {
     engine = new SimEngine(simulation, this, simRandom.split());
     dataPlane = new SimDataPlane(simulation, this, simRandom.split());
     if (keepsVolumes) {
-      engine.data().putAll(old.data());
+      engine.keepVolumesOf(old);
     }
     start();
   }

@@ -8,6 +8,7 @@ import dev.swarm.core.deploy.DeployControl;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.permission.Permissions;
 import dev.swarm.core.plan.Rejection.RejectedException;
+import dev.swarm.core.spec.MoveVolumes;
 import dev.swarm.v1.ApplyDataRequest;
 import dev.swarm.v1.CancelDeployRequest;
 import dev.swarm.v1.DeployRequest;
@@ -123,6 +124,10 @@ record StackCommands(SimClient client) {
     spec.getConfigsBuilderList().stream()
         .filter(config -> config.getAnnotations().getName().endsWith("large"))
         .forEach(config -> config.setData(LARGE));
+    if (line.has("move-volumes")) {
+      spec.getServicesBuilderList()
+          .forEach(service -> MoveVolumes.request(service.getSpecBuilder()));
+    }
     if (!client.simulation().has(Feature.NETWORKS)) {
       spec.clearNetworks()
           .getServicesBuilderList()

@@ -69,6 +69,7 @@ final class StackGenerator {
         program.equals("docker")
             ? ""
             : choose.maybe(60, "--ordered")
+                + choose.maybe(Feature.VOLUMES, 30, "--move-volumes")
                 + choose.maybe(50, "--rollback-on-failure")
                 + choose.maybe(60, "--timeout=" + choose.seconds(2000, 30_000));
     return variables()

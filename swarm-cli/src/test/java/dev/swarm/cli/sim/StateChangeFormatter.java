@@ -1,7 +1,9 @@
 package dev.swarm.cli.sim;
 
+import dev.swarm.core.model.NodeVolume;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.StoredKinds;
+import java.util.TreeMap;
 
 final class StateChangeFormatter {
   private StateChangeFormatter() {}
@@ -50,6 +52,15 @@ final class StateChangeFormatter {
                       .map(u -> u.getState() + " " + u.getMessage())
                       .orElse("-"));
       case Change.RemoveService r -> "remove service " + r.id();
+      case Change.Put<?> p when p.object() instanceof NodeVolume v ->
+          "volume %s: %s %s %s, left on '%s', %s"
+              .formatted(
+                  v.id(),
+                  v.state(),
+                  v.services(),
+                  new TreeMap<>(v.departures()),
+                  v.dataLeftOn(),
+                  v.mark().toString().replace('\n', ' '));
       case Change.Put<?> p
           when p.kind() != StoredKinds.DEPLOYS && p.kind() != StoredKinds.DEPLOY_PARTS ->
           "put " + p.object();

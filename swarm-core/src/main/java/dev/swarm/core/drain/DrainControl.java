@@ -97,7 +97,7 @@ public final class DrainControl {
               now.plus(deadline(request).truncatedTo(ChronoUnit.MILLIS)),
               /* paced= */ true,
               request.getAllowPending() || request.getStopPinned(),
-              request.getStopPinned() || request.getMoveVolumes(),
+              !request.getLeaveVolumes(),
               request.getMoveVolumes());
       NodeSpec spec = node.spec().toBuilder().setAvailability(NodeSpec.Availability.DRAIN).build();
       List<Change> changes = new ArrayList<>(new VolumeDrain(draft, node.id()).forgetFailures());

@@ -71,7 +71,10 @@ public final class DrainReport {
                 .setStartedAt(Durations.toWire(found.startedAt()))
                 .setDeadline(Durations.toWire(found.deadline())));
     replicas().forEach((replica, task) -> status.addTasks(describe(replica, task)));
-    boolean pinnedStay = drain.filter(one -> one.keepVolumes() && !one.moveVolumes()).isPresent();
+    boolean pinnedStay =
+        drain
+            .filter(one -> one.keepVolumes() && one.stopUnplaceable() && !one.moveVolumes())
+            .isPresent();
     status.addAllWarnings(DrainRisks.warnings(snapshot, node.id(), pinnedStay));
     if (drain.filter(Drain::keepVolumes).isEmpty()) {
       status.addAllWarnings(MountWarnings.ofIdleData(snapshot, node));

@@ -7,10 +7,11 @@ import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.placement.Filters;
+import dev.swarm.core.placement.Neighbors;
 import dev.swarm.core.plan.Rejection;
-import dev.swarm.core.spec.PlacementRules;
 import dev.swarm.core.spec.Storage;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.volume.VolumeRule;
 import dev.swarm.v1.DrainNodeRequest;
 import dev.swarm.v1.PendingTask;
 import dev.swarm.v1.Prediction;
@@ -115,7 +116,11 @@ public final class DrainRisks {
     List<VolumeLeft> volumes =
         acceptsVolumes(request) ? List.of() : prediction.getVolumesLeftList();
     List<PendingTask> pending =
-        prediction.getPendingList().stream().filter(task -> !isAccepted(task)).toList();
+        prediction.getPendingList().stream()
+            .filter(task -> !isAccepted(task))
+            .filter(
+                task -> volumes.stream().noneMatch(left -> left.getTask().equals(task.getTask())))
+            .toList();
     if (!volumes.isEmpty()) {
       List<String> names =
           volumes.stream().flatMap(left -> left.getVolumesList().stream()).distinct().toList();
@@ -185,19 +190,7 @@ public final class DrainRisks {
   }
 
   private boolean followsPinned(Service service) {
-    return targets(service).anyMatch(target -> isPinned(target.name()));
-  }
-
-  /** Returns the services that the service's {@code --with} rules name. */
-  private Stream<Service> targets(Service service) {
-    PlacementRules rules =
-        snapshot.placementRules().getOrDefault(service.id(), PlacementRules.NONE);
-    return rules.with().stream()
-        .flatMap(
-            entry ->
-                snapshot
-                    .serviceNamed(rules.resolve(entry, snapshot.servicesByName()::contains))
-                    .stream());
+    return Neighbors.targets(snapshot, service.id()).anyMatch(target -> isPinned(target.name()));
   }
 
   /**
@@ -210,7 +203,7 @@ public final class DrainRisks {
     return replicatedServices()
         .flatMap(
             service ->
-                targets(service)
+                Neighbors.targets(snapshot, service.id())
                     .filter(
                         target ->
                             !target.mode().isGlobal()
@@ -226,7 +219,9 @@ public final class DrainRisks {
 
   /** Whether the service has a local volume, or its constraints match no other node. */
   private boolean isTied(Service service) {
-    return Storage.of(service.spec().getTask()) == Storage.LOCAL || matchesNoOtherNode(service);
+    return Storage.of(service.spec().getTask()) == Storage.LOCAL
+        || new VolumeRule(snapshot).hasData(service)
+        || matchesNoOtherNode(service);
   }
 
   private boolean matchesNoOtherNode(Service service) {

@@ -87,6 +87,11 @@ public final class FeatureLevel {
   /** A deploy can spare services from pruning, and start exited services again. */
   public static final int COMPOSE_PROJECTS = 8;
 
+  /**
+   * The format version that adds volumes' marks, consent to leaving them, and host paths' nodes.
+   */
+  public static final int VOLUME_MARKS = 8;
+
   private static final int KNOWN = REVERSIBLE_FAILOVER;
 
   private FeatureLevel() {}

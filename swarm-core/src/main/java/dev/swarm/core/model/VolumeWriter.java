@@ -82,6 +82,15 @@ public record VolumeWriter(
     };
   }
 
+  /**
+   * Whether this is the service's record, and only a new host name or address excludes the node.
+   */
+  public boolean lostOnlyItsName(Service of, Node now) {
+    return of.name().equals(service)
+        && of.template().policy().constraints().stream()
+            .allMatch(one -> one.matches(now) || wasAdmittedBy(one));
+  }
+
   public VolumeWriter withMeta(Meta newMeta) {
     return new VolumeWriter(
         service,

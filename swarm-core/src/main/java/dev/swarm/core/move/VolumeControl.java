@@ -14,6 +14,7 @@ import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.OrchestrationPause;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.VolumeUsers;
 import dev.swarm.core.volume.Volumes;
 import java.util.List;
 import java.util.Optional;
@@ -162,8 +163,13 @@ public record VolumeControl(String name, NodeId node) {
 
   private Optional<String> neededByService(Snapshot snapshot) {
     return Volumes.find(snapshot, name, node)
-        .filter(copy -> copy.state() == NodeVolume.State.CURRENT)
+        .filter(NodeVolume::isLatest)
         .flatMap(copy -> Volumes.services(snapshot, copy).stream().findFirst())
+        .or(
+            () ->
+                VolumeGroup.joining(snapshot, name, node)
+                    .map(VolumeUsers.User::service)
+                    .findFirst())
         .map(Service::name)
         .map("it has the current data of service %s; use --force to delete it"::formatted);
   }

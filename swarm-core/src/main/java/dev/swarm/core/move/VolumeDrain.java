@@ -14,16 +14,18 @@ import dev.swarm.core.plan.Plan;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.VolumeUsers;
 import dev.swarm.core.volume.Volumes;
 import dev.swarm.v1.DrainStatus;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
- * Moves the volumes off a node that is drained with {@code --move-volumes}, one group at a time. A
- * move that fails is not repeated until the drain is.
+ * Moves the volumes that a drain, an update or a deploy with {@code --move-volumes} takes off a
+ * node, one group at a time. A move that fails is not repeated until the request is.
  */
 public record VolumeDrain(Snapshot snapshot, NodeId node) {
   /** Returns why no drain of the node can move volumes. */
@@ -49,10 +51,28 @@ public record VolumeDrain(Snapshot snapshot, NodeId node) {
     return VolumeGroup.written(snapshot, node).stream()
         .filter(
             copy ->
-                Volumes.services(snapshot, copy).stream()
+                Stream.concat(
+                        Volumes.services(snapshot, copy).stream(),
+                        VolumeGroup.joining(snapshot, copy.name(), node)
+                            .map(VolumeUsers.User::service))
                     .anyMatch(service -> !DrainPolicy.exempts(service)))
         .map(NodeVolume::name)
         .toList();
+  }
+
+  private Optional<Drain> drain() {
+    return snapshot.nodes().find(node).flatMap(DrainPolicy::of).filter(Drain::moveVolumes);
+  }
+
+  private List<String> requested() {
+    return Volumes.on(snapshot, node).stream()
+        .filter(copy -> Volumes.isAskedToMove(snapshot, copy))
+        .map(NodeVolume::name)
+        .toList();
+  }
+
+  boolean isActive() {
+    return drain().isPresent() || !requested().isEmpty();
   }
 
   /** Plans the next move. */
@@ -61,7 +81,8 @@ public record VolumeDrain(Snapshot snapshot, NodeId node) {
     if (earlier.stream().anyMatch(one -> !one.hasEnded())) {
       return Plan.NOTHING;
     }
-    List<String> left = new ArrayList<>(remaining());
+    List<String> left = new ArrayList<>(drain().isPresent() ? remaining() : requested());
+    Instant deadline = drain().map(Drain::deadline).orElse(Instant.MAX);
     earlier.stream()
         .filter(VolumeOperation::isUnsuccessful)
         .forEach(m -> left.removeAll(m.volumes()));
@@ -71,7 +92,7 @@ public record VolumeDrain(Snapshot snapshot, NodeId node) {
     while (!left.isEmpty()) {
       VolumeGroup group = new VolumeGroup(snapshot, List.of(left.getFirst()), node);
       left.removeAll(group.volumes());
-      if (group.tasks().anyMatch(DrainPolicy::isRunningJob)) {
+      if (now.isBefore(deadline) && group.tasks().anyMatch(DrainPolicy::isRunningJob)) {
         awaitsJob = true; // the move would stop it
         continue;
       }
@@ -89,7 +110,10 @@ public record VolumeDrain(Snapshot snapshot, NodeId node) {
     boolean expectsNode =
         snapshot.nodes().stream()
             .anyMatch(one -> !one.isReady() && !one.isDown() && !one.hostname().isEmpty());
-    return expectsNode || awaitsJob ? Plan.NOTHING : failure;
+    if (awaitsJob) {
+      return new Plan(List.of(), deadline, false);
+    }
+    return expectsNode ? Plan.NOTHING : failure;
   }
 
   private static String explain(VolumeGroup group, List<NodeId> candidates) {

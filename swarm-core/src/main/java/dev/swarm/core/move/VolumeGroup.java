@@ -15,14 +15,18 @@ import dev.swarm.core.model.TaskState;
 import dev.swarm.core.model.VolumeWriter;
 import dev.swarm.core.placement.Filters;
 import dev.swarm.core.placement.Needs;
+import dev.swarm.core.placement.Neighbors;
 import dev.swarm.core.placement.Room;
 import dev.swarm.core.plan.Command;
 import dev.swarm.core.scheduler.Scheduler;
+import dev.swarm.core.spec.Schedule;
 import dev.swarm.core.spec.TaskPolicy;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.OrchestrationPause;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.VolumeNames;
+import dev.swarm.core.store.VolumeUsers;
+import dev.swarm.core.volume.VolumeRule;
 import dev.swarm.core.volume.Volumes;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -37,8 +41,13 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/** Volumes on one node that must move together, because a replica needs all of them. */
+/**
+ * Volumes on one node that must move together, because a replica or a {@code --with} rule ties
+ * them.
+ */
 final class VolumeGroup {
+  private static final Slot FIRST = new Slot.Replica(1);
+
   private final Snapshot snapshot;
   private final NodeId source;
   private final SortedSet<String> volumes = new TreeSet<>();
@@ -60,14 +69,18 @@ final class VolumeGroup {
       known = volumes.size();
       volumes.stream().flatMap(this::writers).map(Replica::of).forEach(replicas::add);
       volumes.stream().flatMap(this::users).forEach(replicas::add);
+      List.copyOf(replicas).stream().flatMap(this::tiedByRules).forEach(replicas::add);
       written.stream().map(NodeVolume::name).filter(this::isNeeded).forEach(volumes::add);
     }
   }
 
-  /** Returns the copies on the node's own disk that have a replica's latest data. */
+  /** Returns the copies on the node's own disk that a replica has written or would join. */
   static List<NodeVolume> written(Snapshot snapshot, NodeId node) {
     return Volumes.on(snapshot, node).stream()
-        .filter(copy -> !Volumes.writers(snapshot, copy).isEmpty())
+        .filter(
+            copy ->
+                !Volumes.writers(snapshot, copy).isEmpty()
+                    || joining(snapshot, copy.name(), node).findAny().isPresent())
         .filter(copy -> !Volumes.isShared(snapshot, copy.name(), node))
         .toList();
   }
@@ -76,12 +89,64 @@ final class VolumeGroup {
     return Volumes.writers(snapshot, NodeVolume.of(name, source)).stream();
   }
 
-  /** Includes read-only mounts, which would stay on the old copy. A drain moves those itself. */
+  /** Returns the users of a single volume whose data is on the node. */
+  static Stream<VolumeUsers.User> joining(Snapshot snapshot, String name, NodeId node) {
+    if (!Volumes.isSingle(snapshot, name)
+        || !Volumes.withData(snapshot, name).stream()
+            .map(NodeVolume::node)
+            .toList()
+            .equals(List.of(node))) {
+      return Stream.empty();
+    }
+    VolumeRule rule = new VolumeRule(snapshot);
+    return Volumes.users(snapshot, name).stream()
+        .filter(
+            user ->
+                !user.service().mode().isGlobal()
+                    && !rule.isGivenUp(user.service(), new VolumeRule.Home(name, node, false)));
+  }
+
+  /** A drain moves the readers of a per-node volume itself. */
   private Stream<Replica> users(String name) {
-    return Volumes.tasksUsing(snapshot, name, source).stream()
-        .filter(task -> task.isRunnable() && task.slot() instanceof Slot.Replica)
-        .filter(_ -> snapshot.nodes().find(source).filter(Node::isDrained).isEmpty())
-        .map(task -> new Replica(task.template().service().getName(), task.slot()));
+    Stream<Replica> running =
+        Volumes.tasksUsing(snapshot, name, source).stream()
+            .filter(task -> task.isRunnable() && task.slot() instanceof Slot.Replica)
+            .filter(_ -> snapshot.nodes().find(source).filter(Node::isDrained).isEmpty())
+            .map(task -> new Replica(task.template().service().getName(), task.slot()));
+    return Stream.concat(
+        running,
+        joining(snapshot, name, source)
+            .flatMap(
+                user ->
+                    Stream.concat(Stream.of(user.only().orElse(FIRST)), user.slots(snapshot))
+                        .map(slot -> new Replica(user.service().name(), slot))));
+  }
+
+  /**
+   * Returns the replicas with data on the source that must run with this one, or that it must run
+   * with.
+   */
+  private Stream<Replica> tiedByRules(Replica replica) {
+    Service service = snapshot.serviceNamed(replica.service()).orElse(null);
+    if (service == null || snapshot.placementRules().isEmpty()) {
+      return Stream.empty();
+    }
+    return written(snapshot, source).stream()
+        .flatMap(copy -> Stream.concat(writers(copy.name()).map(Replica::of), users(copy.name())))
+        .filter(
+            other ->
+                snapshot
+                    .serviceNamed(other.service())
+                    .filter(
+                        found ->
+                            runsWith(found, service)
+                                || (runsWith(service, found) && found.replicas() == 1))
+                    .isPresent());
+  }
+
+  private boolean runsWith(Service follower, Service target) {
+    return Neighbors.targets(snapshot, follower.id())
+        .anyMatch(named -> named.id().equals(target.id()));
   }
 
   private boolean isNeeded(String name) {
@@ -115,10 +180,20 @@ final class VolumeGroup {
                 snapshot
                     .serviceNamed(replica.service())
                     .filter(service -> volumes.stream().anyMatch(name -> mounts(replica, name)))
-                    .stream()
-                    .flatMap(service -> snapshot.tasksIn(service.id(), replica.slot()).stream())
-                    .anyMatch(task -> task.isRunnable() && task.state() != TaskState.COMPLETE))
+                    .filter(service -> willRun(service, replica.slot()))
+                    .isPresent())
         .toList();
+  }
+
+  private boolean willRun(Service service, Slot slot) {
+    return (slot.equals(FIRST)
+            && (Schedule.of(service.spec()).isPresent()
+                || volumes.stream()
+                    .flatMap(name -> Volumes.find(snapshot, name, source).stream())
+                    .anyMatch(
+                        copy -> copy.departs(service.name(), NodeVolume.Departure.WITH_DATA))))
+        || snapshot.tasksIn(service.id(), slot).stream()
+            .anyMatch(task -> task.isRunnable() && task.state() != TaskState.COMPLETE);
   }
 
   private Service service(Replica replica) {
@@ -159,7 +234,7 @@ final class VolumeGroup {
     if (Volumes.isShared(snapshot, name, source)) {
       return Optional.of("volume %s is shared, so its data is not on the node".formatted(name));
     }
-    if (copy.state() != NodeVolume.State.CURRENT) {
+    if (copy.state() != NodeVolume.State.CURRENT && copy.state() != NodeVolume.State.FOUND) {
       return Optional.of("this is not the current copy of volume " + name);
     }
     if (writers(name).anyMatch(writer -> !writer.source().equals(name))) {
@@ -190,6 +265,7 @@ final class VolumeGroup {
       // An unfinished move may have left nothing. The node checks that.
       if (Volumes.find(snapshot, name, destination)
           .filter(copy -> copy.state() != NodeVolume.State.INCOMPLETE)
+          .filter(_ -> VolumeOperations.overwritten(snapshot, name, source, destination).isEmpty())
           .isPresent()) {
         return Optional.of(
             "node %s has another copy of volume %s; remove that copy with 'swarm volume rm' first"
@@ -236,14 +312,24 @@ final class VolumeGroup {
     return before.apply(before.index() + 1, before.at(), changes).snapshot();
   }
 
-  /** Returns the other nodes: first the scheduler's choice, then the least loaded. */
+  /**
+   * Returns the other nodes: first those with the replicas' other volumes, then the scheduler's
+   * choice, then the least loaded.
+   */
   List<NodeId> candidates(Instant now) {
     Stream<NodeId> byLoad =
         snapshot.nodesByLoad().keys().stream()
             .sorted()
             .flatMap(load -> snapshot.nodesByLoad().find(load).stream())
             .flatMap(nodes -> nodes.keys().stream().sorted(Comparator.naturalOrder()));
-    return Stream.concat(wanted().stream().limit(1).flatMap(one -> schedule(one, now)), byLoad)
+    VolumeRule rule = new VolumeRule(snapshot);
+    Stream<NodeId> withData =
+        wanted().stream()
+            .flatMap(one -> rule.homes(service(one), one.slot()).stream())
+            .map(VolumeRule.Home::node);
+    return Stream.of(
+            withData, wanted().stream().limit(1).flatMap(one -> schedule(one, now)), byLoad)
+        .flatMap(nodes -> nodes)
         .filter(node -> !node.equals(source))
         .distinct()
         .toList();

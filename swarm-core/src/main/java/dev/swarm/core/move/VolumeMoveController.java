@@ -1,8 +1,8 @@
 package dev.swarm.core.move;
 
 import dev.swarm.core.model.Cause;
-import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
+import dev.swarm.core.model.NodeVolume;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.model.VolumeOperation;
@@ -13,10 +13,12 @@ import dev.swarm.core.plan.Command;
 import dev.swarm.core.plan.Controller;
 import dev.swarm.core.plan.Key;
 import dev.swarm.core.plan.Plan;
+import dev.swarm.core.spec.Storage;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
+import dev.swarm.core.volume.Volumes;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -52,7 +54,13 @@ public final class VolumeMoveController implements Controller<SourceKey> {
     Stream<NodeId> draining =
         snapshot.volumeIndex().byNode().keys().stream()
             .filter(id -> snapshot.nodes().find(id).filter(DrainPolicy::movesVolumes).isPresent());
-    return Stream.concat(draining, VolumeOperations.all(snapshot).map(VolumeOperation::source))
+    Stream<NodeId> requested =
+        snapshot.table(StoredKinds.VOLUMES).stream()
+            .filter(copy -> Volumes.isAskedToMove(snapshot, copy))
+            .map(NodeVolume::node);
+    return Stream.of(
+            draining, requested, VolumeOperations.all(snapshot).map(VolumeOperation::source))
+        .flatMap(nodes -> nodes)
         .distinct()
         .sorted()
         .map(SourceKey::new);
@@ -64,7 +72,11 @@ public final class VolumeMoveController implements Controller<SourceKey> {
         || !delta.of(StoredKinds.VOLUMES).isEmpty()
         || !delta.services().isEmpty()
         || delta.nodes().stream().anyMatch(Delta::concernsTasks)
-        || delta.tasks().stream().anyMatch(task -> DrainPolicy.endsAwaitedJob(now, task))) {
+        || delta.tasks().stream()
+            .anyMatch(
+                task ->
+                    task.before().filter(DrainPolicy::isRunningJob).isPresent()
+                        && Storage.mountsLocal(task.latest().template().spec()))) {
       all(now).forEach(wake);
     } else if (!delta.tasks().isEmpty() && !now.table(StoredKinds.VOLUME_OPERATIONS).isEmpty()) {
       VolumeOperations.all(now)
@@ -75,8 +87,8 @@ public final class VolumeMoveController implements Controller<SourceKey> {
 
   @Override
   public Plan reconcile(Snapshot snapshot, SourceKey key, Instant now) {
-    Node node = snapshot.nodes().get(key.node());
-    boolean draining = node != null && DrainPolicy.movesVolumes(node);
+    VolumeDrain drain = new VolumeDrain(snapshot, key.node());
+    boolean draining = drain.isActive();
     Plan.Builder plan = Plan.builder();
     for (VolumeOperation move : VolumeOperations.from(snapshot, key.node()).toList()) {
       if (move.isTransferring()) {
@@ -92,7 +104,9 @@ public final class VolumeMoveController implements Controller<SourceKey> {
       }
     }
     if (draining && plan.isEmpty()) {
-      new VolumeDrain(snapshot, key.node()).plan(now).commands().forEach(plan::add);
+      Plan next = drain.plan(now);
+      next.commands().forEach(plan::add);
+      plan.wakeAt(next.wakeAt());
     }
     return plan.build();
   }

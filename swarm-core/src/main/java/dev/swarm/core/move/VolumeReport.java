@@ -2,12 +2,16 @@ package dev.swarm.core.move;
 
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.NodeVolume;
+import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.VolumeOperation;
 import dev.swarm.core.spec.Durations;
+import dev.swarm.core.spec.VolumeKind;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.VolumeNames;
 import dev.swarm.core.volume.Volumes;
 import dev.swarm.core.wire.Excerpt;
 import dev.swarm.core.wire.VolumeProtocol;
+import dev.swarm.v1.StackPlan;
 import dev.swarm.v1.VolumeCopy;
 import dev.swarm.v1.VolumeMove;
 import dev.swarm.v1.VolumeMove.State;
@@ -17,6 +21,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /** Describes volumes and their moves for clients. Only the leader's memory has the byte counts. */
 public final class VolumeReport {
@@ -71,17 +77,61 @@ public final class VolumeReport {
     Volumes.find(snapshot, name, node)
         .ifPresent(
             recorded -> {
-              copy.setState(VolumeCopy.State.valueOf(recorded.state().name()));
-              copy.addAllServices(recorded.services());
+              List<String> users =
+                  VolumeGroup.joining(snapshot, name, node)
+                      .map(user -> user.service().name())
+                      .toList();
+              if (recorded.state() != NodeVolume.State.FOUND) {
+                copy.setState(VolumeCopy.State.valueOf(recorded.state().name()));
+              } else if (!users.isEmpty()) {
+                copy.setState(VolumeCopy.State.CURRENT);
+              }
+              copy.addAllServices(
+                  Stream.concat(recorded.services().stream(), users.stream()).distinct().toList());
               if (!recorded.dataLeftOn().isNone()) {
                 copy.setDataLeftOn(snapshot.nodeName(recorded.dataLeftOn()));
               }
             });
     if (Volumes.isShared(snapshot, name, node)) {
       copy.setState(VolumeCopy.State.SHARED);
+    } else {
+      Volumes.kind(snapshot, name).map(VolumeKind::text).ifPresent(copy::setKind);
     }
     lastMove(snapshot, name, node).ifPresent(copy::setMove);
     return copy;
+  }
+
+  /** Describes the node-local volumes of the services' first replicas, for a plan. */
+  public static List<StackPlan.Volume> planned(Snapshot snapshot, Set<String> services) {
+    return services.stream()
+        .flatMap(name -> snapshot.serviceNamed(name).stream())
+        .flatMap(
+            service ->
+                VolumeNames.local(service.template()).stream()
+                    .map(
+                        mount ->
+                            VolumeNames.of(mount, service.template(), new Slot.Replica(1), null)))
+        .distinct()
+        .sorted()
+        .filter(
+            name ->
+                snapshot.nodes().stream()
+                    .noneMatch(node -> Volumes.isShared(snapshot, name, node.id())))
+        .flatMap(
+            name ->
+                Volumes.kind(snapshot, name).stream()
+                    .map(
+                        kind ->
+                            StackPlan.Volume.newBuilder()
+                                .setName(name)
+                                .setKind(kind.text())
+                                .addAllNodes(
+                                    Volumes.withData(snapshot, name).stream()
+                                        .map(copy -> snapshot.nodeName(copy.node()))
+                                        .sorted()
+                                        .toList())
+                                .build()))
+        .toList();
   }
 
   /** Returns the volume's running move, or else its last one, from {@code source} or any node. */

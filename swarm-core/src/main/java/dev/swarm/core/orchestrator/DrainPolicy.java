@@ -10,12 +10,12 @@ import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
+import dev.swarm.core.placement.Neighbors;
 import dev.swarm.core.spec.RescheduleDelay;
 import dev.swarm.core.store.Delta.Changed;
 import dev.swarm.core.store.ReplacementPolicy;
 import dev.swarm.core.store.Snapshot;
-import dev.swarm.core.store.VolumeNames;
-import dev.swarm.core.volume.Volumes;
+import dev.swarm.core.volume.VolumeRule;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.HashSet;
@@ -65,29 +65,39 @@ public final class DrainPolicy {
         && of(now, changed.latest().node()).isPresent();
   }
 
-  /** Whether the drain leaves the task to the move of its volumes. */
+  /**
+   * Whether the drain leaves the task to the move of its volumes, or of a task that it must run
+   * with.
+   */
   private static boolean leavesWithVolumes(Snapshot snapshot, Task task, Node node) {
-    return movesVolumes(node)
-        && task.slot() instanceof Slot.Replica
-        && VolumeNames.written(task.template()).stream()
-            .map(mount -> VolumeNames.of(mount, task.template(), task.slot(), node))
-            .anyMatch(name -> !Volumes.isShared(snapshot, name, node.id()));
+    if (!movesVolumes(node) || !(task.slot() instanceof Slot.Replica)) {
+      return false;
+    }
+    VolumeRule rule = new VolumeRule(snapshot);
+    return rule.awaitsMove(task, node)
+        || (task.state() == TaskState.RUNNING
+            && Neighbors.targets(snapshot, task.serviceId())
+                .flatMap(target -> rule.homes(target).stream())
+                .flatMap(List::stream)
+                .anyMatch(home -> home.node().equals(node.id())));
   }
 
   /** Decides whether a live task on a drained node must stop now. */
   static TaskReplacementVerdict verdict(
       Snapshot snapshot, Task task, Service service, Node node, Instant now) {
+    boolean withVolumes = leavesWithVolumes(snapshot, task, node);
     Optional<Drain> drain =
-        node.drain().filter(found -> mayWait(snapshot, task, service, node, found));
+        node.drain().filter(found -> withVolumes || mayWait(snapshot, task, service, node, found));
     if (drain.isEmpty() || (node.isDown() && !now.isBefore(waitsUntil(node)))) {
       return new TaskReplacementVerdict.Evicted(new Cause.Drained(node.id()));
+    }
+    if (withVolumes && !drain.get().stopUnplaceable()) {
+      return new TaskReplacementVerdict.Held(Instant.MAX);
     }
     if (drain.get().isOverdue(now)) {
       return new TaskReplacementVerdict.Evicted(new Cause.DrainDeadline(node.id()));
     }
-    return task.slot() instanceof Slot.Replica
-            && !service.isJob()
-            && !leavesWithVolumes(snapshot, task, node)
+    return task.slot() instanceof Slot.Replica && !service.isJob() && !withVolumes
         ? new TaskReplacementVerdict.Draining(drain.get().deadline())
         : new TaskReplacementVerdict.Held(drain.get().deadline());
   }

@@ -23,6 +23,7 @@ import dev.swarm.core.store.Delta.Changed;
 import dev.swarm.core.store.SlotAttempts;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
+import dev.swarm.core.volume.VolumeEvents;
 import dev.swarm.core.volume.VolumeRule;
 import java.time.Instant;
 import java.util.List;
@@ -111,6 +112,8 @@ public final class SlotController implements Controller<SlotKey> {
 
   private static void onVolumes(Snapshot now, Delta delta, Consumer<? super SlotKey> wake) {
     VolumeRule.changedHolds(delta).forEach(node -> runnableOn(now, node, wake));
+    VolumeEvents.forEachSlot(
+        now, delta, (service, slot) -> wake.accept(new SlotKey(service, slot)));
     for (Changed<VolumeWriter> changed : delta.of(StoredKinds.VOLUME_WRITERS)) {
       VolumeWriter writer = changed.latest();
       ServiceId service = now.servicesByName().get(writer.service());

@@ -21,6 +21,7 @@ import dev.swarm.core.store.MoveIndex;
 import dev.swarm.core.store.ReplacementPolicy;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.UpdateRules;
+import dev.swarm.core.volume.VolumeRule;
 import docker.swarmkit.v1.UpdateConfig.FailureAction;
 import java.time.Duration;
 import java.time.Instant;
@@ -160,7 +161,14 @@ final class TaskMover {
     Move move = moving.move();
     if (moving.replacement().isEmpty()) {
       // The scheduler chooses for a task with a local volume, because its data decides.
-      boolean local = Storage.of(service.spec().getTask()) == Storage.LOCAL;
+      boolean local =
+          Storage.of(service.spec().getTask()) == Storage.LOCAL
+              || (move.kind() == Move.Kind.RESTART
+                  && Storage.writtenHostPath(service.spec().getTask()).isPresent())
+              || moving
+                  .old()
+                  .filter(old -> !new VolumeRule(snapshot).homes(old).isEmpty())
+                  .isPresent();
       create(moving, local ? NodeId.NONE : move.target(), 0);
     }
     plan.add(

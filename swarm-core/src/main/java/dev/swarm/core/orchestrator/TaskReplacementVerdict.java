@@ -83,7 +83,7 @@ sealed interface TaskReplacementVerdict {
       return down instanceof Held(Instant until) && until.isAfter(limit) ? new Held(limit) : down;
     }
     TaskPolicy current = service.at(task.slot()).template().policy();
-    if (!Filters.select(node, current)) {
+    if (!Filters.select(node, current) && !new VolumeRule(snapshot).awaitsMove(task, node)) {
       Optional<String> unmet = Filters.unmet(node, current);
       return new Evicted(new Cause.ConstraintUnmet(node.id(), unmet.orElse("")));
     }

@@ -4,6 +4,7 @@ import dev.swarm.core.model.Config;
 import dev.swarm.core.model.Deploy;
 import dev.swarm.core.model.DeployPart;
 import dev.swarm.core.model.Network;
+import dev.swarm.core.model.NodeVolume;
 import dev.swarm.core.model.Payload;
 import dev.swarm.core.model.PushedImage;
 import dev.swarm.core.model.RolloutHistory;
@@ -11,6 +12,7 @@ import dev.swarm.core.model.Secret;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.TaskState;
+import dev.swarm.core.model.VolumeOperation;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.spec.StackLabel;
 import dev.swarm.core.store.Change;
@@ -82,6 +84,15 @@ record ChangeRules(Scope scope) {
               stored(scope.state().services().find(new ServiceId(history.id())))
                   .spec()
                   .getAnnotations());
+      // A service's change, which is judged itself, says how the service leaves its volumes.
+      case NodeVolume copy
+          when scope
+              .state()
+              .table(StoredKinds.VOLUMES)
+              .find(copy.id())
+              .filter(
+                  old -> old.withDepartures(copy.departures()).withMeta(copy.meta()).equals(copy))
+              .isPresent() -> {}
       case Deploy deploy -> scope.requireStack(deploy.id());
       case PushedImage image -> scope.requireStack(image.stack());
       default -> throw unlisted();
@@ -107,6 +118,14 @@ record ChangeRules(Scope scope) {
       requireData(kind.equals(StoredKinds.SECRETS), remove.id());
     } else if (kind.equals(StoredKinds.NETWORKS)) {
       scope.requireOwn("network", annotations(stored(state.networks().find(remove.id()))));
+    } else if (kind.equals(StoredKinds.VOLUME_OPERATIONS)) {
+      // --move-volumes repeats a failed move.
+      var _ =
+          stored(
+              state
+                  .table(StoredKinds.VOLUME_OPERATIONS)
+                  .find(remove.id())
+                  .filter(VolumeOperation::isUnsuccessful));
     } else if (kind.equals(StoredKinds.DEPLOYS)) {
       scope.requireStack(remove.id());
     } else if (kind.equals(StoredKinds.PUSHED_IMAGES)) {

@@ -234,4 +234,15 @@ public final class Neighbors {
             name ->
                 followers.contains(snapshot.servicesByName().getOrDefault(name, ServiceId.NONE)));
   }
+
+  /** Returns the services that a service's {@code --with} rules name. */
+  public static Stream<Service> targets(Snapshot snapshot, ServiceId service) {
+    PlacementRules rules = snapshot.placementRules().getOrDefault(service, PlacementRules.NONE);
+    return rules.with().stream()
+        .flatMap(
+            entry ->
+                snapshot
+                    .serviceNamed(rules.resolve(entry, snapshot.servicesByName()::contains))
+                    .stream());
+  }
 }

@@ -2,20 +2,25 @@ package dev.swarm.core.progress;
 
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
+import dev.swarm.core.model.NodeVolume;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
+import dev.swarm.core.model.VolumeOperation;
 import dev.swarm.core.rollout.Rollouts;
 import dev.swarm.core.schedule.JobRuns;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.spec.RestartPolicy;
 import dev.swarm.core.spec.ServiceMode;
+import dev.swarm.core.spec.Storage;
 import dev.swarm.core.spec.UpdatePolicy;
 import dev.swarm.core.store.OrchestrationPause;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.StoredKinds;
 import dev.swarm.core.store.UpdateRules;
+import dev.swarm.core.volume.Volumes;
 import dev.swarm.v1.Progress;
 import dev.swarm.v1.ServiceProgress;
 import dev.swarm.v1.ServiceProgressRequest;
@@ -89,7 +94,7 @@ public final class ServiceConvergence {
         .out
         .setRollout(new Rollouts(snapshot, service, now).find(awaited))
         .setReplaced(isReplaced(service, awaited));
-    ServiceProgress progress = convergence.progress();
+    ServiceProgress progress = withMoves(snapshot, service, convergence.progress());
     Progress.State state = progress.getProgress().getState();
     // Until a restore is finished, a task that the backup lists as running may be gone.
     boolean reliesOnTasks = state == Progress.State.DONE && progress.getDone() > 0;
@@ -127,6 +132,37 @@ public final class ServiceConvergence {
       case ROLLBACK_STARTED, ROLLBACK_PAUSED, ROLLBACK_COMPLETED -> true;
       case UNKNOWN, UPDATING, PAUSED, COMPLETED, UNRECOGNIZED -> false;
     };
+  }
+
+  /** An update with {@code --move-volumes} ends only when the data has moved. */
+  private static ServiceProgress withMoves(
+      Snapshot snapshot, Service service, ServiceProgress progress) {
+    if (!Storage.mountsLocal(service.spec().getTask())
+        || progress.getProgress().getState() == Progress.State.FAILED) {
+      return progress;
+    }
+    return snapshot.table(StoredKinds.VOLUMES).stream()
+        .filter(
+            copy ->
+                copy.departs(service.name(), NodeVolume.Departure.WITH_DATA)
+                    && Volumes.isAskedToMove(snapshot, copy))
+        .min(Comparator.comparing(copy -> copy.id()))
+        .map(
+            copy ->
+                Volumes.operations(snapshot, copy.name(), copy.node())
+                    .filter(VolumeOperation::isUnsuccessful)
+                    .findFirst()
+                    .map(
+                        move ->
+                            Progresses.failed(
+                                "volume %s has not moved, so service %s stays on its node: %s"
+                                    .formatted(copy.name(), service.name(), move.message())))
+                    .orElseGet(
+                        () -> Progresses.waiting("volume " + copy.name() + " is being moved")))
+        .map(
+            state ->
+                progress.toBuilder().setBlocked(false).clearStableIn().setProgress(state).build())
+        .orElse(progress);
   }
 
   ServiceProgress progress() {

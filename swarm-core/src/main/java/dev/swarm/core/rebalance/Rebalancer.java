@@ -17,10 +17,10 @@ import dev.swarm.core.spec.ServiceMode;
 import dev.swarm.core.spec.Storage;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.volume.VolumeRule;
 import dev.swarm.v1.MovePlan;
 import dev.swarm.v1.RebalanceRequest;
 import dev.swarm.v1.SkippedService;
-import docker.swarmkit.v1.Mount;
 import docker.swarmkit.v1.TaskSpec;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -133,19 +133,15 @@ public final class Rebalancer {
 
   private Optional<String> storageObstacle(Service service) {
     TaskSpec spec = service.spec().getTask();
-    if (Storage.of(spec) == Storage.LOCAL) {
+    if (Storage.of(spec) == Storage.LOCAL || new VolumeRule(reserved).hasData(service)) {
       return Optional.of("its tasks use the local " + Storage.describeLocal(spec));
     }
     // Only the operator knows whether a host directory is shared between nodes.
     boolean asked = named || AutoRebalance.delay(service.spec()).isPresent();
-    return spec.getContainer().getMountsList().stream()
-        .filter(mount -> mount.getType() == Mount.Type.BIND && Storage.of(mount) != Storage.NONE)
+    return Storage.writtenHostPath(spec)
         .filter(_ -> !asked)
-        .findFirst()
         .map(
-            mount ->
-                "its tasks write to the host path %s; name the service to move them anyway"
-                    .formatted(mount.getSource()));
+            "its tasks write to the host path %s; name the service to move them anyway"::formatted);
   }
 
   private static SkippedService skip(Service service, String reason) {

@@ -13,7 +13,6 @@ import dev.swarm.core.placement.Needs;
 import dev.swarm.core.placement.Room;
 import dev.swarm.core.plan.Plan;
 import dev.swarm.core.scheduler.VolumeAffinity.Access;
-import dev.swarm.core.spec.Storage;
 import dev.swarm.core.spec.TaskPolicy;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoppingTasks;
@@ -75,8 +74,7 @@ final class BatchScheduler {
       Snapshot snapshot, Service service, List<Task> tasks, Instant now, Plan.Builder plan) {
     Task first = tasks.getFirst();
     BatchScheduler batch = new BatchScheduler(snapshot, service.at(first.slot()), first, now, plan);
-    boolean local = Storage.of(first.template().spec()) == Storage.LOCAL;
-    List<Task> rest = local ? batch.returnToVolumes(tasks) : tasks;
+    List<Task> rest = VolumeAffinity.concerns(first) ? batch.returnToVolumes(tasks) : tasks;
     if (!batch.placed && batch.needs.neighbors().ownPattern().isPresent()) {
       batch.joinPredecessors(rest);
     }
@@ -183,6 +181,10 @@ final class BatchScheduler {
         continue;
       }
       assign(tasks.removeFirst(), candidateNode, places.get());
+      if (!tasks.isEmpty() && volumes.writesWithSiblings(tasks.getFirst())) {
+        plan.more(); // the others join this task
+        return;
+      }
       choice.get().giveBack(candidateNode.fits(filters));
     }
     if (tasks.isEmpty()) {

@@ -3,7 +3,6 @@ package dev.swarm.core.scheduler;
 import dev.swarm.core.allocator.EncryptionSupport;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
-import dev.swarm.core.model.NodeVolume;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Task;
@@ -13,9 +12,8 @@ import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Delta.Changed;
 import dev.swarm.core.store.NodeTasks;
 import dev.swarm.core.store.Snapshot;
-import dev.swarm.core.store.StoredKinds;
 import dev.swarm.core.store.Table;
-import dev.swarm.core.volume.VolumeRule;
+import dev.swarm.core.volume.VolumeEvents;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -52,7 +50,7 @@ public final class PlacementChanges {
   }
 
   private void on(Delta delta) {
-    boolean volumesMayMove = changesVolumes(delta);
+    boolean volumesMayMove = VolumeEvents.mayPlace(now, delta);
     for (Changed<Node> changed : delta.nodes()) {
       if (Delta.concernsTasks(changed)) {
         addNode(changed.latest().id());
@@ -77,21 +75,6 @@ public final class PlacementChanges {
     }
     affected.sort(null);
     affected.forEach(wake);
-  }
-
-  /** Whether the change may release tasks that wait for a volume. A first start releases none. */
-  private static boolean changesVolumes(Delta delta) {
-    return VolumeRule.changesDefaultDelay(delta)
-        || !VolumeRule.changedHolds(delta).isEmpty()
-        || delta.of(StoredKinds.VOLUME_WRITERS).stream()
-            .anyMatch(writer -> writer.before().isPresent())
-        || delta.of(StoredKinds.VOLUMES).stream()
-            .anyMatch(
-                copy ->
-                    copy.before().isPresent()
-                        && !copy.before()
-                            .map(NodeVolume::state)
-                            .equals(copy.after().map(NodeVolume::state)));
   }
 
   private void addNode(NodeId node) {

@@ -7,29 +7,41 @@ import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.RestartDelay;
 import dev.swarm.core.model.Service;
+import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskId;
+import dev.swarm.core.model.VolumeOperation;
 import dev.swarm.core.placement.Filters;
 import dev.swarm.core.placement.Needs;
 import dev.swarm.core.placement.Room;
+import dev.swarm.core.spec.RescheduleDelay;
 import dev.swarm.core.spec.Storage;
+import dev.swarm.core.spec.TaskPolicy;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoppingTasks;
+import dev.swarm.core.store.VolumeNames;
 import dev.swarm.core.store.VolumeNodes;
+import dev.swarm.core.store.VolumeUsers;
 import dev.swarm.core.volume.VolumeRule;
 import dev.swarm.core.volume.VolumeRule.Home;
+import dev.swarm.core.volume.Volumes;
+import docker.swarmkit.v1.Endpoint;
+import docker.swarmkit.v1.Mount;
+import docker.swarmkit.v1.TaskSpec;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Keeps a task with the data in its node-local volumes, for tasks with the same spec. Only the
- * operator releases the task: by a drain, by removing the node, by a constraint, or by the end of
- * {@code --reschedule-after}. Every assignment must pass {@link #access}.
+ * operator releases the task: by a drain, by removing the node, by a new constraint, or by the end
+ * of {@code --reschedule-after}. Every assignment must pass {@link #access}.
  */
 final class VolumeAffinity {
   /** Where a task may go, given its volumes. */
@@ -68,6 +80,7 @@ final class VolumeAffinity {
   private final Map<NodeId, Room> rooms = new HashMap<>();
   private final Map<TaskId, List<Home>> homes = new HashMap<>();
   private final Map<TaskId, Choice> choices = new HashMap<>();
+  private final Map<TaskId, VolumePreferences> preferences = new HashMap<>();
 
   VolumeAffinity(Snapshot snapshot, Service service, Needs needs, Instant now) {
     this.snapshot = snapshot;
@@ -77,8 +90,21 @@ final class VolumeAffinity {
     rule = new VolumeRule(snapshot);
   }
 
-  private static boolean concerns(Task task) {
+  static boolean concerns(Task task) {
     return task.template().spec().getContainer().getMountsCount() > 0;
+  }
+
+  /** Whether the service's replicas write one single volume, so that the first chooses for all. */
+  boolean writesWithSiblings(Task task) {
+    return VolumeNames.written(task.template()).stream()
+        .map(mount -> name(task, mount))
+        .filter(name -> Volumes.isSingle(snapshot, name))
+        .flatMap(name -> Volumes.users(snapshot, name).stream())
+        .anyMatch(user -> user.service().id().equals(service.id()) && user.replicas() > 1);
+  }
+
+  private static String name(Task task, Mount mount) {
+    return VolumeNames.of(mount, task.template(), task.slot(), null);
   }
 
   Access access(Task task, Node node) {
@@ -92,15 +118,26 @@ final class VolumeAffinity {
     if (missed.isEmpty() && !homes(task).isEmpty()) {
       return Access.ALLOWED;
     }
-    Access released =
-        missed.stream().anyMatch(rule::isShared) ? Access.LAST_CHOICE : Access.ALLOWED;
     return switch (choose(task)) {
       case Choice.Return(Room room) ->
           room.node().id().equals(node.id()) ? Access.ALLOWED : Access.FORBIDDEN;
       case Choice.Wait _ -> Access.FORBIDDEN;
-      case Choice.TimedOut _ -> rule.hasOlderCopy(task, node) ? Access.FORBIDDEN : released;
-      case Choice.Anywhere _ -> rule.hasOlderCopy(task, node) ? Access.LAST_CHOICE : released;
+      case Choice.TimedOut _ ->
+          rule.hasOlderCopy(task, node) ? Access.FORBIDDEN : released(task, node);
+      case Choice.Anywhere _ ->
+          rule.hasOlderCopy(task, node) ? Access.LAST_CHOICE : released(task, node);
     };
+  }
+
+  private Access released(Task task, Node node) {
+    boolean preferred =
+        !task.node().isNone()
+            || (missed(task, node.id()).stream().noneMatch(rule::isShared)
+                && preferences
+                    .computeIfAbsent(
+                        task.id(), _ -> new VolumePreferences(snapshot, service, task.slot()))
+                    .test(node));
+    return preferred ? Access.ALLOWED : Access.LAST_CHOICE;
   }
 
   /** Returns a node with data that the task lacks on {@code node}, or {@link NodeId#NONE}. */
@@ -121,7 +158,7 @@ final class VolumeAffinity {
 
   /** Whether other nodes may have the data of a task that waits for its node. */
   boolean isShared(Task task) {
-    return homes(task).stream().allMatch(rule::isShared);
+    return !homes(task).isEmpty() && homes(task).stream().allMatch(rule::isShared);
   }
 
   private List<Home> missed(Task task, NodeId node) {
@@ -138,8 +175,93 @@ final class VolumeAffinity {
   }
 
   private Choice decide(Task task) {
-    List<Home> binding = homes(task).stream().filter(home -> binds(task, home)).toList();
-    // A replica's own node-local data outranks data that is inherited or that other nodes share.
+    if (!(task.slot() instanceof Slot.Replica)) {
+      return ANYWHERE;
+    }
+    Choice byData = byData(task);
+    return byData instanceof Choice.Return || byData instanceof Choice.Wait
+        ? byData
+        : byWriters(task)
+            .or(() -> homes(task).isEmpty() ? byHostPath(task) : Optional.empty())
+            .orElse(byData);
+  }
+
+  /**
+   * A task that no data binds joins the tasks that write its single volumes. A reader lets them
+   * choose first.
+   */
+  private Optional<Choice> byWriters(Task task) {
+    boolean reads = VolumeNames.written(task.template()).isEmpty();
+    for (Mount mount : VolumeNames.local(task.template())) {
+      String name = name(task, mount);
+      if (!Volumes.isSingle(snapshot, name)
+          || (Volumes.withData(snapshot, name).size() > 1 && homes(task).isEmpty())) {
+        continue;
+      }
+      for (Task writer : rule.writingTasks(name).toList()) {
+        if (writer.serviceId().equals(service.id()) && writer.slot().equals(task.slot())) {
+          continue;
+        }
+        Node node = snapshot.nodes().get(writer.node());
+        if (node != null
+            && !node.isDown()
+            && !node.isDrained()
+            && VolumeUsers.admits(service, node)) {
+          return Optional.of(
+              place(
+                  task,
+                  node,
+                  needs,
+                  problem ->
+                      new Choice.Wait(
+                          describe(node, "volume " + name) + " but " + problem, Instant.MAX)));
+        }
+        if (reads
+            && (node == null
+                ? writer.isUnscheduled() && writer.status().err().isEmpty()
+                : node.isDrained() && writer.isRunnable())) {
+          return Optional.of(
+              new Choice.Wait(
+                  "%sassignment of service %s, which writes volume %s"
+                      .formatted(VolumeNodes.WAITING, writer.template().service().getName(), name),
+                  Instant.MAX));
+        }
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** A replica stays with the host paths that it writes, unless the operator chose its node. */
+  private Optional<Choice> byHostPath(Task task) {
+    return Storage.writtenHostPath(task.template().spec())
+        .filter(_ -> task.node().isNone())
+        .flatMap(
+            path ->
+                VolumeNodes.ofHostPaths(snapshot, service.id(), task.slot())
+                    .flatMap(snapshot.nodes()::find)
+                    .filter(
+                        node ->
+                            !node.isDown()
+                                && !node.isDrained()
+                                && Filters.select(node, needs.policy()))
+                    .filter(node -> VolumeRule.hold(snapshot, task, node).isEmpty())
+                    .map(
+                        node ->
+                            place(
+                                task,
+                                node,
+                                needs,
+                                problem ->
+                                    waitFor(
+                                        task,
+                                        node,
+                                        describe(node, "host path " + path) + " but " + problem,
+                                        VolumeRule.delay(snapshot, service, Storage.SHARED)))));
+  }
+
+  private Choice byData(Task task) {
+    List<Home> binding = homes(task).stream().filter(this::binds).toList();
+    // Node-local data outranks data that is inherited or that other nodes share.
     int best = binding.stream().mapToInt(this::rank).min().orElse(0);
     List<Home> needed = binding.stream().filter(home -> rank(home) == best).toList();
     List<Node> nodes =
@@ -161,16 +283,11 @@ final class VolumeAffinity {
   }
 
   /** Whether the operator has made no decision that takes the task away from this node. */
-  private boolean binds(Task task, Home home) {
+  private boolean binds(Home home) {
     Node node = snapshot.nodes().get(home.node());
     return node != null
         && (!node.isDrained() || keepsVolumes(node) || service.isSystem())
-        && needs.policy().constraints().stream()
-            .filter(one -> !one.matches(node))
-            .allMatch(
-                unmet ->
-                    rule.writersOn(task, node.id()).stream()
-                        .anyMatch(writer -> writer.wasAdmittedBy(unmet)));
+        && !rule.isGivenUp(service, home);
   }
 
   private static boolean keepsVolumes(Node node) {
@@ -197,18 +314,69 @@ final class VolumeAffinity {
     if (hold.isPresent()) {
       return new Choice.Wait(hold.get(), Instant.MAX);
     }
+    Optional<VolumeOperation> move = rule.unfinishedMove(task, node.id());
+    if (rule.awaitsMove(task, node)
+        && (move.isPresent() || !node.isDrained())
+        && node.drain()
+            .filter(drain -> drain.stopUnplaceable() && drain.isOverdue(now))
+            .isEmpty()) {
+      return beforeMove(task, node, move.filter(VolumeOperation::isUnsuccessful));
+    }
     if (keepsVolumes(node) && !service.isSystem()) {
       String remedy =
           ", to become active: run 'swarm node update --availability active %s'"
               .formatted(node.name());
       return new Choice.Wait(describe(task, node) + remedy, Instant.MAX);
     }
-    if (!node.isReady() || node.lacksItsEngine()) {
-      return await(task, node, "is not ready");
+    return place(task, node, needs, problem -> await(task, node, problem));
+  }
+
+  /**
+   * Until its data has moved, a task runs on the source, despite the drain or the new constraints.
+   */
+  private Choice beforeMove(Task task, Node node, Optional<VolumeOperation> failed) {
+    Choice wait =
+        new Choice.Wait(
+            describe(task, node)
+                + failed
+                    .map(move -> ", whose move failed: " + move.message())
+                    .orElse(", until the data has moved"),
+            Instant.MAX);
+    boolean serves =
+        snapshot.tasksIn(service.id(), task.slot()).stream()
+            .anyMatch(old -> old.isRunnable() && old.occupiesNode());
+    if (serves && (failed.isEmpty() || !VolumeUsers.admits(service, node))) {
+      return wait;
     }
-    Filters filters = new Filters(needs);
+    TaskSpec.Builder spec = service.spec().getTask().toBuilder();
+    spec.getPlacementBuilder().clearConstraints();
+    TaskPolicy anywhere =
+        needs
+            .policy()
+            .withPlacementOf(TaskPolicy.parse(spec.build(), Endpoint.getDefaultInstance()));
+    return place(
+        task,
+        node,
+        new Needs(
+            service.id(),
+            anywhere,
+            needs.networks(),
+            needs.neighbors(),
+            node.isDrained() || needs.system()),
+        _ -> wait);
+  }
+
+  private Choice place(Task task, Node node, Needs wanted, Function<String, Choice> otherwise) {
+    Optional<String> hold = VolumeRule.hold(snapshot, task, node);
+    if (hold.isPresent()) {
+      return new Choice.Wait(hold.get(), Instant.MAX);
+    }
+    if (!node.isReady() || node.lacksItsEngine()) {
+      return otherwise.apply("is not ready");
+    }
+    Filters filters = new Filters(wanted);
     if (!filters.admit(node)) {
-      return await(task, node, node.isActive() ? refusal(filters, node) : "is paused");
+      return otherwise.apply(node.isActive() ? refusal(filters, node) : "is paused");
     }
     Room room =
         rooms.computeIfAbsent(
@@ -227,7 +395,7 @@ final class VolumeAffinity {
     if (previous.isPresent()) {
       return new Choice.Wait(StoppingTasks.explain(snapshot, previous.get()), Instant.MAX);
     }
-    return fits ? new Choice.Return(room) : await(task, node, refusal(filters, node));
+    return fits ? new Choice.Return(room) : otherwise.apply(refusal(filters, node));
   }
 
   private static String refusal(Filters filters, Node node) {
@@ -246,12 +414,46 @@ final class VolumeAffinity {
                     ? "run 'swarm volume move %s NODE'".formatted(volumesOn(task, node).getFirst())
                     : "make the node available",
                 node.name());
-    if (wasDrainedFrom(task, node)) {
-      // Other tasks that return first may fill the node, or a service it needs may not be back yet.
-      return new Choice.Wait(reason, Instant.MAX);
+    // After a drain, tasks that return first may fill the node, or a service it needs may not be
+    // back yet.
+    boolean unlimited =
+        wasDrainedFrom(task, node) || (!node.isDown() && !VolumeUsers.admits(service, node));
+    return waitFor(task, node, reason, unlimited ? RescheduleDelay.NEVER : delay(task, node));
+  }
+
+  /**
+   * The users of a single volume leave it together: when its node is Down, after the longest wait
+   * of its writers.
+   */
+  private RescheduleDelay delay(Task task, Node node) {
+    List<Service> others =
+        homes(task).stream()
+            .filter(
+                home ->
+                    home.node().equals(node.id())
+                        && !rule.isShared(home)
+                        && Volumes.isSingle(snapshot, home.volume()))
+            .flatMap(home -> Volumes.users(snapshot, home.volume()).stream())
+            .filter(
+                user ->
+                    user.writes()
+                        && user.admits(node)
+                        && (user.replicas() > 1 || !user.service().id().equals(service.id())))
+            .map(VolumeUsers.User::service)
+            .toList();
+    boolean reads = VolumeNames.written(task.template()).isEmpty();
+    if (node.isDown() ? reads && !others.isEmpty() : reads || !others.isEmpty()) {
+      return RescheduleDelay.NEVER;
     }
+    return Stream.concat(Stream.of(service), others.stream())
+        .map(writer -> VolumeRule.delay(snapshot, writer, Storage.LOCAL))
+        .max(Comparator.comparing(delay -> delay.endsAt(now)))
+        .orElseThrow();
+  }
+
+  private Choice waitFor(Task task, Node node, String reason, RescheduleDelay delay) {
     Instant start = node.isDown() ? node.status().since() : waitingSince(task, reason);
-    Instant until = VolumeRule.delay(snapshot, service, Storage.LOCAL).endsAt(start);
+    Instant until = delay.endsAt(start);
     return now.isBefore(until)
         ? new Choice.Wait(reason, until)
         : new Choice.TimedOut(Optional.of(reason).filter(_ -> !node.isDown()));
@@ -275,12 +477,11 @@ final class VolumeAffinity {
 
   private String describe(Task task, Node node) {
     List<String> names = volumesOn(task, node);
-    return "%s%s, which has %s %s"
-        .formatted(
-            VolumeNodes.WAITING,
-            node.name(),
-            names.size() == 1 ? "volume" : "volumes",
-            String.join(", ", names));
+    return describe(node, (names.size() == 1 ? "volume " : "volumes ") + String.join(", ", names));
+  }
+
+  private static String describe(Node node, String data) {
+    return VolumeNodes.WAITING + node.name() + ", which has " + data;
   }
 
   private List<String> volumesOn(Task task, Node node) {

@@ -7,6 +7,7 @@ import docker.swarmkit.v1.TaskSpec;
 import docker.swarmkit.v1.VolumeDescription;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /** The kind of persistent storage that a task writes: none, shared or node-local. */
@@ -47,11 +48,29 @@ public enum Storage {
     };
   }
 
-  /** Names the task's writable node-local volumes for a message: {@code volume pgdata}. */
+  /** Whether the mount reads or writes a node-local volume. */
+  public static boolean isLocal(Mount mount) {
+    return mount.getType() == Mount.Type.VOLUME && ofVolume(mount) == LOCAL;
+  }
+
+  /** Whether the task reads or writes a node-local volume. */
+  public static boolean mountsLocal(TaskSpec spec) {
+    return spec.getContainer().getMountsList().stream().anyMatch(Storage::isLocal);
+  }
+
+  /** Returns the first host path that the task can write. */
+  public static Optional<String> writtenHostPath(TaskSpec spec) {
+    return spec.getContainer().getMountsList().stream()
+        .filter(mount -> mount.getType() == Mount.Type.BIND && of(mount) != NONE)
+        .map(Mount::getSource)
+        .findFirst();
+  }
+
+  /** Names the task's node-local volumes for a message: {@code volume pgdata}. */
   public static String describeLocal(TaskSpec spec) {
     List<String> names =
         spec.getContainer().getMountsList().stream()
-            .filter(mount -> of(mount) == LOCAL)
+            .filter(Storage::isLocal)
             .map(Mount::getSource)
             .distinct()
             .toList();

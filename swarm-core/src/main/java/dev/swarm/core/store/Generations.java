@@ -35,6 +35,11 @@ public final class Generations {
     return stored != 0 ? stored : Math.toIntExact(snapshot.index() >>> GENERATION_BITS);
   }
 
+  /** Returns the Raft index at which the swarm was last restored, or 0. */
+  public static long restoredAt(Snapshot snapshot) {
+    return (long) of(snapshot) << (stored(snapshot) != 0 ? VERSION_BITS : GENERATION_BITS);
+  }
+
   /** Returns the numbers for restoring {@code backup} at the time {@code now}. */
   public static Start after(Snapshot backup, Instant now) {
     int pin = backup.cluster().map(cluster -> cluster.object().getFeatureLevelMax()).orElse(0);

@@ -39,8 +39,8 @@ import java.util.stream.Stream;
  * @param massDownAt the time of the latest mass failure among Down nodes ({@link MassDown}), or
  *     {@link Instant#MIN}
  * @param onDownNodes runnable replicas that are assigned to a Down node
- * @param volumeNodes the node that last held each slot's node-local volume, at feature level 6
- *     only; see {@link VolumeNodes}
+ * @param volumeNodes the node that last held each slot's node-local volume, at feature level 6, or
+ *     its writable host paths, from level 8 only; see {@link VolumeNodes}
  * @param gossipOnly Docker Engine nodes with overlay support, which learn endpoints only from
  *     gossip
  * @param withoutGossip nodes that run the Swarm daemon with overlay support but without gossip

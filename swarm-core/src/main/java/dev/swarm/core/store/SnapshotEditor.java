@@ -240,7 +240,15 @@ final class SnapshotEditor {
     return id == null ? null : services.get(id);
   }
 
-  private int featureLevel() {
+  VolumeUsers volumeUsers() {
+    return VolumeUsers.of(services.build());
+  }
+
+  Table<NodeId, Node> nodes() {
+    return nodes.build();
+  }
+
+  int featureLevel() {
     return cluster.map(Cluster::featureLevel).orElseGet(FeatureLevel::known);
   }
 
@@ -329,6 +337,13 @@ final class SnapshotEditor {
     }
     if (featureLevel() >= FeatureLevel.VOLUMES) {
       recorder.advanced(before, after);
+      if (VolumeNodes.hasHeldHostPath(after)
+          && !VolumeNodes.hasRun(before)
+          && before.isRunnable()
+          && featureLevel() >= FeatureLevel.VOLUME_MARKS
+          && services.contains(after.serviceId())) {
+        volumeNodes.put(after.serviceId(), after.slot(), after.node());
+      }
     } else if (VolumeNodes.hasHeldVolume(after)) {
       recordVolumeNode(before, after);
     }
@@ -361,10 +376,12 @@ final class SnapshotEditor {
   private void putCluster(Cluster put) {
     Cluster made = put.withMeta(touch(cluster.map(Cluster::meta).orElse(Meta.NONE)));
     changedClusters.add(new Changed<>(cluster, Optional.of(made)));
-    boolean recorded = featureLevel() >= FeatureLevel.VOLUMES;
+    int before = featureLevel();
     cluster = Optional.of(made);
-    if (!recorded && featureLevel() >= FeatureLevel.VOLUMES) {
+    if (before < FeatureLevel.VOLUMES && featureLevel() >= FeatureLevel.VOLUMES) {
       convertVolumeNodes();
+    } else if (before < FeatureLevel.VOLUME_MARKS) {
+      new VolumeSuccession(this).convert();
     }
   }
 
@@ -377,6 +394,7 @@ final class SnapshotEditor {
     Table<ServiceId, Table<Slot, NodeId>> locations = volumeNodes.build();
     recorder.convert(tasks.tasks(), services.build(), locations);
     locations.keys().forEach(volumeNodes::removeAll);
+    new VolumeSuccession(this).convert();
   }
 
   private void putNode(Node put) {

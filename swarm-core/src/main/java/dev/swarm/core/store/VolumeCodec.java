@@ -6,13 +6,28 @@ import dev.swarm.core.model.NodeVolume;
 import dev.swarm.core.model.VolumeWriter;
 import dev.swarm.log.v1.VolumeRecord;
 import dev.swarm.log.v1.VolumeWriterRecord;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.TreeMap;
 
 /** Converts volumes and their writers to and from their Raft log records. */
 final class VolumeCodec {
   private VolumeCodec() {}
 
   static VolumeRecord encode(NodeVolume copy) {
-    return VolumeRecord.newBuilder()
+    VolumeRecord.Builder record = VolumeRecord.newBuilder();
+    if (copy.mark().getDataId() != 0) {
+      record.setMark(copy.mark());
+    }
+    new TreeMap<>(copy.departures())
+        .forEach(
+            (service, how) -> {
+              switch (how) {
+                case WITHOUT_DATA -> record.addLeavingServices(service);
+                case WITH_DATA -> record.addMovingServices(service);
+              }
+            });
+    return record
         .setName(copy.name())
         .setNodeId(copy.node().value())
         .setVersion(copy.meta().version())
@@ -22,10 +37,18 @@ final class VolumeCodec {
         .addAllServices(copy.services())
         .setDataLeftOn(copy.dataLeftOn().value())
         .setOutdated(copy.outdated())
+        .setGathers(copy.gathers())
         .build();
   }
 
   static NodeVolume decode(VolumeRecord record) {
+    Map<String, NodeVolume.Departure> departures = new HashMap<>();
+    record
+        .getLeavingServicesList()
+        .forEach(name -> departures.put(name, NodeVolume.Departure.WITHOUT_DATA));
+    record
+        .getMovingServicesList()
+        .forEach(name -> departures.put(name, NodeVolume.Departure.WITH_DATA));
     return new NodeVolume(
         record.getName(),
         new NodeId(record.getNodeId()),
@@ -34,7 +57,10 @@ final class VolumeCodec {
         NodeVolume.State.valueOf(record.getState().name()),
         record.getServicesList().stream().toList(),
         new NodeId(record.getDataLeftOn()),
-        record.getOutdated());
+        record.getOutdated(),
+        record.getMark(),
+        Map.copyOf(departures),
+        record.getGathers());
   }
 
   static VolumeWriterRecord encode(VolumeWriter writer) {

@@ -32,6 +32,12 @@ public final class VolumeNames {
         : mounts.stream().filter(mount -> Storage.of(mount) == Storage.LOCAL).toList();
   }
 
+  /** Returns the mounts that read or write a node-local volume, as far as the spec shows. */
+  public static List<Mount> local(TaskTemplate template) {
+    List<Mount> mounts = template.spec().getContainer().getMountsList();
+    return mounts.isEmpty() ? List.of() : mounts.stream().filter(Storage::isLocal).toList();
+  }
+
   /**
    * Returns the names of all named volumes of the replica on the node, including read-only ones.
    */

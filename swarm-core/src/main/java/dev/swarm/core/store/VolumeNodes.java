@@ -13,7 +13,8 @@ import java.util.Optional;
 
 /**
  * Finds the node that last held a replica's local volume, below {@link FeatureLevel#VOLUMES}. Uses
- * the node recorded in the cluster state, or the replica's task history if none is recorded.
+ * the node recorded in the cluster state, or the replica's task history if none is recorded. From
+ * {@link FeatureLevel#VOLUME_MARKS}, that record has the node of its host paths.
  */
 public final class VolumeNodes {
   /** The start of the error of a pending task that waits for the node with its volume. */
@@ -39,6 +40,28 @@ public final class VolumeNodes {
             || recorded(snapshot, service, slot).isPresent()
         ? Optional.empty()
         : lastHolder(snapshot.tasksIn(service, slot));
+  }
+
+  /** Returns the node on which a replica last ran with a writable host path. */
+  public static Optional<NodeId> ofHostPaths(Snapshot snapshot, ServiceId service, Slot slot) {
+    return recorded(snapshot, service, slot)
+        .or(
+            () ->
+                snapshot.tasksIn(service, slot).reversed().stream()
+                    .filter(VolumeNodes::hasHeldHostPath)
+                    .map(Task::node)
+                    .findFirst());
+  }
+
+  static boolean hasHeldHostPath(Task task) {
+    return hasRun(task)
+        && task.slot() instanceof Slot.Replica
+        && task.template().spec().getContainer().getMountsCount() > 0
+        && Storage.writtenHostPath(task.template().spec()).isPresent();
+  }
+
+  static boolean hasRun(Task task) {
+    return task.attempt().hasRun() || task.state() == TaskState.COMPLETE;
   }
 
   /** Whether the task is a replica that was started with a writable node-local volume. */

@@ -1,5 +1,6 @@
 package dev.swarm.core.store;
 
+import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
@@ -10,7 +11,6 @@ import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskId;
-import dev.swarm.core.model.TaskState;
 import dev.swarm.core.model.TaskTemplate;
 import dev.swarm.core.model.VolumeWriter;
 import dev.swarm.core.spec.Storage;
@@ -42,14 +42,19 @@ final class VolumeRecorder {
 
   /** Records a task's start. A task that fails to start on another node takes no record along. */
   void advanced(Task before, Task after) {
-    boolean runs = before.isRunnable() && hasRun(after) && !hasRun(before);
-    if (runs || (VolumeNodes.hasStarted(after) && !VolumeNodes.hasStarted(before))) {
-      record(after.template(), after.slot(), after.node(), after.attempt().volumeLeftOn(), runs);
+    boolean runs = before.isRunnable() && VolumeNodes.hasRun(after) && !VolumeNodes.hasRun(before);
+    boolean starts = VolumeNodes.hasStarted(after) && !VolumeNodes.hasStarted(before);
+    if (!(runs || starts) || VolumeNames.written(after.template()).isEmpty()) {
+      return;
     }
-  }
-
-  private static boolean hasRun(Task task) {
-    return task.attempt().hasRun() || task.state() == TaskState.COMPLETE;
+    NodeId leftOn = after.attempt().volumeLeftOn();
+    Table<String, NodeVolume> earlier = copies();
+    if (store.featureLevel() < FeatureLevel.VOLUME_MARKS) {
+      record(after.template(), after.slot(), after.node(), leftOn, runs);
+    } else if (runs || leftOn.isNone()) {
+      record(after.template(), after.slot(), after.node(), leftOn, runs);
+      new VolumeSuccession(store).started(after, earlier).forEach(this::leave);
+    }
   }
 
   private void record(TaskTemplate template, Slot slot, NodeId id, NodeId leftOn, boolean runs) {
@@ -61,6 +66,9 @@ final class VolumeRecorder {
     for (Mount mount : VolumeNames.written(template)) {
       String name = VolumeNames.of(mount, template, slot, node);
       NodeVolume copy = copies().getOrDefault(NodeVolume.id(name, id), NodeVolume.of(name, id));
+      if (copy.state() == State.FOUND) {
+        copy = copy.withState(State.CURRENT);
+      }
       if (!(slot instanceof Slot.Replica(int replica))) {
         put(copy, service);
         continue;
@@ -100,13 +108,18 @@ final class VolumeRecorder {
     boolean returns = copies().contains(copy.id()) && writer.formerNodes().contains(copy.node());
     put(started(copy, writer.node(), returns), writer.service());
     put(next);
-    NodeVolume left = copies().get(writer.copyId());
+    leave(writer.copyId());
+  }
+
+  /** Records that a writer has left a copy. */
+  private void leave(String copyId) {
+    NodeVolume left = copies().get(copyId);
     if (left == null || store.volumes().writers().contains(left.id())) {
       return;
     }
     if (store.node(left.node()) == null || isShared(left)) {
       forget(left);
-    } else if (left.state() == State.CURRENT) {
+    } else if (left.isLatest()) {
       store.apply(new Change.Put<>(StoredKinds.VOLUMES, left.withState(State.LEFT_BEHIND)));
     }
   }

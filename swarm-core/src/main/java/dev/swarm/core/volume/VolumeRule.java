@@ -1,7 +1,9 @@
 package dev.swarm.core.volume;
 
 import dev.swarm.core.model.Cluster;
+import dev.swarm.core.model.Drain;
 import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.NodeVolume;
@@ -9,6 +11,10 @@ import dev.swarm.core.model.NodeVolume.State;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
+import dev.swarm.core.model.TaskId;
+import dev.swarm.core.model.TaskState;
+import dev.swarm.core.model.TaskStatus;
+import dev.swarm.core.model.VolumeOperation;
 import dev.swarm.core.model.VolumeWriter;
 import dev.swarm.core.spec.RescheduleDelay;
 import dev.swarm.core.spec.Storage;
@@ -17,14 +23,14 @@ import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
 import dev.swarm.core.store.VolumeNames;
 import dev.swarm.core.store.VolumeNodes;
+import dev.swarm.core.store.VolumeUsers;
 import docker.swarmkit.v1.Mount;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Finds where a task's data is, and which copies the task must not use. */
@@ -32,92 +38,26 @@ public final class VolumeRule {
   /**
    * The node that has a task's data in one volume. The node may have been removed.
    *
-   * @param inherited whether the data was imported, or written by a service that is gone
+   * @param inherited whether it is one of several copies, and the replica has not written it
    */
   public record Home(String volume, NodeId node, boolean inherited) {}
 
   private final Snapshot snapshot;
 
-  /** For each service and volume name, the node whose copy each replica number inherits. */
-  private final Map<List<String>, Map<Integer, NodeId>> inheritances = new HashMap<>();
+  private final PerNodeHomes perNode;
+  private final Map<String, List<NodeVolume>> copies = new HashMap<>();
 
   public VolumeRule(Snapshot snapshot) {
     this.snapshot = snapshot;
-  }
-
-  /**
-   * Returns why no task may use the node's copy of a volume now. The tasks that use the copy are
-   * stopped, and the tasks that need it wait without a time limit.
-   */
-  private static Optional<String> hold(Snapshot snapshot, String name, Node node) {
-    if (Volumes.isFrozen(snapshot, name, node.id())) {
-      return Optional.of("whose volume %s is being moved or exported".formatted(name));
-    }
-    return Volumes.find(snapshot, name, node.id())
-        .filter(copy -> copy.state() == State.INCOMPLETE)
-        .map(
-            _ ->
-                ("whose copy of volume %1$s is incomplete: finish its move or import, or run"
-                        + " 'swarm volume rm %1$s --node %2$s'")
-                    .formatted(name, node.name()));
+    perNode = new PerNodeHomes(snapshot);
   }
 
   /** Returns why the task may not use one of its volumes on the node, for the task's status. */
   public static Optional<String> hold(Snapshot snapshot, Task task, Node node) {
-    if (task.template().spec().getContainer().getMountsCount() == 0) {
-      return Optional.empty();
-    }
-    return VolumeNames.mounted(task.template(), task.slot(), node).stream()
-        .flatMap(name -> hold(snapshot, name, node).stream())
-        .findFirst()
-        .or(() -> task.occupiesNode() ? Optional.empty() : renamed(snapshot, task, node))
-        .map(why -> VolumeNodes.WAITING + node.name() + ", " + why);
+    return VolumeHolds.of(snapshot, task, node);
   }
 
-  /** Returns why the task must wait, if a new host name would give it a new and empty volume. */
-  private static Optional<String> renamed(Snapshot snapshot, Task task, Node node) {
-    for (Mount mount : VolumeNames.written(task.template())) {
-      if (!mount.getSource().contains(".Node.Hostname")) {
-        continue;
-      }
-      String name = VolumeNames.of(mount, task.template(), task.slot(), node);
-      Optional<NodeVolume> former =
-          Volumes.find(snapshot, name, node.id()).isPresent()
-              ? Optional.empty()
-              : underAnotherHostname(snapshot, task, mount, node);
-      if (former.isPresent()) {
-        return Optional.of(
-            ("whose new host name changes volume %1$s to %2$s: to keep the data, mount %1$s by its"
-                    + " name or start the node's daemon with the former --hostname; to start"
-                    + " without it, run 'swarm volume rm %1$s --node %3$s'")
-                .formatted(former.get().name(), name, node.name()));
-      }
-    }
-    return Optional.empty();
-  }
-
-  private static Optional<NodeVolume> underAnotherHostname(
-      Snapshot snapshot, Task task, Mount mount, Node node) {
-    Node anyName = node.withDescription(node.description().toBuilder().setHostname("*").build());
-    String glob = VolumeNames.of(mount, task.template(), task.slot(), anyName);
-    Pattern names = Pattern.compile(Pattern.quote(glob).replace("*", "\\E.+\\Q"));
-    List<String> mounted = VolumeNames.mounted(task.template(), task.slot(), node);
-    return Volumes.on(snapshot, node.id()).stream()
-        .filter(copy -> copy.state() == State.CURRENT && !mounted.contains(copy.name()))
-        .filter(copy -> copy.services().contains(task.template().service().getName()))
-        .filter(copy -> names.matcher(copy.name()).matches())
-        .findFirst();
-  }
-
-  /** Returns the records of the replica's data on the node. */
-  public List<VolumeWriter> writersOn(Task task, NodeId node) {
-    return VolumeNames.written(task.template()).stream()
-        .flatMap(mount -> writer(snapshot, task, mount).stream())
-        .filter(writer -> writer.node().equals(node))
-        .toList();
-  }
-
-  /** Whether a task must stop, because its copy is on hold or the operator chose another copy. */
+  /** Whether a task must stop, because its copy is on hold or another copy is now its data. */
   public static boolean mustLeave(Snapshot snapshot, Task task, Node node) {
     if (!task.occupiesNode() || task.template().spec().getContainer().getMountsCount() == 0) {
       return false;
@@ -127,10 +67,101 @@ public final class VolumeRule {
         || (!released
             && VolumeNames.written(task.template()).stream()
                 .flatMap(mount -> writer(snapshot, task, mount).stream())
-                .anyMatch(writer -> writer.redirected() && !writer.node().equals(node.id())));
+                .anyMatch(writer -> writer.redirected() && !writer.node().equals(node.id())))
+        || new VolumeRule(snapshot).readsAnotherCopy(task);
   }
 
-  /** Returns the nodes on which the change may have put a copy on hold, or ended a hold. */
+  private boolean readsAnotherCopy(Task task) {
+    Service service = snapshot.services().get(task.serviceId());
+    return service != null
+        && task.slot() instanceof Slot.Replica
+        && VolumeNames.local(task.template()).stream()
+            .filter(mount -> mount.getReadonly() && writer(snapshot, task, mount).isEmpty())
+            .map(mount -> VolumeNames.of(mount, task.template(), task.slot(), null))
+            .flatMap(name -> onlyCopy(name).stream())
+            .filter(copy -> copy.gathers() && !copy.node().equals(task.node()))
+            .flatMap(copy -> snapshot.nodes().find(copy.node()).stream())
+            .anyMatch(
+                home -> home.isActive() && home.isReady() && VolumeUsers.admits(service, home));
+  }
+
+  /** Whether the task stays on its node until a drain or an update has moved data that it needs. */
+  public boolean awaitsMove(Task task, Node node) {
+    if (!(task.slot() instanceof Slot.Replica)) {
+      return false;
+    }
+    boolean drains = node.isDrained() && node.drain().filter(Drain::moveVolumes).isPresent();
+    String service = task.template().service().getName();
+    return homes(task).stream()
+        .filter(home -> home.node().equals(node.id()) && !isShared(home))
+        .anyMatch(
+            home ->
+                drains
+                    || copy(home)
+                        .filter(copy -> copy.departs(service, NodeVolume.Departure.WITH_DATA))
+                        .isPresent());
+  }
+
+  /**
+   * Returns the running or last move of the task's data away from the node, unless it succeeded.
+   */
+  public Optional<VolumeOperation> unfinishedMove(Task task, NodeId node) {
+    return homes(task).stream()
+        .flatMap(home -> Volumes.operations(snapshot, home.volume(), node))
+        .filter(move -> move.isTransferring() || move.isUnsuccessful())
+        .findFirst();
+  }
+
+  /**
+   * Whether the service's constraints exclude the data's node, and its tasks may start without the
+   * data.
+   */
+  public boolean isGivenUp(Service service, Home home) {
+    if (snapshot
+        .nodes()
+        .find(home.node())
+        .filter(node -> !VolumeUsers.admits(service, node))
+        .isEmpty()) {
+      return false;
+    }
+    return copy(home)
+        .map(copy -> copy.departures().get(service.name()))
+        .map(NodeVolume.Departure.WITHOUT_DATA::equals)
+        .orElseGet(() -> !needsConsent(service, home));
+  }
+
+  /**
+   * Whether a task waits, if its constraints exclude the data's node and the operator has not
+   * decided.
+   */
+  public boolean needsConsent(Service service, Home home) {
+    NodeVolume copy = copy(home).orElse(null);
+    if (copy == null || !copy.isLatest() || home.inherited() || isShared(home)) {
+      return false;
+    }
+    Node node = snapshot.nodes().find(home.node()).orElseThrow();
+    return snapshot.featureLevel() >= FeatureLevel.VOLUME_MARKS
+        || Volumes.writers(snapshot, copy).stream()
+            .anyMatch(writer -> writer.lostOnlyItsName(service, node));
+  }
+
+  /** Whether a replica of the service mounts the volume. */
+  public boolean mounts(Service service, Home home) {
+    return Volumes.users(snapshot, home.volume()).stream()
+            .anyMatch(user -> user.service().id().equals(service.id()))
+        || copy(home)
+            .filter(
+                copy ->
+                    Volumes.services(snapshot, copy).stream()
+                        .anyMatch(writer -> writer.id().equals(service.id())))
+            .isPresent();
+  }
+
+  private Optional<NodeVolume> copy(Home home) {
+    return Volumes.find(snapshot, home.volume(), home.node());
+  }
+
+  /** Returns the nodes on which the change may have begun or ended a hold, or a wait for a move. */
   public static List<NodeId> changedHolds(Delta delta) {
     if (delta.objects().isEmpty()) {
       return List.of();
@@ -138,14 +169,9 @@ public final class VolumeRule {
     return Stream.concat(
             delta.of(StoredKinds.VOLUME_OPERATIONS).stream()
                 .map(changed -> changed.latest().source()),
-            delta.of(StoredKinds.VOLUMES).stream()
-                .filter(changed -> isIncomplete(changed.before()) != isIncomplete(changed.after()))
-                .map(changed -> changed.latest().node()))
+            VolumeEvents.changedCopies(delta).map(NodeVolume::node))
+        .distinct()
         .toList();
-  }
-
-  private static boolean isIncomplete(Optional<NodeVolume> copy) {
-    return copy.filter(found -> found.state() == State.INCOMPLETE).isPresent();
   }
 
   /** Returns how long the task waits for the node with its data. */
@@ -192,25 +218,111 @@ public final class VolumeRule {
 
   /** Returns the home of each of the replica's node-local volumes that has data. */
   public List<Home> homes(Task task) {
-    if (!(task.slot() instanceof Slot.Replica(int replica))) {
+    if (!(task.slot() instanceof Slot.Replica)) {
       return List.of();
     }
+    Service service = snapshot.services().get(task.serviceId());
     List<Home> homes = new ArrayList<>();
-    for (Mount mount : VolumeNames.written(task.template())) {
+    for (Mount mount : VolumeNames.local(task.template())) {
       String source = VolumeNames.of(mount, task.template(), task.slot(), null);
+      // A service that constraints keep away from another's data has none to lose.
       recorded(task, mount, source)
+          .or(() -> joined(source).filter(home -> service == null || !isGivenUp(service, home)))
           .or(() -> starting(task, mount).map(node -> new Home(source, node, false)))
-          .or(() -> inherited(task, source, replica).map(node -> new Home(source, node, true)))
+          .or(
+              () ->
+                  inherited(task, mount, source)
+                      .filter(
+                          home ->
+                              service == null
+                                  || !isGivenUp(service, home)
+                                  || copy(home).filter(NodeVolume::isLatest).isPresent()))
           .ifPresent(homes::add);
     }
-    return homes.isEmpty() ? VolumeReaders.homes(snapshot, task) : homes;
+    return homes;
+  }
+
+  /**
+   * Returns the data that each replica has on the disks of existing nodes, whatever its
+   * constraints.
+   */
+  public List<List<Home>> homes(Service service) {
+    if (service.mode().isGlobal()) {
+      return List.of();
+    }
+    IntStream wanted =
+        IntStream.rangeClosed(
+            1, Math.clamp(service.replicas(), 1, snapshot.table(StoredKinds.VOLUMES).size() + 1));
+    IntStream written =
+        snapshot.table(StoredKinds.VOLUME_WRITERS).stream()
+            .filter(writer -> writer.service().equals(service.name()))
+            .mapToInt(VolumeWriter::replica);
+    return IntStream.concat(wanted, written)
+        .distinct()
+        .sorted()
+        .mapToObj(replica -> homes(service, new Slot.Replica(replica)))
+        .toList();
+  }
+
+  /** Whether data on a node's disk decides where a replica of the service runs. */
+  public boolean hasData(Service service) {
+    return Storage.mountsLocal(service.spec().getTask())
+        && homes(service).stream()
+            .flatMap(List::stream)
+            .anyMatch(home -> !isGivenUp(service, home));
+  }
+
+  /** Like {@link #homes(Service)}, for one replica. */
+  public List<Home> homes(Service service, Slot slot) {
+    Task task =
+        new Task(
+            new TaskId("trial"),
+            Meta.NONE,
+            service.template(),
+            slot,
+            NodeId.NONE,
+            TaskState.RUNNING,
+            TaskStatus.of(TaskState.PENDING, snapshot.at(), ""));
+    List<Home> homes = new ArrayList<>();
+    for (Mount mount : VolumeNames.local(task.template())) {
+      String source = VolumeNames.of(mount, task.template(), slot, null);
+      recorded(task, mount, source)
+          .or(() -> joined(source))
+          .or(() -> inherited(task, mount, source))
+          .or(
+              () ->
+                  writingTasks(source)
+                      .filter(Task::occupiesNode)
+                      .findFirst()
+                      .map(other -> new Home(source, other.node(), true)))
+          .filter(home -> snapshot.nodes().contains(home.node()) && !isShared(home))
+          .ifPresent(homes::add);
+    }
+    return homes;
   }
 
   private Optional<Home> recorded(Task task, Mount mount, String source) {
     return snapshot.featureLevel() >= FeatureLevel.VOLUMES
         ? writer(snapshot, task, mount).map(found -> new Home(found.volume(), found.node(), false))
         : VolumeNodes.of(snapshot, task.serviceId(), task.slot())
+            .filter(_ -> !mount.getReadonly())
             .map(node -> new Home(source, node, false));
+  }
+
+  private Optional<Home> joined(String name) {
+    return onlyCopy(name).map(copy -> new Home(name, copy.node(), false));
+  }
+
+  /** Returns the data of a single volume. */
+  private Optional<NodeVolume> onlyCopy(String name) {
+    List<NodeVolume> data =
+        copies.computeIfAbsent(
+            name,
+            _ -> Volumes.isSingle(snapshot, name) ? Volumes.withData(snapshot, name) : List.of());
+    return data.size() == 1
+        ? Optional.of(data.getFirst())
+            .filter(copy -> !Volumes.isShared(snapshot, name, copy.node()))
+        : Optional.empty();
   }
 
   /** An earlier task may already write the volume, although its node has not reported that yet. */
@@ -225,42 +337,35 @@ public final class VolumeRule {
         .findFirst();
   }
 
-  private Optional<NodeId> inherited(Task task, String name, int replica) {
-    String service = task.template().service().getName();
-    return Optional.ofNullable(
-        inheritances
-            .computeIfAbsent(List.of(service, name), _ -> inheritance(service, name))
-            .get(replica));
+  private Optional<Home> inherited(Task task, Mount mount, String name) {
+    Optional<NodeId> node =
+        !mount.getReadonly() && task.slot() instanceof Slot.Replica(int replica)
+            ? perNode.ofWriter(task.template().service().getName(), replica, name)
+            : perNode.ofReader(task, name);
+    return node.map(found -> new Home(name, found, true));
   }
 
-  /**
-   * If no other service uses the volume, each replica inherits the data of the replica that last
-   * had its number. The first replica also inherits an only copy, such as an imported one.
-   */
-  private Map<Integer, NodeId> inheritance(String service, String name) {
-    List<NodeVolume> current =
-        Volumes.named(snapshot, name).stream().filter(c -> c.state() == State.CURRENT).toList();
-    if (current.stream()
-        .flatMap(copy -> Volumes.services(snapshot, copy).stream())
-        .anyMatch(user -> !user.name().equals(service))) {
-      return Map.of();
-    }
-    List<NodeVolume> foreign =
-        current.stream().filter(copy -> !copy.services().equals(List.of(service))).toList();
-    Map<Integer, NodeId> nodes = new HashMap<>();
-    if (current.size() == 1 && foreign.size() == 1) {
-      nodes.put(1, foreign.getFirst().node());
-    }
-    foreign.stream()
-        .flatMap(copy -> Volumes.writers(snapshot, copy).stream())
-        .sorted(Comparator.comparingLong(writer -> writer.meta().version()))
-        .forEach(writer -> nodes.put(writer.replica(), writer.node()));
-    return nodes;
+  /** Returns the newest task of each replica that writes a single volume, or is about to. */
+  public Stream<Task> writingTasks(String name) {
+    return Volumes.users(snapshot, name).stream()
+        .filter(user -> user.writes() && Volumes.isSingle(snapshot, name))
+        .flatMap(
+            user ->
+                user.slots(snapshot)
+                    .flatMap(
+                        slot ->
+                            snapshot.tasksIn(user.service().id(), slot).reversed().stream()
+                                .filter(task -> task.occupiesNode() || task.isUnscheduled())
+                                .limit(1)))
+        .filter(
+            task ->
+                VolumeNames.mounted(task.template(), task.slot(), null).contains(name)
+                    && !Volumes.isShared(snapshot, name, task.node()));
   }
 
   /** Whether the node has a copy of one of the task's volumes that the task must not trust. */
   public boolean hasOlderCopy(Task task, Node node) {
-    for (Mount mount : VolumeNames.written(task.template())) {
+    for (Mount mount : VolumeNames.local(task.template())) {
       String name = VolumeNames.of(mount, task.template(), task.slot(), node);
       NodeVolume copy = Volumes.find(snapshot, name, node.id()).orElse(null);
       if (copy != null

@@ -9,14 +9,17 @@ import dev.swarm.core.model.VolumeOperation;
 import dev.swarm.core.model.VolumeOperation.Phase;
 import dev.swarm.core.model.VolumeWriter;
 import dev.swarm.core.spec.Storage;
+import dev.swarm.core.spec.VolumeKind;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
-import dev.swarm.core.store.Table;
 import dev.swarm.core.store.VolumeIndex;
 import dev.swarm.core.store.VolumeNames;
+import dev.swarm.core.store.VolumeUsers;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Looks up the recorded copies of named volumes. There are none below {@link
@@ -49,6 +52,85 @@ public final class Volumes {
     return snapshot.table(StoredKinds.VOLUMES).find(NodeVolume.id(name, node));
   }
 
+  /**
+   * Returns the copies that new tasks may join: the written ones, else the imported, else the
+   * found.
+   */
+  public static List<NodeVolume> withData(Snapshot snapshot, String name) {
+    List<NodeVolume> copies = named(snapshot, name);
+    return Stream.<Predicate<NodeVolume>>of(
+            copy -> copy.isLatest() && !copy.services().isEmpty(),
+            NodeVolume::isLatest,
+            copy -> copy.state() == NodeVolume.State.FOUND)
+        .map(rank -> copies.stream().filter(rank).toList())
+        .filter(best -> !best.isEmpty())
+        .findFirst()
+        .orElse(List.of());
+  }
+
+  public static List<VolumeUsers.User> users(Snapshot snapshot, String name) {
+    return VolumeUsers.of(snapshot.services()).named(name);
+  }
+
+  /**
+   * Whether the specs ask for one copy. Constraints or earlier specs may still have made several.
+   */
+  public static boolean isSingle(Snapshot snapshot, String name) {
+    return VolumeUsers.of(snapshot.services()).isSingle(name);
+  }
+
+  /** Returns why the volume's users do not all see the same data. */
+  public static Optional<String> whyPerNode(Snapshot snapshot, String name) {
+    List<NodeVolume> data = withData(snapshot, name);
+    return VolumeUsers.of(snapshot.services())
+        .whyPerNode(name)
+        .or(
+            () ->
+                Optional.of("it has data on " + data.size() + " nodes")
+                    .filter(_ -> data.size() > 1));
+  }
+
+  /** Returns the kind of a volume that a service mounts. */
+  public static Optional<VolumeKind> kind(Snapshot snapshot, String name) {
+    List<VolumeUsers.User> users = users(snapshot, name);
+    boolean apart =
+        users.size() > 1
+            && withData(snapshot, name).stream()
+                .anyMatch(
+                    copy ->
+                        users.stream()
+                            .anyMatch(
+                                user ->
+                                    copy.departs(
+                                        user.service().name(), NodeVolume.Departure.WITHOUT_DATA)));
+    return users.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            apart || whyPerNode(snapshot, name).isPresent()
+                ? VolumeKind.PER_NODE
+                : VolumeKind.SINGLE);
+  }
+
+  /** Whether tasks wait if the copy disappears. Otherwise they get a new one, as in Docker. */
+  public static boolean isGuarded(Snapshot snapshot, NodeVolume copy) {
+    return !users(snapshot, copy.name()).isEmpty() && isSingle(snapshot, copy.name());
+  }
+
+  /** Returns the moves and exports of a copy, sorted by ID. */
+  public static Stream<VolumeOperation> operations(Snapshot snapshot, String name, NodeId node) {
+    return snapshot.table(StoredKinds.VOLUME_OPERATIONS).stream()
+        .filter(one -> one.source().equals(node) && one.volumes().contains(name))
+        .sorted(Comparator.comparing(VolumeOperation::id));
+  }
+
+  /** Whether an update or a deploy waits for the copy to be moved. */
+  public static boolean isAskedToMove(Snapshot snapshot, NodeVolume copy) {
+    return copy.state() != NodeVolume.State.LEFT_BEHIND
+        && copy.departures().containsValue(NodeVolume.Departure.WITH_DATA)
+        && users(snapshot, copy.name()).stream()
+            .anyMatch(user -> copy.departs(user.service().name(), NodeVolume.Departure.WITH_DATA));
+  }
+
   /** Returns the replicas whose latest data is in the copy. Global services have no such record. */
   public static List<VolumeWriter> writers(Snapshot snapshot, NodeVolume copy) {
     return VolumeIndex.members(
@@ -75,14 +157,7 @@ public final class Volumes {
 
   /** Whether no task may use the copy, because of a move's last pass or an export. */
   public static boolean isFrozen(Snapshot snapshot, String name, NodeId node) {
-    Table<String, VolumeOperation> operations = snapshot.table(StoredKinds.VOLUME_OPERATIONS);
-    return !operations.isEmpty()
-        && operations.stream()
-            .anyMatch(
-                one ->
-                    one.phase() == Phase.FROZEN
-                        && one.source().equals(node)
-                        && one.volumes().contains(name));
+    return operations(snapshot, name, node).anyMatch(one -> one.phase() == Phase.FROZEN);
   }
 
   /** Whether the node reports that the volume's data is not on the node's own disk. */

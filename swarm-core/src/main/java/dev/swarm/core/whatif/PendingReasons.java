@@ -8,6 +8,7 @@ import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.model.TaskStatus;
+import dev.swarm.core.model.VolumeOperation;
 import dev.swarm.core.plan.Command;
 import dev.swarm.core.scheduler.Scheduler;
 import dev.swarm.core.store.Change;
@@ -18,6 +19,7 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** Explains why tasks do not run at the end of a simulation. */
 final class PendingReasons {
@@ -41,6 +43,11 @@ final class PendingReasons {
     }
     if (node.isDown() && waitsForNode(service, task, node)) {
       return "waiting for node %s to return (--reschedule-after)".formatted(node.name());
+    }
+    Optional<VolumeOperation> move = new VolumeRule(snapshot).unfinishedMove(task, node.id());
+    if (move.isPresent() && !node.isDown()) {
+      return "volume %s cannot move: %s"
+          .formatted(move.get().volumes().getFirst(), move.get().message());
     }
     if (node.isDown() || node.isDrained()) {
       return schedulingErrors.computeIfAbsent(service.id(), _ -> schedulingError(service, task));

@@ -6,6 +6,7 @@ import dev.swarm.core.control.node.NodeDecisions;
 import dev.swarm.core.control.node.Voters;
 import dev.swarm.core.deploy.DeployControl;
 import dev.swarm.core.drain.DrainControl;
+import dev.swarm.core.model.Drain;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
@@ -48,12 +49,9 @@ record Scenario(
   static Scenario draining(DrainNodeRequest request) {
     DrainNodeRequest.Builder drain = request.toBuilder();
     // A simulated job never ends, so the deadline must pass within the simulation.
-    if (Durations.toJava(request.getDeadline()).compareTo(Simulation.QUIET_PERIOD) >= 0) {
-      drain.clearDeadline();
-    }
-    // Simulated agents copy no data. The tasks need the same room if they move without it.
-    if (request.getMoveVolumes()) {
-      drain.clearMoveVolumes().clearStopPinned().setLeaveVolumes(true);
+    if (!request.hasDeadline()
+        || Durations.toJava(request.getDeadline()).compareTo(Simulation.QUIET_PERIOD) >= 0) {
+      drain.setDeadline(Durations.toWire(Drain.DEFAULT_DEADLINE));
     }
     return new Scenario(
         new TreeSet<>(),

@@ -7,6 +7,9 @@ import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskId;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.model.TaskStatus;
+import dev.swarm.core.model.VolumeOperation;
+import dev.swarm.core.move.MoveSteps;
+import dev.swarm.core.move.VolumeOperations;
 import dev.swarm.core.orchestrator.SlotController.SlotKey;
 import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Key;
@@ -139,12 +142,31 @@ final class Simulation {
         reconcile();
       } else if (!unreported.isEmpty()) {
         report();
+      } else if (advanceMove()) {
+        lastTaskChange = now;
       } else if (keys.next().isBefore(lastTaskChange.plus(QUIET_PERIOD))) {
         now = keys.next();
       } else {
         return true;
       }
     }
+  }
+
+  /** Takes the next step of a move or an export, as if copying took no time. */
+  private boolean advanceMove() {
+    Optional<VolumeOperation> next =
+        VolumeOperations.all(snapshot).filter(VolumeOperation::isTransferring).findFirst();
+    next.ifPresent(
+        move -> {
+          MoveSteps steps = MoveSteps.of(move);
+          var _ =
+              submit(
+                      move.phase() == VolumeOperation.Phase.COPYING
+                          ? steps.freeze()
+                          : steps.commit())
+                  .flatMap(why -> submit(steps.fail(why.message())));
+        });
+    return next.isPresent();
   }
 
   private void reconcile() {

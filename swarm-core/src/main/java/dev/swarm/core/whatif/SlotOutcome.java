@@ -4,12 +4,14 @@ import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
+import dev.swarm.core.move.VolumeOperations;
 import dev.swarm.core.orchestrator.SlotController.SlotKey;
 import dev.swarm.core.spec.Storage;
 import dev.swarm.core.store.SlotAttempts;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.UpdateRules;
 import dev.swarm.core.volume.VolumeRule;
+import dev.swarm.core.volume.Volumes;
 import dev.swarm.v1.PendingTask;
 import dev.swarm.v1.TaskChange;
 import dev.swarm.v1.VolumeLeft;
@@ -136,7 +138,11 @@ final class SlotOutcome {
             && after
                 .nodes()
                 .find(task.node())
-                .filter(node -> node.isDown() || node.isDrained())
+                .filter(
+                    node ->
+                        node.isDown()
+                            || node.isDrained()
+                            || new VolumeRule(after).awaitsMove(task, node))
                 .isPresent();
     return mustLeave || task.state() != TaskState.RUNNING ? Optional.of(task) : Optional.empty();
   }
@@ -161,13 +167,17 @@ final class SlotOutcome {
     Task next = remaining.getLast();
     List<String> volumes =
         next.template().spec().getContainer().getMountsList().stream()
-            .filter(mount -> Storage.of(mount) == Storage.LOCAL)
+            .filter(Storage::isLocal)
             .map(Mount::getSource)
             .distinct()
             .toList();
     VolumeRule rule = new VolumeRule(before);
     return rule.homes(next).stream()
         .filter(home -> !rule.isShared(home) || !rule.reaches(next.node(), home))
+        .filter(
+            home ->
+                !hasMoved(home)
+                    && !(home.node().equals(next.node()) && scenario.drain().getMoveVolumes()))
         .map(VolumeRule.Home::node)
         .filter(
             node -> scenario.vacates(node) || (next.occupiesNode() && !next.node().equals(node)))
@@ -181,5 +191,15 @@ final class SlotOutcome {
                     .addAllVolumes(volumes)
                     .setLost(scenario.lost().contains(node))
                     .build());
+  }
+
+  private boolean hasMoved(VolumeRule.Home home) {
+    return Volumes.operations(after, home.volume(), home.node())
+        .anyMatch(
+            move ->
+                !move.isUnsuccessful()
+                    && VolumeOperations.find(before, move.id())
+                        .filter(old -> !old.isTransferring())
+                        .isEmpty());
   }
 }

@@ -8,6 +8,7 @@ import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
+import dev.swarm.core.move.VolumeReport;
 import dev.swarm.core.orchestrator.SlotController.SlotKey;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.store.OrchestrationPause;
@@ -83,10 +84,14 @@ public final class WhatIf {
       Snapshot snapshot, DeployControl.Preview preview, Instant now, BooleanSupplier timedOut)
       throws RejectedException {
     requireOrchestration(snapshot);
-    return StackPlans.withPrediction(
-        preview.plan(),
-        new WhatIf(snapshot, Map.of(), now, timedOut)
-            .predict(Scenario.deploying(snapshot, preview)));
+    WhatIf whatIf = new WhatIf(snapshot, Map.of(), now, timedOut);
+    Simulation simulation = new Simulation(whatIf.start);
+    Scenario scenario = Scenario.deploying(snapshot, preview);
+    StackPlan.Builder plan =
+        StackPlans.withPrediction(preview.plan(), whatIf.predict(scenario, simulation)).toBuilder();
+    return plan.addAllVolumes(
+            VolumeReport.planned(simulation.snapshot(), scenario.deployment().serviceNames()))
+        .build();
   }
 
   /**
@@ -141,7 +146,10 @@ public final class WhatIf {
   }
 
   private Prediction predict(Scenario scenario) {
-    Simulation simulation = new Simulation(start);
+    return predict(scenario, new Simulation(start));
+  }
+
+  private Prediction predict(Scenario scenario, Simulation simulation) {
     Prediction.Builder prediction =
         Prediction.newBuilder().addAllErrors(scenario.applyTo(simulation));
     if (!managers.isEmpty()) {

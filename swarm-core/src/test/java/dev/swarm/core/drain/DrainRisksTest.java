@@ -63,11 +63,14 @@ class DrainRisksTest {
   void repeatedDrainIsJudgedWithoutTheEarlierDrainsOptions() {
     cluster.runtimes(a, "container");
     cluster.running(volume(replicated("db", 1), "pgdata"));
-    cluster.node("b");
+    cluster.runtimes(cluster.node("b"), "container");
 
     for (var earlier : List.of(request().setMoveVolumes(true), request().setStopPinned(true))) {
       cluster.accept(DrainControl.start(earlier.build()));
       cluster.run();
+      if (earlier.getMoveVolumes()) {
+        cluster.accept(VolumeControl.cancel("pgdata", a));
+      }
 
       assertEquals("", refusal(request().setMoveVolumes(true)));
       assertEquals("", refusal(request().setLeaveVolumes(true)));
@@ -152,5 +155,15 @@ class DrainRisksTest {
     cluster.running(constraint(replicated("nowhere", 1), "node.hostname==z"));
 
     assertEquals("", refusal(request()));
+  }
+
+  @Test
+  void drainIsRefusedIfItsVolumesCannotMove() {
+    cluster.runtimes(a, "container");
+    cluster.running(volume(replicated("db", 1), "pgdata"));
+    cluster.node("b");
+
+    assertContains(
+        "volume pgdata cannot move: no node can take it", refusal(request().setMoveVolumes(true)));
   }
 }

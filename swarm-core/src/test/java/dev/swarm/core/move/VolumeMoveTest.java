@@ -336,7 +336,7 @@ class VolumeMoveTest {
 
     cluster.advanceTime(Duration.ofDays(30));
     cluster.run();
-    assertEquals(List.of(), runsOn(db));
+    assertEquals(List.of(source), runsOn(db));
     assertFalse(drainStatus().getComplete());
     assertEquals(
         List.of("volume data has not moved: the disk is full"),

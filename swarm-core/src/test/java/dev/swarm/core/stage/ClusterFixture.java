@@ -5,6 +5,7 @@ import dev.swarm.core.allocator.VirtualIps;
 import dev.swarm.core.codec.ImageReader;
 import dev.swarm.core.codec.ImageWriter;
 import dev.swarm.core.control.node.Restoration;
+import dev.swarm.core.control.service.ServiceControl;
 import dev.swarm.core.control.task.TaskControl;
 import dev.swarm.core.loop.Controllers;
 import dev.swarm.core.loop.Draft;
@@ -35,8 +36,10 @@ import dev.swarm.core.port.IdSource;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.SlotAttempts;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.wire.ToWire;
 import docker.swarmkit.v1.Certificate;
 import docker.swarmkit.v1.ClusterSpec;
+import docker.swarmkit.v1.CreateServiceRequest;
 import docker.swarmkit.v1.Endpoint;
 import docker.swarmkit.v1.GetTaskRequest;
 import docker.swarmkit.v1.JobStatus;
@@ -50,6 +53,7 @@ import docker.swarmkit.v1.Platform;
 import docker.swarmkit.v1.PluginDescription;
 import docker.swarmkit.v1.Resources;
 import docker.swarmkit.v1.ServiceSpec;
+import docker.swarmkit.v1.UpdateServiceRequest;
 import docker.swarmkit.v1.Version;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -233,6 +237,28 @@ public final class ClusterFixture {
                 endpoint(spec, old.endpoint()),
                 snapshot.index() + 1,
                 Optional.of(old.spec()))));
+  }
+
+  /**
+   * Creates or updates a service as a user's request does, runs the cluster, and returns the
+   * warnings.
+   */
+  public String submit(ServiceSpec spec) {
+    Optional<Service> old = snapshot.serviceNamed(spec.getAnnotations().getName());
+    List<String> warnings =
+        old.isEmpty()
+            ? accept(ServiceControl.create(CreateServiceRequest.newBuilder().setSpec(spec).build()))
+                .getWarningsList()
+            : accept(ServiceControl.update(updateOf(old.get()).setSpec(spec).build()))
+                .getWarningsList();
+    run();
+    return String.join("\n", warnings);
+  }
+
+  public static UpdateServiceRequest.Builder updateOf(Service old) {
+    return UpdateServiceRequest.newBuilder()
+        .setServiceId(old.id().value())
+        .setServiceVersion(ToWire.version(old.meta().version()));
   }
 
   private Endpoint endpoint(ServiceSpec spec) {

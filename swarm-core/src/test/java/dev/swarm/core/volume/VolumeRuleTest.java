@@ -370,7 +370,7 @@ class VolumeRuleTest {
     assertRunsOn(home, id);
     assertEquals(List.of(), missing());
     cluster.advanceTime(Duration.ofMinutes(1));
-    cluster.update(id, constraint(DB, "node.hostname==home"));
+    cluster.submit(constraint(DB, "node.hostname==home"));
     assertRunsOn(SPARE, id);
   }
 

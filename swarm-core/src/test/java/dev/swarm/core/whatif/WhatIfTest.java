@@ -81,7 +81,7 @@ class WhatIfTest {
     Prediction prediction =
         WhatIf.drain(
             cluster.snapshot(),
-            DrainNodeRequest.newBuilder().setNodeId(a.value()).build(),
+            DrainNodeRequest.newBuilder().setNodeId(a.value()).setLeaveVolumes(true).build(),
             cluster.now(),
             () -> false);
 

@@ -3,6 +3,7 @@ package dev.swarm.manager.dispatcher;
 import dev.swarm.core.control.cluster.HeartbeatPeriods;
 import dev.swarm.core.control.node.NodeDecisions;
 import dev.swarm.core.control.node.Returned;
+import dev.swarm.core.control.volume.InventoryControl;
 import dev.swarm.core.maintenance.MaintenanceRecord;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Task;
@@ -622,6 +623,16 @@ public final class Dispatcher implements CommitListener {
       TaskStatus status = engineRestarts.corrected(task, Reported.status(update.getStatus(), now));
       statuses.merge(id, status, TaskStatus::after);
       news |= !task.status().after(status).equals(task.status());
+    }
+    if (request.hasVolumes()
+        && (request.getVolumes().getMarksCount() > 0
+            || snapshot.volumeIndex().byNode().contains(node))) {
+      return control
+          .submit(InventoryControl.record(node, request.getVolumes()))
+          .thenCombine(
+              control.report(node, statuses),
+              (recorded, _) ->
+                  UpdateTaskStatusResponse.newBuilder().setVolumesRecorded(recorded).build());
     }
     if (!news && leading) {
       return acknowledgeKnownStatuses();

@@ -9,8 +9,10 @@ import dev.swarm.core.spec.TaskFiles;
 import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
+import dev.swarm.core.volume.VolumeMarks;
 import dev.swarm.core.wire.ContainerOptionFallback;
 import dev.swarm.core.wire.ToWire;
+import dev.swarm.v1.VolumeClaim;
 import docker.swarmkit.v1.Assignment;
 import docker.swarmkit.v1.AssignmentChange;
 import docker.swarmkit.v1.AssignmentChange.AssignmentAction;
@@ -163,6 +165,10 @@ final class SentAssignmentsTracker {
       TaskInstance instance = snapshot.table(StoredKinds.TASK_INSTANCES).get(task.id().value());
       if (instance != null) {
         wire = wire.toBuilder().setInstance(instance.info()).build();
+      }
+      List<VolumeClaim> claims = VolumeMarks.claims(snapshot, task);
+      if (!claims.isEmpty()) {
+        wire = wire.toBuilder().addAllVolumeClaims(claims).build();
       }
       Optional<String> problem = AgentMessageValidator.problem(wire);
       if (problem.isPresent()) {

@@ -1,5 +1,6 @@
 package dev.swarm.manager.volume;
 
+import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.VolumeOperation;
 import dev.swarm.core.move.MoveSteps;
 import dev.swarm.core.move.VolumeControl;
@@ -19,6 +20,7 @@ import dev.swarm.v1.VolumeFrame;
 import dev.swarm.v1.VolumeFrame.KindCase;
 import dev.swarm.v1.VolumeInvitation;
 import dev.swarm.v1.VolumeInvitation.Role;
+import dev.swarm.v1.VolumeMark;
 import dev.swarm.v1.VolumeMove;
 import dev.swarm.v1.VolumeTransferStarted;
 import java.io.IOException;
@@ -64,7 +66,13 @@ public final class MoveRunner implements CommitListener {
 
   private record Progress(long totalBytes, AtomicLong sentBytes) {}
 
-  private record Copy(VolumeStream source, VolumeStream destination, Progress progress) {}
+  /** A volume's transfer. Older nodes store no marks. */
+  private record Copy(
+      VolumeStream source,
+      VolumeStream destination,
+      Progress progress,
+      boolean sourceMarks,
+      boolean destinationMarks) {}
 
   /** Creates a runner that waits for a cluster state with {@code when}. */
   public MoveRunner(
@@ -169,8 +177,18 @@ public final class MoveRunner implements CommitListener {
     transfer.await(state.submit(steps.freeze()));
     awaitQuiet(move, transfer);
     pass(copies, true);
-    transfer.await(state.submit(steps.beginInstall()));
+    long generation = transfer.await(state.submit(steps.beginInstall())).index();
     for (Copy copy : copies) {
+      if (copy.sourceMarks) {
+        copy.source.send(
+            VolumeFrame.newBuilder()
+                .setMark(VolumeMark.newBuilder().setGeneration(generation))
+                .build());
+        VolumeFrame mark = copy.source.receive(KindCase.MARK);
+        if (copy.destinationMarks) {
+          copy.destination.send(mark);
+        }
+      }
       copy.destination.send(VolumeProtocol.INSTALL);
       copy.destination.receive(KindCase.DONE);
     }
@@ -183,21 +201,30 @@ public final class MoveRunner implements CommitListener {
     Map<String, Progress> counters = new ConcurrentHashMap<>();
     progress.put(move.id(), counters);
     long bytes = 0;
+    Snapshot snapshot = state.snapshot();
+    boolean marks = snapshot.featureLevel() >= FeatureLevel.VOLUME_MARKS;
     for (String name : move.volumes()) {
-      VolumeInvitation.Builder invitation = VolumeInvitation.newBuilder().setName(name);
+      VolumeInvitation.Builder invitation =
+          VolumeInvitation.newBuilder().setName(name).setMarks(marks);
       VolumeStream source = transfer.invite(move.source(), invitation.setRole(Role.SEND));
       VolumeTransferStarted volume = source.receive(KindCase.STARTED).getStarted();
       // The last volume's node checks the space for all of them.
       bytes += volume.getSizeBytes();
       invitation.setRole(Role.RECEIVE).setSizeBytes(bytes).putAllLabels(volume.getLabelsMap());
+      if (volume.getCompares()) {
+        VolumeOperations.overwritten(snapshot, name, move.source(), move.destination())
+            .ifPresent(invitation::setOverwrites);
+      }
       VolumeStream destination =
           transfer.invite(move.destination(), invitation.setCompares(volume.getCompares()));
-      if (destination.receive(KindCase.STARTED).getStarted().getCompares()) {
+      VolumeTransferStarted receiver = destination.receive(KindCase.STARTED).getStarted();
+      if (receiver.getCompares()) {
         TransferBroker.relay(destination, source, _ -> {});
       }
       Progress counter = new Progress(volume.getSizeBytes(), new AtomicLong());
       counters.put(name, counter);
-      copies.add(new Copy(source, destination, counter));
+      copies.add(
+          new Copy(source, destination, counter, marks && volume.getMarks(), receiver.getMarks()));
     }
     return copies;
   }

@@ -100,9 +100,7 @@ record VolumeFinder(Requests state, AgentRequests agents, Clock clock) {
   /** Returns the copy on the given node, or else the only current copy, or else the only copy. */
   VolumeControl currentCopy(Snapshot snapshot, VolumeReference volume) throws RejectedException {
     List<NodeVolume> current =
-        Volumes.named(snapshot, volume.getName()).stream()
-            .filter(copy -> copy.state() == NodeVolume.State.CURRENT)
-            .toList();
+        Volumes.named(snapshot, volume.getName()).stream().filter(NodeVolume::isLatest).toList();
     VolumeControl copy =
         volume.getNode().isEmpty() && current.size() == 1
             ? new VolumeControl(volume.getName(), current.getFirst().node())

@@ -26,6 +26,16 @@ public interface VolumeStore {
 
   List<Volume> list();
 
+  default Optional<Volume> find(String name) {
+    return list().stream().filter(volume -> volume.name().equals(name)).findFirst();
+  }
+
+  /**
+   * Calls {@code changed} when a volume may have been written or removed, in place of an earlier
+   * listener.
+   */
+  default void whenChanged(Runnable changed) {}
+
   List<Use> uses();
 
   /** Returns the containers of a Docker Compose project, including stopped ones. */

@@ -2,6 +2,7 @@ package dev.swarm.worker.report;
 
 import dev.swarm.core.port.AgentLink;
 import dev.swarm.core.port.EventLoop;
+import dev.swarm.v1.VolumeInventory;
 import docker.swarmkit.v1.TaskStatus;
 import docker.swarmkit.v1.UpdateTaskStatusRequest;
 import docker.swarmkit.v1.UpdateTaskStatusRequest.TaskStatusUpdate;
@@ -13,8 +14,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reports each task's latest status to the manager, with one batch in flight at a time. Undelivered
- * statuses stay pending for the next session. Confined to the event loop.
+ * Reports each task's latest status, and the node's volumes, to the manager, with one batch in
+ * flight at a time. Undelivered statuses stay pending for the next session. Confined to the event
+ * loop.
  */
 public final class StatusReporter {
   /** Statuses per batch; far below the manager's 4 MiB message limit. */
@@ -24,12 +26,15 @@ public final class StatusReporter {
   private final LinkedHashMap<String, TaskStatus> pending = new LinkedHashMap<>();
   private @Nullable Session session;
   private boolean sending;
+  private @Nullable VolumeInventory volumes;
+  private boolean volumesDue;
 
   /** An open manager session. Compared by identity, to ignore replies from earlier sessions. */
   private static final class Session {
     private final AgentLink link;
     private final String id;
     private final Consumer<String> failed;
+    private boolean recordsVolumes = true;
 
     Session(AgentLink link, String id, Consumer<String> failed) {
       this.link = link;
@@ -45,6 +50,7 @@ public final class StatusReporter {
   /** Starts reporting over a new session, and calls {@code failed} if a report fails. */
   public void open(AgentLink link, String sessionId, Consumer<String> failed) {
     session = new Session(link, sessionId, failed);
+    volumesDue = volumes != null;
     sending = false;
     send();
   }
@@ -61,13 +67,25 @@ public final class StatusReporter {
     send();
   }
 
+  /**
+   * Queues the volumes if they have changed, or if the managers could not store them before an
+   * upgrade.
+   */
+  public void report(VolumeInventory scanned) {
+    volumesDue |=
+        !scanned.equals(volumes)
+            || (session != null && !session.recordsVolumes && scanned.getMarksCount() > 0);
+    volumes = scanned;
+    send();
+  }
+
   public void forget(String taskId) {
     pending.remove(taskId);
   }
 
   private void send() {
     Session current = session;
-    if (current == null || sending || pending.isEmpty()) {
+    if (current == null || sending || (pending.isEmpty() && !volumesDue)) {
       return;
     }
     sending = true;
@@ -90,17 +108,29 @@ public final class StatusReporter {
               .setStatus(entry.getValue())
               .build());
     }
-    if (batch.isEmpty()) {
+    if (batch.isEmpty() && !volumesDue) {
       sending = false;
       return;
     }
-    UpdateTaskStatusRequest request =
-        UpdateTaskStatusRequest.newBuilder().setSessionId(current.id).addAllUpdates(batch).build();
+    UpdateTaskStatusRequest.Builder request =
+        UpdateTaskStatusRequest.newBuilder().setSessionId(current.id).addAllUpdates(batch);
+    if (volumesDue && volumes != null) {
+      request.setVolumes(volumes);
+      volumesDue = false;
+    }
     try {
       current
           .link
-          .updateTaskStatus(request)
-          .whenComplete((reply, error) -> loop.execute(() -> settle(current, batch, error)));
+          .updateTaskStatus(request.build())
+          .whenComplete(
+              (reply, error) ->
+                  loop.execute(
+                      () -> {
+                        if (error == null && request.hasVolumes()) {
+                          current.recordsVolumes = reply.getVolumesRecorded();
+                        }
+                        settle(current, batch, error);
+                      }));
     } catch (RuntimeException fault) {
       settle(current, batch, fault);
     }

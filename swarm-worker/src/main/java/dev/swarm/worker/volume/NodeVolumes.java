@@ -1,12 +1,15 @@
 package dev.swarm.worker.volume;
 
 import dev.swarm.core.port.Reason;
+import dev.swarm.core.volume.VolumeMarks;
 import dev.swarm.v1.ListVolumesRequest;
 import dev.swarm.v1.ListVolumesResponse;
 import dev.swarm.v1.VolumeCopy;
+import dev.swarm.v1.VolumeMark;
 import dev.swarm.worker.engine.VolumeStore;
 import dev.swarm.worker.engine.VolumeStore.Use;
 import dev.swarm.worker.engine.VolumeStore.Volume;
+import dev.swarm.worker.volume.MarkFiles.MarkFile;
 import dev.swarm.worker.volume.files.TreeSize;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -23,7 +26,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,10 +36,12 @@ final class NodeVolumes {
   private static final String STAGING_PREFIX = "swarm-staging-";
 
   private final VolumeStore store;
+  private final NodeMarks marks;
   private final AtomicLong stagingCount = new AtomicLong();
   private final Set<String> activeStaging = ConcurrentHashMap.newKeySet();
 
-  NodeVolumes(VolumeStore store) {
+  NodeVolumes(VolumeStore store, NodeMarks marks) {
+    this.marks = marks;
     this.store = store;
   }
 
@@ -62,18 +66,19 @@ final class NodeVolumes {
 
   /** Removes a volume, if it exists. */
   void remove(String name) throws IOException {
-    if (find(name).isPresent()) {
+    if (store.find(name).isPresent()) {
       requireUnused(name, _ -> true);
       store.remove(name);
     }
   }
 
   Volume get(String name) throws IOException {
-    return find(name).orElseThrow(() -> new IOException("the volume does not exist"));
+    return store.find(name).orElseThrow(() -> new IOException("the volume does not exist"));
   }
 
-  private Optional<Volume> find(String name) {
-    return store.list().stream().filter(volume -> volume.name().equals(name)).findFirst();
+  /** Marks a move's source as superseded, and returns the mark for the destination. */
+  VolumeMark send(Volume volume, long generation) throws IOException {
+    return marks.send(new MarkFile(volume), generation);
   }
 
   static Path directory(Volume volume) throws IOException {
@@ -108,26 +113,41 @@ final class NodeVolumes {
     }
   }
 
-  private void requireVacant(String name) throws IOException {
-    Optional<Volume> existing = find(name);
-    if (existing.isPresent()) {
-      try (Stream<Path> files = Files.list(directory(existing.get()))) {
-        if (files.findAny().isPresent()) {
-          throw new IOException(
-              "a volume of that name has other data; remove it with 'swarm volume rm' first");
-        }
-      }
-      requireUnused(name, _ -> true);
+  /**
+   * Returns the volume if it has files that may be overwritten: an image's, or those with the given
+   * mark.
+   */
+  private Optional<Volume> requireVacant(String name, VolumeMark overwrites) throws IOException {
+    Optional<Volume> existing = store.find(name);
+    if (existing.isEmpty()) {
+      return existing;
     }
+    MarkFile copy = new MarkFile(existing.get());
+    boolean hasFiles = copy.hasFiles();
+    if (hasFiles
+        && copy.mark().filter(mark -> mark.equals(overwrites) || mark.getDataId() == 0).isEmpty()) {
+      throw new IOException(
+          "a volume of that name has other data; remove it with 'swarm volume rm' first");
+    }
+    requireUnused(name, _ -> true);
+    return existing.filter(_ -> hasFiles);
   }
 
-  /** Prepares to receive about {@code bytes} for a volume that is empty or does not exist. */
-  Staging stage(String name, long bytes) throws IOException {
-    requireVacant(name);
+  /**
+   * Prepares to receive about {@code bytes} for a volume that has no data.
+   *
+   * @param overwrites the mark of an old copy whose files the transfer starts with, if any
+   */
+  Staging stage(String name, long bytes, VolumeMark overwrites) throws IOException {
+    Optional<Volume> old = requireVacant(name, overwrites).filter(_ -> overwrites.getDataId() != 0);
     removeLeftovers();
     Staging staging = new Staging(name);
     try {
-      staging.create(bytes);
+      staging.create(
+          old.isEmpty() ? bytes : Math.max(0, bytes - TreeSize.of(directory(old.get())).bytes()));
+      if (old.isPresent()) {
+        staging.takeFiles(old.get(), overwrites, staging.data());
+      }
       return staging;
     } catch (IOException | RuntimeException e) {
       staging.close();
@@ -135,7 +155,7 @@ final class NodeVolumes {
     }
   }
 
-  private static boolean isStaging(Volume volume) {
+  static boolean isStaging(Volume volume) {
     return volume.name().startsWith(STAGING_PREFIX) && volume.labels().containsKey(STAGING_LABEL);
   }
 
@@ -174,12 +194,30 @@ final class NodeVolumes {
             "the volume needs %d MiB, but only %d MiB are free"
                 .formatted(bytes >>> 20, free >> 20));
       }
+      createEmpty(data());
+    }
+
+    private void createEmpty(Path directory) throws IOException {
       // An archive need not have an entry for its root, and the daemon's umask may be strict.
       Files.setPosixFilePermissions(
-          Files.createDirectory(data()), PosixFilePermissions.fromString("rwxr-xr-x"));
+          Files.createDirectory(directory), PosixFilePermissions.fromString("rwxr-xr-x"));
       // With user namespaces, the engine gives a new volume to the containers' root user.
       for (String owner : List.of("unix:uid", "unix:gid")) {
-        Files.setAttribute(data(), owner, Files.getAttribute(root, owner));
+        Files.setAttribute(directory, owner, Files.getAttribute(root, owner));
+      }
+    }
+
+    /** Leaves a volume empty, unless a writer has started on it since it was checked. */
+    private void takeFiles(Volume volume, VolumeMark expected, Path to) throws IOException {
+      synchronized (marks) {
+        MarkFile copy = new MarkFile(volume);
+        if (!copy.mark().equals(Optional.of(expected))) {
+          throw new IOException("a task has begun to use the volume of that name");
+        }
+        copy.store(VolumeMarks.NONE);
+        Files.move(directory(volume), to, StandardCopyOption.ATOMIC_MOVE);
+        createEmpty(directory(volume));
+        copy.delete();
       }
     }
 
@@ -192,11 +230,22 @@ final class NodeVolumes {
     }
 
     /** Gives the data, which must be on disk, the volume's name. */
-    void install(Map<String, String> labels) throws IOException {
-      requireVacant(target);
-      Path directory = directory(store.create(target, labels));
-      // The kernel replaces a directory only if it is empty.
-      Files.move(data(), directory, StandardCopyOption.ATOMIC_MOVE);
+    void install(Map<String, String> labels, Optional<VolumeMark> mark) throws IOException {
+      Optional<Volume> fromImage = requireVacant(target, VolumeMarks.NONE);
+      if (fromImage.isPresent()) {
+        takeFiles(fromImage.get(), VolumeMarks.NONE, root.resolve("discarded"));
+      }
+      MarkFile copy = new MarkFile(store.create(target, labels));
+      Path directory = directory(copy.volume());
+      synchronized (marks) {
+        // The kernel replaces a directory only if it is empty.
+        Files.move(data(), directory, StandardCopyOption.ATOMIC_MOVE);
+        if (mark.isPresent()) {
+          copy.store(mark.get());
+        } else {
+          copy.delete();
+        }
+      }
       for (Path changed : List.of(parent(directory), parent(parent(directory)))) {
         try (FileChannel channel = FileChannel.open(changed)) {
           channel.force(true);

@@ -1,6 +1,7 @@
 package dev.swarm.worker.volume;
 
 import dev.swarm.core.port.AgentLink;
+import dev.swarm.core.port.EventLoop;
 import dev.swarm.core.port.Reason;
 import dev.swarm.core.port.StreamReceiver;
 import dev.swarm.core.text.Printable;
@@ -10,11 +11,14 @@ import dev.swarm.core.wire.VolumeProtocol;
 import dev.swarm.host.VolumeStream;
 import dev.swarm.v1.VolumeAnswer;
 import dev.swarm.v1.VolumeFrame;
+import dev.swarm.v1.VolumeInventory;
 import dev.swarm.v1.VolumeInvitation;
 import dev.swarm.worker.engine.Engine;
 import dev.swarm.worker.engine.EngineException;
+import dev.swarm.worker.engine.VolumeStore;
 import dev.swarm.worker.session.RequestHandlers;
 import java.io.IOException;
+import java.security.SecureRandom;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -22,10 +26,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Handles the leader's requests about volumes, each on its own thread. */
+/**
+ * Reports and guards this node's volumes, and handles the leader's requests about them, each on its
+ * own thread.
+ */
 public final class VolumeHandler {
   private static final Logger LOG = LoggerFactory.getLogger(VolumeHandler.class);
 
@@ -33,16 +41,56 @@ public final class VolumeHandler {
   private final Optional<NodeVolumes> volumes;
   private final Set<StreamReceiver<VolumeFrame>> calls = ConcurrentHashMap.newKeySet();
 
+  private final Optional<VolumeStore> store;
+  private final Optional<NodeMarks> marks;
+  private final Optional<InventoryScanner> scanner;
+
+  /** Creates a handler that reports to nobody. */
   public VolumeHandler(Engine engine, RequestHandlers requests, Executor threads) {
+    this(engine, marksOf(engine), requests, threads, _ -> {});
+  }
+
+  public VolumeHandler(
+      Engine engine,
+      Optional<NodeMarks> marks,
+      RequestHandlers requests,
+      Executor threads,
+      Consumer<VolumeInventory> report) {
     this.threads = threads;
-    volumes = engine.volumes().map(NodeVolumes::new);
+    this.marks = marks;
+    store = engine.volumes();
+    volumes = store.map(present -> new NodeVolumes(present, marks.orElseThrow()));
+    scanner = marks.map(present -> new InventoryScanner(present, threads, report));
     requests.register(VolumeProtocol.LIST, request -> async(() -> volumes().list(request)));
     requests.register(VolumeProtocol.REMOVE, volume -> async(() -> remove(volume.getName())));
     requests.registerWithLink(VolumeProtocol.INVITE, this::accept);
   }
 
-  /** Removes the data of transfers that the daemon's previous run did not finish. */
+  /** Returns the marks of an engine's volumes, if it has any. */
+  public static Optional<NodeMarks> marksOf(Engine engine) {
+    return engine
+        .volumes()
+        .map(present -> new NodeMarks(new MarkFiles(present), new SecureRandom()));
+  }
+
+  /** Returns an engine that runs no task on a missing or superseded copy. */
+  public Engine guard(Engine engine, EventLoop loop) {
+    return marks
+        .<Engine>map(present -> new VolumeGuardEngine(engine, present, threads, loop, this::scan))
+        .orElse(engine);
+  }
+
+  /** Reports the node's volumes soon. */
+  public void scan() {
+    scanner.ifPresent(InventoryScanner::request);
+  }
+
+  /**
+   * Watches the volumes, and removes the data of transfers that the daemon's previous run did not
+   * finish.
+   */
   public void start() {
+    store.ifPresent(present -> present.whenChanged(this::scan));
     volumes.ifPresent(present -> threads.execute(present::removeLeftovers));
   }
 
@@ -65,6 +113,7 @@ public final class VolumeHandler {
   private VolumeAnswer remove(String name) throws IOException {
     checkName(name);
     volumes().remove(name);
+    scan();
     LOG.info("removed volume {} at the leader's request", name);
     return VolumeAnswer.getDefaultInstance();
   }
@@ -84,7 +133,7 @@ public final class VolumeHandler {
   }
 
   /** The leader ends the call, after the last frame or an error. */
-  private static void run(VolumeTransfer transfer, StreamReceiver<VolumeFrame> call) {
+  private void run(VolumeTransfer transfer, StreamReceiver<VolumeFrame> call) {
     String what =
         "%s of volume %s"
             .formatted(transfer.invitation().getRole(), transfer.invitation().getName());
@@ -97,6 +146,7 @@ public final class VolumeHandler {
       why = Excerpt.of(Reason.of(e), AgentMethod.ERROR_BYTES_MAX);
       LOG.info("{} failed: {}", what, Printable.of(why));
     } finally {
+      scan();
       if (!why.isEmpty()) {
         call.next(VolumeFrame.newBuilder().setError(why).build());
       }

@@ -1,10 +1,12 @@
 package dev.swarm.worker.volume;
 
+import dev.swarm.core.volume.VolumeMarks;
 import dev.swarm.core.wire.VolumeProtocol;
 import dev.swarm.host.VolumeStream;
 import dev.swarm.v1.VolumeFrame;
 import dev.swarm.v1.VolumeFrame.KindCase;
 import dev.swarm.v1.VolumeInvitation;
+import dev.swarm.v1.VolumeMark;
 import dev.swarm.v1.VolumeTransferStarted;
 import dev.swarm.worker.engine.VolumeStore.Use;
 import dev.swarm.worker.engine.VolumeStore.Volume;
@@ -16,6 +18,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Optional;
 
 /** This node's part in one export, import or move of a volume. */
 record VolumeTransfer(NodeVolumes volumes, VolumeInvitation invitation, VolumeStream leader) {
@@ -49,7 +52,7 @@ record VolumeTransfer(NodeVolumes volumes, VolumeInvitation invitation, VolumeSt
   }
 
   private void importArchive(String name) throws IOException {
-    try (NodeVolumes.Staging staging = volumes.stage(name, 0)) {
+    try (NodeVolumes.Staging staging = volumes.stage(name, 0, VolumeMarks.NONE)) {
       started(VolumeTransferStarted.newBuilder());
       TarArchive.extract(leader.input(), staging.data());
       leader.send(VolumeProtocol.DONE);
@@ -67,7 +70,8 @@ record VolumeTransfer(NodeVolumes volumes, VolumeInvitation invitation, VolumeSt
           VolumeTransferStarted.newBuilder()
               .setSizeBytes(TreeSize.of(directory).bytes())
               .putAllLabels(volume.labels())
-              .setCompares(true));
+              .setCompares(true)
+              .setMarks(true));
       if (leader.peek() == KindCase.DATA) {
         sender.compareWith(leader.input());
         leader.receive(KindCase.END);
@@ -83,12 +87,18 @@ record VolumeTransfer(NodeVolumes volumes, VolumeInvitation invitation, VolumeSt
       volumes.requireUnused(name, _ -> true);
       out.close();
     }
+    if (invitation.getMarks()) {
+      long generation = leader.receive(KindCase.MARK).getMark().getGeneration();
+      leader.send(VolumeFrame.newBuilder().setMark(volumes.send(volume, generation)).build());
+    }
   }
 
   private void receive(String name) throws IOException {
-    try (NodeVolumes.Staging staging = volumes.stage(name, invitation.getSizeBytes());
+    try (NodeVolumes.Staging staging =
+            volumes.stage(name, invitation.getSizeBytes(), invitation.getOverwrites());
         TreeReceiver receiver = TreeReceiver.overwrite(staging.data(), staging.scratch())) {
-      started(VolumeTransferStarted.newBuilder().setCompares(invitation.getCompares()));
+      started(
+          VolumeTransferStarted.newBuilder().setCompares(invitation.getCompares()).setMarks(true));
       if (invitation.getCompares()) {
         OutputStream out = leader.output();
         receiver.describe(out);
@@ -105,8 +115,12 @@ record VolumeTransfer(NodeVolumes volumes, VolumeInvitation invitation, VolumeSt
   }
 
   private void install(NodeVolumes.Staging staging, Map<String, String> labels) throws IOException {
+    Optional<VolumeMark> mark =
+        leader.peek() == KindCase.MARK
+            ? Optional.of(leader.receive(KindCase.MARK).getMark())
+            : Optional.empty();
     leader.receive(KindCase.INSTALL);
-    staging.install(labels);
+    staging.install(labels, mark);
     leader.send(VolumeProtocol.DONE);
   }
 

@@ -3,7 +3,9 @@ package dev.swarm.worker.volume;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.swarm.core.volume.VolumeMarks;
 import dev.swarm.worker.engine.VolumeStore;
+import dev.swarm.worker.engine.VolumeStore.Use;
 import docker.swarmkit.v1.Volume;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -11,6 +13,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -43,7 +46,10 @@ class NodeVolumesTest {
     assumeTrue(Files.getAttribute(directory, "unix:uid").equals(0), "needs root");
     Files.setAttribute(directory, "unix:uid", REMAPPED_ROOT);
 
-    try (NodeVolumes.Staging staging = new NodeVolumes(new OneVolume(directory)).stage("data", 0)) {
+    VolumeStore store = new OneVolume(directory);
+    try (NodeVolumes.Staging staging =
+        new NodeVolumes(store, new NodeMarks(new MarkFiles(store), new Random(1)))
+            .stage("data", 0, VolumeMarks.NONE)) {
       assertEquals(REMAPPED_ROOT, Files.getAttribute(staging.data(), "unix:uid"));
     }
   }

@@ -13,15 +13,26 @@ import java.util.Map;
 public final class VolumeFormatter {
   private static final Map<String, String> HEADERS =
       Map.of(
-          "Name", "NAME",
-          "Node", "NODE",
-          "NodeID", "NODE ID",
-          "Driver", "DRIVER",
-          "State", "STATE",
-          "Services", "SERVICES",
-          "InUse", "IN USE",
-          "Size", "SIZE",
-          "Note", "NOTE");
+          "Name",
+          "NAME",
+          "Node",
+          "NODE",
+          "NodeID",
+          "NODE ID",
+          "Driver",
+          "DRIVER",
+          "State",
+          "STATE",
+          "Kind",
+          "KIND",
+          "Services",
+          "SERVICES",
+          "InUse",
+          "IN USE",
+          "Size",
+          "SIZE",
+          "Note",
+          "NOTE");
 
   private VolumeFormatter() {}
 
@@ -34,7 +45,7 @@ public final class VolumeFormatter {
     String table =
         "table {{.Name}}\t{{.Node}}\t{{.Driver}}\t{{.State}}\t{{.Services}}\t"
             + (sizes ? "{{.Size}}\t" : "")
-            + "{{.Note}}";
+            + "{{.Kind}}\t{{.Note}}";
     return new ListFormatter(table, HEADERS)
         .render(format, copies.stream().map(VolumeFormatter::row).toList());
   }
@@ -57,18 +68,27 @@ public final class VolumeFormatter {
   private static JsonNode row(VolumeCopy copy) {
     return ListFormatter.row(
         Map.of(
-            "Name", copy.getName(),
-            "Node", copy.getNodeName(),
-            "NodeID", copy.getNodeId(),
-            "Driver", copy.getDriver(),
+            "Name",
+            copy.getName(),
+            "Node",
+            copy.getNodeName(),
+            "NodeID",
+            copy.getNodeId(),
+            "Driver",
+            copy.getDriver(),
             "State",
-                TableValueFormatter.capitalize(
-                    copy.getState().name().toLowerCase(Locale.ROOT).replace('_', ' ')),
-            "Services", String.join(", ", copy.getServicesList()),
-            "InUse", copy.getInUse(),
+            TableValueFormatter.capitalize(
+                copy.getState().name().toLowerCase(Locale.ROOT).replace('_', ' ')),
+            "Services",
+            String.join(", ", copy.getServicesList()),
+            "Kind",
+            copy.getKind(),
+            "InUse",
+            copy.getInUse(),
             "Size",
-                copy.hasSizeBytes() ? HumanReadableUnitFormatter.bytes(copy.getSizeBytes()) : "N/A",
-            "Note", note(copy)));
+            copy.hasSizeBytes() ? HumanReadableUnitFormatter.bytes(copy.getSizeBytes()) : "N/A",
+            "Note",
+            note(copy)));
   }
 
   private static String note(VolumeCopy copy) {

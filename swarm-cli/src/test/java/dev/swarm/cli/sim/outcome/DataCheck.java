@@ -38,22 +38,33 @@ record DataCheck(RunHistory history) {
         .findFirst();
   }
 
-  /** As in Docker, a global service or several writing replicas ask for a copy on each node. */
+  /**
+   * As in Docker, a global service or several writing replicas ask for a copy on each node.
+   * Otherwise the operator must have been told.
+   */
   private boolean isPerNode(String volume, Duration at) {
     return history
-        .events(Duration.ZERO, at)
-        .flatMap(one -> one.specs().stream())
-        .anyMatch(
-            spec ->
-                spec.getTask().getContainer().getMountsList().stream()
-                    .filter(mount -> mount.getSource().equals(volume))
-                    .anyMatch(
-                        mount ->
-                            spec.hasGlobal()
-                                || spec.hasGlobalJob()
-                                || (!mount.getReadonly()
-                                    && (spec.getReplicated().getReplicas() > 1
-                                        || spec.getReplicatedJob().getMaxConcurrent() > 1))));
+            .events(Duration.ZERO, at)
+            .flatMap(Operation::warnings)
+            .anyMatch(warning -> warning.contains("volume " + volume + " is split"))
+        || history
+            .events(Duration.ZERO, at)
+            .flatMap(one -> one.specs().stream())
+            .anyMatch(
+                spec ->
+                    spec.getTask().getContainer().getMountsList().stream()
+                        .filter(mount -> mount.getSource().equals(volume))
+                        .anyMatch(
+                            mount ->
+                                spec.hasGlobal()
+                                    || spec.hasGlobalJob()
+                                    || (!mount.getReadonly()
+                                        && !mount
+                                            .getVolumeOptions()
+                                            .getLabelsMap()
+                                            .containsValue("single")
+                                        && (spec.getReplicated().getReplicas() > 1
+                                            || spec.getReplicatedJob().getMaxConcurrent() > 1))));
   }
 
   private boolean isGivenUp(Write write, Container reader) {
@@ -82,7 +93,7 @@ record DataCheck(RunHistory history) {
       return true;
     }
     if (event.mentions(host)
-        && (event.is("fault replace")
+        && (event.is("fault replace", "swarm node rm")
             || line.has("leave-volumes")
             || line.values("availability").contains("drain"))) {
       return true;

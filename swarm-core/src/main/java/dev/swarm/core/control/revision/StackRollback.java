@@ -145,7 +145,8 @@ final class StackRollback {
                 reply::addWarnings)
             : staged.run(
                 ServiceControl.create(
-                    CreateServiceRequest.newBuilder().setSpec(step.spec()).build()));
+                    CreateServiceRequest.newBuilder().setSpec(step.spec()).build(),
+                    Origin.REVISION));
     if (refused.isPresent()) {
       return refused;
     }

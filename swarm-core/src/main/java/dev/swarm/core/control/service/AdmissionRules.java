@@ -29,7 +29,8 @@ final class AdmissionRules {
               MaintenanceLabelValidator.supported(change.oldId(), change.spec(), change.state()),
           change -> CanaryLabelValidator.check(change.oldId(), change.spec(), change.state()),
           change -> ScheduleValidator.supported(change.oldId(), change.spec(), change.state()),
-          change -> SchedulingLabelValidator.check(change.spec(), change.state()));
+          change -> SchedulingLabelValidator.check(change.spec(), change.state()),
+          VolumeAdmission::check);
 
   private AdmissionRules() {}
 

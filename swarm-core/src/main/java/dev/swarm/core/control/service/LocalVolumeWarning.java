@@ -36,8 +36,8 @@ public final class LocalVolumeWarning {
     }
     return Optional.of(
         ("service %s has one replica and writes node-local %s. If its node stays down, the task"
-                + " starts on another node without that data. Pin the service to a node with"
-                + " --constraint node.hostname==NODE, or set --reschedule-after never (in a Compose"
+                + " starts on another node without that data. To wait for the node,"
+                + " set --reschedule-after never (in a Compose"
                 + " file, the deploy label %s=never).")
             .formatted(
                 spec.getAnnotations().getName(),

@@ -135,6 +135,7 @@ public final class ServiceAdmission {
   private boolean staysUnchanged(Service old) {
     return !change.origin().isRollback()
         && change.origin() != Origin.ADOPTION
+        && !change.movesVolumes()
         && change.spec().equals(old.spec())
         && old.updateStatus().isEmpty()
         && !runsOnUpdate(old);

@@ -38,16 +38,22 @@ public final class ServiceControl {
 
   /** Stores a new service with its ports allocated. The orchestrator creates its tasks. */
   public static Decision<CreateServiceResponse> create(CreateServiceRequest request) {
+    return create(request, Origin.REQUEST);
+  }
+
+  /** Like {@link #create(CreateServiceRequest)}, as a step of another operation. */
+  public static Decision<CreateServiceResponse> create(
+      CreateServiceRequest request, Origin origin) {
     ServiceSpec spec = HostAddressValidator.withStoredAddresses(List.of(), request.getSpec());
     return Refuse.unless(
         ServiceSpecValidator.check(request.hasSpec(), spec),
-        () -> (draft, context) -> create(spec, draft, context));
+        () -> (draft, context) -> create(spec, origin, draft, context));
   }
 
   private static Verdict<CreateServiceResponse> create(
-      ServiceSpec spec, Snapshot draft, Decision.Context context) {
+      ServiceSpec spec, Origin origin, Snapshot draft, Decision.Context context) {
     return admit(
-        new SpecChange(draft, context, Origin.REQUEST, Optional.empty(), spec),
+        new SpecChange(draft, context, origin, Optional.empty(), spec),
         (admitted, stored) ->
             CreateServiceResponse.newBuilder()
                 .setRollout(admitted.service().specVersion())

@@ -3,6 +3,7 @@ package dev.swarm.core.control.service;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.plan.Decision;
+import dev.swarm.core.spec.MoveVolumes;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
 import docker.swarmkit.v1.ServiceSpec;
@@ -48,6 +49,7 @@ public final class SpecChange {
   private final Optional<Service> old;
   private final List<Change> changes = new ArrayList<>();
   private final Set<String> warnings = new LinkedHashSet<>();
+  private final boolean movesVolumes;
   private ServiceSpec spec;
   private Optional<ServiceSpec> adoptedPrevious = Optional.empty();
 
@@ -61,7 +63,8 @@ public final class SpecChange {
     this.context = context;
     this.origin = origin;
     this.old = old;
-    this.spec = spec;
+    this.spec = MoveVolumes.without(spec);
+    movesVolumes = MoveVolumes.isRequested(spec);
   }
 
   /** Returns the cluster state before the change. */
@@ -80,6 +83,10 @@ public final class SpecChange {
   /** Returns the stored service; empty if the change creates one. */
   Optional<Service> old() {
     return old;
+  }
+
+  boolean movesVolumes() {
+    return movesVolumes;
   }
 
   ServiceId oldId() {

@@ -13,9 +13,13 @@ import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
+import dev.swarm.core.store.VolumeUsers;
+import dev.swarm.core.volume.VolumeMarks;
 import dev.swarm.core.volume.Volumes;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -39,12 +43,40 @@ public final class VolumeChanges {
   /** The data was copied: all writers follow it, and the source is left behind. */
   public static List<Change> moved(Snapshot snapshot, String name, NodeId from, NodeId to) {
     NodeVolume source = copy(snapshot, name, from);
-    NodeVolume destination =
-        NodeVolume.of(name, to)
-            .withServices(source.services())
-            .withLoss(source.dataLeftOn(), source.outdated());
+    return superseded(snapshot, source, successor(snapshot, source, copy(snapshot, name, to)));
+  }
+
+  /** Returns {@code next} as the copy that takes over from {@code old}. */
+  static NodeVolume successor(Snapshot snapshot, NodeVolume old, NodeVolume next) {
+    Map<String, NodeVolume.Departure> apart = new HashMap<>(old.departures());
+    apart.values().removeIf(NodeVolume.Departure.WITH_DATA::equals);
+    apart
+        .keySet()
+        .removeIf(
+            name ->
+                snapshot
+                    .serviceNamed(name)
+                    .flatMap(
+                        service ->
+                            snapshot
+                                .nodes()
+                                .find(next.node())
+                                .filter(node -> !VolumeUsers.admits(service, node)))
+                    .isEmpty());
+    return current(snapshot, next)
+        .withServices(old.services())
+        .withLoss(old.dataLeftOn(), old.outdated())
+        .withDepartures(apart);
+  }
+
+  private static NodeVolume current(Snapshot snapshot, NodeVolume copy) {
+    NodeVolume current = copy.resolved().withState(State.CURRENT);
+    return snapshot.featureLevel() >= FeatureLevel.VOLUME_MARKS ? current.gathering() : current;
+  }
+
+  static List<Change> superseded(Snapshot snapshot, NodeVolume source, NodeVolume destination) {
     List<Change> changes = new ArrayList<>();
-    changes.add(put(source.resolved().withState(State.LEFT_BEHIND)));
+    changes.add(put(source.resolved().withState(State.LEFT_BEHIND).withDepartures(Map.of())));
     changes.add(put(destination));
     Volumes.writers(snapshot, source).forEach(writer -> changes.add(redirect(writer, destination)));
     return changes;
@@ -57,7 +89,13 @@ public final class VolumeChanges {
 
   /** The copy has the data that the operator wants. Writers on other nodes stay there. */
   public static List<Change> imported(Snapshot snapshot, String name, NodeId node) {
-    return List.of(put(copy(snapshot, name, node).resolved().withState(State.CURRENT)));
+    return List.of(put(accepted(snapshot, copy(snapshot, name, node))));
+  }
+
+  /** Returns the copy as the current one, with whatever its node has. */
+  private static NodeVolume accepted(Snapshot snapshot, NodeVolume copy) {
+    boolean stale = copy.state() == State.MISSING && copy.mark().getSent() == 0;
+    return current(snapshot, stale ? copy.withMark(VolumeMarks.NONE) : copy);
   }
 
   /** The copy no longer exists, so its writers may start on any node. */
@@ -122,7 +160,11 @@ public final class VolumeChanges {
     for (NodeVolume other : copies) {
       List<VolumeWriter> writers = Volumes.writers(snapshot, other);
       boolean left = !writers.isEmpty() && returning.containsAll(writers);
-      if (left && other.state() == State.CURRENT) {
+      if ((left && other.isLatest())
+          || (writers.isEmpty()
+              && !other.equals(kept)
+              && other.isLatest()
+              && Volumes.isSingle(snapshot, name))) {
         changes.add(put(other.resolved().withState(State.LEFT_BEHIND)));
       } else if (other.dataLeftOn().equals(node.id())
           || (other.isUnresolved() && other.state() == State.LEFT_BEHIND)) {
@@ -133,7 +175,7 @@ public final class VolumeChanges {
         Stream.concat(kept.services().stream(), returning.stream().map(VolumeWriter::service))
             .distinct()
             .toList();
-    changes.add(put(kept.resolved().withState(State.CURRENT).withServices(services)));
+    changes.add(put(accepted(snapshot, kept).withServices(services)));
     String outcome = returning.isEmpty() ? "" : ", and its tasks restart there";
     return Verdict.accept(
         changes,

@@ -92,7 +92,7 @@ class StackRevisionControlTest {
   }
 
   @Test
-  void rollbackWarnsIfItRecreatesAServiceWithALocalVolume() {
+  void rollbackAdvisesNoPinIfItRecreatesAServiceWithALocalVolume() {
     Mount volume =
         Mount.newBuilder().setType(Mount.Type.VOLUME).setSource("data").setTarget("/data").build();
     stack.put("db", spec -> spec.getTaskBuilder().getContainerBuilder().addMounts(volume));
@@ -100,9 +100,7 @@ class StackRevisionControlTest {
     stack.removeService("db");
     stack.deployed(true);
 
-    String warning = stack.rollBack(1).getWarnings(0);
-
-    assertTrue(warning.contains("db is created again") && warning.contains("data"), warning);
+    assertEquals(List.of(), stack.rollBack(1).getWarningsList());
   }
 
   @Test

@@ -1,6 +1,7 @@
 package dev.swarm.core.control.service;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.core.model.Node;
@@ -39,10 +40,10 @@ class LocalVolumeWarningTest {
   @Test
   void unpinnedReplicaWithLocalVolumeCausesWarningWithRemedies() {
     String warning = warning(DB).orElseThrow();
-    for (String part :
-        List.of("service db", "volume pgdata", "--constraint", "--reschedule-after never")) {
+    for (String part : List.of("service db", "volume pgdata", "--reschedule-after never")) {
       assertTrue(warning.contains(part), warning);
     }
+    assertFalse(warning.contains("--constraint"), "a pin would block volume move");
   }
 
   @ParameterizedTest

@@ -44,6 +44,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Flow;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -65,6 +66,7 @@ public final class DockerEngine implements Engine {
 
   private final EngineApi api;
   private final VolumeDescriptions volumeDescriptions = new VolumeDescriptions(this::listVolumes);
+  private final AtomicReference<@Nullable EngineEventReader> volumeEvents = new AtomicReference<>();
   private final Supplier<String> nodeId;
   private final SecretMountPreparer files;
   private final VolumeOptionsMismatchDetector volumes;
@@ -538,7 +540,14 @@ public final class DockerEngine implements Engine {
 
   @Override
   public Optional<VolumeStore> volumes() {
-    return Optional.of(new DockerVolumeStore(api));
+    return Optional.of(new DockerVolumeStore(api, this::watchVolumes));
+  }
+
+  private void watchVolumes(Runnable changed) {
+    EngineEventReader events =
+        new EngineEventReader(api, DockerVolumeStore.EVENTS, changed, () -> {}, _ -> changed.run());
+    Optional.ofNullable(volumeEvents.getAndSet(events)).ifPresent(EngineEventReader::close);
+    events.start(executor);
   }
 
   @Override
@@ -560,6 +569,7 @@ public final class DockerEngine implements Engine {
   @Override
   public void close() {
     watch.close();
+    Optional.ofNullable(volumeEvents.get()).ifPresent(EngineEventReader::close);
     executor.shutdownNow();
     api.close();
   }

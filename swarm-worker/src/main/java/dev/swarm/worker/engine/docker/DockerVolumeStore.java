@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.v1.ComposeContainer;
 import dev.swarm.worker.engine.VolumeStore;
+import dev.swarm.worker.engine.VolumeStore.Use;
 import docker.swarmkit.v1.Volume;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,10 +13,15 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
 /** Manages volumes through the Docker Engine API. */
-record DockerVolumeStore(EngineApi api) implements VolumeStore {
+record DockerVolumeStore(EngineApi api, Consumer<Runnable> listeners) implements VolumeStore {
+  /** Selects the events after which a volume may have other data. */
+  static final String EVENTS =
+      "{\"type\":[\"volume\"],\"event\":[\"unmount\",\"destroy\",\"prune\"]}";
+
   private static final Pattern ANONYMOUS = Pattern.compile("[0-9a-f]{64}");
   private static final String TASK_LABEL = ContainerCreateRequest.LABEL + "task.id";
 
@@ -27,6 +33,18 @@ record DockerVolumeStore(EngineApi api) implements VolumeStore {
         .filter(volume -> !ANONYMOUS.matcher(volume.path("Name").asText()).matches())
         .map(this::volume)
         .toList();
+  }
+
+  @Override
+  public Optional<Volume> find(String name) {
+    return EngineCallRunner.answered(() -> api.find("/volumes/" + EngineApi.escape(name)))
+        .filter(found -> found.path("Name").asText().equals(name))
+        .map(this::volume);
+  }
+
+  @Override
+  public void whenChanged(Runnable changed) {
+    listeners.accept(changed);
   }
 
   private Volume volume(JsonNode volume) {

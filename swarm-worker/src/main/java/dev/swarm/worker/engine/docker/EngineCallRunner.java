@@ -22,7 +22,7 @@ record EngineCallRunner(Executor executor) {
     return stage.thenApplyAsync(value -> answered(() -> call.apply(value)), executor);
   }
 
-  private static <T> T answered(Supplier<T> call) {
+  static <T> T answered(Supplier<T> call) {
     try {
       return call.get();
     } catch (ApiException | CompletionException e) {

@@ -5,6 +5,7 @@ import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.spec.AutoRebalance;
 import dev.swarm.core.spec.CanaryPolicy;
 import dev.swarm.core.spec.ContainerOption;
+import dev.swarm.core.spec.MoveVolumes;
 import dev.swarm.core.spec.PlacementRules;
 import dev.swarm.core.spec.ReadOnlySocket;
 import dev.swarm.core.spec.Schedule;
@@ -56,6 +57,9 @@ public final class LabelSupportValidator {
     }
     if (Schedule.of(spec).isPresent() && Schedule.of(before).isEmpty()) {
       commandContext.requireFeatureLevel(FeatureLevel.SCHEDULES, "set --schedule");
+    }
+    if (MoveVolumes.isRequested(spec)) {
+      commandContext.requireFeatureLevel(FeatureLevel.VOLUME_MARKS, "use --move-volumes");
     }
     if (added.isPresent()) {
       commandContext.requireFeatureLevel(LEVEL, "set the service label " + added.get());

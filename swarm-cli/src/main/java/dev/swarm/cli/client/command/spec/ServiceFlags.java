@@ -92,6 +92,7 @@ public final class ServiceFlags {
             list("env-add", "list", "Add or update an environment variable"),
             list("env-rm", "list", "Remove an environment variable"),
             toggle("force", "Replace all tasks even if no change requires it"),
+            toggle("move-volumes", "Move local volumes along if the tasks must leave their node"),
             list("generic-resource-add", "list", "Add a generic resource reservation (\"gpu=2\")"),
             list("generic-resource-rm", "list", "Remove a generic resource reservation (\"gpu\")"),
             list("group-add", "list", "Add a supplementary user group to the container"),

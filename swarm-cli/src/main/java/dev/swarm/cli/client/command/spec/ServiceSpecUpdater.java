@@ -7,6 +7,7 @@ import dev.swarm.compose.EnvVariableReader;
 import dev.swarm.core.docker.ImageReference;
 import dev.swarm.core.spec.ContainerSyntax;
 import dev.swarm.core.spec.HostAddresses;
+import dev.swarm.core.spec.MoveVolumes;
 import dev.swarm.core.spec.OnDisconnect;
 import dev.swarm.core.spec.PortSyntax;
 import dev.swarm.core.text.NumberParser;
@@ -94,6 +95,9 @@ public final class ServiceSpecUpdater {
     networks(task);
     replicas(spec);
     ports(spec);
+    if (flags.on("move-volumes")) {
+      MoveVolumes.request(spec);
+    }
   }
 
   private void process(TaskSpec.Builder task) throws IOException {

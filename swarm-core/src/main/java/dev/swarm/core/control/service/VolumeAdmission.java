@@ -1,0 +1,307 @@
+package dev.swarm.core.control.service;
+
+import dev.swarm.core.control.Checks;
+import dev.swarm.core.control.Refuse;
+import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.core.model.Node;
+import dev.swarm.core.model.NodeVolume;
+import dev.swarm.core.model.NodeVolume.Departure;
+import dev.swarm.core.model.Service;
+import dev.swarm.core.model.ServiceId;
+import dev.swarm.core.model.Slot;
+import dev.swarm.core.model.VolumeOperation;
+import dev.swarm.core.plan.Rejection;
+import dev.swarm.core.spec.ServiceMode;
+import dev.swarm.core.spec.Storage;
+import dev.swarm.core.spec.VolumeKind;
+import dev.swarm.core.store.Change;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.StoredKinds;
+import dev.swarm.core.store.VolumeNames;
+import dev.swarm.core.store.VolumeUsers;
+import dev.swarm.core.store.VolumeUsers.User;
+import dev.swarm.core.volume.VolumeRule;
+import dev.swarm.core.volume.VolumeRule.Home;
+import dev.swarm.core.volume.Volumes;
+import docker.swarmkit.v1.Endpoint;
+import docker.swarmkit.v1.JobStatus;
+import docker.swarmkit.v1.Mount;
+import docker.swarmkit.v1.ServiceSpec;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * Says when a spec separates tasks from their data, and records what the operator chose. Only a
+ * constraint that the operator sets now is consent to leaving data.
+ */
+final class VolumeAdmission {
+  /** Limits the warnings about a service whose replicas each have a volume. */
+  private static final int WARNINGS_MAX = 20;
+
+  private final SpecChange change;
+  private final Service service;
+
+  /** The state with the new spec. */
+  private final Snapshot trial;
+
+  /** The data of each replica that has any. */
+  private final Set<List<Home>> homes = new LinkedHashSet<>();
+
+  private final Map<String, Departure> departures = new TreeMap<>();
+  private final Set<String> warnings = new LinkedHashSet<>();
+
+  private VolumeAdmission(SpecChange change) {
+    this.change = change;
+    Snapshot state = change.state();
+    Endpoint ports =
+        Endpoint.newBuilder().addAllPorts(change.spec().getEndpoint().getPortsList()).build();
+    Service made =
+        Service.create(
+            change.old().map(Service::id).orElse(new ServiceId("new")),
+            change.spec(),
+            ports,
+            state.index() + 1);
+    service = made.mode().isJob() ? made.withJob(JobStatus.getDefaultInstance()) : made;
+    trial =
+        state
+            .apply(state.index() + 1, state.at(), List.of(new Change.PutService(service)))
+            .snapshot();
+    homes.addAll(new VolumeRule(trial).homes(service));
+  }
+
+  static Optional<Rejection> check(SpecChange change) {
+    if (!Storage.mountsLocal(change.spec().getTask())) {
+      return Checks.OK;
+    }
+    Optional<Rejection> refusal = refusal(change);
+    if (refusal.isEmpty()) {
+      VolumeAdmission admission = new VolumeAdmission(change);
+      (change.origin().restores() && admission.keepConstraints()
+              ? new VolumeAdmission(change)
+              : admission)
+          .run();
+    }
+    return refusal;
+  }
+
+  private static Optional<Rejection> refusal(SpecChange change) {
+    if (change.movesVolumes() && change.state().featureLevel() < FeatureLevel.VOLUME_MARKS) {
+      return Optional.of(
+          Refuse.precondition(
+              "--move-volumes needs feature level %d, but the swarm is at level %d: upgrade all managers"
+                  .formatted(FeatureLevel.VOLUME_MARKS, change.state().featureLevel())));
+    }
+    List<Mount> old =
+        change.old().map(service -> VolumeNames.local(service.template())).orElse(List.of());
+    for (Mount mount : change.spec().getTask().getContainer().getMountsList()) {
+      if (!mount.getVolumeOptions().containsLabels(VolumeKind.LABEL)
+          || VolumeKind.PER_NODE.isChosenBy(mount)
+          || old.contains(mount)) {
+        continue;
+      }
+      if (!VolumeKind.SINGLE.isChosenBy(mount)) {
+        return Optional.of(
+            Refuse.invalid(
+                "the label %s of volume %s must be single or per-node"
+                    .formatted(VolumeKind.LABEL, mount.getSource())));
+      }
+      if (ServiceMode.parse(change.spec()).isGlobal() && Storage.of(mount) == Storage.LOCAL) {
+        return Optional.of(
+            Refuse.invalid(
+                "a global service writes a copy of volume %s on each node: remove the label %s=single, or use a replicated service"
+                    .formatted(mount.getSource(), VolumeKind.LABEL)));
+      }
+    }
+    return Checks.OK;
+  }
+
+  /** Keeps the service's present constraints if the restored ones would take it from its data. */
+  private boolean keepConstraints() {
+    Service old = change.old().orElse(null);
+    Optional<Home> kept =
+        excluded()
+            .filter(home -> old != null && VolumeUsers.admits(old, node(home)) && !undoesLoss(home))
+            .findFirst();
+    if (old == null || kept.isEmpty()) {
+      return false;
+    }
+    ServiceSpec.Builder spec = change.spec().toBuilder();
+    spec.getTaskBuilder()
+        .getPlacementBuilder()
+        .clearConstraints()
+        .addAllConstraints(old.spec().getTask().getPlacement().getConstraintsList());
+    change.amend(spec.build());
+    change.warn(
+        "service %s keeps its current constraints, because the earlier ones exclude the node that now has volume %s"
+            .formatted(service.name(), kept.get().volume()));
+    return true;
+  }
+
+  /**
+   * Whether this rolls back the constraint that left the data, before the operator has accepted
+   * that loss.
+   */
+  private boolean undoesLoss(Home home) {
+    return change.origin().restores()
+        && copy(home)
+            .flatMap(copy -> Volumes.find(trial, copy.name(), copy.dataLeftOn()))
+            .filter(left -> left.departs(service.name(), Departure.WITHOUT_DATA))
+            .flatMap(left -> trial.nodes().find(left.node()))
+            .filter(node -> VolumeUsers.admits(service, node))
+            .isPresent();
+  }
+
+  private void run() {
+    excluded().forEach(this::separate);
+    homes.forEach(this::unite);
+    VolumeNames.local(service.template()).forEach(this::warnOfSplit);
+    if (change.origin() != SpecChange.Origin.ROTATION) {
+      warnings.stream().limit(WARNINGS_MAX).forEach(change::warn);
+    }
+    if (trial.featureLevel() >= FeatureLevel.VOLUME_MARKS) {
+      homes.stream()
+          .flatMap(List::stream)
+          .flatMap(home -> copy(home).stream())
+          .distinct()
+          .forEach(this::store);
+    }
+  }
+
+  private Stream<Home> excluded() {
+    return homes.stream()
+        .flatMap(List::stream)
+        .distinct()
+        .filter(home -> !VolumeUsers.admits(service, node(home)));
+  }
+
+  private void separate(Home home) {
+    Optional<Departure> earlier = copy(home).map(copy -> copy.departures().get(service.name()));
+    String what =
+        "the constraints of service %s exclude node %s, which has volume %s"
+            .formatted(service.name(), node(home).name(), home.volume());
+    if (change.movesVolumes()) {
+      departures.put(id(home), Departure.WITH_DATA);
+    } else if (earlier.isPresent()
+        && (earlier.get() == Departure.WITH_DATA || !isChosenNow(home))) {
+      departures.put(id(home), earlier.get());
+    } else if (isChosenNow(home)
+        || undoesLoss(home)
+        || !new VolumeRule(trial).needsConsent(service, home)) {
+      departures.put(id(home), Departure.WITHOUT_DATA);
+      warnings.add(
+          what
+              + ", so its tasks start without that data. To take data along, update or deploy with"
+              + " --move-volumes.");
+    } else {
+      warnings.add(
+          "the tasks of service %s wait, because its constraints exclude the node with volume %s. To take the data along, update or deploy with --move-volumes."
+              .formatted(service.name(), home.volume()));
+    }
+  }
+
+  /** Whether this request adds the mount, or a constraint that excludes the data's node. */
+  private boolean isChosenNow(Home home) {
+    return !change.origin().restores()
+        && change
+            .old()
+            .filter(
+                old ->
+                    new VolumeRule(change.state()).mounts(old, home)
+                        && service.template().policy().constraints().stream()
+                            .filter(one -> !one.matches(node(home)))
+                            .allMatch(old.template().policy().constraints()::contains))
+            .isEmpty();
+  }
+
+  /** Handles a replica whose volumes are on different nodes. */
+  private void unite(List<Home> ofReplica) {
+    List<Home> needed =
+        ofReplica.stream()
+            .filter(home -> !home.inherited() && VolumeUsers.admits(service, node(home)))
+            .toList();
+    for (Home home : needed) {
+      if (home.node().equals(needed.getFirst().node())) {
+        continue;
+      }
+      if (change.movesVolumes()
+          || copy(home)
+              .filter(copy -> copy.departs(service.name(), Departure.WITH_DATA))
+              .isPresent()) {
+        departures.put(id(home), Departure.WITH_DATA);
+      } else {
+        warnings.add(
+            "the tasks of service %s wait, because volumes %s and %s are on different nodes. To bring them together, update or deploy with --move-volumes."
+                .formatted(service.name(), needed.getFirst().volume(), home.volume()));
+      }
+    }
+  }
+
+  private void warnOfSplit(Mount mount) {
+    String name = VolumeNames.of(mount, service.template(), new Slot.Replica(1), null);
+    List<User> users = Volumes.users(trial, name);
+    List<NodeVolume> data = Volumes.withData(trial, name);
+    // A volume that only global services mount is per node by design.
+    if (name.contains("{{")
+        || trial.nodes().size() < 2
+        || users.stream().allMatch(user -> user.service().mode().isGlobal())
+        || users.stream().anyMatch(user -> VolumeKind.PER_NODE.isChosenBy(user.mount()))
+        || (data.isEmpty() && users.stream().noneMatch(User::writes))
+        || trial.nodes().stream().anyMatch(node -> Storage.isShared(node.description(), name))) {
+      return;
+    }
+    Volumes.whyPerNode(trial, name)
+        .or(
+            () ->
+                change.movesVolumes() && !data.isEmpty()
+                    ? Optional.empty()
+                    : users.stream()
+                        .filter(
+                            user ->
+                                !user.service().id().equals(service.id())
+                                    && (user.writes() || !mount.getReadonly())
+                                    && user.isApartFrom(service, trial.nodes()))
+                        .findFirst()
+                        .map(
+                            user ->
+                                "constraints keep services %s and %s apart"
+                                    .formatted(service.name(), user.service().name())))
+        .ifPresent(
+            why ->
+                warnings.add(
+                    "volume %s is split: each node has its own data, because %s. If that is intended, give the volume the label %s=per-node."
+                        .formatted(name, why, VolumeKind.LABEL)));
+  }
+
+  private void store(NodeVolume copy) {
+    Map<String, Departure> next = new HashMap<>(copy.departures());
+    next.keySet().removeIf(name -> trial.serviceNamed(name).isEmpty());
+    next.compute(service.name(), (_, _) -> departures.get(copy.id()));
+    if (!next.equals(copy.departures())) {
+      change.add(new Change.Put<>(StoredKinds.VOLUMES, copy.withDepartures(next)));
+    }
+    if (change.movesVolumes()) {
+      Volumes.operations(trial, copy.name(), copy.node())
+          .filter(VolumeOperation::isUnsuccessful)
+          .forEach(
+              failed -> change.add(new Change.Remove(StoredKinds.VOLUME_OPERATIONS, failed.id())));
+    }
+  }
+
+  private static String id(Home home) {
+    return NodeVolume.id(home.volume(), home.node());
+  }
+
+  private Optional<NodeVolume> copy(Home home) {
+    return Volumes.find(trial, home.volume(), home.node());
+  }
+
+  private Node node(Home home) {
+    return trial.nodes().find(home.node()).orElseThrow();
+  }
+}

@@ -1,0 +1,208 @@
+package dev.swarm.core.store;
+
+import dev.swarm.core.model.Node;
+import dev.swarm.core.model.NodeId;
+import dev.swarm.core.model.Service;
+import dev.swarm.core.model.ServiceId;
+import dev.swarm.core.model.Slot;
+import dev.swarm.core.model.TaskTemplate;
+import dev.swarm.core.spec.PlacementRules;
+import dev.swarm.core.spec.TaskPolicy;
+import dev.swarm.core.spec.VolumeKind;
+import docker.swarmkit.v1.Mount;
+import java.lang.ref.WeakReference;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the services that mount each node-local volume, and whether their specs let them share one
+ * copy. Immutable.
+ */
+public final class VolumeUsers {
+  private static final Pattern NUMBER = Pattern.compile("\\d{1,9}");
+
+  /** Building the index reads every service, so it is reused until one changes. */
+  private static volatile WeakReference<@Nullable VolumeUsers> last = new WeakReference<>(null);
+
+  private final Table<ServiceId, Service> services;
+  private final Map<String, List<User>> byName = new HashMap<>();
+
+  /** The mounts that give each replica its own volume, by the name without its numbers. */
+  private final Map<String, List<User>> bySlotPattern = new HashMap<>();
+
+  /**
+   * A service's mount of a volume.
+   *
+   * @param only the replica that mounts it, if the name depends on the replica
+   */
+  public record User(Service service, Mount mount, Optional<Slot> only) {
+    public boolean writes() {
+      return !mount.getReadonly();
+    }
+
+    /** Returns how many tasks may mount the volume at a time, unless the service is global. */
+    public int replicas() {
+      if (only.isPresent()) {
+        return 1;
+      }
+      return service.isJob()
+          ? Math.min(service.concurrent(), service.replicas())
+          : service.replicas();
+    }
+
+    public Stream<Slot> slots(Snapshot snapshot) {
+      return only.isPresent()
+          ? only.stream()
+          : snapshot.tasksOf(service.id()).slots().keys().stream().sorted();
+    }
+
+    /** Whether the service's constraints allow the node. */
+    public boolean admits(Node node) {
+      return VolumeUsers.admits(service, node);
+    }
+
+    /** Whether the constraints allow no node for both services. */
+    public boolean isApartFrom(Service other, Table<NodeId, Node> nodes) {
+      return nodes.stream().noneMatch(node -> admits(node) && VolumeUsers.admits(other, node));
+    }
+
+    private TaskPolicy policy() {
+      return service.template().policy();
+    }
+  }
+
+  private VolumeUsers(Table<ServiceId, Service> services) {
+    this.services = services;
+    services.stream()
+        .filter(service -> service.spec().getTask().getContainer().getMountsCount() > 0)
+        .sorted(Comparator.comparing(Service::name))
+        .forEach(
+            service ->
+                VolumeNames.local(service.template())
+                    .forEach(mount -> add(new User(service, mount, Optional.empty()))));
+  }
+
+  public static VolumeUsers of(Table<ServiceId, Service> services) {
+    VolumeUsers users = last.get();
+    if (users == null || users.services != services) {
+      users = new VolumeUsers(services);
+      last = new WeakReference<>(users);
+    }
+    return users;
+  }
+
+  /** Whether the service's constraints allow the node. */
+  public static boolean admits(Service service, Node node) {
+    return service.template().policy().constraints().stream().allMatch(one -> one.matches(node));
+  }
+
+  private void add(User user) {
+    String name = name(user, 1);
+    if (name.equals(name(user, 2))) {
+      byName.computeIfAbsent(name, _ -> new ArrayList<>()).add(user);
+    } else if (!user.service.mode().isGlobal()) {
+      bySlotPattern.computeIfAbsent(pattern(name), _ -> new ArrayList<>()).add(user);
+    }
+  }
+
+  private static String name(User user, int replica) {
+    return VolumeNames.of(user.mount, user.service.template(), new Slot.Replica(replica), null);
+  }
+
+  private static String pattern(String name) {
+    return NUMBER.matcher(name).replaceAll("");
+  }
+
+  /** Returns the mounts of a volume, also those of replicas that do not exist now. */
+  public List<User> named(String name) {
+    List<User> users = new ArrayList<>(byName.getOrDefault(name, List.of()));
+    if (!bySlotPattern.isEmpty()) {
+      for (User user : bySlotPattern.getOrDefault(pattern(name), List.of())) {
+        int offset = 1 - user.service.template().slotNumber(new Slot.Replica(1));
+        // Other digits may precede the replica's number, as in data0{{.Task.Slot}}.
+        NUMBER
+            .matcher(name)
+            .results()
+            .map(MatchResult::group)
+            .flatMapToInt(
+                digits ->
+                    IntStream.range(0, digits.length())
+                        .map(from -> Integer.parseInt(digits.substring(from)) + offset))
+            .filter(replica -> replica > 0 && name(user, replica).equals(name))
+            .findFirst()
+            .ifPresent(
+                replica ->
+                    users.add(
+                        new User(
+                            user.service, user.mount, Optional.of(new Slot.Replica(replica)))));
+      }
+    }
+    return users;
+  }
+
+  /** Returns the other services that may mount one of the template's volumes. */
+  public Stream<Service> sharingWith(TaskTemplate template) {
+    return VolumeNames.local(template).stream()
+        .map(mount -> VolumeNames.of(mount, template, new Slot.Replica(1), null))
+        .flatMap(name -> named(name).stream())
+        .map(User::service)
+        .filter(other -> !other.id().equals(template.serviceId()));
+  }
+
+  public boolean isSingle(String name) {
+    return whyPerNode(name).isEmpty();
+  }
+
+  /** Returns what in the specs, other than constraints, gives each node its own copy. */
+  public Optional<String> whyPerNode(String name) {
+    List<User> users = named(name);
+    if (name.contains("{{")) {
+      return Optional.of("its name depends on the node");
+    }
+    if (users.stream().anyMatch(user -> VolumeKind.PER_NODE.isChosenBy(user.mount))) {
+      return Optional.of("it has the label " + VolumeKind.LABEL + "=per-node");
+    }
+    if (users.stream().anyMatch(user -> VolumeKind.SINGLE.isChosenBy(user.mount))) {
+      return Optional.empty();
+    }
+    return users.stream()
+        .flatMap(
+            user ->
+                spreads(user, users).map(why -> "service " + user.service.name() + why).stream())
+        .findFirst();
+  }
+
+  private static Optional<String> spreads(User user, List<User> all) {
+    if (user.service.mode().isGlobal()) {
+      return Optional.of(" is global");
+    }
+    int limit = user.policy().maxReplicas();
+    if (user.replicas() > 1 && user.writes()) {
+      return Optional.of(" has several replicas that write it");
+    }
+    if (user.replicas() > 1 && ((limit > 0 && limit < user.replicas()) || excludes(user, user))) {
+      return Optional.of(" has replicas that cannot share a node");
+    }
+    return all.stream()
+        .filter(other -> !other.service.id().equals(user.service.id()) && excludes(user, other))
+        .findFirst()
+        .map(other -> " cannot share a node with service " + other.service.name());
+  }
+
+  private static boolean excludes(User one, User other) {
+    return !Collections.disjoint(one.policy().fixedPorts(), other.policy().fixedPorts())
+        || PlacementRules.of(one.service.spec().getAnnotations())
+            .patternMatching(other.service.spec().getAnnotations())
+            .isPresent();
+  }
+}

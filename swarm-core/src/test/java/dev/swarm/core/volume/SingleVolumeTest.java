@@ -1,0 +1,235 @@
+package dev.swarm.core.volume;
+
+import static dev.swarm.core.stage.ServiceSpecFixtures.bind;
+import static dev.swarm.core.stage.ServiceSpecFixtures.constraint;
+import static dev.swarm.core.stage.ServiceSpecFixtures.global;
+import static dev.swarm.core.stage.ServiceSpecFixtures.image;
+import static dev.swarm.core.stage.ServiceSpecFixtures.job;
+import static dev.swarm.core.stage.ServiceSpecFixtures.label;
+import static dev.swarm.core.stage.ServiceSpecFixtures.port;
+import static dev.swarm.core.stage.ServiceSpecFixtures.replicas;
+import static dev.swarm.core.stage.ServiceSpecFixtures.replicated;
+import static dev.swarm.core.stage.ServiceSpecFixtures.volume;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.swarm.core.drain.DrainControl;
+import dev.swarm.core.health.MissingData;
+import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.core.model.Node;
+import dev.swarm.core.model.Task;
+import dev.swarm.core.model.TaskState;
+import dev.swarm.core.move.VolumeControl;
+import dev.swarm.core.rebalance.Rebalancer;
+import dev.swarm.core.spec.PlacementRules;
+import dev.swarm.core.spec.RescheduleDelay;
+import dev.swarm.core.spec.VolumeKind;
+import dev.swarm.v1.DrainNodeRequest;
+import dev.swarm.v1.MovePlan;
+import dev.swarm.v1.RebalanceRequest;
+import docker.swarmkit.v1.NodeSpec.Availability;
+import docker.swarmkit.v1.ServiceSpec;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+class SingleVolumeTest extends VolumeScenario {
+  private static final ServiceSpec CRON = volume(replicated("cron", 1), "data");
+  private static final ServiceSpec WEB = reading(replicated("web", 3), "data");
+  private static final ServiceSpec BACKUP = reading(job("backup", 1, 1), "data");
+
+  private void drainWithVolumes() {
+    accept(
+        DrainControl.start(
+            DrainNodeRequest.newBuilder().setNodeId("a").setMoveVolumes(true).build()));
+  }
+
+  @Test
+  void writersReadersAndJobsJoinTheDataAndFollowItsMove() {
+    List.of(CRON, WEB, BACKUP).forEach(cluster::submit);
+    assertRunOn(a, "cron", "web", "backup");
+    cluster.report(task("backup").id(), TaskState.COMPLETE);
+
+    move(a, c);
+    cluster.submit(BACKUP);
+
+    assertRunOn(c, "db", "cron", "web", "backup");
+    assertEquals(Optional.of(VolumeKind.SINGLE), Volumes.kind(cluster.snapshot(), "data"));
+  }
+
+  @Test
+  void usersThatAreCreatedTogetherChooseANodeThatSuitsAll() {
+    cluster.service(reading(replicated("web", 2), "new"));
+    cluster.service(volume(replicated("app", 1), "new"));
+    cluster.service(constraint(volume(replicated("cron", 1), "new"), "node.hostname==c"));
+
+    assertRunOn(c, "web", "app", "cron");
+  }
+
+  @Test
+  void readersThatStartedFirstJoinTheWriter() {
+    cluster.submit(reading(replicated("web", 3), "new"));
+    assertEquals(3, nodesOf("web").size());
+
+    cluster.submit(volume(replicated("app", 1), "new"));
+
+    assertRunOn(task("app").node(), "web");
+  }
+
+  @Test
+  void initJobAndDatabaseBothGetAnImportedVolume() {
+    accept(new VolumeControl("seed", a).imported());
+    cluster.submit(volume(job("init", 1, 1), "seed"));
+    cluster.submit(volume(replicated("app", 1), "seed"));
+
+    assertRunOn(a, "init", "app");
+  }
+
+  @Test
+  void jobFindsTheVolumeOfAnyReplica() {
+    cluster.submit(volume(replicated("shard", 3), "shard0{{.Task.Slot}}"));
+    cluster.submit(reading(job("backup", 1, 1), "shard03"));
+
+    assertRunOn(cluster.only(cluster.liveTasks(service("shard").id(), 3)).node(), "backup");
+  }
+
+  @Test
+  void rebalanceLeavesReadersWithTheirData() {
+    cluster.submit(WEB);
+
+    MovePlan plan =
+        cluster.accept(
+            Rebalancer.plan(
+                cluster.snapshot(), RebalanceRequest.getDefaultInstance(), cluster.now()));
+
+    assertContains("local volume data", plan.toString());
+    assertRunOn(a, "web");
+  }
+
+  @Test
+  void drainKeepsAllUsersOnTheSourceUntilTheDataHasMoved() {
+    List.of(CRON, WEB, label(replicated("sidecar", 1), PlacementRules.WITH_LABEL, "db"))
+        .forEach(cluster::submit);
+    drainWithVolumes();
+    assertRunOn(a, "db", "cron", "web", "sidecar");
+
+    failMoveInItsLastPass();
+    pass(Duration.ofDays(2));
+    assertRunOn(a, "db", "cron", "web", "sidecar");
+
+    drainWithVolumes();
+    assertRunOn(finishMove(), "db", "cron", "web", "sidecar");
+  }
+
+  @Test
+  void volumesThatARuleOrAnIdleJobTiesMoveTogether() {
+    cluster.submit(label(volume(replicated("cache", 1), "cache"), PlacementRules.WITH_LABEL, "db"));
+    cluster.submit(label(reading(BACKUP, "files"), "dev.swarm.schedule", "0 3 1 6 *"));
+    cluster.submit(volume(replicated("app", 1), "files"));
+    assertRunOn(a, "cache", "app");
+
+    move(a, b);
+
+    assertRunOn(b, "db", "cache", "app");
+  }
+
+  @Test
+  void usersLeaveADownNodeTogetherAfterTheLongestWait() {
+    List.of(label(CRON, RescheduleDelay.LABEL, "1h"), WEB).forEach(cluster::submit);
+    cluster.state(a, Node.State.DOWN);
+
+    pass(Duration.ofMinutes(59));
+    assertRunOn(a, "db", "cron", "web");
+
+    pass(Duration.ofMinutes(2));
+    assertNotEquals(a, task("db").node());
+    assertRunOn(task("db").node(), "cron", "web");
+  }
+
+  @Test
+  void writerThatDoesNotFitBesideAnotherNeverTimesOut() {
+    cluster.submit(port(constraint(replicated("proxy", 1), "node.hostname==a"), 80));
+    cluster.submit(port(CRON, 80));
+
+    assertWaits("cron", "waiting for node a, which has volume data");
+    assertRunOn(a, "db");
+  }
+
+  static Stream<ServiceSpec> perNodeUsers() {
+    return Stream.of(
+        volume(global("web"), "data"),
+        volume(replicated("web", 3), "data"),
+        port(WEB, 80),
+        label(WEB, PlacementRules.CONFLICTS_LABEL, "db"));
+  }
+
+  @ParameterizedTest
+  @MethodSource("perNodeUsers")
+  void perNodeVolumeSpreadsAsInDockerAndTheRequestSaysSo(ServiceSpec spec) {
+    assertContains("volume data is split", cluster.submit(spec));
+
+    assertTrue(nodesOf("web").containsAll(Set.of(b, c)));
+    assertEquals(Optional.of(VolumeKind.PER_NODE), Volumes.kind(cluster.snapshot(), "data"));
+  }
+
+  @Test
+  void writersThatConstraintsKeepApartLoseNothing() {
+    assertContains(
+        "exclude node a, which has volume data",
+        cluster.submit(constraint(CRON, "node.hostname==b")));
+
+    assertRunOn(a, "db");
+    assertRunOn(b, "cron");
+    assertEquals(List.of(), MissingData.of(cluster.snapshot()));
+  }
+
+  @Test
+  void labelChoosesTheKind() {
+    assertEquals("", cluster.submit(ofKind(WEB, "per-node")));
+    cluster.submit(ofKind(volume(replicated("app", 3), "uploads"), "single"));
+
+    assertEquals(Set.of(a, b, c), nodesOf("web"));
+    assertRunOn(task("app").node(), "app");
+  }
+
+  @Test
+  void upgradeMovesNoReader() {
+    cluster.cluster(FeatureLevel.VOLUMES, 5);
+    cluster.submit(reading(replicated("web", 3), "old"));
+    cluster.submit(constraint(reading(replicated("apart", 1), "old"), "node.hostname==c"));
+    cluster.submit(constraint(volume(replicated("app", 1), "old"), "node.hostname==b"));
+    List<Task> before = cluster.tasks();
+
+    cluster.cluster(FeatureLevel.VOLUME_MARKS, 5);
+    cluster.failOver();
+    pass(Duration.ofHours(1));
+    assertEquals(before, cluster.tasks());
+
+    cluster.report(task("apart").id(), TaskState.FAILED);
+    pass(Duration.ofMinutes(1));
+    assertRunOn(c, "apart");
+  }
+
+  @Test
+  void replicaStaysWithItsHostPathWhileTheNodeCanRunIt() {
+    cluster.historyLimit(0);
+    ServiceSpec spec = port(bind(replicated("pg", 1), "/srv/pgdata"), 5432);
+    cluster.submit(constraint(spec, "node.hostname==a"));
+
+    cluster.submit(image(spec, "two"));
+    assertRunOn(a, "pg");
+    cluster.submit(replicas(spec, 0));
+    cluster.submit(spec);
+    assertRunOn(a, "pg");
+
+    cluster.availability(b, Availability.PAUSE);
+    cluster.availability(a, Availability.DRAIN);
+    assertRunOn(c, "pg");
+  }
+}

@@ -1,0 +1,149 @@
+package dev.swarm.core.volume;
+
+import static dev.swarm.core.stage.ServiceSpecFixtures.constraint;
+import static dev.swarm.core.stage.ServiceSpecFixtures.global;
+import static dev.swarm.core.stage.ServiceSpecFixtures.image;
+import static dev.swarm.core.stage.ServiceSpecFixtures.replicas;
+import static dev.swarm.core.stage.ServiceSpecFixtures.replicated;
+import static dev.swarm.core.stage.ServiceSpecFixtures.volume;
+import static dev.swarm.core.stage.ServiceSpecFixtures.with;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+
+import dev.swarm.core.control.service.ServiceControl;
+import dev.swarm.core.drain.DrainControl;
+import dev.swarm.core.health.MissingData;
+import dev.swarm.core.plan.Decision;
+import dev.swarm.core.plan.Verdict;
+import dev.swarm.core.progress.ServiceConvergence;
+import dev.swarm.core.spec.MoveVolumes;
+import dev.swarm.core.spec.VolumeKind;
+import dev.swarm.core.stage.ClusterFixture;
+import dev.swarm.v1.DrainNodeRequest;
+import dev.swarm.v1.Progress;
+import dev.swarm.v1.ServiceProgressRequest;
+import docker.swarmkit.v1.CreateServiceRequest;
+import docker.swarmkit.v1.ServiceSpec;
+import docker.swarmkit.v1.UpdateServiceRequest;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class VolumeConsentTest extends VolumeScenario {
+  private static final ServiceSpec ON_A = constraint(DB, "node.hostname==a");
+  private static final ServiceSpec ON_C = constraint(DB, "node.hostname==c");
+
+  private Progress progress() {
+    var request =
+        ServiceProgressRequest.newBuilder().setServiceId(service("db").id().value()).build();
+    return ServiceConvergence.of(cluster.snapshot(), request, cluster.now().plusSeconds(60))
+        .orElseThrow()
+        .getProgress();
+  }
+
+  private String rollBack() {
+    return cluster
+        .accept(
+            ServiceControl.update(
+                ClusterFixture.updateOf(service("db"))
+                    .setRollback(UpdateServiceRequest.Rollback.PREVIOUS)
+                    .build()))
+        .getWarningsList()
+        .toString();
+  }
+
+  @Test
+  void newConstraintNamesTheVolumeAndItsRollbackReturnsToTheData() {
+    cluster.submit(ON_A);
+    pass(Duration.ofMinutes(1));
+    assertContains("exclude node a, which has volume data", cluster.submit(ON_C));
+    assertRunOn(c, "db");
+
+    assertContains("exclude node c, which has volume data", rollBack());
+    assertRunOn(a, "db");
+  }
+
+  @Test
+  void restoredConstraintIsNotConsent() {
+    cluster.submit(ON_A);
+    pass(Duration.ofMinutes(1));
+    cluster.submit(image(DB, "two"));
+    move(a, b);
+
+    assertContains("keeps its current constraints", rollBack());
+
+    assertRunOn(b, "db");
+    assertEquals(DB.getTask().getContainer(), task("db").template().spec().getContainer());
+  }
+
+  @Test
+  void changedNodeLabelIsNotConsent() {
+    ServiceSpec spec = constraint(DB, "node.labels.db==yes");
+    cluster.label(a, "db", "yes");
+    cluster.submit(spec);
+    cluster.label(b, "db", "yes");
+    cluster.label(a, "db", "no");
+
+    assertContains("tasks of service db wait", cluster.submit(image(spec, "two")));
+    assertWaits("db", "swarm volume move data");
+
+    move(a, b);
+    assertRunOn(b, "db");
+  }
+
+  @Test
+  void updateTakesTheDataAlongAndStaysOnTheSourceIfThatFails() {
+    cluster.submit(with(ON_C, MoveVolumes::request));
+    assertRunOn(a, "db");
+    assertEquals(Progress.State.WAITING, progress().getState());
+    assertEquals(ON_C, service("db").spec());
+
+    failMoveInItsLastPass();
+    assertRunOn(a, "db");
+    assertContains("the disk is full", progress().getMessage());
+
+    cluster.submit(with(ON_C, MoveVolumes::request));
+    finishMove();
+    assertRunOn(c, "db");
+    assertEquals(Progress.State.DONE, progress().getState());
+    assertEquals(List.of(), MissingData.of(cluster.snapshot()));
+  }
+
+  @Test
+  void updateBringsTwoVolumesTogether() {
+    cluster.submit(volume(replicated("app", 1), "files"));
+    ServiceSpec both = reading(reading(replicated("backup", 1), "data"), "files");
+
+    assertContains("volumes data and files are on different nodes", cluster.submit(both));
+    assertWaits("backup", "bring them together");
+
+    cluster.submit(with(both, MoveVolumes::request));
+    finishMove();
+    assertRunOn(a, "db", "app", "backup");
+  }
+
+  @Test
+  void plainDrainKeepsTheDataOfAServiceThatIsScaledToZero() {
+    cluster.submit(replicas(DB, 0));
+    accept(DrainControl.start(DrainNodeRequest.newBuilder().setNodeId("a").build()));
+
+    cluster.submit(DB);
+
+    assertWaits("db", "to become active");
+  }
+
+  @Test
+  void impossibleKindIsRejected() {
+    for (ServiceSpec spec :
+        List.of(
+            ofKind(volume(replicated("x", 1), "data"), "one"),
+            ofKind(volume(global("x"), "data"), "single"))) {
+      Verdict<?> verdict =
+          ServiceControl.create(CreateServiceRequest.newBuilder().setSpec(spec).build())
+              .decide(cluster.snapshot(), new Decision.Context(cluster.now(), 99, () -> "id"));
+      assertContains(
+          VolumeKind.LABEL,
+          assertInstanceOf(Verdict.Rejected.class, verdict).rejection().message());
+    }
+  }
+}

@@ -1,0 +1,83 @@
+package dev.swarm.worker.volume;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import dev.swarm.host.DurableFiles;
+import dev.swarm.v1.VolumeMark;
+import dev.swarm.worker.engine.VolumeStore;
+import dev.swarm.worker.engine.VolumeStore.Volume;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Keeps each mark beside its volume's data, where no container sees it and the engine deletes it
+ * with the volume.
+ */
+record MarkFiles(VolumeStore volumes) implements MarkStore {
+  private static final int BYTES_MAX = 1024;
+
+  @Override
+  public List<Copy> list() {
+    return volumes.list().stream()
+        .filter(volume -> !NodeVolumes.isStaging(volume))
+        .<Copy>map(MarkFile::new)
+        .toList();
+  }
+
+  @Override
+  public Optional<Copy> find(String name) {
+    return volumes.find(name).map(MarkFile::new);
+  }
+
+  record MarkFile(Volume volume) implements Copy {
+    @Override
+    public String name() {
+      return volume.name();
+    }
+
+    @Override
+    public boolean isPlain() {
+      return volume
+          .directory()
+          .filter(data -> Files.isReadable(data) && Files.isWritable(NodeVolumes.parent(data)))
+          .isPresent();
+    }
+
+    @Override
+    public boolean hasFiles() throws IOException {
+      try (Stream<Path> files = Files.list(NodeVolumes.directory(volume))) {
+        return files.findAny().isPresent();
+      }
+    }
+
+    @Override
+    public Optional<VolumeMark> mark() throws IOException {
+      try (InputStream in = Files.newInputStream(file())) {
+        return Optional.of(VolumeMark.parseFrom(in.readNBytes(BYTES_MAX)));
+      } catch (NoSuchFileException | InvalidProtocolBufferException e) {
+        return Optional.empty();
+      }
+    }
+
+    @Override
+    public void store(VolumeMark mark) throws IOException {
+      DurableFiles.replace(file(), mark.toByteArray());
+    }
+
+    void delete() throws IOException {
+      if (Files.deleteIfExists(file())) {
+        DurableFiles.force(NodeVolumes.parent(file()));
+      }
+    }
+
+    private Path file() throws IOException {
+      Path data = NodeVolumes.directory(volume);
+      return data.resolveSibling(data.getFileName() + ".swarm-mark");
+    }
+  }
+}

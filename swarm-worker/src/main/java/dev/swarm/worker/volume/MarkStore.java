@@ -1,0 +1,28 @@
+package dev.swarm.worker.volume;
+
+import dev.swarm.v1.VolumeMark;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+
+/** Stores a mark for each of a node's named volumes. Methods may block. */
+public interface MarkStore {
+  /** A named volume on this node. */
+  interface Copy {
+    String name();
+
+    /** Whether its data is a directory that the daemon can use. Otherwise it can have no mark. */
+    boolean isPlain();
+
+    boolean hasFiles() throws IOException;
+
+    Optional<VolumeMark> mark() throws IOException;
+
+    /** Replaces the mark atomically and durably. */
+    void store(VolumeMark mark) throws IOException;
+  }
+
+  List<Copy> list();
+
+  Optional<Copy> find(String name);
+}
